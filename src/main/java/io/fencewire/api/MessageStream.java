@@ -252,9 +252,26 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     if (before != null || from != null) { // a live subscriber must not go back to batch 1
       positions.put(log, new Position(log, unread, gap.to() + 1));
     }
-    WaitingGap lost = new WaitingGap(new Gap(log, first, gap.to(), gap.reason()), unread, batches);
+    queue(new WaitingGap(new Gap(log, first, gap.to(), gap.reason()), unread, batches));
+  }
+
+  /** Queues a gap for the messages without a verdict that end at this index. */
+  private void takeUnjudged(Batch batch, long firstWanted, int last) {
+    int first = last;
+    while (first > 0 && batch.verdicts().isFailed(first - 1)) {
+      first--;
+    }
+    Gap gap = new Gap(
+        batch.log(),
+        Math.max(firstWanted, batch.first() + first),
+        batch.first() + last,
+        Gap.Reason.LOST);
+    queue(new WaitingGap(gap, batch.number(), LogRange.of(batch)));
+  }
+
+  private void queue(WaitingGap lost) {
     if (newest != null) {
-      newest.addGap(lost, log);
+      newest.addGap(lost, lost.gap.log());
     } else {
       waiting.add(lost);
     }
@@ -278,7 +295,13 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       MessageId name = new MessageId(batch.log(), batch.first() + i);
       Buffer body = batch.message(i, MessageStream::copy);
       int bytes = i == last ? batch.size() : 0;
+      if (name.number() >= first
+          && batch.verdicts().isFailed(i)
+          && (i == last || !batch.verdicts().isFailed(i + 1))) {
+        takeUnjudged(batch, first, i);
+      }
       if (name.number() < first
+          || !batch.verdicts().isAccepted(i)
           || (items != null && !items.add(TopicMessage.solutionId(Bytes.wrap(body.getBytes()))))) {
         feed.took(bytes);
       } else if (newest != null) {

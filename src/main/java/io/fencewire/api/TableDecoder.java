@@ -118,7 +118,7 @@ final class TableDecoder<T> {
   List<Version> versions(@Nullable Batch batch) {
     List<Version> versions = new ArrayList<>();
     for (int i = 0; batch != null && i < batch.count(); i++) {
-      Key key = key(batch, i);
+      Key key = batch.verdicts().isAccepted(i) ? key(batch, i) : null;
       if (key != null) {
         versions.add(new Version(key.text(), key.isRemoved(), batch, i));
       }

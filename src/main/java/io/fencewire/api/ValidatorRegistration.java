@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 
 /** An application's validator of a topic. A topic has only one: two would each see half. */
 final class ValidatorRegistration<T> {
@@ -48,23 +49,36 @@ final class ValidatorRegistration<T> {
             Judge.class,
             message -> bus.withinBudget(Future.succeededFuture(message.body()))
                 .compose(this::validate)
-                .onSuccess(judgement -> NodeBus.answer(message, new Judged(judgement)))
+                .onSuccess(judged -> NodeBus.answer(message, judged))
                 .onFailure(
                     problem -> NodeBus.fail(message, 500, String.valueOf(problem.getMessage()))))
         .compose(bus::makeKnown)
         .map(consumer -> () -> bus.stop(consumer));
   }
 
-  private Future<Judgement> validate(Judge request) {
+  private Future<Judged> validate(Judge request) {
     List<Future<Judgement>> all = new ArrayList<>();
     for (int i = 0; i < request.messages().size(); i++) {
       MessageId id = new MessageId(request.log(), request.first() == 0 ? 0 : request.first() + i);
       Instant time = Instant.ofEpochMilli(request.time());
       all.add(validate(id, time, Buffer.buffer(request.messages().get(i).toArray())));
     }
-    return Future.all(all)
-        .map(done -> done.<Judgement>list().stream()
-            .reduce(Judgement.ACCEPT, (one, other) -> one.compareTo(other) > 0 ? one : other));
+    Handler<Throwable> reporter = bus.reporter();
+    return Future.join(all).transform(done -> {
+      List<Long> failed = IntStream.range(0, all.size())
+          .filter(i -> all.get(i).failed())
+          .asLongStream()
+          .boxed()
+          .toList();
+      if (done.failed()) {
+        reporter.handle(done.cause());
+      }
+      return Future.succeededFuture(new Judged(
+          all.stream()
+              .map(one -> one.failed() ? Judgement.IGNORE : one.result())
+              .toList(),
+          failed));
+    });
   }
 
   private Future<Judgement> validate(MessageId id, Instant time, Buffer bytes) {
@@ -75,10 +89,9 @@ final class ValidatorRegistration<T> {
       unreadable.accept(id.log().author(), problem);
       return Future.succeededFuture(Judgement.REJECT);
     }
-    Handler<Throwable> reporter = bus.reporter();
+
     return Future.succeededFuture(new Message<>(id, topic, time, body))
         .compose(message -> PeerNetwork.given(validate.apply(message), "the validator's future"))
-        .map(judgement -> PeerNetwork.given(judgement, "the validator's result"))
-        .onFailure(reporter); // else the message would vanish silently
+        .map(judgement -> PeerNetwork.given(judgement, "the validator's result"));
   }
 }

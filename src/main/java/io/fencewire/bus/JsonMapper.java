@@ -5,6 +5,7 @@ import io.fencewire.bus.message.ApplicationQuestion.Judge;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.DirectMessage.Asked;
 import io.fencewire.bus.message.DirectMessage.Handled;
+import io.fencewire.bus.message.GossipCommand.Judged;
 import io.fencewire.common.EnumNames;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.ListenAddress;
@@ -20,6 +21,7 @@ import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,6 +72,17 @@ public final class JsonMapper {
   }
 
   /** Parses a validator's JSON reply; throws if it is invalid. */
+  static Judged judged(Object answer, int count) {
+    if (answer instanceof JsonObject json && json.getValue("judgements") instanceof JsonArray all) {
+      if (all.size() != count) {
+        throw new IllegalArgumentException(
+            "a validator must reply " + count + " judgements, not " + all.size());
+      }
+      return new Judged(all.stream().map(JsonMapper::judgement).toList(), List.of());
+    }
+    return new Judged(judgement(answer));
+  }
+
   static Judgement judgement(Object answer) {
     Object said = answer instanceof JsonObject json ? json.getValue("judgement") : answer;
     for (Judgement judgement : Judgement.values()) {

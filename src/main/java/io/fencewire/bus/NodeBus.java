@@ -9,7 +9,6 @@ import io.fencewire.bus.message.DirectMessage.Handled;
 import io.fencewire.bus.message.GossipCommand.Judged;
 import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.peer.Failure;
-import io.fencewire.peer.Judgement;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.policy.PolicyState;
@@ -205,19 +204,22 @@ public final class NodeBus {
    * Asks the validator of a topic, or else its JSON validator. Fails with a ReplyException if there
    * is neither, or on a timeout. Other JVMs are not asked while they are known to have none.
    */
-  public Future<Judgement> judge(Judge question, long timeoutMillis) {
+  public Future<Judged> judge(Judge question, long timeoutMillis) {
     String validator = addresses.validator(question.topic());
     String inJson = addresses.jsonValidator(question.topic());
     return askUnlessNoHandler(
             validator,
-            options -> ask(validator, question, options.setSendTimeout(timeoutMillis), Judged.class)
-                .map(Judged::judgement),
+            options ->
+                ask(validator, question, options.setSendTimeout(timeoutMillis), Judged.class),
             records)
         .recover(problem -> isAbsence(problem)
             ? askUnlessNoHandler(
                 inJson,
                 options -> askInJson(
-                    inJson, question, options.setSendTimeout(timeoutMillis), JsonMapper::judgement),
+                    inJson,
+                    question,
+                    options.setSendTimeout(timeoutMillis),
+                    answer -> JsonMapper.judged(answer, question.messages().size())),
                 json)
             : Future.failedFuture(problem));
   }

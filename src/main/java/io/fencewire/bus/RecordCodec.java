@@ -4,10 +4,12 @@ import io.fencewire.bus.message.BusRecord;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.VerdictMask;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.protocol.wire.WireMessage;
 import java.lang.reflect.Constructor;
@@ -68,7 +70,7 @@ final class RecordCodec {
           (value, out) -> out.bytes(((PeerId) value).toBytes()),
           in -> PeerId.of(in.array(PeerId.SIZE, "identity"))),
       WireMessage.class,
-      form(null, (value, out) -> Frame.encode((WireMessage) value, out), Frame::decode)));
+      form(null, (value, out) -> encodeFrame((WireMessage) value, out), RecordCodec::decodeFrame)));
 
   private RecordCodec() {}
 
@@ -353,5 +355,18 @@ final class RecordCodec {
         throw new IllegalStateException(e);
       }
     }
+  }
+
+  /** The verdicts on a batch hold for all JVMs of the node. */
+  private static void encodeFrame(WireMessage message, ByteWriter out) {
+    Frame.encode(message, out);
+    if (message instanceof Batch batch) {
+      batch.verdicts().encode(out);
+    }
+  }
+
+  private static WireMessage decodeFrame(ByteReader in) throws WireException {
+    WireMessage message = Frame.decode(in);
+    return message instanceof Batch batch ? batch.withVerdicts(VerdictMask.decode(in)) : message;
   }
 }

@@ -60,13 +60,13 @@ final class AleoItemRelay {
       link.addValidating(item.body().size());
       LogId nobody = new LogId(link.peer() == null ? self : link.peer(), 0);
       Judge question = new Judge(item.topic(), List.of(item.body()), nobody, 1, 0, link.peer());
-      port.validate(question, (result, then) -> decide(item, result, then));
+      port.validate(question, (results, then) -> decide(item, results.get(0), then));
     }
   }
 
   private void decide(AleoGossipItem item, ValidationResult result, long now) {
     boolean known = items.isSettled(item.key()); // it has come in another node's log meanwhile
-    boolean good = result == ValidationResult.ACCEPT || result == ValidationResult.UNJUDGED;
+    boolean good = result.isAccepted();
     boolean fits = !good || publishing.mayRelay(now); // else it may come again, or by another node
     List<GossipLink> holders = items.decided(item.key(), fits ? result : ValidationResult.IGNORE);
     holders.stream().limit(1).forEach(first -> first.addValidating(-item.body().size()));

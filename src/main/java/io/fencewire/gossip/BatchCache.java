@@ -101,9 +101,14 @@ final class BatchCache {
   }
 
   /** The validator has refused a correctly signed batch. */
-  void refuse(LogState log, Batch batch, boolean isRejected) {
-    log.refuse(batch, isRejected);
+  void refuse(LogState log, Batch batch) {
+    log.refuse(batch);
     store.refuse(batch);
+  }
+
+  /** A message of this batch has no verdict. Unless that is final, cursors wait for a retry. */
+  void unjudged(Batch batch, boolean isFinal) {
+    store.addUnjudged(batch, batch.age(), isFinal);
   }
 
   /** Restores a batch that this node stored before it started. */

@@ -95,7 +95,8 @@ final class BatchSender {
   /** The first batch from this one on that it can request; or null. */
   @Nullable
   CachedBatch offeredFrom(LogState log, long number) {
-    return log.heldFrom(Math.max(number, link.stateOf(log.id()).floor()));
+    long from = Math.max(number, link.stateOf(log.id()).floor());
+    return link.isOurs() ? log.heldFrom(from) : log.forwardableFrom(from);
   }
 
   /** Offers it no batch of this log that arrived here before that time. */
@@ -118,7 +119,7 @@ final class BatchSender {
       if (!window.isInFlight(next.position(), now) && !next.withheldFrom().contains(link)) {
         wanted.put(next.position(), next);
       }
-      next = log.heldFrom(next.number() + 1);
+      next = offeredFrom(log, next.number() + 1);
     }
   }
 
@@ -310,6 +311,12 @@ final class BatchSender {
   private void pass(CachedBatch entry, long now) {
     boolean isUnvalidated = entry.use() == CachedBatch.Use.SUBSCRIBERS && !link.isOurs();
     if (isUnvalidated || entry.cameFrom(link)) {
+      return;
+    }
+    if (entry.isMixed()) { // it is never announced
+      if (link.isOurs()) {
+        send(entry, now);
+      }
       return;
     }
     if (link.isPlain()) {

@@ -6,22 +6,49 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.storage.replica.GossipView.Validity;
+import io.fencewire.storage.replica.VerdictIndex;
 import java.util.Map;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The one validation path of live and fetched batches: the signature, the policy, then the topic's validator. */
 final class BatchValidator {
-  private static final int FETCHED_MAX = 4_096;
+  private static final int RECENT_MAX = 4_096;
 
   private final GossipPort port;
   private final PolicyEnforcer policy;
   private final GossipCounters counters;
 
-  // The verdicts on fetched batches, by signature. Gossip may bring the same batch a moment later.
-  private final Map<Bytes, ValidationResult> fetched = new BoundedMap<>(FETCHED_MAX);
+  private final Supplier<VerdictIndex> saved;
+  private final long retryNanos;
 
-  BatchValidator(GossipPort port, PolicyEnforcer policy, GossipCounters counters) {
+  // By signature: fetched batches, which gossip may bring a moment later, and those that are
+  // retried.
+  private final Map<Bytes, BatchVerdicts> recent = new BoundedMap<>(RECENT_MAX, true);
+
+  /**
+   * The result of one attempt.
+   *
+   * @param batch with its verdicts so far
+   * @param worst the worst result of its messages
+   * @param retryNanos for how much longer messages without a verdict are retried; 0 if the result is final
+   */
+  record Attempt(Batch batch, ValidationResult worst, long retryNanos) {
+    boolean isRefused() {
+      return batch.verdicts().refusedCount() == batch.count();
+    }
+  }
+
+  BatchValidator(
+      GossipPort port,
+      PolicyEnforcer policy,
+      GossipCounters counters,
+      Supplier<VerdictIndex> saved,
+      long retryNanos) {
+    this.saved = saved;
+    this.retryNanos = retryNanos;
     this.policy = policy;
     this.port = port;
     this.counters = counters;
@@ -44,24 +71,65 @@ final class BatchValidator {
 
   /** Asks the validator about a correctly signed batch. A timeout is retried once. */
   void validate(
-      Batch batch, @Nullable PeerId from, GossipPort.Answer<ValidationResult> answer, long now) {
-    ValidationResult known = fetched.isEmpty() ? null : fetched.get(batch.signature());
-    if (known == null) {
-      known = port.resultWithoutValidator(batch.topic());
+      Batch batch,
+      @Nullable PeerId from,
+      boolean isFetched,
+      GossipPort.Answer<Attempt> answer,
+      long now) {
+    Batch judged = saved.get().apply(batch);
+    if (!judged.verdicts().isEmpty()) {
+      answer.take(new Attempt(judged, ValidationResult.IGNORE, 0), now);
+      return;
     }
-    if (known != null) {
-      answer.take(known, now);
+    BatchVerdicts known = recent.isEmpty() ? null : recent.get(batch.signature());
+    ValidationResult unasked = port.resultWithoutValidator(batch.topic());
+    if (known == null && unasked != null && !saved.get().isDoubtful(batch)) {
+      answer.take(new Attempt(batch, unasked, 0), now);
+      return;
+    }
+    BatchVerdicts verdicts = known != null ? known : new BatchVerdicts(batch.count(), now);
+    if (unasked != null
+        && saved.get().isDoubtful(batch)) { // only a validator can tell what was refused
+      answer.take(new Attempt(batch.withVerdicts(verdicts.mask()), verdicts.worst(), 0), now);
       return;
     }
     Judge question =
         new Judge(batch.topic(), batch.messages(), batch.log(), batch.first(), batch.time(), from);
-    port.validate(question, (result, then) -> {
-      if (result == ValidationResult.EXPIRED) {
-        port.validate(question, answer);
-      } else {
-        answer.take(result, then);
+    LongConsumer done = then -> {
+      if (isFetched || verdicts.isOpen()) {
+        recent.put(batch.signature(), verdicts);
       }
-    });
+      answer.take(
+          new Attempt(
+              batch.withVerdicts(verdicts.mask()), verdicts.worst(), retryLeft(verdicts, then)),
+          then);
+    };
+    verdicts.ask(
+        port,
+        question,
+        false,
+        then -> {
+          if (verdicts.has(ValidationResult.EXPIRED)) {
+            verdicts.ask(port, question, true, done, then);
+          } else {
+            done.accept(then);
+          }
+        },
+        now);
+  }
+
+  private long retryLeft(BatchVerdicts verdicts, long now) {
+    return verdicts.isOpen() ? Math.max(0, retryNanos - (now - verdicts.since())) : 0;
+  }
+
+  /** Counts a batch by its worst message. */
+  void count(Attempt last) {
+    switch (last.worst) {
+      case ACCEPT, UNJUDGED -> {}
+      case IGNORE -> counters.add(GossipCounter.IGNORED);
+      case REJECT -> counters.add(GossipCounter.REJECTED);
+      case FAILED, EXPIRED -> counters.add(GossipCounter.UNJUDGED);
+    }
   }
 
   /**
@@ -69,35 +137,29 @@ final class BatchValidator {
    *
    * @param isValidated whether another JVM of this node has accepted it
    */
-  void validateFetched(Batch batch, PeerId from, boolean isValidated, Consumer<Validity> listener) {
+  void validateFetched(
+      Batch batch, PeerId from, boolean isValidated, BiConsumer<Batch, Validity> listener) {
     verify(batch, false, (isSigned, now) -> {
       if (isSigned && !policy.admits(batch)) {
-        listener.accept(Validity.DENIED);
+        listener.accept(batch, Validity.DENIED);
         return;
       }
       if (!isSigned || isValidated) {
-        listener.accept(isSigned ? Validity.ACCEPTED : Validity.FORGED);
+        listener.accept(batch, isSigned ? Validity.ACCEPTED : Validity.FORGED);
         return;
       }
       validate(
           batch,
           from,
-          (result, then) -> {
-            if (result == ValidationResult.REJECT || result == ValidationResult.IGNORE) {
-              counters.add(
-                  result == ValidationResult.REJECT
-                      ? GossipCounter.REJECTED
-                      : GossipCounter.IGNORED);
+          true,
+          (attempt, then) -> {
+            if (attempt.retryNanos > 0) {
+              listener.accept(batch, Validity.TIMED_OUT);
+            } else {
+              count(attempt);
+              listener.accept(
+                  attempt.batch, attempt.isRefused() ? Validity.REFUSED : Validity.ACCEPTED);
             }
-            if (result != ValidationResult.EXPIRED) {
-              fetched.put(batch.signature(), result);
-            }
-            listener.accept(
-                switch (result) {
-                  case ACCEPT, UNJUDGED -> Validity.ACCEPTED;
-                  case IGNORE, REJECT -> Validity.REFUSED;
-                  case EXPIRED -> Validity.TIMED_OUT;
-                });
           },
           now);
     });

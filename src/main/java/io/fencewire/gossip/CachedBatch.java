@@ -138,6 +138,11 @@ final class CachedBatch {
     return acceptedAt;
   }
 
+  /** Whether some of its messages were not accepted. No peer gets it then. */
+  boolean isMixed() {
+    return !batch.verdicts().isEmpty();
+  }
+
   Use use() {
     return use;
   }

@@ -4,6 +4,7 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.message.ApplicationQuestion.Judge;
 import io.fencewire.bus.message.Delivery;
+import io.fencewire.bus.message.GossipCommand.Judged;
 import io.fencewire.bus.message.MemberMessage.Invalidated;
 import io.fencewire.bus.message.ServerAnswer.Answer;
 import io.fencewire.bus.message.ServerCommand.Write;
@@ -18,7 +19,6 @@ import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireMessage;
-import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.WorkerExecutor;
@@ -217,16 +217,20 @@ final class GossipAdapter implements GossipPort {
   }
 
   @Override
-  public void validate(Judge question, Answer<ValidationResult> answer) {
+  public void validate(Judge question, Answer<List<ValidationResult>> answer) {
     ValidationResult known = resultWithoutValidator(question.topic());
     if (known != null) {
-      later(answer, known);
+      later(answer, List.of(known));
       return;
     }
     long asked = nanoTime.getAsLong();
     bus.judge(question, options.validate().toMillis()).onComplete(done -> {
       validationTimes.add(nanoTime.getAsLong() - asked);
-      later(answer, toResult(done, question.topic()));
+      later(
+          answer,
+          done.succeeded()
+              ? toResults(done.result())
+              : List.of(toResult(done.cause(), question.topic())));
     });
   }
 
@@ -273,22 +277,28 @@ final class GossipAdapter implements GossipPort {
         : ValidationResult.ACCEPT;
   }
 
-  /** Maps a validator's reply, or its failure, to a result. */
-  private ValidationResult toResult(AsyncResult<Judgement> answer, String topic) {
-    if (answer.succeeded()) {
-      return switch (answer.result()) {
-        case ACCEPT -> ValidationResult.ACCEPT;
-        case IGNORE -> ValidationResult.IGNORE;
-        case REJECT -> ValidationResult.REJECT;
-      };
+  private static List<ValidationResult> toResults(Judged reply) {
+    List<ValidationResult> all = new ArrayList<>();
+    for (Judgement judgement : reply.judgements()) {
+      all.add(
+          switch (judgement) {
+            case ACCEPT -> ValidationResult.ACCEPT;
+            case IGNORE -> ValidationResult.IGNORE;
+            case REJECT -> ValidationResult.REJECT;
+          });
     }
-    if (answer.cause() instanceof ReplyException failure) {
+    reply.failed().forEach(index -> all.set(index.intValue(), ValidationResult.FAILED));
+    return all;
+  }
+
+  private ValidationResult toResult(Throwable problem, String topic) {
+    if (problem instanceof ReplyException failure) {
       return switch (failure.failureType()) {
         case NO_HANDLERS -> withoutValidator(topic);
         case TIMEOUT -> ValidationResult.EXPIRED;
-        case RECIPIENT_FAILURE, ERROR -> ValidationResult.IGNORE;
+        case RECIPIENT_FAILURE, ERROR -> ValidationResult.FAILED;
       };
     }
-    return ValidationResult.IGNORE;
+    return ValidationResult.FAILED;
   }
 }

@@ -26,7 +26,7 @@ enum GossipCounter {
   REJECTED,
   /** Batches and items that a validator has ignored. */
   IGNORED,
-  /** Batches whose validator timed out. */
+  /** Batches whose validator timed out, or kept failing. */
   UNJUDGED,
   /** Batches of logs that are muted, because their last batches were all rejected. */
   MUTED,

@@ -22,9 +22,11 @@ final class GossipCounters {
   void accepted(Batch batch, CachedBatch.Use use) {
     add(GossipCounter.ACCEPTED);
     if (use.isForSubscribers()) {
-      add(GossipCounter.DELIVERED, batch.count());
+      int count =
+          batch.count() - batch.verdicts().refusedCount() - batch.verdicts().failedCount();
+      add(GossipCounter.DELIVERED, count);
       add(GossipCounter.DELIVERED_BYTES, batch.bodyBytes());
-      topics.add(batch.topic(), batch.count());
+      topics.add(batch.topic(), count);
     }
   }
 

@@ -7,6 +7,7 @@ import io.fencewire.bus.message.RoleAnswer.Published;
 import io.fencewire.peer.LogId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.JournalRecord;
@@ -94,7 +95,12 @@ final class GossipEngine {
     this.filters = new TopicFilterExchange(wanted, links, logs, now);
     this.policy = new PolicyEnforcer(port, counters);
     writer.certify(policy::certificate);
-    BatchValidator validator = new BatchValidator(port, policy, counters);
+    BatchValidator validator = new BatchValidator(
+        port,
+        policy,
+        counters,
+        () -> replication().store().verdicts(),
+        options.validationRetry().toNanos());
     this.replication = engine.apply(
         new LiveStateView(this, logs, joinTracker, usage, wanted, writer, policy, validator));
     this.cache = new BatchCache(
@@ -133,6 +139,7 @@ final class GossipEngine {
     this.subscriptions =
         new SubscriptionRegistry(logs, cache, repair, joinTracker, usage, port, replication);
     this.receiver = new GossipReceiver(
+        links,
         logs,
         missing,
         validation,
@@ -246,7 +253,13 @@ final class GossipEngine {
       if (log != null && log.held(stored.batch().number()) == null) {
         long at = past(stored.time(), wall, now);
         last = last == Long.MIN_VALUE || at - last > 0 ? at : last; // clocks may have been set back
-        cache.restore(log, stored, items.use(stored.batch()), last, now);
+        Batch batch = replication.store().verdicts().apply(stored.batch());
+        cache.restore(
+            log,
+            new JournalRecord(batch, stored.time(), stored.order()),
+            items.use(batch),
+            last,
+            now);
       }
     }
   }
@@ -305,7 +318,7 @@ final class GossipEngine {
    */
   void publish(Publish command, long time, Consumer<Published> answer) {
     String obstacle = registry.isParting() ? CLOSING : "";
-    publishing.publish(command, obstacle, time, answer);
+    publishing.publish(command, obstacle, time, answer, turnAt);
   }
 
   /** Signs in this turn what waits for a worker thread. */
@@ -361,6 +374,7 @@ final class GossipEngine {
 
   /** Runs what is due at {@link #deadline()}. An early call is harmless. */
   void wake(long now) {
+    validation.wake(now);
     repair.wake(now);
   }
 
@@ -368,6 +382,7 @@ final class GossipEngine {
   OptionalLong deadline() {
     OptionalLong next = repair.deadline();
     next = earlier(next, publishing.deadline());
+    next = earlier(next, validation.deadline());
     next = earlier(next, sources.deadline());
     next = earlier(next, singleCopies.deadline());
     next = earlier(next, filters.deadline());

@@ -13,6 +13,8 @@ import java.time.Duration;
  * @param network the network's id; it is signed with every batch
  * @param linger how long a closing node waits for a peer to receive its messages
  * @param carry which topics the node receives
+ * @param validationRetry for how long a failed validation is retried before its message is a gap
+ * @param deduplicates whether equal bodies on the topics of snarkOS are delivered once
  */
 public record GossipOptions(
     long journalBytes,
@@ -20,7 +22,9 @@ public record GossipOptions(
     ItemFormat form,
     Bytes network,
     Duration linger,
-    Carry carry) {
+    Carry carry,
+    Duration validationRetry,
+    boolean deduplicates) {
   /** Which topics a node receives. */
   public enum Carry {
     ALL,
@@ -37,6 +41,20 @@ public record GossipOptions(
   /** The default of {@code linger}. */
   public static final Duration LINGER = Duration.ofSeconds(10);
 
+  /** The default of {@code validationRetry}. */
+  public static final Duration VALIDATION_RETRY = Duration.ofSeconds(30);
+
+  /** With the default retry time, and with deduplication. */
+  public GossipOptions(
+      long journalBytes,
+      Duration validate,
+      ItemFormat form,
+      Bytes network,
+      Duration linger,
+      Carry carry) {
+    this(journalBytes, validate, form, network, linger, carry, VALIDATION_RETRY, true);
+  }
+
   /** With the default linger, for a node that carries every topic. */
   public GossipOptions(long journalBytes, Duration validate, ItemFormat form, Bytes network) {
     this(journalBytes, validate, form, network, LINGER, Carry.ALL);
@@ -44,7 +62,8 @@ public record GossipOptions(
 
   /** These options for an edge node. */
   public GossipOptions asEdge() {
-    return new GossipOptions(journalBytes, validate, form, network, linger, Carry.WANTED);
+    return new GossipOptions(
+        journalBytes, validate, form, network, linger, Carry.WANTED, validationRetry, deduplicates);
   }
 
   /** The defaults, in a Fencewire network. */

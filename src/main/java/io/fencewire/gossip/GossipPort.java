@@ -36,8 +36,8 @@ interface GossipPort {
   /** Runs a task on a worker thread. */
   void sign(Supplier<List<List<Batch>>> task, Answer<List<List<Batch>>> answer);
 
-  /** Asks the validator of this topic. */
-  void validate(Judge question, Answer<ValidationResult> answer);
+  /** Asks the validator of this topic. It gives a result for each message, or one for all. */
+  void validate(Judge question, Answer<List<ValidationResult>> answer);
 
   /** The result for each batch of a topic that has no validator; null if it may have one. */
   @Nullable

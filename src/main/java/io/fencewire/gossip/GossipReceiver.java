@@ -9,10 +9,12 @@ import io.fencewire.protocol.wire.StopPushMessage;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.WantBatchesMessage;
 import io.fencewire.protocol.wire.WireMessage;
+import java.util.Collection;
 import java.util.List;
 
 /** Takes each message from a link to the stages of gossip that it concerns. */
 final class GossipReceiver {
+  private final Collection<GossipLink> links;
   private final LogRegistry logs;
   private final MissingBatchIndex missing;
   private final ValidationPipeline validation;
@@ -28,6 +30,7 @@ final class GossipReceiver {
   private final GossipCounters counters;
 
   GossipReceiver(
+      Collection<GossipLink> links,
       LogRegistry logs,
       MissingBatchIndex missing,
       ValidationPipeline validation,
@@ -42,6 +45,7 @@ final class GossipReceiver {
       PolicyEnforcer policy,
       GossipCounters counters) {
     this.policy = policy;
+    this.links = links;
     this.logs = logs;
     this.missing = missing;
     this.validation = validation;
@@ -142,6 +146,14 @@ final class GossipReceiver {
       if (batch.number() > log.seen() + 1) {
         repair.suspect(link, batch.log(), begins ? 0 : RepairScheduler.PUSH_TIMEOUT_NANOS, now);
       }
+    }
+
+    @Override
+    public void isUnmuted(LogState log, long now) {
+      links.stream()
+          .filter(link -> !link.isPlain())
+          .findFirst()
+          .ifPresent(link -> repair.suspect(link, log.id(), 0, now));
     }
 
     @Override

@@ -37,7 +37,12 @@ final class ItemDeduplicator {
     }
     boolean news = false;
     boolean vouched = false;
-    for (Bytes body : batch.messages()) {
+    for (int i = 0; i < batch.count(); i++) {
+      if (!batch.verdicts().isAccepted(i)) {
+        news |= batch.verdicts().isFailed(i); // subscribers get its gap
+        continue;
+      }
+      Bytes body = Bytes.wrap(batch.message(i));
       List<GossipLink> senders = known.put(format.published(batch.topic(), body).key(), List.of());
       news |= senders == null;
       vouched |= senders != null && !senders.isEmpty();
@@ -85,7 +90,7 @@ final class ItemDeduplicator {
   List<GossipLink> decided(ItemKey key, ValidationResult result) {
     List<GossipLink> holders = candidates.remove(key);
     List<GossipLink> senders = holders == null ? List.of() : holders;
-    if (result != ValidationResult.IGNORE && result != ValidationResult.EXPIRED) {
+    if (result != ValidationResult.IGNORE && !result.isOpen()) {
       known.putIfAbsent(key, result == ValidationResult.UNJUDGED ? senders : List.of());
     }
     return senders;

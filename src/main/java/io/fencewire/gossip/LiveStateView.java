@@ -12,7 +12,7 @@ import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.replica.GossipView;
 import java.util.Objects;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Tells replication what gossip holds, awaits and wants, and validates what replication fetches. */
@@ -50,6 +50,10 @@ final class LiveStateView implements GossipView {
   public @Nullable StoredBatch heldFrom(LogId id, long number) {
     LogState log = logs.get(id);
     CachedBatch entry = log == null ? null : log.heldFrom(number);
+    while (entry != null
+        && entry.batch().verdicts().hasFailed()) { // cursors have it validated again
+      entry = entry.log().heldFrom(entry.number() + 1);
+    }
     return entry == null ? null : entry.stored(engine.now());
   }
 
@@ -88,12 +92,6 @@ final class LiveStateView implements GossipView {
   }
 
   @Override
-  public boolean isMuted(LogId id) {
-    LogState log = logs.get(id);
-    return log != null && log.isMuted();
-  }
-
-  @Override
   public boolean isRepeat(Batch batch) {
     LogState log = logs.get(batch.log());
     CachedBatch entry = log == null ? null : log.held(batch.number());
@@ -126,12 +124,12 @@ final class LiveStateView implements GossipView {
   }
 
   @Override
-  public void validate(Batch batch, PeerId from, Consumer<Validity> result) {
-    validator.validateFetched(batch, from, from.equals(writer.self()), validity -> {
+  public void validate(Batch batch, PeerId from, BiConsumer<Batch, Validity> result) {
+    validator.validateFetched(batch, from, from.equals(writer.self()), (judged, validity) -> {
       if (validity != Validity.FORGED) {
         writer.observe(batch.log());
       }
-      result.accept(validity);
+      result.accept(judged, validity);
     });
   }
 

@@ -32,6 +32,9 @@ final class LogState {
   /** After this many rejected batches in a row the log is muted. */
   static final int REJECTED_MAX = 16;
 
+  /** For this long gossip then drops its batches unchecked. */
+  static final long MUTE_NANOS = 10_000_000_000L;
+
   /** The most ranges of refused batches that a log keeps. */
   private static final int REFUSED_MAX = 4_096;
 
@@ -65,13 +68,14 @@ final class LogState {
   private final TreeMap<Long, CachedBatch> held = new TreeMap<>();
   private long heldSince;
 
-  private final RangeSet numbers = new RangeSet(); // of what is held
+  private final RangeSet numbers = new RangeSet(); // of what is held for peers
   private long heldMessages;
   private long heldBytes;
 
   // The key is the last batch of a range.
   private NavigableMap<Long, Refused> refused = Collections.emptyNavigableMap(); // until the first
   private int rejectedInRow;
+  private boolean isMuted;
   private long activeAt;
   private @Nullable Long carrierUntil;
 
@@ -243,13 +247,12 @@ final class LogState {
     settle(entry.number());
   }
 
-  /** A batch is not wanted. One that the validator has rejected counts against the log. */
-  void refuse(Batch batch, boolean rejected) {
-    rejectedInRow += rejected ? 1 : 0;
+  /** The validator has refused all messages of a batch. */
+  void refuse(Batch batch) {
     stepOver(batch, batch.first());
   }
 
-  /** The validator timed out on this batch: it is lost, and subscribers get a gap. */
+  /** The validator gave no verdict on this batch: it is lost, and subscribers get a gap. */
   void lose(Batch batch) {
     stepOver(batch, batch.first() + batch.count());
   }
@@ -315,7 +318,19 @@ final class LogState {
 
   /** Whether so many batches in a row were rejected that further ones are dropped. */
   boolean isMuted() {
-    return rejectedInRow >= REJECTED_MAX;
+    return isMuted;
+  }
+
+  /** Counts a rejected batch. Returns whether that mutes the log. */
+  boolean countRejection() {
+    boolean mutes = !isMuted && ++rejectedInRow >= REJECTED_MAX;
+    isMuted |= mutes;
+    return mutes;
+  }
+
+  void unmute() {
+    isMuted = false;
+    rejectedInRow = 0;
   }
 
   /** When a batch was last accepted. */
@@ -349,6 +364,12 @@ final class LogState {
   CachedBatch heldFrom(long number) {
     Map.Entry<Long, CachedBatch> next = held.ceilingEntry(number);
     return next == null ? null : next.getValue();
+  }
+
+  /** The same, but only a batch that peers may get. */
+  @Nullable
+  CachedBatch forwardableFrom(long number) {
+    return held.get(numbers.next(number));
   }
 
   /** All that are held. */
@@ -416,7 +437,9 @@ final class LogState {
     heldSince = held.isEmpty() ? entry.position() : heldSince;
     count(held.put(number, entry), -1);
     count(entry, 1);
-    numbers.add(number);
+    if (!entry.isMixed()) {
+      numbers.add(number);
+    }
   }
 
   private void count(@Nullable CachedBatch entry, int sign) {

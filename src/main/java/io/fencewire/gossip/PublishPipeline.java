@@ -7,7 +7,6 @@ import io.fencewire.gossip.BatchWriter.Draft;
 import io.fencewire.peer.Budget;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
-import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.replica.LocalStore;
 import java.util.Collection;
@@ -16,7 +15,6 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.ObjLongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -101,7 +99,7 @@ final class PublishPipeline {
    * @param obstacle why nothing can be published now; empty if it can
    * @param time the wall clock, in milliseconds since 1970
    */
-  void publish(Publish command, String obstacle, long time, Consumer<Published> answer) {
+  void publish(Publish command, String obstacle, long time, Consumer<Published> answer, long now) {
     String problem =
         obstacle.isEmpty() ? format.problem(command.topic(), command.messages()) : obstacle;
     int all = command.messages().size();
@@ -124,33 +122,32 @@ final class PublishPipeline {
           null));
       return;
     }
-    validate(command, 0, all, time, (result, now) -> {
-      if (result == ValidationResult.EXPIRED && isDue(draft, now)) {
-        signing.add(writer.timeOut(draft), now);
-        return;
-      }
-      boolean clear =
-          result == ValidationResult.ACCEPT || result == ValidationResult.UNJUDGED || all == 1;
-      for (int i = 0; i < all; i++) {
-        int index = i;
-        if (clear) {
-          draft.validated(index, result);
-        } else { // not all of them need be bad
-          validate(command, index, index + 1, time, (single, at) -> draft.validated(index, single));
-        }
-      }
-    });
+    Judge question =
+        new Judge(command.topic(), command.messages(), writer.log(command.topic()), 0, time, null);
+    validate(draft, question, new BatchVerdicts(all, now), all == 1, now);
   }
 
+  /** The caller is told of a failed validation, so only a timeout of several messages is retried. */
   private void validate(
-      Publish command, int from, int to, long time, ObjLongConsumer<ValidationResult> then) {
-    List<Bytes> messages = command.messages().subList(from, to);
-    LogId log = writer.log(command.topic());
-    Judge question = new Judge(command.topic(), messages, log, 0, time, null);
-    port.validate(question, (result, now) -> {
-      then.accept(result, now);
-      writing.add(command.topic());
-    });
+      Draft draft, Judge question, BatchVerdicts verdicts, boolean isSingly, long askedAt) {
+    verdicts.ask(
+        port,
+        question,
+        isSingly,
+        now -> {
+          boolean hasTimedOut = verdicts.has(ValidationResult.EXPIRED);
+          if (hasTimedOut && isDue(draft, now)) {
+            signing.add(writer.timeOut(draft), now);
+          } else if (hasTimedOut && !isSingly) {
+            validate(draft, question, verdicts, true, now);
+          } else {
+            for (int i = 0; i < question.messages().size(); i++) {
+              draft.validated(i, verdicts.get(i));
+            }
+          }
+          writing.add(question.topic());
+        },
+        askedAt);
   }
 
   /** A link has begun. What was published without a peer holds back a publish only briefly. */

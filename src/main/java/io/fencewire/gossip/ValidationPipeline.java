@@ -1,5 +1,6 @@
 package io.fencewire.gossip;
 
+import io.fencewire.gossip.BatchValidator.Attempt;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
@@ -7,7 +8,9 @@ import io.fencewire.protocol.wire.BatchId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.PriorityQueue;
 import java.util.TreeMap;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +18,14 @@ import org.jspecify.annotations.Nullable;
  * valid batch goes into the {@link BatchCache}.
  */
 final class ValidationPipeline {
+  private static final long BACKOFF_MIN_NANOS = 250_000_000L;
+  private static final long BACKOFF_MAX_NANOS = 8_000_000_000L;
+
+  /** The batches that wait for a retry. Each counts as at least {@link #RETRY_BYTES_MIN}. */
+  private static final long RETRY_BYTES_MAX = 16L << 20;
+
+  private static final int RETRY_BYTES_MIN = 4_096;
+
   private final ItemFormat format;
   private final BatchValidator validator;
   private final PolicyEnforcer policy;
@@ -27,6 +38,11 @@ final class ValidationPipeline {
   // Any peer can forge a batch. So one id may have several candidates, and the real one does not
   // wait for the others.
   private final TreeMap<BatchId, List<Candidate>> candidates = new TreeMap<>();
+  private final PriorityQueue<Timer> timers =
+      new PriorityQueue<>((one, other) -> Long.signum(one.at - other.at));
+  private long retryBytes;
+
+  private record Timer(long at, LongConsumer action) {}
 
   ValidationPipeline(
       ItemFormat format,
@@ -46,7 +62,23 @@ final class ValidationPipeline {
   }
 
   /** A batch that is being validated, and the links that have sent it. */
-  private record Candidate(Batch batch, List<GossipLink> holders) {
+  private static final class Candidate {
+    private final Batch batch;
+    private final List<GossipLink> holders;
+
+    // The wait before its last retry; 0 before the first. From then on it takes none of its link's
+    // credit.
+    private long backoffNanos;
+
+    private Candidate(Batch batch, List<GossipLink> holders) {
+      this.batch = batch;
+      this.holders = holders;
+    }
+
+    private int retryCost() {
+      return Math.max(RETRY_BYTES_MIN, batch.size());
+    }
+
     private BatchId id() {
       return BatchId.of(batch);
     }
@@ -66,6 +98,9 @@ final class ValidationPipeline {
 
     /** The policy denies it. Its number stays open, because a valid batch may have it too. */
     void isDenied(GossipLink link, Batch batch, long now);
+
+    /** This log is muted no longer. What was dropped meanwhile is missing. */
+    void isUnmuted(LogState log, long now);
   }
 
   /** A batch has arrived; returns whether it is a duplicate. */
@@ -138,46 +173,78 @@ final class ValidationPipeline {
     }
     arrivals.isNew(candidate.first(), candidate.batch, log, now);
     if (candidate.first().isOurs() && !format.needsValidation(log.topic())) {
-      decide(
-          candidate,
-          ValidationResult.ACCEPT,
-          now); // the other instance has validated it for all of us
+      // The other instance has validated it for all of us.
+      decide(candidate, new Attempt(candidate.batch, ValidationResult.ACCEPT, 0), arrivals, now);
     } else {
-      validator.validate(
-          candidate.batch,
-          candidate.first().peer(),
-          (result, then) -> {
-            if (!isDenied(candidate, arrivals, then)) { // the policy may have changed meanwhile
-              decide(candidate, result, then);
-            }
-          },
-          now);
+      ask(candidate, arrivals, now);
     }
   }
 
-  private void decide(Candidate candidate, ValidationResult result, long now) {
-    Batch batch = candidate.batch;
+  private void ask(Candidate candidate, Arrivals arrivals, long now) {
+    validator.validate(
+        candidate.batch,
+        candidate.first().peer(),
+        false,
+        (attempt, then) -> {
+          if (!isDenied(candidate, arrivals, then)) { // the policy may have changed meanwhile
+            decide(candidate, attempt, arrivals, then);
+          }
+        },
+        now);
+  }
+
+  /** Sets the timer for another attempt. A timeout gets none: more requests would slow the validator further. */
+  private boolean retries(Candidate candidate, Attempt last, Arrivals arrivals, long now) {
+    if (last.retryNanos() == 0 || last.worst() == ValidationResult.EXPIRED) {
+      return false;
+    }
+    if (candidate.backoffNanos == 0) {
+      if (retryBytes + candidate.retryCost() > RETRY_BYTES_MAX) {
+        return false;
+      }
+      retryBytes += candidate.retryCost();
+      candidate.first().addValidating(-candidate.batch.size());
+    }
+    candidate.backoffNanos =
+        Math.min(BACKOFF_MAX_NANOS, Math.max(BACKOFF_MIN_NANOS, 2 * candidate.backoffNanos));
+    timers.add(new Timer(
+        now + Math.min(candidate.backoffNanos, last.retryNanos()),
+        then -> ask(candidate, arrivals, then)));
+    return true;
+  }
+
+  private void decide(Candidate candidate, Attempt attempt, Arrivals arrivals, long now) {
+    if (retries(candidate, attempt, arrivals, now)) {
+      return;
+    }
+    Batch batch = attempt.batch();
     withdraw(candidate);
     LogState log = logOf(candidate, now);
     if (log == null || log.isSettled(batch.number())) {
       return; // another batch of this number was quicker
     }
-    switch (result) {
-      case ACCEPT -> cache.accept(log, batch, candidate.holders, items.use(batch), now);
-      case UNJUDGED ->
-        cache.accept(log, batch, candidate.holders, CachedBatch.Use.SUBSCRIBERS, now);
-      case REJECT -> {
-        counters.add(GossipCounter.REJECTED);
-        cache.refuse(log, batch, true);
+    validator.count(attempt);
+    if (batch.verdicts().hasFailed()) {
+      cache.unjudged(batch, attempt.retryNanos() == 0);
+    }
+    if (attempt.isRefused()) {
+      cache.refuse(log, batch);
+      if (attempt.worst() == ValidationResult.REJECT && log.countRejection()) {
+        timers.add(new Timer(now + LogState.MUTE_NANOS, then -> {
+          log.unmute();
+          arrivals.isUnmuted(log, then);
+        }));
       }
-      case IGNORE -> {
-        counters.add(GossipCounter.IGNORED);
-        cache.refuse(log, batch, false);
-      }
-      case EXPIRED -> {
-        counters.add(GossipCounter.UNJUDGED);
-        log.lose(batch);
-      }
+    } else if (batch.verdicts().failedCount() == batch.count()) {
+      log.lose(batch);
+    } else {
+      boolean isUnvalidated = attempt.worst() == ValidationResult.UNJUDGED;
+      cache.accept(
+          log,
+          batch,
+          candidate.holders,
+          isUnvalidated ? CachedBatch.Use.SUBSCRIBERS : items.use(batch),
+          now);
     }
     cache.advanced(log);
   }
@@ -204,7 +271,23 @@ final class ValidationPipeline {
   private void withdraw(Candidate candidate) {
     candidates.computeIfPresent(
         candidate.id(), (same, all) -> all.remove(candidate) && all.isEmpty() ? null : all);
-    candidate.first().addValidating(-candidate.batch.size());
+    if (candidate.backoffNanos == 0) {
+      candidate.first().addValidating(-candidate.batch.size());
+    } else {
+      retryBytes -= candidate.retryCost();
+    }
+  }
+
+  /** Runs the retries that are due, and ends muting. */
+  void wake(long now) {
+    while (!timers.isEmpty() && now - timers.element().at >= 0) {
+      timers.remove().action.accept(now);
+    }
+  }
+
+  @Nullable
+  Long deadline() {
+    return timers.isEmpty() ? null : timers.element().at;
   }
 
   /** Ends the turn: starts signature checks up to the concurrency limit. */

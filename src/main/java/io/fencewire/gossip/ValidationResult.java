@@ -1,6 +1,6 @@
 package io.fencewire.gossip;
 
-/** The result of a request to a validator. */
+/** A validator's result for messages, from the best to the worst. */
 enum ValidationResult {
   /** The messages are valid, or their topic has no validator: deliver and forward them. */
   ACCEPT,
@@ -12,6 +12,17 @@ enum ValidationResult {
   IGNORE,
   /** Drop them. After several in a row their author is muted on this topic. */
   REJECT,
-  /** Drop them: the validator timed out. Subscribers get a gap. */
-  EXPIRED
+  /** No verdict: the validator has failed. */
+  FAILED,
+  /** No verdict: the validator timed out. */
+  EXPIRED;
+
+  boolean isAccepted() {
+    return this == ACCEPT || this == UNJUDGED;
+  }
+
+  /** Whether it is no verdict. */
+  boolean isOpen() {
+    return this == FAILED || this == EXPIRED;
+  }
 }

@@ -214,7 +214,9 @@ public record NodeOptions(
             gossip.form(),
             network.id(),
             gossip.linger(),
-            gossip.carry()),
+            gossip.carry(),
+            gossip.validationRetry(),
+            gossip.deduplicates()),
         new RefreshOptions(
             refresh.dialled(),
             refresh.interval(),
@@ -298,7 +300,9 @@ public record NodeOptions(
         server.profile().protocol() == ProtocolFamily.ALEO ? ItemFormat.ALEO : ItemFormat.PRIVATE,
         server.profile().genesis().slice(0, 32), // what comes behind it may differ
         all.get(OptionKeys.GOSSIP_LINGER),
-        all.get(OptionKeys.GOSSIP_EDGE));
+        all.get(OptionKeys.GOSSIP_EDGE),
+        all.get(OptionKeys.GOSSIP_VALIDATION_RETRY),
+        true);
   }
 
   private static RefreshOptions refresh(NodeSettings all, ServerOptions server) {

@@ -140,6 +140,11 @@ final class OptionKeys {
           + "subscribers"));
   static final OptionKey<Duration> GOSSIP_VALIDATION_TIMEOUT = key(
       "gossip.validationTimeout", duration(), GossipOptions.VALIDATE, "the timeout of a validator");
+  static final OptionKey<Duration> GOSSIP_VALIDATION_RETRY = key(
+      "gossip.validationRetry",
+      durationOrZero(),
+      GossipOptions.VALIDATION_RETRY,
+      "for how long a failed validator is retried before the message is a gap");
   static final OptionKey<Duration> GOSSIP_LINGER = key(
       "gossip.linger",
       durationOrZero(),

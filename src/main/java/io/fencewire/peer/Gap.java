@@ -9,7 +9,7 @@ package io.fencewire.peer;
 public record Gap(LogId log, long from, long to, Reason reason) {
   /** Why the messages are missing. */
   public enum Reason {
-    /** No node that was asked supplied them, or their validation timed out. */
+    /** No node that was asked supplied them, or their validator timed out or kept failing. */
     LOST,
     /** The subscriber was too slow: they were evicted before it read them. */
     TOO_LATE,

@@ -6,6 +6,6 @@ public enum Judgement {
   ACCEPT,
   /** Drop the message, without a penalty. */
   IGNORE,
-  /** Drop the message as invalid. An author that keeps publishing such messages is ignored. */
+  /** Drop the message as invalid. An author that keeps publishing such messages is throttled. */
   REJECT
 }

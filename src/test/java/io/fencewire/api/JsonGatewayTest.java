@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -194,6 +195,7 @@ class JsonGatewayTest {
 
   @Test
   void aValidatorInJsonJudges() throws Exception {
+    AtomicBoolean isFirst = new AtomicBoolean(true);
     connect();
     subscribe("beta");
     await(nodes
@@ -204,7 +206,9 @@ class JsonGatewayTest {
           String text = new String(Base64.getDecoder().decode(encoded), UTF_8);
           message.reply(
               text.equals("nonsense")
-                  ? new JsonArray().add("what?")
+                  ? isFirst.getAndSet(false)
+                      ? new JsonArray().add("what?")
+                      : new JsonObject().put("judgements", JsonArray.of("ignore"))
                   : new JsonObject().put("judgement", text));
         })
         .completion());

@@ -685,8 +685,8 @@ final class GossipWorld {
     }
 
     @Override
-    public void validate(Judge question, Answer<ValidationResult> answer) {
-      after(judgingNanos, () -> turn(() -> answer.take(validator.apply(question), now)));
+    public void validate(Judge question, Answer<List<ValidationResult>> answer) {
+      after(judgingNanos, () -> turn(() -> answer.take(List.of(validator.apply(question)), now)));
     }
 
     @Override
@@ -846,6 +846,12 @@ final class GossipWorld {
       }
       delays.add(node.wall + now / MILLI - batch.time());
       for (int i = 0; i < batch.count(); i++) {
+        if (batch.verdicts().isFailed(i)) {
+          gaps.add(new Gap(batch.log(), batch.first() + i, batch.first() + i, Gap.Reason.LOST));
+        }
+        if (!batch.verdicts().isAccepted(i)) {
+          continue;
+        }
         texts.add(new String(batch.message(i), StandardCharsets.UTF_8));
         numbers.computeIfAbsent(batch.log(), none -> new ArrayList<>()).add(batch.first() + i);
       }

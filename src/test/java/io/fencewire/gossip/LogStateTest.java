@@ -33,7 +33,7 @@ class LogStateTest {
     List<CachedBatch> cached = new ArrayList<>();
     for (int number = 1; number < 4 * LogState.WINDOW; number += 2) {
       cached.add(accept(log, batch(number)));
-      log.refuse(batch(number + 1), false);
+      log.refuse(batch(number + 1));
     }
     assertThat(log.refused(1, Long.MAX_VALUE)).hasSize(2 * LogState.WINDOW);
 
@@ -59,7 +59,7 @@ class LogStateTest {
 
     for (int number = 1; number < 10_000; number += 2) {
       accept(log, batch(number));
-      log.refuse(batch(number + 1), false);
+      log.refuse(batch(number + 1));
     }
 
     assertThat(log.refused(1, Long.MAX_VALUE)).hasSize(4_096);

@@ -64,7 +64,7 @@ class RepairSchedulerTest {
   @Test
   void aHoleThatNobodyLooksForDoesNotKeepTheNextStartWaitingForEver() {
     LogState earlier = new LogState(batch(1, 2), AUTHOR.peerId(), 0);
-    earlier.refuse(batch(1, 2), false); // and nobody has the first batch
+    earlier.refuse(batch(1, 2)); // and nobody has the first batch
     LogState later = new LogState(batch(2, 1), AUTHOR.peerId(), SECOND);
 
     assertThat(earlier.settled()).isLessThan(earlier.seen());

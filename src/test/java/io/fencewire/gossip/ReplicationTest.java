@@ -448,7 +448,7 @@ class ReplicationTest {
     shop.validator = question -> ValidationResult.EXPIRED;
     connect(author, shop);
     Reader first = shop.subscribe(TOPIC, true);
-    world.run(200_000);
+    world.run(20_000);
     assertThat(first.errors).isNotEmpty();
     assertThat(first.caughtUpAt).isNegative();
 

@@ -151,9 +151,16 @@ public sealed interface GossipCommand extends BusRecord {
   record Unsubscribe(long id) implements GossipCommand {}
 
   /**
-   * A validator's reply to a {@link ApplicationQuestion.Judge}: the worst result of all messages.
+   * A validator's reply to a {@link ApplicationQuestion.Judge}: a result for each message, or one for all.
+   *
+   * @param failed the indexes at which the validator has failed; their judgements mean nothing
    */
-  record Judged(Judgement judgement) implements GossipCommand {}
+  record Judged(List<Judgement> judgements, List<Long> failed) implements GossipCommand {
+    /** One judgement for all messages. */
+    public Judged(Judgement judgement) {
+      this(List.of(judgement), List.of());
+    }
+  }
 
   /**
    * Frames of the peer protocol from one gossip instance to another.

@@ -53,6 +53,7 @@ public final class Batch implements WireMessage {
   private final int begin;
   private final int[] ends;
   private final long age;
+  private final VerdictMask verdicts;
   private final @Nullable PeerId issuer;
 
   private Batch(byte[] bytes, long age) throws WireException {
@@ -60,6 +61,7 @@ public final class Batch implements WireMessage {
     in.part(SIGNATURE, "signature");
     this.bytes = bytes;
     this.age = age;
+    this.verdicts = VerdictMask.NONE;
     this.log = in.log();
     this.number = in.u64("number of the batch");
     this.first = in.u64("number of its first message");
@@ -88,7 +90,8 @@ public final class Batch implements WireMessage {
     in.end();
   }
 
-  private Batch(Batch other, byte[] bytes, long age) {
+  private Batch(Batch other, byte[] bytes, long age, VerdictMask verdicts) {
+    this.verdicts = verdicts;
     this.bytes = bytes;
     this.log = other.log;
     this.number = other.number;
@@ -149,7 +152,7 @@ public final class Batch implements WireMessage {
 
   /** A copy with its author's signature. */
   public Batch signedBy(Bytes network, Signer signer) {
-    Batch copy = new Batch(this, bytes.clone(), age);
+    Batch copy = new Batch(this, bytes.clone(), age, verdicts);
     signer.sign(digest(network)).copyTo(copy.bytes, 0);
     return copy;
   }
@@ -207,7 +210,17 @@ public final class Batch implements WireMessage {
 
   /** The same with another age. */
   public Batch aged(long millis) {
-    return new Batch(this, bytes, Math.min(millis, 0xffffffffL));
+    return new Batch(this, bytes, Math.min(millis, 0xffffffffL), verdicts);
+  }
+
+  /** Which messages no application of this node may get. It is not encoded, and such a batch is not forwarded. */
+  public VerdictMask verdicts() {
+    return verdicts;
+  }
+
+  /** The same with this node's verdicts. */
+  public Batch withVerdicts(VerdictMask mask) {
+    return mask.equals(verdicts) ? this : new Batch(this, bytes, age, mask);
   }
 
   /** The log it belongs to. */

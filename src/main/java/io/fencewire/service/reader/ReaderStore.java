@@ -277,7 +277,8 @@ final class ReaderStore {
         Letter.Reason.LATE, "it has arrived after its gap was reported", 0, late.isRetrying());
     for (int i = late.from(); i < batch.count(); i++) {
       MessageId id = new MessageId(log, batch.first() + i);
-      if (state.skipped().wasMissing(log, id.number())
+      if (batch.verdicts().isAccepted(i)
+          && state.skipped().wasMissing(log, id.number())
           && !add(new AddLetter(id, batch.time(), Bytes.wrap(batch.message(i)), status))) {
         return i;
       }

@@ -5,7 +5,9 @@ import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.BatchId;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.VerdictMask;
 import java.io.IOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -37,8 +39,41 @@ public interface BatchStore {
   record LogSummary(
       LogId log, String topic, long time, RangeSet batches, long nextMessage, long lastOrder) {}
 
-  /** A correctly signed batch that the validator has refused, and its message numbers. */
-  record RefusedBatch(LogId log, String topic, long number, long firstMessage, long nextMessage) {}
+  /**
+   * A correctly signed batch with refused messages.
+   *
+   * @param verdicts empty if the third release has saved it, which kept none for single messages
+   */
+  record RefusedBatch(
+      LogId log,
+      String topic,
+      long number,
+      long firstMessage,
+      long nextMessage,
+      VerdictMask verdicts) {
+    public static RefusedBatch of(Batch batch) {
+      return new RefusedBatch(
+          batch.log(),
+          batch.topic(),
+          batch.number(),
+          batch.first(),
+          batch.first() + batch.count(),
+          batch.verdicts());
+    }
+
+    public BatchId id() {
+      return new BatchId(log, number);
+    }
+
+    public int count() {
+      return (int) (nextMessage - firstMessage);
+    }
+
+    /** Whether it has accepted messages too. */
+    public boolean isMixed() {
+      return !verdicts.isEmpty() && verdicts.refusedCount() < count();
+    }
+  }
 
   /**
    * What the directory held at the start.
@@ -154,8 +189,11 @@ public interface BatchStore {
   /** Raises a floor. */
   void raiseFloor(LogId log, long number);
 
-  /** Persists that a batch was refused. The last 65,536 are retained. */
+  /** Persists verdicts: the last 65,536 on whole batches, and all on mixed ones, before the batch itself. */
   void addRefused(RefusedBatch batch);
+
+  /** Drops the verdicts on a mixed batch that has left the disk. */
+  void removeRefused(BatchId batch);
 
   /**
    * Reads a prefix of what is stored of each range, in the order of the ranges. Each range gets an

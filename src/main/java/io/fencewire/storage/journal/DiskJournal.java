@@ -7,6 +7,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.BatchId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.AddResult;
@@ -237,6 +238,11 @@ public final class DiskJournal implements BatchStore, Closeable {
   public void raiseFloor(LogId log, long number) {
     store.state.raiseFloor(log, Math.min(number, LogLocations.NUMBER_MAX));
     writer.markDirty();
+  }
+
+  @Override
+  public void removeRefused(BatchId batch) {
+    store.state.removeMixed(batch);
   }
 
   @Override

@@ -255,6 +255,10 @@ final class JournalWriter {
     store.evictAwaited();
     try {
       if (!work.group.isEmpty()) {
+        if (work.group.stream()
+            .anyMatch(one -> one.batch != null && !one.batch.verdicts().isEmpty())) {
+          store.state.save(); // else a crash could leave a refused message without its verdict
+        }
         files.put(work.group);
         recovered();
       }

@@ -2,9 +2,11 @@ package io.fencewire.storage.journal;
 
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.BatchId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.VerdictMask;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.journal.BatchStore.RefusedBatch;
 import java.io.IOException;
@@ -15,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /**
  * The store's id, its floors and its refused batches. Changes are appended to a file, which is
@@ -34,11 +37,13 @@ final class StateFile {
   private static final int ID = 1;
   private static final int FLOOR = 2;
   private static final int REFUSED = 3;
+  private static final int VERDICTS = 8;
 
   private final StorageDirectory disk;
   private final Object saving = new Object();
   private final Map<LogId, LogFloor> floors = new BoundedMap<>(FLOORS_MAX);
-  private final Map<RefusedBatch, Boolean> refused = new BoundedMap<>(REFUSED_MAX);
+  private final Map<BatchId, RefusedBatch> refused = new BoundedMap<>(REFUSED_MAX);
+  private final Map<BatchId, RefusedBatch> mixed = new LinkedHashMap<>(); // the caller limits them
   private ByteWriter unsaved = new ByteWriter(64);
   private long id;
   private long records;
@@ -84,7 +89,7 @@ final class StateFile {
       int kind = in.u8("kind");
       if (kind == ID) {
         id = in.u64("store");
-      } else if (kind == FLOOR || kind == REFUSED) {
+      } else if (kind == FLOOR || kind == REFUSED || kind == VERDICTS) {
         LogId log = in.log();
         long number = in.u64("batch");
         if (number < 1 || number > LogLocations.NUMBER_MAX) {
@@ -93,14 +98,13 @@ final class StateFile {
         if (kind == FLOOR) {
           putFloor(log, new LogFloor(number, in.remaining() > 0 ? in.u64("message") : 0));
         } else {
-          refused.put(
-              new RefusedBatch(
-                  log,
-                  TopicMessage.decode(in),
-                  number,
-                  in.u64("first message"),
-                  in.u64("next message")),
-              true);
+          put(new RefusedBatch(
+              log,
+              TopicMessage.decode(in),
+              number,
+              in.u64("first message"),
+              in.u64("next message"),
+              kind == VERDICTS ? VerdictMask.decode(in) : VerdictMask.NONE));
         }
       }
       return true;
@@ -142,11 +146,23 @@ final class StateFile {
   }
 
   synchronized List<RefusedBatch> refused() {
-    return List.copyOf(refused.keySet());
+    return Stream.concat(refused.values().stream(), mixed.values().stream()).toList();
+  }
+
+  private boolean put(RefusedBatch batch) {
+    if (batch.isMixed()) {
+      refused.remove(batch.id());
+    }
+    return !batch.equals((batch.isMixed() ? mixed : refused).put(batch.id(), batch));
+  }
+
+  /** The record stays in the file until the next compaction. */
+  synchronized void removeMixed(BatchId batch) {
+    mixed.remove(batch);
   }
 
   synchronized void addRefused(RefusedBatch batch) {
-    if (refused.put(batch, true) == null) {
+    if (put(batch)) {
       append(body(batch));
     }
   }
@@ -155,16 +171,21 @@ final class StateFile {
   synchronized void purge(String topic) {
     for (RefusedBatch batch : refused()) {
       if (batch.topic().equals(topic)) {
-        refused.remove(batch);
+        refused.remove(batch.id());
         putFloor(batch.log(), new LogFloor(batch.number(), batch.nextMessage() - 1));
         mustRewrite = true;
       }
     }
   }
 
+  /** The same for its mixed batches, once no file has them. */
+  synchronized void purgeMixed(BatchId batch) {
+    mustRewrite |= mixed.remove(batch) != null;
+  }
+
   private void append(ByteWriter body) {
     records++;
-    mustRewrite |= records > 2L * (floors.size() + refused.size()) + OUTDATED_MIN;
+    mustRewrite |= records > 2L * (floors.size() + refused.size() + mixed.size()) + OUTDATED_MIN;
     if (!mustRewrite) {
       frame(body, unsaved);
     }
@@ -179,9 +200,14 @@ final class StateFile {
   }
 
   private static ByteWriter body(RefusedBatch batch) {
-    ByteWriter out = body(REFUSED, batch.log(), batch.number());
+    ByteWriter out =
+        body(batch.verdicts().isEmpty() ? REFUSED : VERDICTS, batch.log(), batch.number());
     TopicMessage.encode(batch.topic(), out);
-    return out.u64(batch.firstMessage()).u64(batch.nextMessage());
+    out.u64(batch.firstMessage()).u64(batch.nextMessage());
+    if (!batch.verdicts().isEmpty()) {
+      batch.verdicts().encode(out);
+    }
+    return out;
   }
 
   private static void frame(ByteWriter body, ByteWriter out) {
@@ -235,7 +261,7 @@ final class StateFile {
     synchronized (this) {
       allFloors = new LinkedHashMap<>(floors);
       allRefused = refused();
-      records = (long) floors.size() + refused.size();
+      records = (long) floors.size() + refused.size() + mixed.size();
       unsaved = new ByteWriter(64);
       mustRewrite = false;
     }

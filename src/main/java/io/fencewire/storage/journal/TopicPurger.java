@@ -60,6 +60,10 @@ final class TopicPurger {
     }
     store.deleteRemoved();
     disk.fsyncDirectory();
+    store.state.refused().stream()
+        .filter(
+            one -> one.topic().equals(topic) && !store.index.batches(one.log()).has(one.number()))
+        .forEach(one -> store.state.purgeMixed(one.id()));
     store.state.save();
   }
 

@@ -99,7 +99,7 @@ final class AckServer {
       boolean needsFsync = false;
       boolean mayGetMore = false;
       for (AckQuery query : request.logs()) {
-        RangeSet asked = MessageRanges.toSet(query.messages());
+        RangeSet asked = served(query, MessageRanges.toSet(query.messages()));
         BatchStore disk = store.disk();
         LogIndex log = store.signedLog(query.log());
         if (request.mode() == AckMode.RECEIVED) {
@@ -156,8 +156,8 @@ final class AckServer {
     return new LogAck(
         isRetained(query),
         isFinal(query) && !isWriting,
-        MessageRanges.toList(query.log(), received(query), first),
-        MessageRanges.toList(query.log(), fsynced, first),
+        MessageRanges.toList(query.log(), served(query, received(query)), first),
+        MessageRanges.toList(query.log(), served(query, fsynced), first),
         disk != null && query.isConfirmation() ? retainedFrom(disk.floorOf(query.log())) : 0);
   }
 
@@ -165,6 +165,11 @@ final class AckServer {
     return floor.batch() > 0 && floor.message() == 0
         ? 0
         : Math.min(floor.message(), LogRange.NUMBER_MAX - 1) + 1;
+  }
+
+  /** A mixed batch is no copy, because no other node can get it from here. */
+  private RangeSet served(AckQuery query, RangeSet messages) {
+    return messages.minus(store.verdicts().messages(query.log()));
   }
 
   private boolean isRetained(AckQuery query) {
@@ -199,8 +204,7 @@ final class AckServer {
         expired = Math.max(expired, listing.tooOld());
       }
     }
-    return gossip.isMuted(log.id)
-        || (log.nextLacking(expired + 1) > query.lastBatch()
-            && (disk == null || log.stored.minus(log.onDisk).last() <= expired));
+    return log.nextLacking(expired + 1) > query.lastBatch()
+        && (disk == null || log.stored.minus(log.onDisk).last() <= expired);
   }
 }

@@ -2,6 +2,7 @@ package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage.AgedBatch;
 import io.fencewire.peer.PeerId;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +39,7 @@ final class FetchedBatchValidator {
       Consumer<Boolean> done) {
     this.gossip = gossip;
     this.from = from;
-    this.batches = batches;
+    this.batches = new ArrayList<>(batches);
     this.handler = handler;
     this.done = done;
   }
@@ -50,7 +51,10 @@ final class FetchedBatchValidator {
     }
     while (started < Math.min(batches.size(), handled + CONCURRENT_MAX)) {
       int index = started++;
-      gossip.validate(batches.get(index).batch(), from, validity -> validated(index, validity));
+      gossip.validate(batches.get(index).batch(), from, (judged, validity) -> {
+        batches.set(index, new AgedBatch(judged, batches.get(index).age()));
+        validated(index, validity);
+      });
     }
   }
 

@@ -33,6 +33,13 @@ final class GapRecoveryCursor extends StoreCursor {
   }
 
   @Override
+  void offer(LogIndex log, StoredBatch stored) {
+    if (!stored.batch().verdicts().hasFailed()) {
+      super.offer(log, stored);
+    }
+  }
+
+  @Override
   boolean needs(LogIndex log, long number) {
     return missing.has(log.id, number);
   }
@@ -43,7 +50,7 @@ final class GapRecoveryCursor extends StoreCursor {
     LogIndex log = track.log;
     long number = missing.next(log.id, 1);
     while (number != RangeSet.NONE) {
-      long available = nextAvailable(log, number);
+      long available = nextAvailable(log, log.skipUnjudged(number));
       if (available != number) {
         number = available == RangeSet.NONE ? RangeSet.NONE : missing.next(log.id, available);
       } else if (!log.stored.has(number) && log.refused.containsKey(number)) {

@@ -9,19 +9,21 @@ import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.RetentionClass;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** What replication needs of live gossip: its memory, its open repairs, and its validation. */
 public interface GossipView {
   /** The result of validating a fetched batch. */
   enum Validity {
+    /** It goes to the cursors, with its {@link Batch#verdicts}. */
     ACCEPTED,
-    /** It is correctly signed, and the validator has refused it. */
+    /** It is correctly signed, and the validator has refused all of it. */
     REFUSED,
     /** It is correctly signed, and was not valid under the policy. */
     DENIED,
     FORGED,
+    /** The validator has failed or timed out, and is to be retried. */
     TIMED_OUT
   }
 
@@ -43,9 +45,6 @@ public interface GossipView {
 
   /** Whether first peers are still connecting, or a repair that is older than this is open. */
   boolean isCatchingUp(long ageMillis);
-
-  /** Whether the validator has rejected this much of a log that it is ignored. */
-  boolean isMuted(LogId log);
 
   /** Whether a batch in memory only repeats transactions or solutions of another log. */
   boolean isRepeat(Batch batch);
@@ -78,9 +77,9 @@ public interface GossipView {
 
   /**
    * Checks the signature and calls the validator, as for a live batch. The result comes
-   * asynchronously.
+   * asynchronously, and the batch then has its verdicts.
    */
-  void validate(Batch batch, PeerId from, Consumer<Validity> result);
+  void validate(Batch batch, PeerId from, BiConsumer<Batch, Validity> result);
 
   /** A fetched batch of this log is on disk. */
   void stored(LogId log);

@@ -38,6 +38,12 @@ public final class LocalStore {
   private static final int REFUSED_MAX = 65_536;
   private static final int RECEIVED_RANGES_MAX = 1_024;
 
+  /** The backoff of batches at which the validator kept failing. */
+  private static final long REVALIDATE_MIN_MILLIS = 10_000;
+
+  private static final long REVALIDATE_MAX_MILLIS = 600_000;
+  private static final int UNJUDGED_RANGES_MAX = 1_024;
+
   /** Makes the order key of an evicted batch negative. */
   private static final long EVICTED_OFFSET = 1L << 60;
 
@@ -47,6 +53,7 @@ public final class LocalStore {
   private final PeerId self;
   private final Observer observer;
   private final ReadCache cache;
+  private final VerdictIndex verdicts;
   private final Map<String, TopicIndex> topics = new LinkedHashMap<>();
 
   // A listing may name a wrong topic. Only a signed batch binds a log to one.
@@ -64,6 +71,9 @@ public final class LocalStore {
     /** A new batch is in the store. */
     void added(LogIndex log, Batch batch);
 
+    /** Batches of a log are due for another validation. */
+    void retry(LogIndex log);
+
     /** A log has left the index. */
     void forgotten(LogIndex log);
   }
@@ -80,13 +90,26 @@ public final class LocalStore {
     this.self = self;
     this.observer = observer;
     this.cache = new ReadCache(clock, this);
+    this.verdicts = new VerdictIndex(clock, this);
   }
 
   /** Takes over what the directory holds. */
   void open(BatchStore folder, Inventory inventory) {
     disk = folder;
     inventory.logs().forEach(summary -> addStored(summary, summary.batches()));
-    inventory.refused().forEach(batch -> remember(batch, 0));
+    inventory.refused().forEach(this::restoreVerdicts);
+  }
+
+  private void restoreVerdicts(RefusedBatch batch) {
+    if (batch.verdicts().refusedCount() == batch.count()) {
+      remember(batch, 0);
+      return;
+    }
+    verdicts.restore(batch);
+    LogIndex log = signed.get(batch.log());
+    if (batch.isMixed() && log != null) {
+      log.markMixed(batch.number());
+    }
   }
 
   private void addStored(LogSummary summary, RangeSet batches) {
@@ -120,6 +143,10 @@ public final class LocalStore {
   @Nullable
   BatchStore disk() {
     return disk;
+  }
+
+  public VerdictIndex verdicts() {
+    return verdicts;
   }
 
   ReadCache cache() {
@@ -261,8 +288,10 @@ public final class LocalStore {
           applyRemovals();
           Authorizer authorizer =
               gossip.authorizer(); // the policy may have changed during the read
-          result.accept(
-              batches.stream().filter(one -> !authorizer.isVoid(one.batch())).toList());
+          result.accept(batches.stream()
+              .filter(one -> !authorizer.isVoid(one.batch()))
+              .map(one -> new StoredBatch(verdicts.apply(one.batch()), one.age(), one.order()))
+              .toList());
         },
         failure);
   }
@@ -277,7 +306,7 @@ public final class LocalStore {
   public long addLive(Batch batch, RetentionClass retentionClass, boolean isExposed) {
     applyRemovals();
     LogIndex log = prove(batch);
-    if (log == null) {
+    if (log == null || batch.verdicts().hasFailed()) {
       return 0;
     }
     long order = disk != null && batch.number() <= floor(log)
@@ -294,7 +323,8 @@ public final class LocalStore {
 
   private long writeNew(LogIndex log, Batch batch, RetentionClass retentionClass) {
     long order = log.topic.nextOrder(port.wallMillis(), batch.age());
-    if (disk != null
+    if (verdicts.save(batch)
+        && disk != null
         && !log.onDisk.has(batch.number())
         && disk.addLive(batch, order, retentionClass, isOwn(log))) {
       log.onDisk.add(batch.number());
@@ -309,7 +339,8 @@ public final class LocalStore {
   private long writeEvicted(BatchStore folder, LogIndex log, Batch batch, long age) {
     long order = publishOrder(age);
     RetentionClass retentionClass = gossip.retentionClass(batch.topic());
-    if (log.topic.cursors.isEmpty()
+    if (!verdicts.save(batch)
+        || log.topic.cursors.isEmpty()
         || folder.addIfSpare(new StoredBatch(batch, age, order), retentionClass)
             != AddResult.STORED) {
       return order - EVICTED_OFFSET;
@@ -338,6 +369,9 @@ public final class LocalStore {
   }
 
   private void add(LogIndex log, Batch batch) {
+    if (!batch.verdicts().isEmpty()) {
+      log.markMixed(batch.number());
+    }
     RangeSet received = Objects.requireNonNullElseGet(log.received, RangeSet::new);
     log.received = received;
     received.add(batch.first(), batch.first() + batch.count() - 1);
@@ -355,6 +389,9 @@ public final class LocalStore {
         disk != null && number != RangeSet.NONE;
         number = unwritten.next(number + 1)) {
       StoredBatch held = inMemory(log.id, number);
+      if (held != null && !verdicts.save(held.batch())) {
+        continue;
+      }
       if (held == null
           || !disk.addLive(
               held.batch(), held.order(), gossip.retentionClass(log.topic.name), false)) {
@@ -378,12 +415,16 @@ public final class LocalStore {
     if (log == null || log.stored.has(batch.number())) {
       return AddResult.STORED;
     }
+    if (batch.verdicts().hasFailed()) {
+      addUnjudged(batch, fetched.age(), true);
+      return AddResult.STORED; // the replica and the disk are not at fault
+    }
     boolean wasEvicted = batch.number() <= floor(log); // then it is no new arrival
     long order = wasEvicted
         ? publishOrder(fetched.age())
         : log.topic.nextOrder(port.wallMillis(), fetched.age());
     StoredBatch stored = new StoredBatch(batch, fetched.age(), order);
-    AddResult result = disk == null
+    AddResult result = !verdicts.save(batch) || disk == null
         ? AddResult.TOO_OLD
         : wasEvicted || isOnlyForReading(disk, log, stored)
             ? disk.addIfSpare(stored, gossip.retentionClass(batch.topic()))
@@ -401,10 +442,49 @@ public final class LocalStore {
     return result;
   }
 
+  /**
+   * A message of this batch has no verdict, so nothing of it is saved.
+   *
+   * @param isFinal whether its retry time is over. Cursors then get it as it is, and the background tries it again later
+   */
+  public void addUnjudged(Batch batch, long age, boolean isFinal) {
+    LogIndex log = prove(batch);
+    if (log == null || log.stored.has(batch.number())) {
+      return;
+    }
+    if (isFinal) {
+      deferValidation(log, batch.number());
+      StoredBatch offered =
+          new StoredBatch(batch, age, log.topic.nextOrder(port.wallMillis(), age));
+      log.topic.cursors.forEach(cursor -> cursor.offer(log, offered));
+    }
+    log.holeTick = clock.tick();
+    touch(log);
+  }
+
+  private void deferValidation(LogIndex log, long number) {
+    RangeSet numbers = log.unjudged;
+    if (numbers == null) {
+      numbers = new RangeSet();
+      log.unjudged = numbers;
+      log.unjudgedMillis =
+          Math.min(REVALIDATE_MAX_MILLIS, Math.max(REVALIDATE_MIN_MILLIS, 2 * log.unjudgedMillis));
+      clock
+          .task(() -> {
+            log.unjudged = null;
+            observer.retry(log);
+            touch(log);
+          })
+          .after(log.unjudgedMillis);
+    }
+    numbers.add(
+        numbers.rangeCount() < UNJUDGED_RANGES_MAX ? number : Math.min(number, numbers.last()),
+        number);
+  }
+
   /** Remembers the validator's verdict on a correctly signed batch. */
   public void refuse(Batch batch) {
-    RefusedBatch refused = new RefusedBatch(
-        batch.log(), batch.topic(), batch.number(), batch.first(), batch.first() + batch.count());
+    RefusedBatch refused = RefusedBatch.of(batch);
     if (remember(refused, batch.time()) && disk != null) {
       disk.addRefused(refused);
     }
@@ -566,9 +646,15 @@ public final class LocalStore {
 
   private void removeUnlessHeld(LogIndex log, long from, long to) {
     log.stored.remove(from, to);
+    if (log.mixed != null) {
+      log.mixed.remove(from, to);
+    }
     StoredBatch held = gossip.heldFrom(log.id, from);
     while (held != null && held.batch().number() <= to) {
       log.stored.add(held.batch().number());
+      if (!held.batch().verdicts().isEmpty()) {
+        log.markMixed(held.batch().number());
+      }
       held = gossip.heldFrom(log.id, held.batch().number() + 1);
     }
   }

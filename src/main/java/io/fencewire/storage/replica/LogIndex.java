@@ -38,6 +38,17 @@ final class LogIndex {
   /** Most logs have none, and share the empty map. */
   NavigableMap<Long, RefusedBatch> refused = Collections.emptyNavigableMap();
 
+  /** The stored batches with refused messages, which no other node gets. Null for none. */
+  @Nullable
+  RangeSet mixed;
+
+  /** The batches at which the validator kept failing, until the background tries them again. Null for none. */
+  @Nullable
+  RangeSet unjudged;
+
+  /** The last wait for that. */
+  long unjudgedMillis;
+
   final List<Listing> listings = new ArrayList<>(0);
 
   /** The highest correctly signed batch that was here, and the message number after it. */
@@ -118,8 +129,8 @@ final class LogIndex {
     return new Position(id, highest + 1, nextMessage);
   }
 
-  /** The same before the refused batches at the end. No reader acknowledges those. */
-  Position deliverableEnd() {
+  /** The same before the refused messages at the end. No reader acknowledges those. */
+  Position deliverableEnd(VerdictIndex verdicts) {
     long batch = highest + 1;
     long message = nextMessage;
     for (RefusedBatch last : refused.descendingMap().values()) {
@@ -129,7 +140,22 @@ final class LogIndex {
       batch = last.number();
       message = last.firstMessage();
     }
-    return new Position(id, batch, message);
+    return new Position(id, batch, message - verdicts.refusedTail(id, batch - 1));
+  }
+
+  void markMixed(long number) {
+    mixed = Objects.requireNonNullElseGet(mixed, RangeSet::new);
+    mixed.add(number);
+  }
+
+  /** The batches that another store may pull. The caller must not change the result. */
+  RangeSet served(boolean isToOwnJvm) {
+    return mixed == null || isToOwnJvm ? stored : stored.minus(mixed);
+  }
+
+  /** The first batch from this one on that does not wait for another validation. */
+  long skipUnjudged(long from) {
+    return unjudged == null ? from : unjudged.nextAbsent(from);
   }
 
   /** The first batch from this one on that is stored or was refused. */
@@ -192,6 +218,9 @@ final class LogIndex {
     RangeSet missing = listed();
     missing.remove(0, from - 1);
     missing.removeAll(stored);
+    if (unjudged != null) {
+      missing.removeAll(unjudged);
+    }
     refused.keySet().forEach(number -> missing.remove(number, number));
     return missing.count();
   }

@@ -154,15 +154,14 @@ final class PullScheduler {
   }
 
   private List<LogRange> lacking(LogIndex log, LogIndex.Listing listing, int max) {
-    if (listing.table() != null
-        || gossip.isMuted(log.id)
-        || !(gossip.wants(log.topic.name) || store.isOwn(log))) {
+    if (listing.table() != null || !(gossip.wants(log.topic.name) || store.isOwn(log))) {
+
       return List.of();
     }
     List<LogRange> ranges = new ArrayList<>(0);
     long from = listing.ranges().next(Math.max(store.floor(log), listing.tooOld()) + 1);
     while (from != RangeSet.NONE && ranges.size() < max) {
-      long next = log.nextLacking(from);
+      long next = log.nextLacking(log.skipUnjudged(from));
       if (next == from) {
         next = Math.min(listing.ranges().nextAbsent(from), log.nextLocal(from));
         ranges.add(new LogRange(log.id, from, next - 1));

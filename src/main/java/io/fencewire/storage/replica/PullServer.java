@@ -2,19 +2,24 @@ package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AgedBatch;
+import io.fencewire.bus.message.SyncMessage.Compaction;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.PullReply;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.Budget;
 import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -90,8 +95,43 @@ final class PullServer {
           given.batches().stream().mapToLong(one -> one.batch().size()).sum(), clock.now() * MILLI);
     }
     reads--;
-    pull.reply.accept(reply);
+    pull.reply.accept(reply instanceof PullReply all ? withVerdicts(all, pull) : reply);
     task.soon();
+  }
+
+  /** Another JVM gets a mixed batch with its verdicts. For another node it is absent, also from a table. */
+  private PullReply withVerdicts(PullReply all, QueuedPull pull) {
+    List<AgedBatch> batches = new ArrayList<>();
+    List<Bytes> masks = new ArrayList<>();
+    RangeMap<LogId> withheld = new RangeMap<>();
+    Compaction compaction = all.compaction();
+    for (int i = 0; i < all.batches().size(); i++) {
+      Batch batch = store.verdicts().apply(all.batches().get(i).batch());
+      if (pull.from.isOwnJvm() || batch.verdicts().isEmpty()) {
+        batches.add(new AgedBatch(batch, all.batches().get(i).age()));
+        masks.add(compaction == null ? Bytes.EMPTY : compaction.masks().get(i));
+      } else {
+        withheld.add(LogRange.of(batch));
+      }
+    }
+    if (withheld.isEmpty()) {
+      return new PullReply(batches, all.absent(), all.omitted(), compaction);
+    }
+    all.absent().forEach(withheld::add);
+    LogId first = pull.request.ranges().get(0).log();
+    return new PullReply(
+        batches,
+        limit(withheld.list(LogRange::new), first),
+        limit(RangeMap.of(all.omitted()).without(withheld, LogRange::new), first),
+        compaction == null ? null : new Compaction(compaction.horizon(), masks));
+  }
+
+  /** A reply must account for the start of the first log. The rest can be asked for again. */
+  private static List<LogRange> limit(List<LogRange> ranges, LogId first) {
+    return ranges.stream()
+        .sorted(Comparator.comparing(range -> !range.log().equals(first)))
+        .limit(SyncMessage.RANGES_MAX / 2)
+        .toList();
   }
 
   private void readLogs(PullRequest request, Consumer<SyncReply> reply) {

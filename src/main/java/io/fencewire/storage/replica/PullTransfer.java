@@ -375,8 +375,10 @@ final class PullTransfer {
     }
     if (validity == GossipView.Validity.TIMED_OUT) {
       timedOut.add(log.id);
-      port.report("validate a fetched batch", "the validator of '" + batch.topic() + "' timed out");
-      log.topic.report("the validator timed out; validation is retried");
+      port.report(
+          "validate a fetched batch",
+          "the validator of '" + batch.topic() + "' timed out or failed");
+      log.topic.report("the validator timed out or failed; validation is retried");
       return false;
     }
     bytes += batch.size();

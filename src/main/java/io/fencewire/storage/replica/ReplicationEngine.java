@@ -150,6 +150,11 @@ public final class ReplicationEngine {
     }
 
     @Override
+    public void retry(LogIndex log) {
+      pulls.check(log);
+    }
+
+    @Override
     public void forgotten(LogIndex log) {
       catalog.remove(log);
       pulls.forget(log);
@@ -284,7 +289,7 @@ public final class ReplicationEngine {
     } else if (message instanceof AskEnds ask) {
       reply.accept(ends(ask.topic(), LogIndex::end));
     } else if (message instanceof AskDeliverableEnds ask) {
-      reply.accept(ends(ask.topic(), LogIndex::deliverableEnd));
+      reply.accept(ends(ask.topic(), log -> log.deliverableEnd(store.verdicts())));
     }
   }
 
@@ -311,7 +316,7 @@ public final class ReplicationEngine {
       needsReplicas |= from.isOwnJvm();
       updateActive();
       Predicate<LogIndex> isWanted = logFilter(from.peer(), list.topics());
-      CatalogPage page = catalog.page(list, isWanted);
+      CatalogPage page = catalog.page(list, isWanted, from.isOwnJvm());
       if (page.next() == 0) {
         notifier.watch(from, isWanted);
       }

@@ -77,7 +77,7 @@ final class StoreCatalog {
   }
 
   /** Pages follow the order of creation, so a listing ends also under constant publishing. */
-  CatalogPage page(CatalogRequest request, Predicate<LogIndex> isWanted) {
+  CatalogPage page(CatalogRequest request, Predicate<LogIndex> isWanted, boolean isToOwnJvm) {
     long since = request.epoch() == epoch ? request.sequence() : 0;
     long after = request.epoch() == epoch ? request.after() : 0;
     markListed();
@@ -86,7 +86,7 @@ final class StoreCatalog {
     long last = 0;
     for (LogIndex log : candidates(since, after)) {
       if (log.sequence > since && log.createdTick > after && isWanted.test(log)) {
-        List<CatalogEntry> next = entries(log, since > 0);
+        List<CatalogEntry> next = entries(log, log.served(isToOwnJvm), since > 0);
         if (entries.size() + next.size() > SyncMessage.PAGE_ENTRIES || ranges > PAGE_RANGES) {
           return page(last, entries);
         }
@@ -120,15 +120,15 @@ final class StoreCatalog {
     return page(
         0,
         logs.stream()
-            .filter(log -> !log.stored.isEmpty())
-            .map(log -> entry(log, null, 0, log.stored, SyncMessage.RANGES_MAX))
+            .filter(log -> !log.served(false).isEmpty())
+            .map(log -> entry(log, null, 0, log.served(false), SyncMessage.RANGES_MAX))
             .toList());
   }
 
-  private static List<CatalogEntry> entries(LogIndex log, boolean withEmpty) {
+  private static List<CatalogEntry> entries(LogIndex log, RangeSet served, boolean withEmpty) {
     List<CatalogEntry> entries = new ArrayList<>(1);
-    if (withEmpty || !log.stored.isEmpty()) {
-      entries.add(entry(log, null, 0, log.stored, LOG_RANGES_MAX));
+    if (withEmpty || !served.isEmpty()) {
+      entries.add(entry(log, null, 0, served, LOG_RANGES_MAX));
     }
     Set<String> names = new HashSet<>();
     List<TableCursor> tables = new ArrayList<>(log.topic.tables());

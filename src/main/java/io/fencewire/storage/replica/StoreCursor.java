@@ -297,9 +297,7 @@ abstract class StoreCursor {
   /** The first batch from this one on that is here, was refused, or is listed. */
   long nextAvailable(LogIndex log, long from) {
     long local = Math.min(log.nextLocal(from), buffer.next(log.id, from));
-    return local == from || node.gossip().isMuted(log.id)
-        ? local
-        : Math.min(local, log.nextListed(from));
+    return local == from ? local : Math.min(local, log.nextListed(from));
   }
 
   /** Returns the first batch of a range, or has the range read or fetched and returns null. */
@@ -348,8 +346,7 @@ abstract class StoreCursor {
     for (LogIndex.Listing listing : track.log.listings) {
       if (listing.table() == null
           && !listing.replica().isDown()
-          && listing.ranges().has(number)
-          && !node.gossip().isMuted(track.log.id)) {
+          && listing.ranges().has(number)) {
         demand(track, number, RangeSet.NONE);
         return true;
       }

@@ -365,8 +365,7 @@ final class TableCursor extends StoreCursor {
       LogIndex log, LogIndex.Listing listing, RangeSet except, int max) {
     if (!name.equals(listing.table())
         || (except.nextAbsent(1) > listing.ranges().last()
-            && of(log.id).suspects.isEmpty())
-        || node.gossip().isMuted(log.id)) {
+            && of(log.id).suspects.isEmpty())) {
       return List.of();
     }
     RangeSet merged = merged(log, listing);
@@ -418,6 +417,9 @@ final class TableCursor extends StoreCursor {
 
   /** Takes a validated batch from another node's table. */
   void merge(LogIndex log, Batch batch, FromSnapshot source) {
+    if (!batch.verdicts().hasFailed()) {
+      node.store().verdicts().save(batch); // so that the table does not serve it
+    }
     if (needs(log, batch.number()) || of(log.id).suspects.has(batch.number())) {
       markApplied(log, batch.number());
       send(Delivery.Part.ofBatch(batch, source));

@@ -261,6 +261,7 @@ public final class TableReplica {
             .filter(one -> one.batch().time() > horizon.time()
                 || one.marks().size() == one.batch().count())
             .map(Kept::batch)
+            .filter(batch -> batch.verdicts().isEmpty())
             .toList();
   }
 

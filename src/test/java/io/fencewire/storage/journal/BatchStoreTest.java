@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.common.RangeSet;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.VerdictMask;
 import io.fencewire.storage.journal.BatchStore.AddResult;
 import io.fencewire.storage.journal.BatchStore.Inventory;
 import io.fencewire.storage.journal.BatchStore.RefusedBatch;
@@ -204,7 +205,7 @@ class BatchStoreTest {
   void floorsVerdictsAndTheIdSurviveAPowerCutInABoundedFile() throws IOException {
     StoreFixture store = new StoreFixture(MIB);
     long id = store.journal.inventory().store();
-    RefusedBatch refused = new RefusedBatch(log(2), "topic 1", 3, 5, 7);
+    RefusedBatch refused = new RefusedBatch(log(2), "topic 1", 3, 5, 7, VerdictMask.NONE);
     store.journal.addRefused(refused);
     for (int floor = 1; floor <= 20_000; floor++) {
       store.journal.raiseFloor(log(1), floor);
@@ -251,7 +252,7 @@ class BatchStoreTest {
     assertThat(store.read(2)).map(StoredBatch::order).containsExactly(1L, 2L);
     assertThat(store.journal.floor(log(3))).isEqualTo(5);
     assertThat(store.journal.inventory().refused())
-        .containsExactly(new RefusedBatch(log(1), "topic 0", 3, 5, 7));
+        .containsExactly(new RefusedBatch(log(1), "topic 0", 3, 5, 7, VerdictMask.NONE));
   }
 
   @Test

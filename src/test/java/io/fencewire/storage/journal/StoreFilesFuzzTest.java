@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.fencewire.fuzz.Allocation;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.VerdictMask;
 import io.fencewire.storage.journal.BatchStore.RefusedBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -88,7 +89,7 @@ class StoreFilesFuzzTest {
     store.live(1, 1, 2, RetentionClass.WANTED);
     store.live(1, 4, 4, RetentionClass.WANTED);
     store.journal.raiseFloor(log(2), 5);
-    store.journal.addRefused(new RefusedBatch(log(1), "topic 0", 3, 5, 7));
+    store.journal.addRefused(new RefusedBatch(log(1), "topic 0", 3, 5, 7, VerdictMask.NONE));
     store.journal.close();
     return store;
   }
