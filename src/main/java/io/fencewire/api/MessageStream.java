@@ -31,6 +31,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.streams.ReadStream;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
@@ -43,6 +44,8 @@ import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A subscription to one topic, or a replay of it. Messages come without duplicates, and in order
@@ -51,6 +54,8 @@ import org.jspecify.annotations.Nullable;
  * handlers run on the context that created it.
  */
 public final class MessageStream<T> implements ReadStream<Message<T>> {
+  private static final Logger LOG = LoggerFactory.getLogger(MessageStream.class);
+
   /** Queued after the last message of a replay's history. */
   private static final Object ALL = new Object();
 
@@ -71,6 +76,9 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private final UndeployHook hook;
   private final Map<LogId, Position> positions;
   private final Map<LogId, Position> starts = new BoundedMap<>(REPLAY_LOGS_MAX);
+
+  // For a live subscription: the first message of each log that it has had, or had a gap for.
+  private final Map<LogId, Long> firsts = new BoundedMap<>(REMEMBERED_MAX);
   private final DispatchQueue<Object> waiting;
   private final Consumer<Runnable> nextTask;
 
@@ -182,7 +190,13 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         items.clear();
       }
     }
-    List<Position> offsets = List.copyOf(positions.values());
+    List<Position> offsets = new ArrayList<>();
+    firsts.forEach((log, first) -> {
+      if (first > 1 && positions.containsKey(log)) {
+        offsets.add(new Position(log, 1, first));
+      }
+    });
+    offsets.addAll(positions.values());
     if (from == null) {
       return Subscribe.live(id, attempt, bus.jvm(), topic, offsets, begun, credit);
     }
@@ -244,6 +258,14 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private void take(Gap gap, @Nullable LogRange batches) {
     LogId log = gap.log();
     Position before = positions.getOrDefault(log, starts.get(log));
+    if (from == null) {
+      long start = firsts.getOrDefault(log, 0L);
+      firsts.merge(log, gap.from(), Math::min);
+      if (gap.to() < start) { // the log's start has turned up after later messages
+        waiting.add(new WaitingGap(gap, 1, null));
+        return;
+      }
+    }
     long first = Math.max(gap.from(), firstWanted(log, before));
     if (first > gap.to()) {
       return;
@@ -282,6 +304,9 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     if (before != null && batch.number() < before.batch()) {
       feed.took(batch.size());
       return; // a duplicate from another instance
+    }
+    if (before == null && from == null) {
+      firsts.merge(batch.log(), batch.first(), Math::min);
     }
     int last = batch.count() - 1;
     long first = firstWanted(batch.log(), before != null ? before : starts.get(batch.log()));
@@ -415,6 +440,12 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       batch = lost.batch;
       gapBatches = lost.batches;
       VertxInternals.dispatch(context, lost.gap, gapHandler);
+    } else if (next instanceof WaitingGap lost) {
+      LOG.warn(
+          "{}: a stream of '{}' has no gapHandler, and has missed {}",
+          bus.addresses().node(),
+          topic,
+          lost.gap);
     }
   }
 
@@ -465,7 +496,9 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   }
 
   /**
-   * Sets the handler for gaps: messages that will not be delivered. Called in the author's order.
+   * Sets the handler for gaps: messages that will not be delivered. Called in the author's order,
+   * except for the start of a log that reaches a subscriber's node after later messages. Without a
+   * handler, gaps are logged.
    */
   public MessageStream<T> gapHandler(@Nullable Handler<Gap> taker) {
     return inTurn(() -> gapHandler = taker);

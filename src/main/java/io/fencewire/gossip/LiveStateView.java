@@ -152,4 +152,13 @@ final class LiveStateView implements GossipView {
   public void stored(LogId id) {
     engine.subscriptions().stored(id);
   }
+
+  @Override
+  public void added(Batch batch, boolean isFetched) {
+    if (isFetched) {
+      logs.fetched(batch, writer.self(), engine.now());
+      stored(batch.log());
+    }
+    engine.subscriptions().added(batch, engine.now());
+  }
 }

@@ -5,6 +5,7 @@ import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
+import io.fencewire.gossip.LogState.Arrival;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
@@ -23,7 +24,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One subscriber of live messages. It gets each log in its author's order, with backpressure, and a
- * gap for what it has missed.
+ * gap for what it has missed. It is owed every batch that was published after it began and reaches
+ * the store, by gossip or by replication. That is decided on arrival, without the wall clock.
  */
 final class LiveSubscription {
   /** Logs whose offsets are kept: more than exist at a time. */
@@ -40,7 +42,7 @@ final class LiveSubscription {
 
   /**
    * Starts with what was published since its first request; in logs that it has read before, at the
-   * offset that it gives.
+   * offset that it gives. Of two offsets in one log, the first is where it began.
    *
    * @param cache the batch cache
    * @param present the logs of its topic
@@ -64,7 +66,10 @@ final class LiveSubscription {
     this.since = asked.begunAt(now);
     this.joinTracker = joinTracker;
     for (Position position : asked.positions()) {
-      offsets.put(position.log(), new Offset(position.batch(), position.message()));
+      Offset offset = new Offset(position.batch(), position.message());
+      Offset start = offsets.put(position.log(), offset);
+      offset.first = start == null ? 1 : start.message;
+      offset.hasBegun = true;
     }
     Map<LogId, Long> first = new HashMap<>();
     present.forEach(log -> first.put(log.id(), log.settled() + 1));
@@ -78,7 +83,19 @@ final class LiveSubscription {
       long next = Objects.requireNonNull(first.get(log.id()));
       Offset offset = new Offset(next, 0);
       offset.skipped = next > log.settled() ? log.nextMessage() : 0;
+      offset.hasBegun = true;
       offsets.putIfAbsent(log.id(), offset);
+      expectUncached(log, offset);
+    }
+  }
+
+  /** New batches may have passed the cache before this attempt. In doubt, older ones are in the gap. */
+  private void expectUncached(LogState log, Offset start) {
+    Arrival last = log.lastUncached();
+    Arrival lowest = log.lowest();
+    if (last != null && lowest != null && isNew(last)) {
+      start.skipped = lowest.nextMessage();
+      expect(log.id(), last);
     }
   }
 
@@ -90,11 +107,34 @@ final class LiveSubscription {
     // Before it starts: the first message that may be new for it; 0 if that is not known.
     private long skipped;
 
+    // The first message that it was told of, and the lowest batch that it is owed.
+    private long first;
+    private @Nullable Arrival owed;
+
+    // Whether the author's earlier logs have let it begin.
+    private boolean hasBegun;
+
+    // Up to this batch, it no longer waits for holes.
+    private long givenUp;
+    private @Nullable Hole hole;
+
     private Offset(long batch, long message) {
       this.batch = batch;
       this.message = message;
     }
+
+    private void startAt(long number) {
+      message = skipped == 0 ? number : Math.min(skipped, number);
+      first = message;
+    }
+
+    private long settled(LogState log) {
+      return Math.max(givenUp, log.settledFrom(batch));
+    }
   }
+
+  /** A missing batch that gossip does not repair, and the last stored one when the wait began. */
+  private record Hole(long batch, long end, long since) {}
 
   String topic() {
     return asked.topic();
@@ -102,7 +142,8 @@ final class LiveSubscription {
 
   /** Whether it has read in this log before. */
   boolean hasBegun(LogState log) {
-    return offsets.containsKey(log.id());
+    Offset offset = offsets.get(log.id());
+    return offset != null && offset.hasBegun;
   }
 
   /** Whether the author's earlier logs are too old for this subscriber. */
@@ -110,11 +151,41 @@ final class LiveSubscription {
     return log.begunAt() - since <= 0;
   }
 
-  /** Whether it has read all of this log that is settled. */
+  /** Whether it has read all of this log that is settled or fetched. */
   boolean isAtEnd(LogState log) {
     Offset offset = offsets.get(log.id());
     long next = offset == null ? 1 : offset.batch;
-    return next > log.settledFrom(next);
+    return next > log.settledFrom(next) && (offset == null || next > uncachedEnd(log, offset));
+  }
+
+  /** The last batch outside the cache that it has to reach; 0 if there is none. */
+  private long uncachedEnd(LogState log, Offset offset) {
+    Arrival last = log.lastUncached();
+    return last == null
+            || last.nextMessage() <= offset.message
+            || (offset.message == 0 && offset.owed == null)
+        ? 0
+        : Math.min(last.batch(), store.highest(log.id()));
+  }
+
+  /** Whether a missing batch keeps it from one that has been stored. */
+  boolean isAtHole(LogState log) {
+    Offset offset = offset(log.id());
+    return offset.batch <= uncachedEnd(log, offset)
+        && hasCredit()
+        && (offset.message == 0 || store.nextOnDisk(log.id(), offset.batch) != offset.batch);
+  }
+
+  /** Gives up a hole that replication has not filled in time. */
+  void awaitHole(LogState log, long now) {
+    Offset offset = offset(log.id());
+    Hole hole = offset.hole;
+    if (hole == null || hole.batch != offset.batch) {
+      offset.hole = new Hole(offset.batch, uncachedEnd(log, offset), now);
+    } else if (now - hole.since >= RepairScheduler.LOST_NANOS) {
+      offset.givenUp = Math.min(hole.end, uncachedEnd(log, offset));
+      offset.hole = null;
+    }
   }
 
   /** The first batch of a log that it may need. */
@@ -141,10 +212,31 @@ final class LiveSubscription {
     return disk;
   }
 
-  /** The log's lowest batch, if that is newer than the subscription. From there on, a loss is a gap. */
-  private LogState.@Nullable Arrival firstOwed(LogState log) {
-    LogState.Arrival lowest = log.lowest();
-    return lowest != null && lowest.publishedAt() - since > 0 ? lowest : null;
+  private Offset offset(LogId log) {
+    Offset offset = offsets.get(log);
+    if (offset == null) {
+      offset = new Offset(1, 0);
+      offsets.put(log, offset);
+    }
+    return offset;
+  }
+
+  private boolean isNew(Arrival arrival) {
+    return arrival.publishedAt() - since > 0;
+  }
+
+  /** If this batch is newer than the subscription, every loss from there on is a gap. */
+  void expect(LogId log, @Nullable Arrival arrival) {
+    if (arrival == null || !isNew(arrival)) {
+      return;
+    }
+    Offset offset = offset(log);
+    if (offset.owed == null || arrival.batch() < offset.owed.batch()) {
+      offset.owed = arrival;
+      if (offset.message == 0) {
+        offset.batch = Math.min(offset.batch, arrival.batch());
+      }
+    }
   }
 
   /** Starts on a log. If it has read the author's previous run, all of this one is expected. */
@@ -152,20 +244,24 @@ final class LiveSubscription {
     Offset before = previous != null && LogRunNumber.isEarlier(previous.id(), log.id())
         ? offsets.get(previous.id())
         : null;
-    Offset offset = new Offset(1, 0);
+    Offset offset = offset(log.id());
     offset.skipped = before != null && before.message != 0 ? 1 : 0;
-    offsets.put(log.id(), offset);
+    offset.hasBegun = true;
   }
 
   /** Reads on in a log that it has begun, as far as that is settled and there is credit. */
   void read(LogState log) {
-    Offset offset = Objects.requireNonNull(offsets.get(log.id()));
-    LogState.Arrival owed = firstOwed(log);
-    long settled = log.settledFrom(offset.batch);
+    expect(log.id(), log.lowest());
+    Offset offset = offset(log.id());
+    Arrival owed = offset.owed;
+    if (owed != null && owed.message() < offset.first && hasCredit()) { // too late for their turn
+      add(Part.ofGap(new Gap(log.id(), owed.message(), offset.first - 1, Gap.Reason.LOST)));
+      offset.first = owed.message();
+    }
+    long settled = offset.settled(log);
     while (hasCredit()) {
       if (offset.message == 0 && owed != null && offset.batch == owed.batch()) {
-        offset.message =
-            offset.skipped == 0 ? owed.message() : Math.min(offset.skipped, owed.message());
+        offset.startAt(owed.message());
       }
       CachedBatch entry = log.heldFrom(offset.batch);
       long held = entry == null ? RangeSet.NONE : entry.number();
@@ -180,6 +276,7 @@ final class LiveSubscription {
         continue;
       }
       if (offset.batch > settled) {
+        reportEvictedTail(log, offset);
         return;
       }
       long next = Math.min(Math.min(held, stored), settled + 1);
@@ -201,6 +298,18 @@ final class LiveSubscription {
         reportGap(log.id(), log.behindDropped(), offset, true);
         offset.message = Math.max(offset.message, log.behindDropped());
       }
+    }
+  }
+
+  /** No later batch may come to reveal that fetched ones have left the disk unread. */
+  private void reportEvictedTail(LogState log, Offset offset) {
+    Arrival last = log.lastUncached();
+    if (last != null
+        && offset.message != 0
+        && offset.batch > last.batch()
+        && uncachedEnd(log, offset) == last.batch()) {
+      reportGap(log.id(), last.nextMessage(), offset, true);
+      offset.message = last.nextMessage();
     }
   }
 
@@ -233,8 +342,8 @@ final class LiveSubscription {
       offset.skipped = batch.first() + batch.count();
       return;
     }
-    if (begins && offset.skipped != 0) {
-      offset.message = offset.skipped;
+    if (begins) {
+      offset.startAt(batch.first());
       reportGap(log.id(), batch.first(), offset, late);
     }
     if (entry.use().isForSubscribers()) {

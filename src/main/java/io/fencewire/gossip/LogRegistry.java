@@ -97,6 +97,14 @@ final class LogRegistry {
     return log;
   }
 
+  /** Replication has stored a batch. Logs that only it has brought share this node's quota. */
+  void fetched(Batch batch, PeerId self, long now) {
+    LogState known = all.get(batch.log());
+    LogState log = known != null ? known : add(batch, self, now);
+    log.arrived(batch, now);
+    log.uncached(batch, now);
+  }
+
   /** A log that this node has known before it started. */
   void restore(LogId id, LogInventory.Part known, long now) {
     becomesIdle(add(new LogState(id, known, now)));

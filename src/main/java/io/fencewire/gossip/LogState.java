@@ -54,6 +54,7 @@ final class LogState {
   private final long begunAt;
   private final LogUpstreamLink source = new LogUpstreamLink();
   private @Nullable Arrival lowest;
+  private @Nullable Arrival lastUncached;
 
   // All up to this one are settled; of those after it, the ones whose bit is set.
   private long settled;
@@ -150,24 +151,41 @@ final class LogState {
     return begunAt;
   }
 
-  /** A batch that has reached this node, with the number of its first message. */
-  record Arrival(long batch, long message, long publishedAt) {
+  /** A batch that has reached this node, with its first message and the number after its last. */
+  record Arrival(long batch, long message, long nextMessage, long publishedAt) {
     Arrival(Batch batch, long now) {
-      this(batch.number(), batch.first(), now - batch.age() * 1_000_000);
+      this(
+          batch.number(),
+          batch.first(),
+          batch.first() + batch.count(),
+          now - batch.age() * 1_000_000);
     }
   }
 
-  /** A correctly signed batch has arrived, and is not validated yet. */
+  /** A correctly signed batch has arrived. */
   void arrived(Batch batch, long now) {
-    if (lowest != null && batch.number() < lowest.batch()) {
+    if (lowest == null || batch.number() < lowest.batch()) {
       lowest = new Arrival(batch, now);
     }
   }
 
-  /** The lowest batch that has arrived; null if the log was restored from the folder. */
+  /** The lowest batch that has arrived since the node started, or null. */
   @Nullable
   Arrival lowest() {
     return lowest;
+  }
+
+  /** This batch has left the cache, or replication has stored it past the cache. */
+  void uncached(Batch batch, long arrivedAt) {
+    if (lastUncached == null || batch.number() > lastUncached.batch()) {
+      lastUncached = new Arrival(batch, arrivedAt);
+    }
+  }
+
+  /** The highest such batch, or null. */
+  @Nullable
+  Arrival lastUncached() {
+    return lastUncached;
   }
 
   /** All batches up to this one are settled: subscribers may read so far. */
@@ -463,6 +481,7 @@ final class LogState {
   void drop(CachedBatch entry) {
     long number = entry.number();
     count(held.remove(number), -1);
+    uncached(entry.batch(), entry.acceptedAt());
     dropped = Math.max(dropped, number);
     behindDropped =
         Math.max(behindDropped, entry.batch().first() + entry.batch().count());

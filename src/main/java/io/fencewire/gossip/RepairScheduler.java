@@ -443,6 +443,11 @@ final class RepairScheduler {
         || ((lacksSome || isSearched) && now - since < LOST_NANOS);
   }
 
+  /** Whether gossip may yet settle batches of this log, from this one on. */
+  boolean isPending(LogId log, long from) {
+    return isSearching(log) || missing.isValidating(log, from);
+  }
+
   /** Whether this log is being repaired. */
   boolean isSearching(LogId log) {
     return searches.containsKey(log);

@@ -3,6 +3,7 @@ package io.fencewire.gossip;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.GossipCommand.Took;
 import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.Batch;
 import io.fencewire.storage.replica.ReplicationEngine;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * restart is delivered only when nothing more will arrive of the previous one.
  */
 final class SubscriptionRegistry {
-  /** The poll interval while a log waits for an earlier one. */
+  /** The poll interval while a log waits for an earlier one, or at a hole. */
   private static final long POLL_NANOS = 100_000_000L;
 
   private final LogRegistry logs;
@@ -94,6 +95,13 @@ final class SubscriptionRegistry {
     }
   }
 
+  /** A batch is new in the store. */
+  void added(Batch batch, long now) {
+    for (LiveSubscription one : byTopic.getOrDefault(batch.topic(), List.of())) {
+      one.expect(batch.log(), new LogState.Arrival(batch, now));
+    }
+  }
+
   boolean has(String topic) {
     return byTopic.containsKey(topic);
   }
@@ -132,16 +140,27 @@ final class SubscriptionRegistry {
   private void readAll(LiveSubscription one, long now) {
     for (LogState log : logs.of(one.topic())) {
       if (isDue(one, log, now)) {
-        read(one, log);
+        read(one, log, now);
       }
     }
   }
 
-  private void read(LiveSubscription one, LogState log) {
+  private void read(LiveSubscription one, LogState log, long now) {
     if (!one.hasBegun(log)) {
       one.begin(log, logs.before(log));
     }
     one.read(log);
+    if (one.isAtHole(log)) {
+      if (!repair.isPending(log.id(), one.neededFrom(log.id()))) {
+        one.awaitHole(log, now);
+      }
+      poll(one, now);
+    }
+  }
+
+  private void poll(LiveSubscription one, long now) {
+    waiting.add(one);
+    pollAt = pollAt == null ? Long.valueOf(now + POLL_NANOS) : pollAt;
   }
 
   /** Ends the turn: delivers what is new in these logs. */
@@ -171,7 +190,7 @@ final class SubscriptionRegistry {
       before = logs.before(next);
     }
     while (next != null && isDue(one, next, now)) {
-      read(one, next);
+      read(one, next, now);
       next = one.isAtEnd(next) ? logs.after(next) : null;
     }
   }
@@ -183,8 +202,7 @@ final class SubscriptionRegistry {
     }
     LogState before = one.isFresh(log) ? null : logs.before(log);
     if (before != null && repair.isAwaited(before, log, now)) {
-      waiting.add(one);
-      pollAt = pollAt == null ? Long.valueOf(now + POLL_NANOS) : pollAt;
+      poll(one, now);
       return false;
     }
     return before == null || one.isAtEnd(before);

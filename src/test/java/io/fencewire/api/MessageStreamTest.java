@@ -4,6 +4,7 @@ import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.Ear;
+import io.fencewire.LoggedWarnings;
 import io.fencewire.OneContext;
 import io.fencewire.TestCluster;
 import io.fencewire.bus.NodeBus;
@@ -288,5 +289,24 @@ class MessageStreamTest {
     NodeBus.answer(asked, new Here(instance, 0));
 
     assertThat(gossip.next(Took.class, any -> true).bytes()).isGreaterThan(4 * LARGE);
+  }
+
+  @Test
+  void aGapBeforeTheFirstMessageIsLoggedWithoutAHandlerAndMovesTheStart() {
+    Subscribe asked = answered();
+    loop.turn(() -> streams.get(0).handler(any -> {}));
+    deliver(asked, 1, 1, 9);
+    Gap gap = new Gap(Batches.LOG, 5, 8, Gap.Reason.LOST);
+    Delivery late = new Delivery(asked.id(), asked.attempt(), 2, List.of(Delivery.Part.ofGap(gap)));
+
+    try (LoggedWarnings warnings = new LoggedWarnings()) {
+      loop.turn(() -> bus.tell(bus.addresses().subscriber(asked.id()), late));
+      deliver(asked, 0, 0);
+
+      assertThat(answered().positions())
+          .extracting(Delivery.Position::message)
+          .containsExactly(5L, 10L);
+      assertThat(warnings.lines()).anyMatch(line -> line.endsWith("has missed " + gap));
+    }
   }
 }

@@ -160,6 +160,60 @@ class LogStartTest {
     assertThatALossIsAGap(reader, 2);
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void fetchedMessagesAreDeliveredFromTheSubscriptionOn(boolean hasLiveEnd) {
+    author.storing(64 << 20);
+    node.storing(64 << 20);
+    publish("old");
+    Reader reader = subscribe();
+    publish("2", "3");
+    overflowCache(author, "loud");
+    if (hasLiveEnd) {
+      publish("4");
+    }
+    world.connect(author, node);
+    world.run(40_000);
+
+    assertThat(reader.texts).isEqualTo(hasLiveEnd ? List.of("2", "3", "4") : List.of("2", "3"));
+    assertThat(reader.gaps).isEmpty();
+  }
+
+  @Test
+  void aStartThatIsFetchedAfterALaterMessageIsAGap() {
+    node.storing(64 << 20);
+    Node replica = world.node(CACHE).storing(64 << 20);
+    Wire wire = world.connect(author, replica);
+    publish("old");
+    Reader reader = subscribe();
+    publish("2", "3");
+    overflowCache(author, "loud");
+    wire.cut();
+    world.connect(author, node);
+    publish("4");
+    world.run(40_000);
+    world.connect(replica, node);
+    world.run(40_000);
+
+    assertThat(reader.texts).containsExactly("4");
+    assertThat(gaps(reader)).containsExactly("2-3 LOST");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anEvictedTailAfterAnOldMessageIsAGap(boolean resubscribes) {
+    world.connect(author, node);
+    publish("old");
+    Reader reader = evictWhilePaused();
+    if (resubscribes) {
+      reader.attach();
+    }
+    reader.resume();
+    world.run(1_000);
+
+    assertThat(gaps(reader)).containsExactly("2-3 TOO_LATE");
+  }
+
   /** Loses the next message, which has that number, and delivers the one after it. */
   private void assertThatALossIsAGap(Reader reader, int number) {
     node.validator = question -> ValidationResult.EXPIRED;

@@ -43,10 +43,12 @@ final class MessageLedger {
     private final PeerId author;
     private final String topic;
     private final Buffer body;
+    private final long calledAt;
     private @Nullable MessageId id;
     private long time;
 
-    private Write(PeerId author, String topic, Buffer body) {
+    private Write(PeerId author, String topic, Buffer body, long calledAt) {
+      this.calledAt = calledAt;
       this.author = author;
       this.topic = topic;
       this.body = body;
@@ -75,7 +77,7 @@ final class MessageLedger {
             choices.oneIn(5) ? "true " : "false",
             SERIAL_BASE + writes.size(),
             " ".repeat(scale * (int) choices.among(20, 500, 1_200))));
-    writes.add(new Write(author, topic, body));
+    writes.add(new Write(author, topic, body, world.now()));
     return body;
   }
 
@@ -166,5 +168,10 @@ final class MessageLedger {
 
   private static boolean mayBeat(Write one, Write other) {
     return one.id == null || other.id == null || BY_TIME.compare(one, other) >= 0;
+  }
+
+  /** Whether a message was published after this simulated time. */
+  boolean isAfter(MessageId id, long time) {
+    return writes.stream().anyMatch(one -> one.calledAt > time && id.equals(one.id));
   }
 }

@@ -27,6 +27,7 @@ final class ReplicaApp {
   static final List<String> TOPICS = List.of("busy", "quiet");
 
   final List<CursorChecker> cursors = new ArrayList<>();
+  final List<SubscriberChecker> subscribers = new ArrayList<>();
   final Map<String, Latest<Buffer>> tables = new HashMap<>();
 
   private final ReplicaNetwork network;
@@ -92,6 +93,20 @@ final class ReplicaApp {
           host.note(() -> "has published " + MessageLedger.name(id) + " on " + topic);
           host.acknowledged(id);
         });
+  }
+
+  void subscribe(String topic) {
+    boolean isSlow = network.draws(Fault.SLOW_READER);
+    SubscriberChecker checker = new SubscriberChecker(network, host, topic);
+    subscribers.add(checker);
+    MessageStream<Buffer> stream = peers.subscribe(topic);
+    stream.gapHandler(checker::gap).handler(message -> {
+      checker.received(message);
+      if (isSlow && !network.isHealed() && choices.oneIn(6)) {
+        stream.pause();
+        after(choices.among(3 * SECOND, 25 * SECOND), stream::resume);
+      }
+    });
   }
 
   void replay(String topic) {

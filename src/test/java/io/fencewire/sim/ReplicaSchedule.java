@@ -91,6 +91,10 @@ public final class ReplicaSchedule implements Schedule {
       world.after(
           network.draws(Fault.LATE_START) ? anyTime.getAsLong() : host.address * MILLI,
           host::start);
+      if (choices.oneIn(2)) {
+        host.onStart = app -> app.after(
+            choices.among(0, 2 * SECOND, 15 * SECOND), () -> app.subscribe(anyTopic(choices)));
+      }
     }
     for (int left = 4 + choices.pick(8); left > 0; left--) {
       world.after(anyTime.getAsLong(), () -> {
@@ -176,7 +180,11 @@ public final class ReplicaSchedule implements Schedule {
   static Optional<String> shortfall(ReplicaNetwork network) {
     return ReplicaApp.TOPICS.stream()
         .flatMap(topic -> shortfall(network, topic).stream())
-        .findFirst();
+        .findFirst()
+        .or(() -> network.hosts.stream()
+            .flatMap(host -> Objects.requireNonNull(host.app()).subscribers.stream())
+            .flatMap(one -> one.shortfall().stream())
+            .findFirst());
   }
 
   private static Optional<String> shortfall(ReplicaNetwork network, String topic) {

@@ -81,6 +81,9 @@ public interface GossipView {
    */
   void validate(Batch batch, PeerId from, BiConsumer<Batch, Validity> result);
 
-  /** A fetched batch of this log is on disk. */
+  /** A batch is new in the store. It has its present age. */
+  void added(Batch batch, boolean isFetched);
+
+  /** More of this log can be read from disk. */
   void stored(LogId log);
 }

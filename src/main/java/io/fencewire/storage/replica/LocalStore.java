@@ -244,6 +244,12 @@ public final class LocalStore {
     return log == null ? RangeSet.NONE : log.onDisk.next(from);
   }
 
+  /** The highest batch of a log that was here and is not void; 0 if there is none. */
+  public long highest(LogId id) {
+    LogIndex log = signed.get(id);
+    return log == null ? 0 : log.highest;
+  }
+
   /** The numbers of an own log's messages in memory. A hole can only follow the first batch. */
   RangeSet messagesInMemory(LogId id) {
     RangeSet numbers = new RangeSet();
@@ -318,6 +324,7 @@ public final class LocalStore {
     log.liveAt = clock.now();
     log.holeTick = clock.tick();
     add(log, batch);
+    gossip.added(batch, false);
     return order;
   }
 
@@ -432,7 +439,7 @@ public final class LocalStore {
     if (result == AddResult.STORED) {
       log.onDisk.add(batch.number());
       add(log, batch);
-      gossip.stored(log.id);
+      gossip.added(batch.aged(fetched.age()), true);
     }
     // What was evicted came before all that is stored.
     StoredBatch offered = result != AddResult.STORED && wasEvicted
