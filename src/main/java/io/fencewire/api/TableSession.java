@@ -93,6 +93,7 @@ final class TableSession<T> {
   private volatile SyncStatus status = SubscriptionClient.ATTACHING;
   // For the node's loop. It must not wait for the lock, under which a codec or a rule may block.
   private volatile boolean wasComplete;
+  private volatile boolean hasFailedToOpen;
   private boolean isLoaded;
   private boolean isChanged;
   private boolean hasLoggedFull;
@@ -156,6 +157,7 @@ final class TableSession<T> {
       TableService tables = node == null && !isClosed() ? localNode.get() : null;
       if (tables != null) {
         node = tables;
+        hasFailedToOpen = false;
         inTurn(() -> stopFeeds(TableSubscription::stop));
         int readIn = epoch.get();
         tables
@@ -205,6 +207,10 @@ final class TableSession<T> {
   }
 
   private void failOpen(Throwable problem) {
+    synchronized (bindLock) {
+      hasFailedToOpen = true;
+    }
+    auditor.failRebuilds(problem);
     synchronized (lock) {
       fallBehind();
       wasComplete = false;
@@ -515,7 +521,7 @@ final class TableSession<T> {
     return bus.call(() -> {
       Promise<Void> rebuilt = Promise.promise();
       synchronized (bindLock) {
-        if (isClosed() || complete.future().failed()) {
+        if (isClosed() || hasFailedToOpen || (node == null && complete.future().failed())) {
           throw new IllegalStateException(
               "can't rebuild " + label() + ": it is closed, or failed to open");
         }
