@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.storage.table.LastValueMap;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.buffer.Buffer;
@@ -44,6 +45,7 @@ public final class ConfiguredTable extends VerticleBase {
         PeerNetwork.of(vertx, node).topic(topic, PeerNetwork.BYTES).latest(name, this::key);
     table = opened;
     opened.serveOnlyWhole();
+    opened.setKeyField(keyField);
     return opened
         .attached()
         .recover(problem -> Future.failedFuture(new IllegalStateException(
@@ -61,7 +63,7 @@ public final class ConfiguredTable extends VerticleBase {
   private Key key(Buffer message) {
     try {
       Key key = JsonTableCommands.key(message, keyField, removedField);
-      return key.text().startsWith(TableDecoder.UNKNOWN_PREFIX) ? unknown() : key;
+      return key.text().startsWith(LastValueMap.UNKNOWN_PREFIX) ? unknown() : key;
     } catch (RuntimeException noKey) {
       return unknown();
     }

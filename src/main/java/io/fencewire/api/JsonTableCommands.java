@@ -73,6 +73,7 @@ final class JsonTableCommands {
           .latest(
               name.table != null ? name.table : "json " + name.key + " " + name.removed,
               message -> key(message, name.key, name.removed));
+      table.setKeyField(name.key);
       tables.put(name, table);
     }
     return table;

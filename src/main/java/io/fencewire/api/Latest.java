@@ -64,6 +64,11 @@ public final class Latest<T> {
     session.serveOnlyWhole();
   }
 
+  /** Tells other nodes' tables that this JSON field is the key. */
+  void setKeyField(String field) {
+    session.setKeyField(field);
+  }
+
   /** The latest value of a key; null if there is none. */
   public @Nullable T get(String key) {
     return session.get(PeerNetwork.given(key, "key"));
@@ -107,10 +112,28 @@ public final class Latest<T> {
   /**
    * Whether the table has all that this node and the reachable replicas list. Unreachable nodes may
    * have more; see {@link #status}. False until it has caught up, while a listed batch is missing,
-   * if it is full, or if it has stale keys.
+   * if it is full, or if it has stale keys or {@link #missingValues}.
    */
   public boolean isComplete() {
     return session.isComplete();
+  }
+
+  /**
+   * The values that are undecodable, ahead of the clock, or dropped by a table with a coarser key. The
+   * table applies each when it can. {@link #complete} does not wait for them.
+   */
+  public MissingValues missingValues() {
+    return session.missingValues();
+  }
+
+  /**
+   * Accepts the loss of the present {@link #missingValues}, so that they no longer make the table
+   * incomplete. Undecodable messages are dropped. Deferred ones still apply when they are due.
+   *
+   * @return completes when the table is saved
+   */
+  public Future<Void> dismissMissing() {
+    return session.dismissMissing();
   }
 
   /** The sync status: how the table compares with the replicas. */

@@ -1,8 +1,10 @@
 package io.fencewire.api;
 
+import io.fencewire.bus.TableService.Coverage;
 import io.fencewire.bus.TableService.Kept;
 import io.fencewire.bus.TableService.Mark;
 import io.fencewire.bus.TableService.Saved;
+import io.fencewire.bus.message.TableRevision;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.storage.table.LastValueMap;
@@ -13,12 +15,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Applies an application's codec, key function and conflict rule to a table's messages. */
 final class TableDecoder<T> {
-  /** A message of {@link Key#UNKNOWN} is the value of this and its id, so nothing replaces it. */
-  static final String UNKNOWN_PREFIX = "\u0000unknown ";
 
   /**
    * This many saved values are sampled, to check that the key function still gives the same keys.
@@ -28,6 +29,7 @@ final class TableDecoder<T> {
   private final String topic;
   private final Codec<T> codec;
   private final Function<T, Key> reader;
+  private String lastFailure = "";
 
   TableDecoder(String topic, Codec<T> codec, Function<T, Key> reader) {
     this.topic = topic;
@@ -62,54 +64,119 @@ final class TableDecoder<T> {
         value(version));
   }
 
-  /** Whether the key function and codec still give the saved keys. If not, the table is rebuilt. */
-  boolean isSame(Saved saved) {
-    List<Kept> batches = saved.batches();
+  /** Why the codec has failed last. */
+  String lastFailure() {
+    return Topic.printable(lastFailure);
+  }
+
+  /**
+   * The saved table for this codec and key function; null if they give other keys, so that it must be rebuilt.
+   * They are asked for the keys that were unknown, and for all if a sample is undecodable now.
+   */
+  @Nullable
+  Saved restore(@Nullable Saved saved, long wallMillis) {
+    if (saved == null) {
+      return null;
+    }
+    List<Kept> batches = saved.batches().stream()
+        .filter(kept -> !kept.marks().stream().allMatch(TableDecoder::isUnknown))
+        .toList();
+    boolean isOtherCodec = false;
     int step = Math.max(1, batches.size() / SAMPLES);
     for (int i = 0; i < batches.size(); i += step) {
       Kept kept = batches.get(i);
       for (Mark mark : kept.marks()) {
-        Key key = key(kept.batch(), mark.index());
-        if (key == null || !key.text().equals(mark.key()) || key.isRemoved() != mark.isRemoved()) {
-          return false;
+        Mark now = isUnknown(mark) ? mark : mark(kept.batch(), mark.index());
+        if (!mark.equals(now)) {
+          if (now == null || !now.key().equals(LastValueMap.UNDECODABLE)) {
+            return null;
+          }
+          isOtherCodec = true;
         }
       }
     }
-    return true;
+    Coverage coverage = saved.coverage();
+    return withKeys(
+        saved.batches(),
+        isOtherCodec && coverage != null ? coverage.inherited(wallMillis) : coverage,
+        isOtherCodec);
   }
 
-  /** Asks this function for the keys that the function of the saved table could not tell. */
-  @Nullable
-  Saved withKeys(@Nullable Saved saved) {
-    if (saved == null) {
-      return null;
-    }
+  /** The values of this node's configured table, under this function's keys. */
+  Saved adopt(Saved saved, Coverage coverage, String keyField) {
+    List<Version> samples = saved.batches().stream()
+        .limit(SAMPLES)
+        .flatMap(kept -> versions(kept.batch()).stream())
+        .filter(Version::hasKey)
+        .toList();
+    boolean isCoarser =
+        new KeyFieldProbe(this::keyOfCopy).coarserField(TableRevision.keyTagOf(keyField), samples)
+            != null;
+    return withKeys(
+        saved.batches(), isCoarser ? coverage.with(List.of(), coverage.covered()) : coverage, true);
+  }
+
+  private Saved withKeys(List<Kept> saved, @Nullable Coverage coverage, boolean isForAll) {
     List<Kept> batches = new ArrayList<>();
-    for (Kept kept : saved.batches()) {
+    List<String> late = new ArrayList<>(); // a dropped tombstone may beat these
+    for (Kept kept : saved) {
       List<Mark> marks = new ArrayList<>();
       for (Mark mark : kept.marks()) {
-        if (!mark.key().startsWith(UNKNOWN_PREFIX)) {
-          marks.add(mark);
-          continue;
-        }
-        Key key = key(kept.batch(), mark.index());
-        if (key != null) {
-          marks.add(new Mark(mark.index(), key.text(), key.isRemoved()));
+        Mark now = isForAll || isUnknown(mark) ? mark(kept.batch(), mark.index()) : mark;
+        if (now != null) {
+          marks.add(now);
+          if (mark.key().equals(LastValueMap.UNDECODABLE)
+              && coverage != null
+              && kept.batch().time() <= coverage.horizon()) {
+            late.add(now.key());
+          }
         }
       }
       batches.add(new Kept(kept.batch(), marks));
     }
-    return new Saved(batches, saved.coverage());
+    return new Saved(batches, coverage == null ? null : coverage.with(late, List.of()));
   }
 
-  private @Nullable Key key(Batch batch, int index) {
+  private static boolean isUnknown(Mark mark) {
+    return mark.key().startsWith(LastValueMap.UNKNOWN_PREFIX);
+  }
+
+  private @Nullable Mark mark(Batch batch, int index) {
+    Version version = version(batch, index);
+    return version == null ? null : new Mark(index, version.key(), version.isRemoved());
+  }
+
+  /** Null if the message has no key. One of {@link Key#UNKNOWN} gets its id, so nothing replaces it. */
+  @Nullable
+  Version version(Batch batch, int index) {
+    T value;
     try {
-      Key key = reader.apply(codec.decode(Buffer.buffer(batch.message(index))));
-      return key == null || !key.isUnknown()
-          ? key
-          : Key.of(UNKNOWN_PREFIX + batch.log().author() + " " + batch.log().run() + " "
-              + (batch.first() + index));
-    } catch (Throwable unreadable) { // it has no key, and is none of the table
+      value = codec.decode(Buffer.buffer(batch.message(index)));
+    } catch (Throwable problem) {
+      lastFailure = problem.toString();
+      return new Version(LastValueMap.UNDECODABLE, false, batch, index);
+    }
+    Key key = key(() -> value);
+    if (key == null || key.text().equals(LastValueMap.UNDECODABLE)) {
+      return null;
+    }
+    String text = key.isUnknown()
+        ? LastValueMap.UNKNOWN_PREFIX + batch.log().author() + " " + batch.log().run() + " "
+            + (batch.first() + index)
+        : key.text();
+    return new Version(text, key.isRemoved(), batch, index);
+  }
+
+  /** The key of bytes that no author has published; null if they have none. */
+  @Nullable
+  Key keyOfCopy(Buffer body) {
+    return key(() -> codec.decode(body));
+  }
+
+  private @Nullable Key key(Supplier<T> value) {
+    try {
+      return reader.apply(value.get());
+    } catch (Throwable noKey) { // it is no part of the table
       return null;
     }
   }
@@ -118,9 +185,9 @@ final class TableDecoder<T> {
   List<Version> versions(@Nullable Batch batch) {
     List<Version> versions = new ArrayList<>();
     for (int i = 0; batch != null && i < batch.count(); i++) {
-      Key key = batch.verdicts().isAccepted(i) ? key(batch, i) : null;
-      if (key != null) {
-        versions.add(new Version(key.text(), key.isRemoved(), batch, i));
+      Version version = batch.verdicts().isAccepted(i) ? version(batch, i) : null;
+      if (version != null) {
+        versions.add(version);
       }
     }
     return versions;

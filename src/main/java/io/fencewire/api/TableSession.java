@@ -74,6 +74,7 @@ final class TableSession<T> {
   private final TablePolicyFilter filter;
   private final TableServer server;
   private final TableAuditor auditor;
+  private final MissingValueMonitor missing;
   private final Map<String, T> decoded = new HashMap<>();
   private final TableService.Holder holder = new Holder();
   private final Promise<Void> complete = Promise.promise();
@@ -132,6 +133,8 @@ final class TableSession<T> {
     this.server = new TableServer(name, replica);
     this.auditor =
         new TableAuditor(this, lock, name, replica, decoder, new SingleTimer(context.owner()));
+    this.missing =
+        new MissingValueMonitor(this, lock, replica, decoder, new SingleTimer(context.owner()));
     this.filter = new TablePolicyFilter(replica);
   }
 
@@ -167,7 +170,10 @@ final class TableSession<T> {
                 return; // each start of the node begins again
               }
               if (opened.succeeded()) {
-                open(decoder.withKeys(opened.result()), readIn, tables.bytesMax());
+                open(
+                    restore(opened.result(), tables.configuredKey(topic, name)),
+                    readIn,
+                    tables.bytesMax());
               } else {
                 failOpen(opened.cause());
               }
@@ -176,8 +182,22 @@ final class TableSession<T> {
     }
   }
 
+  /** Beside a configured table of its name, it has no file of its own. */
+  private @Nullable Saved restore(@Nullable Saved saved, @Nullable String configuredKey) {
+    long wall = wallMillis.getAsLong();
+    Saved same = decoder.restore(saved, wall);
+    if (same != null
+        || saved == null
+        || saved.coverage() == null
+        || configuredKey == null
+        || server.hasKeyField(configuredKey)) {
+      return same;
+    }
+    return decoder.adopt(saved, saved.coverage().inherited(wall), configuredKey);
+  }
+
   private void open(@Nullable Saved saved, int readIn, long bytesMax) {
-    boolean isRestored = saved != null && decoder.isSame(saved);
+    boolean isRestored = saved != null;
     Set<String> changed = keys();
     synchronized (lock) {
       LastValueMap before = replica.table();
@@ -236,6 +256,13 @@ final class TableSession<T> {
     feed = newFeed(this::cursor, part -> take(part, readIn));
   }
 
+  /** Asks again for what is not applied, unless the file is still being loaded. */
+  void resubscribe() {
+    if (feed != null) {
+      subscribe();
+    }
+  }
+
   TableSubscription newFeed(Supplier<TableState> state, Consumer<Delivery.Part> taker) {
     return new TableSubscription(
         bus, context, topic, state, taker, () -> setStatus(SubscriptionClient.detached(status)));
@@ -259,6 +286,12 @@ final class TableSession<T> {
   void serveOnlyWhole() {
     synchronized (lock) {
       server.serveOnlyWhole();
+    }
+  }
+
+  void setKeyField(String field) {
+    synchronized (lock) {
+      server.setKeyField(field);
     }
   }
 
@@ -323,9 +356,7 @@ final class TableSession<T> {
     if (!result.wantsMore()) {
       return false;
     }
-    if (feed != null) {
-      subscribe();
-    }
+    resubscribe();
     if (!result.voided().isEmpty()) {
       bus.publish(
           bus.addresses().membership(),
@@ -356,6 +387,7 @@ final class TableSession<T> {
       return;
     }
     List<Version> versions = decoder.versions(part.batch());
+    missing.compareKeys(part, versions);
     update(readIn, wall -> {
       if (part.kind() == Delivery.Part.Kind.CAUGHT_UP) {
         state.updateAndGet(TableSessionState::caughtUp);
@@ -368,13 +400,13 @@ final class TableSession<T> {
     }
     sinceSaved += part.batch() == null ? 0 : part.batch().size();
     if (sinceSaved >= SAVED_BYTES && sinceSaved >= replica.table().bytes()) {
+      sinceSaved = 0;
       save(); // the node logs and counts a failure
     }
     settle();
   }
 
   Future<Void> save() {
-    sinceSaved = 0;
     TableService tables = node;
     return tables == null ? Future.succeededFuture() : tables.save(topic, name, holder);
   }
@@ -412,8 +444,9 @@ final class TableSession<T> {
     }
   }
 
-  /** Sets the timer that applies future-dated messages when they are due. */
+  /** Sets the timers for undecodable and future-dated messages. */
   private void arm() {
+    missing.watch();
     long next;
     long now;
     synchronized (lock) {
@@ -491,6 +524,7 @@ final class TableSession<T> {
       return state().hasCaughtUp()
           && status.missingBatches() == 0
           && !replica.progress().hasRefused()
+          && !replica.lacksValues()
           && !replica.isStale();
     }
   }
@@ -517,6 +551,25 @@ final class TableSession<T> {
     }
   }
 
+  MissingValues missingValues() {
+    return missing.values();
+  }
+
+  Future<Void> dismissMissing() {
+    return bus.call(() -> {
+      synchronized (lock) {
+        if (isClosed()) {
+          throw new IllegalStateException("can't dismiss values of " + label() + ": it is closed");
+        }
+        replica.dismissMissing();
+        isChanged = true;
+        wasComplete = isComplete();
+      }
+      inTurn(this::settle);
+      return save();
+    });
+  }
+
   Future<Void> rebuild() {
     return bus.call(() -> {
       Promise<Void> rebuilt = Promise.promise();
@@ -527,7 +580,8 @@ final class TableSession<T> {
         }
         auditor.addRebuild(rebuilt);
       }
-      inTurn(this::settle);
+      inTurn(() -> missing.retry(Integer.MAX_VALUE)); // and then audits
+
       return rebuilt.future();
     });
   }
@@ -540,6 +594,7 @@ final class TableSession<T> {
     hook.remove();
     bus.run(context, () -> {
       timer.disarm();
+      missing.stop();
       auditor.endPause();
       stopFeeds(TableSubscription::stop);
     });
@@ -634,9 +689,7 @@ final class TableSession<T> {
         isChanged = false;
         decoded.clear();
         inTurn(() -> {
-          if (feed != null) {
-            subscribe();
-          }
+          resubscribe();
           notifyListeners(removed);
         });
       }

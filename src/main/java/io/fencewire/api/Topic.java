@@ -156,12 +156,17 @@ public final class Topic<T> {
       isNew = unreadable.size() < AUTHORS_MAX && unreadable.add(author);
     }
     if (isNew) {
-      String reason = String.valueOf(problem).replaceAll("\\p{Cntrl}+", " ");
       LOG.warn(
           "Skipping undecodable messages of {} on topic '{}': {}",
           author,
           name,
-          reason.length() > REASON_MAX ? reason.substring(0, REASON_MAX) + "…" : reason);
+          printable(String.valueOf(problem)));
     }
+  }
+
+  /** A peer's text as one short line for the log. */
+  static String printable(String text) {
+    String line = text.replaceAll("\\p{Cntrl}+", " ");
+    return line.length() > REASON_MAX ? line.substring(0, REASON_MAX) + "…" : line;
   }
 }

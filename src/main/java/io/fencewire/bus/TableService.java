@@ -76,6 +76,8 @@ public interface TableService extends Shareable {
    * @param horizon the latest author's time of what was dropped
    * @param coveredAt the time when a range was last covered
    * @param staleKeys keys that a dropped tombstone may have removed
+   * @param lacking covered batches whose values it may lack
+   * @param dismissed batches whose missing values the application has dismissed
    */
   record Coverage(
       List<LogRange> applied,
@@ -86,7 +88,9 @@ public interface TableService extends Shareable {
       Map<LogId, Long> dropTimes,
       long horizon,
       long coveredAt,
-      List<String> staleKeys) {
+      List<String> staleKeys,
+      List<LogRange> lacking,
+      List<LogRange> dismissed) {
     /** The same for another key function, which has to see each batch that a log still has. */
     public Coverage inherited(long wallMillis) {
       return new Coverage(
@@ -98,7 +102,25 @@ public interface TableService extends Shareable {
           dropTimes,
           horizon,
           wallMillis,
-          staleKeys);
+          staleKeys,
+          lacking,
+          dismissed);
+    }
+
+    /** The same with further stale keys and lacking batches. */
+    public Coverage with(List<String> keys, List<LogRange> batches) {
+      return new Coverage(
+          applied,
+          covered,
+          refused,
+          forgotten,
+          dropped,
+          dropTimes,
+          horizon,
+          coveredAt,
+          Stream.concat(staleKeys.stream(), keys.stream()).toList(),
+          Stream.concat(lacking.stream(), batches.stream()).toList(),
+          dismissed);
     }
   }
 
@@ -117,6 +139,10 @@ public interface TableService extends Shareable {
 
   /** Unregisters a table. */
   Future<Void> close(String topic, String name, Holder holder);
+
+  /** The key field of the configured table of this name; null if there is none. */
+  @Nullable
+  String configuredKey(String topic, String name);
 
   /** How many bytes a table may have. */
   long bytesMax();

@@ -201,7 +201,15 @@ final class MemberApp {
         .toList();
   }
 
+  /** Clocks are skewed for good, so deferred values are dismissed. */
   boolean isTableComplete() {
+    if (table.missingValues().deferred() > 0 && table.missingValues().batches().isEmpty()) {
+      base.after(
+          0,
+          () -> table
+              .dismissMissing()
+              .onFailure(problem -> member.host.note(() -> "can't dismiss: " + problem)));
+    }
     return table.isComplete();
   }
 

@@ -90,11 +90,11 @@ final class MessageLedger {
     return isRemoval(body) ? Key.removed(keyText(body)) : Key.of(keyText(body));
   }
 
-  private static String keyText(Buffer body) {
+  static String keyText(Buffer body) {
     return body.getString(7, 8);
   }
 
-  private static boolean isRemoval(Buffer body) {
+  static boolean isRemoval(Buffer body) {
     return body.getByte(16) == 't';
   }
 

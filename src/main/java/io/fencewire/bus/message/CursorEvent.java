@@ -31,8 +31,19 @@ public sealed interface CursorEvent {
     public static final FromSnapshot WHOLE = new FromSnapshot(Compaction.NO_HORIZON, Bytes.EMPTY);
   }
 
-  /** To a table: it was given all that another node's table holds of these ranges. */
-  record RangesCovered(List<LogRange> ranges, long horizon) implements CursorEvent {}
+  /**
+   * To a table: it was given all that another node's table holds of these ranges.
+   *
+   * @param keyTag see {@link TableRevision}
+   * @param lacking further ranges, of which that table lacks values
+   */
+  record RangesCovered(List<LogRange> ranges, long horizon, int keyTag, List<LogRange> lacking)
+      implements CursorEvent {
+    /** From a table with a key function that lacks nothing. */
+    public RangesCovered(List<LogRange> ranges, long horizon) {
+      this(ranges, horizon, TableRevision.NO_KEY_TAG, List.of());
+    }
+  }
 
   /** The first status, and each change of state, of replicas, or of whether batches are missing. */
   record StatusChanged(SyncStatus status) implements CursorEvent {}

@@ -33,6 +33,7 @@ public record CursorOptions(
    * @param suspects batches to pull from each replica's table, whatever the other lists say
    * @param isListed whether the catalog lists it
    * @param isStale whether it has stale keys, so that other nodes may not read it
+   * @param traits see {@link TableRevision#traits}
    */
   public record TableState(
       String name,
@@ -41,5 +42,18 @@ public record CursorOptions(
       List<LogRange> ignored,
       List<LogRange> suspects,
       boolean isListed,
-      boolean isStale) {}
+      boolean isStale,
+      long traits) {
+    /** Of a table with a key function that lacks nothing. */
+    public TableState(
+        String name,
+        List<LogRange> applied,
+        List<LogRange> covered,
+        List<LogRange> ignored,
+        List<LogRange> suspects,
+        boolean isListed,
+        boolean isStale) {
+      this(name, applied, covered, ignored, suspects, isListed, isStale, 0);
+    }
+  }
 }

@@ -63,8 +63,7 @@ final class TableFile {
         coverage.refused(),
         coverage.forgotten(),
         coverage.dropped())) {
-      out.u32(ranges.size());
-      ranges.forEach(range -> out.log(range.log()).u64(range.from()).u64(range.to()));
+      writeRanges(out, ranges);
     }
     out.u32(coverage.dropTimes().size());
     coverage.dropTimes().forEach((log, time) -> out.log(log).u64(time));
@@ -72,10 +71,22 @@ final class TableFile {
         .u64(coverage.coveredAt())
         .u32(coverage.staleKeys().size());
     coverage.staleKeys().forEach(key -> writeKey(out, key));
-    if (!name.isEmpty() && name.getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES_MAX) {
-      writeKey(out, name);
+    boolean hasName =
+        !name.isEmpty() && name.getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES_MAX;
+    boolean hasMissing = !coverage.lacking().isEmpty() || !coverage.dismissed().isEmpty();
+    if (hasName || hasMissing) {
+      writeKey(out, hasName ? name : "");
+    }
+    if (hasMissing) {
+      writeRanges(out, coverage.lacking());
+      writeRanges(out, coverage.dismissed());
     }
     return StateFileCodec.finish(out);
+  }
+
+  private static void writeRanges(ByteWriter out, List<LogRange> ranges) {
+    out.u32(ranges.size());
+    ranges.forEach(range -> out.log(range.log()).u64(range.from()).u64(range.to()));
   }
 
   private static void writeKey(ByteWriter out, String key) {
@@ -95,24 +106,33 @@ final class TableFile {
             in.remaining() == 0 ? null : in.bytes(in.remaining(), "network"),
             null);
       }
-      Bytes network = in.bytes(in.u8("length"), "network");
-      Coverage coverage = new Coverage(
-          readRanges(in),
-          readRanges(in),
-          readRanges(in),
-          readRanges(in),
-          readRanges(in),
-          readTimes(in),
-          in.u64("horizon"),
-          in.u64("time"),
-          readKeys(in));
-      return new Content(
-          new Saved(batches, coverage),
-          network.size() == 0 ? null : network,
-          in.remaining() == 0 ? null : readKey(in));
+      return readTrailer(in, batches);
     } catch (WireException | IllegalArgumentException damaged) {
       return null;
     }
+  }
+
+  private static Content readTrailer(ByteReader in, List<Kept> batches) throws WireException {
+    Bytes network = in.bytes(in.u8("length"), "network");
+    List<LogRange> applied = readRanges(in);
+    List<LogRange> covered = readRanges(in);
+    List<LogRange> refused = readRanges(in);
+    List<LogRange> forgotten = readRanges(in);
+    List<LogRange> dropped = readRanges(in);
+    Map<LogId, Long> dropTimes = readTimes(in);
+    long horizon = in.u64("horizon");
+    long coveredAt = in.u64("time");
+    List<String> staleKeys = readKeys(in);
+    String name = in.remaining() == 0 ? "" : readKey(in);
+    List<LogRange> lacking = in.remaining() == 0 ? List.of() : readRanges(in);
+    List<LogRange> dismissed = in.remaining() == 0 ? List.of() : readRanges(in);
+    Coverage coverage = new Coverage(
+        applied, covered, refused, forgotten, dropped, dropTimes, horizon, coveredAt, staleKeys,
+        lacking, dismissed);
+    return new Content(
+        new Saved(batches, coverage),
+        network.size() == 0 ? null : network,
+        name.isEmpty() ? null : name);
   }
 
   private static List<LogRange> readRanges(ByteReader in) throws WireException {

@@ -77,6 +77,15 @@ public final class TableRegistry implements TableService {
   }
 
   @Override
+  public @Nullable String configuredKey(String topic, String name) {
+    return options.rules().tables().stream()
+        .filter(spec -> spec.topic().equals(topic) && spec.name().equals(name))
+        .map(spec -> spec.key())
+        .findFirst()
+        .orElse(null);
+  }
+
+  @Override
   public long bytesMax() {
     return options.tableBytes();
   }

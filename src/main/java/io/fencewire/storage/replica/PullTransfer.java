@@ -12,6 +12,7 @@ import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.SyncMessage.TableName;
+import io.fencewire.bus.message.TableRevision;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.policy.Authorizer;
@@ -412,15 +413,20 @@ final class PullTransfer {
 
   private void takeRanges(PullReply reply) {
     replica.pullEnded();
+    long revision = table == null ? 0 : asked(ranges.get(0).log()).listing.revision();
+    List<LogRange> lacking = TableRevision.isLacking(revision) ? reply.absent() : List.of();
     for (LogRange range : reply.absent()) {
       AskedLog known = asked(range.log());
-      if (table == null || !table.rememberHole(known.log, known.listing, range)) {
+      if (table != null && !lacking.isEmpty()) {
+        table.cover(known.log, known.listing, range);
+      } else if (table == null || !table.rememberHole(known.log, known.listing, range)) {
         unlist(range);
       }
     }
     // An honest replica may have evicted the start of a range, but then it sends what follows.
     LogId first = ranges.get(0).log();
-    if (reply.absent().stream().anyMatch(this::isFirst)
+    if (lacking.isEmpty()
+        && reply.absent().stream().anyMatch(this::isFirst)
         && reply.batches().stream().noneMatch(one -> one.batch().log().equals(first))) {
       replica.score().waste(Math.max(MISS_MILLIS, millis), clock.now());
     }
@@ -437,10 +443,13 @@ final class PullTransfer {
     }
     List<LogRange> covered =
         reply.omitted().stream().filter(range -> !denied.contains(range.log())).toList();
-    if (cursor != null && !covered.isEmpty()) {
+    if (cursor != null && !(covered.isEmpty() && lacking.isEmpty())) {
       Compaction compaction = reply.compaction();
       cursor.send(new RangesCovered(
-          covered, compaction == null ? Compaction.NO_HORIZON : compaction.horizon()));
+          covered,
+          compaction == null ? Compaction.NO_HORIZON : compaction.horizon(),
+          TableRevision.keyTag(revision),
+          lacking));
     }
   }
 

@@ -132,7 +132,9 @@ final class StoreCatalog {
     }
     Set<String> names = new HashSet<>();
     List<TableCursor> tables = new ArrayList<>(log.topic.tables());
-    tables.sort(Comparator.comparing(TableCursor::isStale)); // of one name, a served one is listed
+    // Of one name, a served one is listed. Any may answer pulls, so a key tag must show.
+    tables.sort(
+        Comparator.comparing(TableCursor::isStale).thenComparing(TableCursor::hasKeyFunction));
     for (TableCursor table : tables) {
       if (table.isListed() && names.size() < TABLES_MAX && names.add(table.name())) {
         entries.add(entry(

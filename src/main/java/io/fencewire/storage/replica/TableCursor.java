@@ -6,6 +6,7 @@ import io.fencewire.bus.message.CursorOptions.TableState;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.bus.message.TableRevision;
 import io.fencewire.bus.message.WaitReason;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
@@ -32,6 +33,7 @@ final class TableCursor extends StoreCursor {
   private final String name;
   private final boolean isListed;
   private final boolean isStale;
+  private final long traits;
   private final Consumer<LogIndex> catalog;
   private final Map<LogId, LogCoverage> logs = new LinkedHashMap<>();
   private final Set<LogId> unreachable = new HashSet<>();
@@ -72,6 +74,7 @@ final class TableCursor extends StoreCursor {
     this.name = state.name();
     this.isListed = state.isListed();
     this.isStale = state.isStale();
+    this.traits = state.traits();
     this.catalog = isListed ? catalog : log -> {};
     state.ignored().forEach(range -> of(range.log()).ignored.add(range.from(), range.to()));
     state.suspects().forEach(range -> of(range.log()).suspects.add(range.from(), range.to()));
@@ -126,6 +129,10 @@ final class TableCursor extends StoreCursor {
     return isStale;
   }
 
+  boolean hasKeyFunction() {
+    return TableRevision.keyTag(traits) == TableRevision.NO_KEY_TAG;
+  }
+
   RangeSet coverage(LogId id) {
     RangeSet listed = of(id).covered.copy();
     listed.removeAll(of(id).ignored);
@@ -133,7 +140,7 @@ final class TableCursor extends StoreCursor {
   }
 
   long revision(LogId id) {
-    return of(id).revision;
+    return TableRevision.of(traits, of(id).revision);
   }
 
   @Override

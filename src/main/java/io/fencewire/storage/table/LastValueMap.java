@@ -7,6 +7,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.BatchId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRunNumber;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
@@ -35,8 +36,15 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>When space runs out, tombstones are evicted, oldest first. Then new keys are refused. A value
  * pins its whole signed batch, so an update may free nothing: updates may use twice the space.
+ * Undecodable messages have no key. They are kept beside the values, in a quarter of that limit.
  */
 public final class LastValueMap {
+  /** Saved keys with this prefix stand for a key that is not known. Each open asks for it again. */
+  public static final String UNKNOWN_PREFIX = "\u0000unknown ";
+
+  /** The key of all messages that the codec can't decode. */
+  public static final String UNDECODABLE = UNKNOWN_PREFIX + "undecodable";
+
   /** The tolerated clock skew. A message that is further ahead is deferred. */
   static final long AHEAD_MILLIS = 600_000;
 
@@ -58,6 +66,9 @@ public final class LastValueMap {
   private final TreeMap<BatchId, PinnedBatch> batches = new TreeMap<>();
   private final TreeMap<Long, Set<Version>> due = new TreeMap<>();
   private final Map<PeerId, Long> clocks = new BoundedMap<>(CLOCKS_MAX);
+  private final Set<Version> deferred = new LinkedHashSet<>(); // without the dismissed ones
+  private final Set<Version> undecodable = new LinkedHashSet<>();
+  private long undecodableBytes;
   private long bytes;
   private long valueBytes;
   private long bytesMax;
@@ -68,6 +79,14 @@ public final class LastValueMap {
   public record Version(String key, boolean isRemoved, Batch batch, int index) {
     PeerId author() {
       return batch.log().author();
+    }
+
+    public boolean isUndecodable() {
+      return key.equals(UNDECODABLE);
+    }
+
+    public boolean hasKey() {
+      return !key.startsWith(UNKNOWN_PREFIX);
     }
 
     public long number() {
@@ -101,6 +120,7 @@ public final class LastValueMap {
     private final Batch batch;
     private final BitSet messages = new BitSet();
     private int uses;
+    private int undecodable;
 
     private PinnedBatch(Batch batch) {
       this.batch = batch;
@@ -145,6 +165,9 @@ public final class LastValueMap {
    * @return whether the value of its key has changed
    */
   boolean apply(Version version, long wall) {
+    if (!undecodable.isEmpty()) {
+      dropUndecodable(new Version(UNDECODABLE, false, version.batch, version.index));
+    }
     long time = version.batch.time();
     clocks.put(version.author(), time);
     boolean isAhead = time - wall > AHEAD_MILLIS && time - now(wall) > AHEAD_MILLIS;
@@ -167,6 +190,7 @@ public final class LastValueMap {
     if (isAhead) {
       release(takeAhead(authored));
       authored.ahead = version;
+      deferred.add(version);
       due.computeIfAbsent(time - AHEAD_MILLIS, none -> new LinkedHashSet<>()).add(version);
       return false;
     }
@@ -208,7 +232,7 @@ public final class LastValueMap {
     PinnedBatch added = batches.get(BatchId.of(version.batch));
     PinnedBatch freed = replaced == null ? null : batches.get(BatchId.of(replaced.batch));
     return bytes
-        + (added == null ? version.batch.size() : 0)
+        + (added == null || added.uses == 0 ? version.batch.size() : 0)
         - (freed != null && freed != added && freed.uses == 1 ? freed.batch.size() : 0);
   }
 
@@ -236,6 +260,7 @@ public final class LastValueMap {
     Version ahead = authored.ahead;
     authored.ahead = null;
     if (ahead != null) {
+      deferred.remove(ahead);
       due.computeIfPresent(
           ahead.batch.time() - AHEAD_MILLIS,
           (time, some) -> some.remove(ahead) && some.isEmpty() ? null : some);
@@ -265,26 +290,100 @@ public final class LastValueMap {
   }
 
   private void hold(Version version) {
-    PinnedBatch held =
-        batches.computeIfAbsent(BatchId.of(version.batch), none -> new PinnedBatch(version.batch));
-    held.messages.set(version.index);
+    PinnedBatch held = pin(version);
     if (held.uses++ == 0) {
       bytes += held.batch.size();
     }
   }
 
   private void release(@Nullable Version version) {
-    if (version != null) {
-      BatchId id = BatchId.of(version.batch);
-      PinnedBatch held = batches.get(id);
-      if (held != null) {
-        held.messages.clear(version.index);
-      }
-      if (held != null && --held.uses == 0) {
-        batches.remove(id);
-        bytes -= held.batch.size();
+    PinnedBatch held = version == null ? null : batches.get(BatchId.of(version.batch));
+    if (version != null && held != null) {
+      bytes -= --held.uses == 0 ? held.batch.size() : 0;
+      unpin(held, version);
+    }
+  }
+
+  private PinnedBatch pin(Version version) {
+    PinnedBatch held =
+        batches.computeIfAbsent(BatchId.of(version.batch), none -> new PinnedBatch(version.batch));
+    held.messages.set(version.index);
+    return held;
+  }
+
+  private void unpin(PinnedBatch held, Version version) {
+    held.messages.clear(version.index);
+    if (held.uses + held.undecodable == 0) {
+      batches.remove(BatchId.of(held.batch));
+    }
+  }
+
+  /** Keeps a message until it can be decoded; false if it has no space. */
+  boolean keepUndecodable(Version version) {
+    PinnedBatch held = batches.get(BatchId.of(version.batch));
+    if (held != null && held.messages.get(version.index)) {
+      return true;
+    }
+    long growth = held != null && held.undecodable > 0 ? 0 : version.batch.size();
+    if (undecodableBytes + growth > bytesMax / 4) {
+      return false;
+    }
+    undecodable.add(version);
+    undecodableBytes += growth;
+    pin(version).undecodable++;
+    return true;
+  }
+
+  /** Returns false if it was not kept. */
+  boolean dropUndecodable(Version version) {
+    if (!undecodable.remove(version)) {
+      return false;
+    }
+    PinnedBatch held = Objects.requireNonNull(batches.get(BatchId.of(version.batch)));
+    undecodableBytes -= --held.undecodable == 0 ? held.batch.size() : 0;
+    unpin(held, version);
+    return true;
+  }
+
+  /** The next undecodable messages, in rotation. */
+  public List<Version> nextUndecodable(int most) {
+    List<Version> next = undecodable.stream().limit(most).toList();
+    next.forEach(undecodable::remove);
+    undecodable.addAll(next);
+    return next;
+  }
+
+  public int undecodableCount() {
+    return undecodable.size();
+  }
+
+  public int deferredCount() {
+    return deferred.size();
+  }
+
+  /** The undecodable and the deferred messages. */
+  List<Version> unapplied() {
+    return Stream.concat(undecodable.stream(), deferred.stream()).toList();
+  }
+
+  /** Drops an undecodable message. A deferred one is no longer counted, and still applies when due. */
+  void dismiss(Version version) {
+    dropUndecodable(version);
+    deferred.remove(version);
+  }
+
+  /** About this many values and tombstones, evenly spread. */
+  public List<Version> samples(int count) {
+    List<Version> samples = new ArrayList<>();
+    int step = 1 + keys.size() / count;
+    int index = 0;
+    for (String key : keys.keySet()) {
+      Version version = index++ % step == 0 ? winner(key) : null;
+      if (version != null) {
+        samples.add(version);
       }
     }
+    return samples;
   }
 
   private @Nullable Version winner(String key) {
@@ -340,14 +439,14 @@ public final class LastValueMap {
     return changed.keySet();
   }
 
-  /** All current and deferred versions, for saving. */
+  /** All current, deferred and undecodable versions, for saving. */
   Collection<Version> versions() {
-    return keys.values().stream()
+    Stream<Version> keyed = keys.values().stream()
         .flatMap(some -> some.values().stream())
         .flatMap(one -> Stream.of(one.now, one.ahead))
         .filter(Objects::nonNull)
-        .map(Objects::requireNonNull)
-        .toList();
+        .map(Objects::requireNonNull);
+    return Stream.concat(keyed, undecodable.stream()).toList();
   }
 
   public long bytes() {
@@ -374,6 +473,9 @@ public final class LastValueMap {
   Set<String> remove(Collection<Version> versions) {
     Set<String> changed = new LinkedHashSet<>();
     for (Version version : versions) {
+      if (dropUndecodable(version)) {
+        continue;
+      }
       Version before = winner(version.key);
       AuthorVersions authored = Objects.requireNonNull(
           Objects.requireNonNull(keys.get(version.key)).get(version.author()));

@@ -113,7 +113,7 @@ public final class TableProgress {
     return !refused.isEmpty();
   }
 
-  public TableState cursor(String name, boolean isListed, boolean isStale) {
+  public TableState cursor(String name, boolean isListed, boolean isStale, long traits) {
     List<LogRange> ignored = new ArrayList<>(forgotten.list(LogRange::new));
     ignored.addAll(refusedSinceOpen.list(LogRange::new));
     return new TableState(
@@ -123,10 +123,15 @@ public final class TableProgress {
         ignored,
         List.of(),
         isListed,
-        isStale);
+        isStale,
+        traits);
   }
 
-  Coverage save(TombstoneHorizon horizon, long coveredAt, List<String> staleKeys) {
+  Coverage save(
+      TombstoneHorizon horizon,
+      long coveredAt,
+      List<String> staleKeys,
+      LackingBatchTracker lacking) {
     return new Coverage(
         applied.list(LogRange::new),
         known.without(applied, LogRange::new),
@@ -136,7 +141,9 @@ public final class TableProgress {
         horizon.times(),
         horizon.time(),
         coveredAt,
-        staleKeys);
+        staleKeys,
+        lacking.ranges(),
+        lacking.dismissed());
   }
 
   /** The topic was deleted: what the table had is neither wanted nor served. */

@@ -41,6 +41,7 @@ import org.jspecify.annotations.Nullable;
 public final class TableReplica {
   private final Comparator<Version> rule;
   private final TableProgress progress = new TableProgress();
+  private final LackingBatchTracker lacking = new LackingBatchTracker();
   private final Set<String> stale = new LinkedHashSet<>();
   private TombstoneHorizon horizon = new TombstoneHorizon();
   private LastValueMap table;
@@ -64,6 +65,41 @@ public final class TableReplica {
     return progress;
   }
 
+  public LackingBatchTracker lacking() {
+    return lacking;
+  }
+
+  /** Whether a value is undecodable, deferred, or was dropped by another table. */
+  public boolean lacksValues() {
+    return table.undecodableCount() > 0 || table.deferredCount() > 0 || !lacking.isEmpty();
+  }
+
+  /** Accepts that the values are missing that it lacks now. */
+  public void dismissMissing() {
+    lacking.ranges().forEach(lacking::dismiss);
+    for (Version version : table.unapplied()) {
+      lacking.dismiss(LogRange.of(version.batch()));
+      table.dismiss(version);
+    }
+  }
+
+  /**
+   * An undecodable message was decoded. Returns the keys that have changed.
+   *
+   * @param after null if it has no key
+   */
+  public List<String> decoded(Version before, @Nullable Version after, long wall) {
+    if (!table.dropUndecodable(before) || after == null) {
+      return List.of();
+    }
+    long refusals = table.refusals();
+    boolean hasChanged = apply(after, false, wall);
+    if (table.refusals() != refusals) {
+      progress.refuse(LogRange.of(after.batch()));
+    }
+    return hasChanged ? List.of(after.key()) : List.of();
+  }
+
   public Set<String> staleKeys() {
     return Collections.unmodifiableSet(stale);
   }
@@ -83,6 +119,7 @@ public final class TableReplica {
       cover(covered, wall);
     } else if (part.event() instanceof RangeRefused invalid) {
       progress.apply(invalid.range());
+      lacking.supplied(invalid.range());
     }
     return part.batch() == null
         ? List.of()
@@ -115,6 +152,11 @@ public final class TableReplica {
       boolean isValue = !version.isRemoved();
       if (isValue && mask != null && !mask.get(version.index())) {
         isWhole = false;
+        if (!progress.known().has(range)) {
+          lacking.masked(range);
+        }
+      } else if (version.isUndecodable()) {
+        isWhole &= keepUndecodable(version);
       } else if (!(isValue
               && wasCovered
               && horizon.mayBeat(version, isImported)
@@ -127,13 +169,28 @@ public final class TableReplica {
       progress.refuse(range);
     } else if (isWhole) {
       progress.apply(range);
+      lacking.supplied(range);
     } else {
       cover(range, wall);
     }
     return changed;
   }
 
+  /** Returns false if the message had no space. */
+  private boolean keepUndecodable(Version version) {
+    LogRange batch = LogRange.of(version.batch());
+    if (lacking.isDismissed(batch) || table.keepUndecodable(version)) {
+      return true;
+    }
+    lacking.skipped(batch);
+    return false;
+  }
+
   private boolean apply(Version version, boolean isImported, long wall) {
+    if (version.isUndecodable()) {
+      keepUndecodable(version);
+      return false;
+    }
     // What beats a sound value also beats the tombstones that this one beat.
     boolean isLate = !version.isRemoved()
         && horizon.mayBeat(version, isImported)
@@ -155,6 +212,14 @@ public final class TableReplica {
   private void cover(RangesCovered covered, long wall) {
     for (LogRange range : covered.ranges()) {
       if (progress.canCover()) {
+        lacking.covered(range, covered.keyTag(), progress.known());
+        importHorizon(covered.horizon(), range, wall);
+        cover(range, wall);
+      }
+    }
+    for (LogRange range : covered.lacking()) {
+      if (progress.canCover()) {
+        lacking.lack(range, progress.known());
         importHorizon(covered.horizon(), range, wall);
         cover(range, wall);
       }
@@ -250,7 +315,8 @@ public final class TableReplica {
   public SyncReply read(PullRequest request) {
     return isStale()
         ? new SyncFailure(FailureKind.NOT_SERVED, "the table has stale keys")
-        : TableReplyBuilder.read(table, progress.known(), horizon.time(), request);
+        : TableReplyBuilder.read(
+            table, lacking.served(progress.known(), table), horizon.time(), request);
   }
 
   /** For a released node, which knows no masks: an old value in a batch could bring a key back. */
@@ -266,7 +332,7 @@ public final class TableReplica {
   }
 
   Saved save() {
-    return new Saved(held(), progress.save(horizon, coveredAt, List.copyOf(stale)));
+    return new Saved(held(), progress.save(horizon, coveredAt, List.copyOf(stale), lacking));
   }
 
   // A new policy.
@@ -311,6 +377,7 @@ public final class TableReplica {
       return add(held, wall);
     }
     progress.reset(authors);
+    lacking.reset(authors);
     progress.reopen();
     held.stream()
         .map(Kept::batch)
@@ -369,6 +436,11 @@ public final class TableReplica {
       }
     }
     if (coverage != null && (isNews || settled.isEmpty())) {
+      coverage.dismissed().forEach(lacking::dismiss);
+      coverage.lacking().forEach(range -> lacking.lack(range, settled));
+      table.unapplied().stream()
+          .filter(version -> lacking.isDismissed(LogRange.of(version.batch())))
+          .forEach(table::dismiss);
       progress.restore(coverage);
       for (LogRange range : coverage.dropped()) {
         horizon.addRange(range, coverage.dropTimes().getOrDefault(range.log(), coverage.horizon()));
@@ -387,6 +459,7 @@ public final class TableReplica {
   /** Drops all values, and wants their batches again. */
   public void clear() {
     progress.clear();
+    lacking.clear();
     stale.clear();
     horizon = new TombstoneHorizon();
     table = new LastValueMap(bytesMax, rule, horizon::drop);

@@ -5,6 +5,7 @@ import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.bus.message.TableRevision;
 import io.fencewire.protocol.wire.Batch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -16,6 +17,8 @@ public final class TableServer {
 
   private final String name;
   private final TableReplica replica;
+  private int keyTag = TableRevision.NO_KEY_TAG;
+  private long listedTraits;
   private boolean isServed;
   private boolean isServedOnlyWhole;
   private boolean hasDeniedPull; // that peer asks again only after a new listing
@@ -23,6 +26,15 @@ public final class TableServer {
   public TableServer(String name, TableReplica replica) {
     this.name = name;
     this.replica = replica;
+  }
+
+  /** Tells other tables that this JSON field is the key. */
+  public void setKeyField(String field) {
+    keyTag = TableRevision.keyTagOf(field);
+  }
+
+  public boolean hasKeyField(String field) {
+    return keyTag == TableRevision.keyTagOf(field);
   }
 
   /** Withholds the table while it lacks a message for want of space. */
@@ -37,12 +49,15 @@ public final class TableServer {
    */
   public TableState cursor(boolean isBound) {
     isServed = mayServe(isBound);
-    return replica.progress().cursor(name, mayList(isBound), isWithheld());
+    listedTraits = traits();
+    return replica.progress().cursor(name, mayList(isBound), isWithheld(), listedTraits);
   }
 
   /** Whether the node must list the table anew. Each change is reported once. */
   public boolean takeListingChange(boolean isBound) {
     boolean hasChanged = isServed != mayServe(isBound) || (isServed && hasDeniedPull);
+    hasChanged |= isServed && listedTraits != traits();
+    listedTraits = traits();
     isServed = mayServe(isBound);
     hasDeniedPull = false;
     return hasChanged;
@@ -50,7 +65,7 @@ public final class TableServer {
 
   /** Answers another node's pull. */
   public SyncReply read(PullRequest request) {
-    hasDeniedPull |= isWithheld();
+    hasDeniedPull |= isWithheld() || listedTraits != traits();
     return isWithheld() && !replica.isStale()
         ? new SyncFailure(FailureKind.NOT_SERVED, "the table is full")
         : replica.read(request);
@@ -71,5 +86,9 @@ public final class TableServer {
 
   private boolean isWithheld() {
     return replica.isStale() || (isServedOnlyWhole && replica.progress().hasRefused());
+  }
+
+  private long traits() {
+    return TableRevision.traits(keyTag, !replica.lacking().isEmpty());
   }
 }

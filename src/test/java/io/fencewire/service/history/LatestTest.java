@@ -138,7 +138,17 @@ class LatestTest {
         .toList();
     List<LogRange> none = List.of();
     TableService.Coverage coverage = new TableService.Coverage(
-        none, covered, none, none, none, Map.of(), SyncMessage.Compaction.NO_HORIZON, 0, List.of());
+        none,
+        covered,
+        none,
+        none,
+        none,
+        Map.of(),
+        SyncMessage.Compaction.NO_HORIZON,
+        0,
+        List.of(),
+        none,
+        none);
     try (StorageDirectory disk = StorageDirectory.folder(folder.resolve("shop"))) {
       new TableStore(disk, NetworkBatchFilter.any())
           .save("prices", "", () -> new TableService.Saved(List.of(), coverage));

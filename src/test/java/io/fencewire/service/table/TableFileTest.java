@@ -43,7 +43,9 @@ class TableFileTest {
           Map.of(LOG, 1_800_000_000_001L),
           1_800_000_000_002L,
           1_800_000_000_003L,
-          List.of("café")));
+          List.of("café"),
+          List.of(),
+          List.of()));
 
   @Test
   void theSampleOpensWithItsValuesItsNetworkAndItsCoverage() throws IOException {

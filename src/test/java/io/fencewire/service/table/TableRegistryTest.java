@@ -32,7 +32,8 @@ class TableRegistryTest {
     List<LogRange> none = List.of();
     List<String> keys = Collections.nCopies(128, "k".repeat(32 * 1024));
     TableService.Saved content = new TableService.Saved(
-        List.of(), new TableService.Coverage(none, none, none, none, none, Map.of(), 0, 0, keys));
+        List.of(),
+        new TableService.Coverage(none, none, none, none, none, Map.of(), 0, 0, keys, none, none));
     List<Integer> saves = new ArrayList<>();
     Vertx inline = fake(
         SimulatedVertx.class,

@@ -14,6 +14,7 @@ import io.fencewire.sim.OperationsSchedule;
 import io.fencewire.sim.ReaderSchedule;
 import io.fencewire.sim.ReplicaSchedule;
 import io.fencewire.sim.Schedule;
+import io.fencewire.sim.TableSchedule;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -38,6 +39,7 @@ final class Schedules {
       Map.entry("members", MemberSchedule::new),
       Map.entry("links", LinkSchedule::new),
       Map.entry("authors", EdgeAuthorSchedule::new),
+      Map.entry("tables", TableSchedule::new),
       Map.entry("fleet", FleetSchedule::new),
       Map.entry("loops", LoopsSchedule::new)));
 

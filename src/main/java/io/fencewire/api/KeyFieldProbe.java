@@ -1,0 +1,111 @@
+package io.fencewire.api;
+
+import io.fencewire.bus.message.TableRevision;
+import io.fencewire.storage.table.LastValueMap.Version;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.DecodeException;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds out whether a key function depends on more than another table's key field. A function has no
+ * definition to compare, so it gets copies of messages in which one other field is changed.
+ */
+final class KeyFieldProbe {
+  /** One comparison decodes changed copies of this many bytes at most. */
+  private static final long BYTES_MAX = 1 << 20;
+
+  private final Function<Buffer, @Nullable Key> keyFunction;
+  private long bytesLeft = BYTES_MAX;
+
+  /** The function returns null for a message without a key. */
+  KeyFieldProbe(Function<Buffer, @Nullable Key> keyFunction) {
+    this.keyFunction = keyFunction;
+  }
+
+  /** The field with this tag, if a sample shows that it is coarser than the function; else null. */
+  @Nullable
+  String coarserField(int keyTag, List<Version> samples) {
+    for (Version sample : samples) {
+      JsonObject message = parse(sample.body());
+      for (String field : message.fieldNames()) {
+        Object value = message.getValue(field);
+        if (TableRevision.keyTagOf(field) == keyTag
+            && value != null
+            && !value.toString().equals(sample.key())
+            && new Trial(message, sample.key(), value.toString()).usesFields(message, field)) {
+          return field;
+        }
+      }
+    }
+    return null;
+  }
+
+  private static JsonObject parse(byte[] body) {
+    try {
+      return new JsonObject(Buffer.buffer(body));
+    } catch (DecodeException noObject) { // a configured table keeps all of these
+      return new JsonObject();
+    }
+  }
+
+  /** Another value of the same shape, so that a date or a UUID mostly stays one. */
+  private static Object changed(Object value) {
+    if (value instanceof Boolean flag) {
+      return !flag;
+    }
+    if (value instanceof Number number) {
+      return number.longValue() + 1;
+    }
+    String text = value.toString();
+    return text.substring(0, Math.max(0, text.length() - 1)) + (text.endsWith("1") ? "2" : "1");
+  }
+
+  /** Changes the fields of one message in turn. */
+  private final class Trial {
+    private final JsonObject message;
+    private final String key;
+    private final String restOfKey;
+
+    private Trial(JsonObject message, String key, String fieldValue) {
+      this.message = message;
+      this.key = key;
+      this.restOfKey =
+          key.toLowerCase(Locale.ROOT).replace(fieldValue.toLowerCase(Locale.ROOT), "");
+    }
+
+    private boolean usesFields(JsonObject object, @Nullable String except) {
+      return List.copyOf(object.fieldNames()).stream()
+          .filter(field -> !field.equals(except))
+          .anyMatch(field -> uses(object.getValue(field), value -> object.put(field, value)));
+    }
+
+    private boolean uses(@Nullable Object value, Consumer<Object> setter) {
+      if (value == null || bytesLeft <= 0) {
+        return false;
+      }
+      if (value instanceof JsonObject object) {
+        return usesFields(object, null);
+      }
+      if (value instanceof JsonArray array) {
+        return !array.isEmpty() && uses(array.getValue(0), first -> array.set(0, first));
+      }
+      setter.accept(changed(value));
+      Buffer copy = message.toBuffer();
+      setter.accept(value);
+      bytesLeft -= copy.length();
+      Key other = keyFunction.apply(copy);
+      if (other != null) {
+        return !other.text().equals(key);
+      }
+      // The copy is invalid, as with an enum. Then the key's text decides.
+      String text = value.toString().toLowerCase(Locale.ROOT);
+      return !text.isEmpty() && restOfKey.contains(text);
+    }
+  }
+}
