@@ -13,6 +13,7 @@ import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.replica.GossipView;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Tells replication what gossip holds, awaits and wants, and validates what replication fetches. */
@@ -160,5 +161,10 @@ final class LiveStateView implements GossipView {
       stored(batch.log());
     }
     engine.subscriptions().added(batch, engine.now());
+  }
+
+  @Override
+  public void verify(Batch batch, Consumer<Boolean> isSigned) {
+    validator.verify(batch, false, (result, now) -> isSigned.accept(result));
   }
 }

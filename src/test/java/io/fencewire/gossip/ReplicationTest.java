@@ -985,4 +985,54 @@ class ReplicationTest {
     assertThat(shop.replication().waits().get(0).millis()).isGreaterThan(15_000);
     assertThat(shop.sync.waits).hasSize(1);
   }
+
+  /** A node that has evicted all three messages of the topic, and has restarted. */
+  private Node withEvictedLog() {
+    Node small = world.node(MIB).storing(MIB);
+    store(small, 3, "");
+    world.run(20_000);
+    small.restart();
+    return small;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anEvictedLogIsAGapUnlessTheCursorStartsLater(boolean isRemote) {
+    Node small = withEvictedLog();
+    Node reading = isRemote ? world.node(MIB) : small;
+    if (isRemote) {
+      connect(reading, small);
+    }
+    Reader all = reading.replay(one -> {});
+    Reader fromNow = reading.replay(one -> one.cursor = new CursorOptions(0, List.of(), null));
+    Reader last = reading.replay(one -> one.newest = 5);
+    runUntil(() -> all.caughtUpAt >= 0);
+    assertThat(all.gaps).map(gap -> gap.from() + "-" + gap.to()).containsExactly("1-3");
+    world.run(60_000);
+    assertThat(all.texts).isEmpty();
+    assertThat(fromNow.gaps).isEmpty();
+    assertThat(last.gaps).isEmpty();
+  }
+
+  @Test
+  void anEndWithAWrongSignatureIsNoGap() {
+    Node small = withEvictedLog();
+    small.sync.answers = (request, reply) -> reply instanceof PullReply pull
+        ? new PullReply(
+            pull.batches().stream()
+                .map(one -> new AgedBatch(
+                    one.batch().signedBy(Bytes.EMPTY, digest -> Bytes.wrap(new byte[64])), 0))
+                .toList(),
+            List.of(),
+            List.of(),
+            null)
+        : reply;
+    Node reading = world.node(MIB);
+    connect(reading, small);
+    Reader all = reading.replay(one -> {});
+    world.run(60_000);
+    assertThat(reading.sync.requests).anyMatch(one -> one.request() instanceof PullRequest);
+    assertThat(all.caughtUpAt).isZero();
+    assertThat(all.gaps).isEmpty();
+  }
 }

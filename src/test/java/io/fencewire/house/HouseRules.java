@@ -71,6 +71,8 @@ final class HouseRules {
       "io.fencewire.storage.journal.SegmentStore",
       "io.fencewire.storage.journal.StartupReader",
       "io.fencewire.storage.journal.StateFile",
+      "io.fencewire.storage.journal.LogEndFile",
+      "io.fencewire.storage.journal.LogEndStore",
       "io.fencewire.storage.journal.TopicPurger",
       "io.fencewire.storage.journal.VoidBatchSweeper",
       "io.fencewire.storage.journal.TopicSizeReader",

@@ -119,7 +119,8 @@ public final class OperationsSchedule implements Schedule {
     private void run() {
       network.hosts.forEach(ReplicaHost::start);
       world.runUntil(BEGIN);
-      if (choices.oneIn(3)) { // it returns when the tills are done
+      if (choices.oneIn(3)
+          != troubles.contains(Trouble.EVICTION)) { // it returns when the tills are done
         billing.stop(() -> {});
       }
       plan();
@@ -139,6 +140,9 @@ public final class OperationsSchedule implements Schedule {
       tills.forEach(this::flush);
       if (troubles.contains(Trouble.REPLAY)) {
         replayOnHub();
+      }
+      if (troubles.contains(Trouble.EVICTION)) {
+        evictOrders();
       }
       if (troubles.contains(Trouble.STALE_CLOCK) && billing.app() == null) {
         billing.skewClock(-3 * 86_400_000L);
@@ -234,6 +238,20 @@ public final class OperationsSchedule implements Schedule {
       for (int left = 200; left > 0 && hubBytes() < hub.journal.keepBytes() * 7 / 10; left--) {
         onApp(tills.get(0), app -> app.publish(OTHER_TOPIC));
         world.runUntil(world.now() + 100 * MILLI);
+      }
+    }
+
+    /** The hub's own traffic evicts whole logs. After its restart, no order is in its memory either. */
+    private void evictOrders() {
+      onApp(hub, app -> app.peers().subscribe(TOPIC).gapHandler(gap -> {}).handler(message -> {}));
+      for (int left = 200; left > 0 && !hub.storedIds(TOPIC).isEmpty(); left--) {
+        onApp(hub, app -> app.publish(OTHER_TOPIC));
+        world.runUntil(world.now() + 100 * MILLI);
+      }
+      if (!choices.oneIn(4)) {
+        hub.crash(true);
+        world.runUntil(world.now() + SECOND);
+        hub.start();
       }
     }
 

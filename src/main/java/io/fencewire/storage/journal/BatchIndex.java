@@ -51,6 +51,7 @@ final class BatchIndex {
   private final Map<RetentionClass, Long> queued = new HashMap<>();
   private Map<LogId, RangeSet> removed = new LinkedHashMap<>();
   private final Map<LogId, HiddenLog> hidden = new LinkedHashMap<>();
+  private Map<SegmentInfo, Map<LogId, Long>> discardedEnds = new LinkedHashMap<>();
   private List<VoidRange> voided = new ArrayList<>();
   private Consumer<String> topicListener = topic -> {};
   private Runnable removedListener = () -> {};
@@ -207,7 +208,7 @@ final class BatchIndex {
       parts.forEach(log::add);
       RangeSet numbers = new RangeSet();
       numbers.add(extent.from(), extent.to());
-      report(log, numbers, extent.nextMessage() - 1, why);
+      report(log, numbers, extent.nextMessage() - 1, why, extent.segment());
     }
   }
 
@@ -215,7 +216,7 @@ final class BatchIndex {
   synchronized void clear(SegmentInfo segment, Removal why) {
     for (LogLocations log : logsOf(segment)) {
       long last = lastMessage(log.extents(segment));
-      report(log, log.removeAll(segment), last, why);
+      report(log, log.removeAll(segment), last, why, segment);
     }
     segment.oldestIndexed = Long.MAX_VALUE;
   }
@@ -232,7 +233,7 @@ final class BatchIndex {
     for (LogLocations log : logsOf(segment)) {
       if (!kept.contains(log.topic)) {
         long last = lastMessage(log.extents(segment));
-        report(log, log.removeAll(segment), last, Removal.DISCARDED);
+        report(log, log.removeAll(segment), last, Removal.DISCARDED, segment);
       }
     }
     written.merge(segment.kind.retentionClass(), -segment.bytes, Long::sum);
@@ -275,6 +276,28 @@ final class BatchIndex {
     }
   }
 
+  /** The same for batches whose records are still in this segment. */
+  private void report(
+      LogLocations log, RangeSet numbers, long lastMessage, Removal why, SegmentInfo segment) {
+    if (why == Removal.DISCARDED && !numbers.isEmpty() && !log.hasWrittenFrom(numbers.last())) {
+      discardedEnds
+          .computeIfAbsent(segment, none -> new LinkedHashMap<>())
+          .merge(log.id, numbers.last(), Math::max);
+    }
+    report(log, numbers, lastMessage, why);
+  }
+
+  /** The last batches of logs that were evicted or have expired since the last call, by segment. */
+  synchronized Map<SegmentInfo, Map<LogId, Long>> takeDiscardedEnds() {
+    Map<SegmentInfo, Map<LogId, Long>> all = discardedEnds;
+    discardedEnds = new LinkedHashMap<>();
+    return all;
+  }
+
+  synchronized void notifyListener() {
+    removedListener.run();
+  }
+
   private void forget(LogLocations log) {
     logs.remove(log.id);
     List<LogLocations> others = Objects.requireNonNull(topics.get(log.topic));
@@ -297,9 +320,7 @@ final class BatchIndex {
 
   synchronized void onRemoved(Runnable listener) {
     removedListener = listener;
-    if (!removed.isEmpty()) {
-      listener.run();
-    }
+    listener.run(); // for what has changed before
   }
 
   // Void batches.

@@ -186,6 +186,13 @@ public interface BatchStore {
   /** The same with its message number. */
   LogFloor floorOf(LogId log);
 
+  /** The batch that was a log's last when it was evicted or expired; null if none is kept. Not to be delivered. */
+  @Nullable
+  StoredBatch end(LogId log);
+
+  /** The logs whose {@link #end} may have changed since the last call. */
+  List<LogId> takeChangedEnds();
+
   /** Raises a floor. */
   void raiseFloor(LogId log, long number);
 

@@ -394,6 +394,16 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   @Override
+  public @Nullable StoredBatch end(LogId log) {
+    return store.ends.get(log);
+  }
+
+  @Override
+  public List<LogId> takeChangedEnds() {
+    return store.ends.takeChanged();
+  }
+
+  @Override
   public long floor(LogId log) {
     return store.state.floor(log);
   }

@@ -64,6 +64,16 @@ final class LogLocations {
     return found != null && found.from == number;
   }
 
+  /** Whether a segment has this batch or a later one. A queued one may be lost in a crash. */
+  boolean hasWrittenFrom(long number) {
+    for (int i = extents.size() - 1; i >= 0 && extents.from(i) + longest > number; i--) {
+      if (extents.to(i) >= number) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   void enqueue(long number, QueuedRecord record) {
     if (queued == null) {
       queued = new TreeMap<>();

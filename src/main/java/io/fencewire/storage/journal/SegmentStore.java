@@ -10,6 +10,7 @@ import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.journal.BatchIndex.Removal;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -54,6 +55,7 @@ final class SegmentStore {
   final BatchIndex index;
   final EvictionPolicy eviction;
   final SegmentRewriter rewriter;
+  final LogEndStore ends;
 
   /** Whether a batch was written since the last eviction. The record of a topic's use evicts nothing. */
   volatile boolean hasGrown = true;
@@ -95,6 +97,7 @@ final class SegmentStore {
         load(segment, authors);
       }
     }
+    ends = new LogEndStore(this);
     if (retention.start(index.segments())) {
       LOG.warn(
           "{}: the downtime exceeds storage.maxAge or a rule's keepFor. Expired messages"
@@ -293,6 +296,33 @@ final class SegmentStore {
       rebuild(segment);
     }
     return entries;
+  }
+
+  /** The entries of one batch of each log, which may have left the index. Needs the file lock. */
+  List<IndexEntry> findEntries(SegmentInfo segment, Map<LogId, Long> numbers) throws IOException {
+    List<IndexEntry> found = new ArrayList<>();
+    SegmentIndex open = segment.openIndex;
+    SegmentSummary summary = open == null ? readSummary(segment) : null;
+    for (SegmentSummary.LogExtents log :
+        summary == null ? List.<SegmentSummary.LogExtents>of() : summary.logs) {
+      long number = numbers.getOrDefault(log.log(), 0L);
+      for (SegmentBatchRange extent : log.extents()) {
+        if (extent.from() <= number && number <= extent.to()) {
+          found.addAll(Objects.requireNonNullElse(
+              readIndex(segment, file -> IndexFile.readEntries(file, extent, number, number)),
+              List.of()));
+        }
+      }
+    }
+    if (found.size() < numbers.size()) {
+      SegmentIndex all = open == null ? scan(segment, segment.name()) : open;
+      found.clear();
+      synchronized (index) {
+        numbers.forEach((log, number) ->
+            found.addAll(all.logs().contains(log) ? all.entries(log, number, number) : List.of()));
+      }
+    }
+    return found;
   }
 
   void countDamage(SegmentInfo segment, long bytes) {
@@ -498,7 +528,7 @@ final class SegmentStore {
       all = List.copyOf(toDelete);
     }
     if (all.stream().anyMatch(SegmentInfo::hasMessages)) {
-      saveState(); // floors first; on a full disk the segments are deleted anyway
+      saveState(); // floors and ends first; on a full disk the segments are deleted anyway
     }
     IOException failure = null;
     for (SegmentInfo segment : all) {
@@ -526,11 +556,22 @@ final class SegmentStore {
 
   /** False, and reported, if it fails. */
   boolean saveState() {
+    boolean hasEnds = saveEnds();
     try {
       state.save();
-      return true;
+      return hasEnds;
     } catch (IOException problem) {
       failures.report("save " + StateFile.NAME, problem);
+      return false;
+    }
+  }
+
+  boolean saveEnds() {
+    try {
+      ends.save();
+      return true;
+    } catch (IOException problem) {
+      failures.report("save " + LogEndFile.NAME, problem);
       return false;
     }
   }

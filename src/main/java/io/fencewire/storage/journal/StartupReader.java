@@ -38,6 +38,8 @@ final class StartupReader {
         logs.add(summary);
       }
     }
+    store.saveEnds();
+
     return new Inventory(store.state.id(), logs, store.state.refused());
   }
 

@@ -32,6 +32,7 @@ final class TopicPurger {
           .toList();
     }
     store.state.purge(topic);
+    store.ends.purge(topic);
     store.saveState();
     Map<SegmentInfo, Long> toCopy = new LinkedHashMap<>();
     for (SegmentInfo one : affected) {
@@ -65,6 +66,7 @@ final class TopicPurger {
             one -> one.topic().equals(topic) && !store.index.batches(one.log()).has(one.number()))
         .forEach(one -> store.state.purgeMixed(one.id()));
     store.state.save();
+    store.ends.save();
   }
 
   private long otherBatches(SegmentInfo segment) throws IOException {

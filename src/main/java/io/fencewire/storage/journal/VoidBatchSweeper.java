@@ -61,6 +61,8 @@ final class VoidBatchSweeper {
         restored.add(summary);
       }
     }
+    store.ends.sweep(mayVoid);
+    store.saveEnds();
     unreported.clear();
     manifests = Set.copyOf(authorizer.manifests().keySet());
     return restored;

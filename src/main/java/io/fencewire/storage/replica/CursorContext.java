@@ -8,4 +8,5 @@ record CursorContext(
     ReplicationPort port,
     ReplicaSet replicas,
     RoundScheduler rounds,
-    PullScheduler pulls) {}
+    PullScheduler pulls,
+    LogEndFetcher ends) {}

@@ -10,6 +10,7 @@ import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.RetentionClass;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** What replication needs of live gossip: its memory, its open repairs, and its validation. */
@@ -86,4 +87,7 @@ public interface GossipView {
 
   /** More of this log can be read from disk. */
   void stored(LogId log);
+
+  /** Checks only the signature. */
+  void verify(Batch batch, Consumer<Boolean> isSigned);
 }

@@ -112,6 +112,30 @@ public final class LocalStore {
     }
   }
 
+  private void applyEnds(BatchStore folder) {
+    for (LogId id : folder.takeChangedEnds()) {
+      StoredBatch end = folder.end(id);
+      LogIndex log = end == null ? signed.get(id) : proveEnd(end.batch(), end.age());
+      long number = end == null ? 0 : end.batch().number();
+      if (log != null && log.keptEnd != number) {
+        log.keptEnd = number;
+        observer.changed(log, false);
+      }
+    }
+  }
+
+  /** A valid batch that is not stored shows how far its log reaches. Null if the log has another topic. */
+  @Nullable
+  LogIndex proveEnd(Batch batch, long age) {
+    LogIndex log = prove(batch);
+    if (log != null && log.highest == batch.number()) {
+      log.endPublishedAt = clock.now() - age;
+      log.holeTick = clock.tick();
+      touch(log);
+    }
+    return log;
+  }
+
   private void addStored(LogSummary summary, RangeSet batches) {
     LogIndex log = prove(
         summary.topic(),
@@ -588,6 +612,7 @@ public final class LocalStore {
       for (VoidRange range : disk.takeVoided()) {
         removeVoid(range, disk);
       }
+      applyEnds(disk);
     }
   }
 
@@ -695,6 +720,7 @@ public final class LocalStore {
     }
     if (number > log.highest) {
       log.highest = number;
+      log.endPublishedAt = Long.MAX_VALUE;
       log.nextMessage = nextMessage;
     }
     return log;

@@ -56,6 +56,12 @@ final class LogIndex {
 
   long nextMessage;
 
+  /** The batch that the directory keeps as proof of the log's end; 0 if none. */
+  long keptEnd;
+
+  /** When the highest batch was published, if a kept end has shown it. */
+  long endPublishedAt = Long.MAX_VALUE;
+
   /** The key that has certified the author of the highest batch; null if none or not known. */
   @Nullable
   PeerId issuer;

@@ -16,6 +16,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -83,6 +84,8 @@ final class PullServer {
       reads++;
       if (request.table() == null) {
         readLogs(request, reply -> finish(pull, reply));
+      } else if (request.table().name().equals(LogEndFetcher.TABLE)) {
+        finish(pull, readEnds(request));
       } else {
         port.readTable(request, reply -> finish(pull, reply));
       }
@@ -153,6 +156,23 @@ final class PullServer {
           cause ->
               reply.accept(new SyncFailure(FailureKind.READ_ERROR, "it could not read its disk")));
     }
+  }
+
+  private PullReply readEnds(PullRequest request) {
+    BatchStore disk = store.disk();
+    PullReply reply = new PullReply(new ArrayList<>(), new ArrayList<>(), List.of(), null);
+    long bytes = 0;
+    for (int i = 0; i < request.ranges().size() && bytes < request.bytesMax(); i++) {
+      LogRange range = request.ranges().get(i);
+      StoredBatch end = disk == null ? null : disk.end(range.log());
+      if (end == null || end.batch().number() < range.from() || end.batch().number() > range.to()) {
+        reply.absent().add(range);
+      } else {
+        reply.batches().add(new AgedBatch(end.batch(), end.age()));
+        bytes += end.batch().size();
+      }
+    }
+    return reply;
   }
 
   private long firstStored(LogRange range) {

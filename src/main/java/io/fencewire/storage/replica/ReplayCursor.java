@@ -7,6 +7,7 @@ import io.fencewire.bus.message.CursorOptions;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
+import io.fencewire.bus.message.WaitReason;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.Gap;
@@ -124,6 +125,9 @@ final class ReplayCursor extends StoreCursor {
   /** Skips what is before the subscriber's start. Returns false while it waits for a batch. */
   private boolean findStart(CursorLogState track, LogOffset offset) {
     LogIndex log = track.log;
+    if (awaitsEnd(track, offset)) {
+      return false;
+    }
     if (offset.listedEnd >= 0) {
       long end = offset.listedEnd;
       if (end > log.highest && nextAvailable(log, end) == end) {
@@ -136,6 +140,12 @@ final class ReplayCursor extends StoreCursor {
     if (asked.newest() > 0 && isCaughtUp() && deliveredMessages >= asked.newest()) {
       since =
           Math.max(since, Math.min(newestDelivered, openedAt)); // backfill is not among the last
+    }
+    if (since != TaskScheduler.NEVER
+        && log.endPublishedAt < since
+        && offset.batch <= log.highest
+        && offset.message < log.nextMessage) {
+      moveStart(log.end());
     }
     boolean isSearched = since != TaskScheduler.NEVER
         || (offset.batch == 1 && offset.message > 1)
@@ -206,6 +216,9 @@ final class ReplayCursor extends StoreCursor {
       }
       long number = nextAvailable(log, offset.batch);
       boolean isTried = number != offset.batch && trySuspects(track, offset.batch);
+      if (number == RangeSet.NONE && awaitsEnd(track, offset)) {
+        return null;
+      }
       if (number == RangeSet.NONE && offset.batch > log.highest) {
         rest(track, isTried);
         return null;
@@ -231,6 +244,17 @@ final class ReplayCursor extends StoreCursor {
         return obtainWithLaterRuns(track, number);
       }
     }
+  }
+
+  /** Whether nothing of a log is left to read, but a replica has proof that it went on. */
+  private boolean awaitsEnd(CursorLogState track, LogOffset offset) {
+    if (nextAvailable(track.log, offset.batch) != RangeSet.NONE
+        || !node.ends().demand(track.log, offset.batch)) {
+      return false;
+    }
+    markMissing(track);
+    await(track, CursorWait.of(WaitReason.TRANSFER));
+    return true;
   }
 
   private boolean waits(CursorLogState track, LogOffset offset, CursorWait wait) {

@@ -108,7 +108,15 @@ public final class ReplicationEngine {
     this.server = new PullServer(clock, store, port, givePerSecond);
     this.pulls = new PullScheduler(clock, store, replicas, gossip, port, cacheBytes);
     this.rounds = new RoundScheduler(clock, store, replicas, port);
-    this.context = new CursorContext(clock, store, gossip, port, replicas, rounds, pulls);
+    this.context = new CursorContext(
+        clock,
+        store,
+        gossip,
+        port,
+        replicas,
+        rounds,
+        pulls,
+        new LogEndFetcher(clock, store, replicas, gossip, port));
     this.status = new StatusMonitor(context, cursors.values());
     this.waits = new WaitMonitor(context, cursors.values());
     this.mirror = new MirrorMonitor(context);

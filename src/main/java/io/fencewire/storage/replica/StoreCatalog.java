@@ -130,6 +130,15 @@ final class StoreCatalog {
     if (withEmpty || !served.isEmpty()) {
       entries.add(entry(log, null, 0, served, LOG_RANGES_MAX));
     }
+    if (log.keptEnd > log.stored.last()) {
+      entries.add(new CatalogEntry(
+          log.topic.name,
+          log.id,
+          log.time,
+          LogEndFetcher.TABLE,
+          0,
+          List.of(new LogRange(log.id, log.keptEnd, log.keptEnd))));
+    }
     Set<String> names = new HashSet<>();
     List<TableCursor> tables = new ArrayList<>(log.topic.tables());
     // Of one name, a served one is listed. Any may answer pulls, so a key tag must show.
