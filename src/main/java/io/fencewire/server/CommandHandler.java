@@ -9,6 +9,7 @@ import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.bus.message.ServerAnswer.HandshakesAnswer;
 import io.fencewire.bus.message.ServerAnswer.Load;
 import io.fencewire.bus.message.ServerAnswer.LoadsAnswer;
+import io.fencewire.bus.message.ServerAnswer.ProgressAnswer;
 import io.fencewire.bus.message.ServerAnswer.RefusalsAnswer;
 import io.fencewire.bus.message.ServerAnswer.Replied;
 import io.fencewire.bus.message.ServerAnswer.ServerStats;
@@ -111,6 +112,11 @@ record CommandHandler(
     } else if (command instanceof ServerCommand.AskHandshakes) {
       ConnectionTable table = server.table();
       NodeBus.answer(message, new HandshakesAnswer(table.size() != table.held(), now));
+    } else if (command instanceof ServerCommand.AskProgress ask) {
+      ServerConnection connection = server.table().of(ask.peer());
+      NodeBus.answer(
+          message,
+          new ProgressAnswer(connection == null ? 0 : connection.activity().partialBytes(), now));
     } else if (command instanceof ServerCommand.AskRefusals) {
       NodeBus.answer(message, new RefusalsAnswer(bus.refusals().list(now), now));
     } else if (command instanceof ServerCommand.AskFlight) {

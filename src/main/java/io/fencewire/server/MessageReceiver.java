@@ -47,6 +47,9 @@ record MessageReceiver(
     connection.activity().heard(now);
     connection.received().feed(bytes);
     drain(connection, now);
+    if (connection.received().hasPartialFrame()) {
+      connection.activity().heardPart(bytes.length);
+    }
     if (connection.received().hasPartialFrame()
         && connection.is(ConnectionState.LIVE)
         && connection.facts().traits().hasExtensions()

@@ -18,6 +18,7 @@ final class PeerActivity {
   private final LocalPauseDetector pauses;
   private boolean reading = true;
   private long heardAt;
+  private long partialBytes;
   private long pausedAt;
   private long writeSince;
   private long probedAt;
@@ -62,6 +63,15 @@ final class PeerActivity {
     heardAt = pauses.awake(now);
     pardon(TimeoutKind.SILENCE);
     pardon(TimeoutKind.REPLY);
+  }
+
+  /** A read has ended inside a frame, as nearly all do on a full link. */
+  void heardPart(int bytes) {
+    partialBytes += bytes;
+  }
+
+  long partialBytes() {
+    return partialBytes;
   }
 
   /** How long nothing was heard. */

@@ -226,7 +226,9 @@ final class HouseRules {
               + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets"
               + " RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"
               + " PolicyFollower PolicyRegistry SingleTimer TimerSet VertxInternals WorkerSelector"),
-      room("service.history", "DiscoveryAdapter" + " PendingPeersClient SyncClient SyncServer"),
+      room(
+          "service.history",
+          "DiscoveryAdapter PendingPeersClient ReplyWatchdog SyncClient SyncServer"),
       room(
           "service.reach",
           "NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),

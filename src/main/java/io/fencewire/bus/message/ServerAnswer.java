@@ -121,6 +121,9 @@ public sealed interface ServerAnswer extends BusRecord {
   /** Whether a connection is neither PREPARING nor LIVE, so that it may be in its handshake. */
   record HandshakesAnswer(boolean hasHandshakes, long reading) implements ServerAnswer {}
 
+  /** How many bytes of a peer have arrived in reads that ended inside a frame; 0 without a connection. */
+  record ProgressAnswer(long bytes, long reading) implements ServerAnswer {}
+
   /** What every connection that is PREPARING or LIVE carries. */
   record LoadsAnswer(List<Load> loads, long reading) implements ServerAnswer {}
 

@@ -142,6 +142,9 @@ public sealed interface ServerCommand extends BusRecord {
   /** Asks whether it may get a peer; answered with {@link ServerAnswer.HandshakesAnswer}. */
   record AskHandshakes() implements ServerCommand {}
 
+  /** Asks whether a long frame of this peer is arriving; answered with {@link ServerAnswer.ProgressAnswer}. */
+  record AskProgress(PeerId peer) implements ServerCommand {}
+
   /**
    * Asks which commands it has refused lately; answered with {@link ServerAnswer.RefusalsAnswer}.
    */

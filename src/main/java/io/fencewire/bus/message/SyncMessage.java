@@ -287,7 +287,9 @@ public sealed interface SyncMessage extends BusRecord {
     /** A timeout, a limit or a malformed reply. */
     TEMPORARY,
     /** The table has stale keys. */
-    NOT_SERVED
+    NOT_SERVED,
+    /** A reply came too slowly for its length. This kind is never on the wire. */
+    TOO_LONG
   }
 
   // From the gossip verticle to the history verticle.

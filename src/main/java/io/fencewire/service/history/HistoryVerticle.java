@@ -151,6 +151,7 @@ public final class HistoryVerticle extends VerticleBase {
     client = new SyncClient(
         peers,
         new LegacyClient(vertx, peers, store, millis),
+        new ReplyWatchdog(vertx, bus, millis),
         millis,
         adapter.discovery()::sawLegacyNode);
     server = new SyncServer(bus, store, millis, random);

@@ -16,7 +16,10 @@ final class ReplyFragmentBuffer {
   static final int REPLY_MAX = 8 * 1024 * 1024;
   static final int BYTES_MAX = 32 * 1024 * 1024;
 
-  /** Longer than the timeout of one fragment. */
+  /** The smallest pull may need this many fragments. Such a reply waits for the slowest link. */
+  private static final int FRAGMENTS_MIN = 3;
+
+  /** Longer than the usual timeout of one fragment. */
   static final long IDLE_MILLIS = 70_000;
 
   private final Map<Key, Reply> replies = new LinkedHashMap<>();
@@ -100,7 +103,12 @@ final class ReplyFragmentBuffer {
   }
 
   void expire(long now) {
-    replies.values().removeIf(reply -> now - reply.usedAt >= IDLE_MILLIS);
+    replies
+        .values()
+        .removeIf(reply -> now - reply.usedAt
+            >= (count(reply.bytes.size()) <= FRAGMENTS_MIN
+                ? ReplyWatchdog.TIMEOUT_MAX.toMillis()
+                : IDLE_MILLIS));
   }
 
   int size() {

@@ -24,7 +24,6 @@ import io.fencewire.service.history.legacy.LegacyClient;
 import io.fencewire.service.history.store.SyncException;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
@@ -33,10 +32,7 @@ import java.util.stream.IntStream;
 
 /** Sends sync requests to other nodes, and falls back to the legacy protocol. */
 final class SyncClient {
-  /** The fragments in flight take 12 s at 128 kbit/s, behind whatever the link has queued. */
-  private static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-  /** For all fragments of a reply. Else a peer could hold a round for most of an hour. */
+  /** For all fragments of a reply. Else a peer could hold a round for days. */
   private static final long FRAGMENTS_MILLIS = 120_000;
 
   /** The rest of the longest pull takes one round trip. */
@@ -50,13 +46,20 @@ final class SyncClient {
 
   private final PeerNetwork peers;
   private final LegacyClient legacy;
+  private final ReplyWatchdog watchdog;
   private final LongSupplier millis;
   private final Runnable onLegacyNode;
   private final Map<PeerId, Long> noHandlerSince = new BoundedMap<>(1_024);
 
-  SyncClient(PeerNetwork peers, LegacyClient legacy, LongSupplier millis, Runnable onLegacyNode) {
+  SyncClient(
+      PeerNetwork peers,
+      LegacyClient legacy,
+      ReplyWatchdog watchdog,
+      LongSupplier millis,
+      Runnable onLegacyNode) {
     this.peers = peers;
     this.legacy = legacy;
+    this.watchdog = watchdog;
     this.millis = millis;
     this.onLegacyNode = onLegacyNode;
   }
@@ -66,14 +69,16 @@ final class SyncClient {
     if (command.store() == LegacyClient.STORE && command.request() instanceof PullRequest) {
       return legacy.send(command); // the next listing notices an upgrade
     }
+    long sentAt = millis.getAsLong();
     return call(peer, new StoreCall(command.store(), command.request()))
         .compose(
             body -> {
               noHandlerSince.remove(peer);
               return FutureLoops.decode(
                       () -> Optional.ofNullable(SyncCodec.decodeFragment(body, 0)))
-                  .compose(first ->
-                      first.isEmpty() ? Future.succeededFuture(body) : fetchRest(peer, first.get()))
+                  .compose(first -> first.isEmpty()
+                      ? Future.succeededFuture(body)
+                      : fetchRest(peer, first.get()).recover(problem -> brokenOff(problem, sentAt)))
                   .compose(whole ->
                       FutureLoops.decode(() -> SyncCodec.decodeReply(whole, command.request())));
             },
@@ -82,10 +87,19 @@ final class SyncClient {
                 : Future.failedFuture(problem));
   }
 
+  /** A part has arrived. If that took long, the reply was too long for the link. */
+  private Future<Bytes> brokenOff(Throwable problem, long sentAt) {
+    return Future.failedFuture(
+        millis.getAsLong() - sentAt < ReplyFragmentBuffer.IDLE_MILLIS
+            ? problem
+            : new SyncException(
+                FailureKind.TOO_LONG, SyncException.toFailure(problem).cause()));
+  }
+
   private Future<Bytes> call(PeerId peer, Call call) {
-    return peers
-        .request(
-            peer, SyncServer.TOPIC, Buffer.buffer(SyncCodec.encodeCall(call).unwrap()), TIMEOUT)
+    Buffer request = Buffer.buffer(SyncCodec.encodeCall(call).unwrap());
+    return watchdog
+        .watch(peer, peers.request(peer, SyncServer.TOPIC, request, ReplyWatchdog.TIMEOUT_MAX))
         .map(body -> Bytes.wrap(body.getBytes()));
   }
 

@@ -208,7 +208,7 @@ final class SyncCodec {
     }
     if (reply instanceof SyncFailure failure) {
       int code = switch (failure.kind()) {
-        case TEMPORARY, UNREACHABLE -> 0;
+        case TEMPORARY, UNREACHABLE, TOO_LONG -> 0;
         case READ_ERROR -> 1;
         case UNSUPPORTED -> 2;
         case NOT_SERVED -> 3;

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  * fill a distant link. Their replies are handled in the order of the requests.
  */
 final class PullPipeline {
-  private static final int WINDOW_MIN = 32 * 1024;
+  static final int WINDOW_MIN = 32 * 1024;
 
   /** A replica queues eight. The fragments of seven leave the application some of its 64 requests. */
   private static final int PULLS_MAX = 7;
@@ -21,6 +21,9 @@ final class PullPipeline {
 
   /** A reply that takes longer halves the window. */
   private static final long SLOW_MILLIS = 8_000;
+
+  /** After this time without a reply, other sources are asked too. */
+  private static final long OVERDUE_MILLIS = 30_000;
 
   private static final int GROWTH_MAX = 8;
 
@@ -53,6 +56,10 @@ final class PullPipeline {
 
   boolean isEmpty() {
     return transfers.isEmpty();
+  }
+
+  long overdueAt() {
+    return transfers.isEmpty() ? Long.MAX_VALUE : transfers.element().sentAt() + OVERDUE_MILLIS;
   }
 
   /** The expected bytes of the replies in flight. */
@@ -127,7 +134,9 @@ final class PullPipeline {
     } else if (serialPulls > 0 && transfer.bytes() > transfer.expectedBytes() / 2) {
       serialPulls--;
     }
-    if (transfer.answers() == 0) {
+    if (transfer.answers() == 0 && transfer.millis() > OVERDUE_MILLIS) {
+      window = WINDOW_MIN;
+    } else if (transfer.answers() == 0) {
       window = Math.max(WINDOW_MIN, replyBytes() / 2);
     } else if (transfer.millis() > SLOW_MILLIS) {
       window = Math.max(WINDOW_MIN, Math.min(window, sentWindow / 2));

@@ -174,14 +174,14 @@ final class PullScheduler {
   /** The best source chooses first: reachable, trusted, connected, fast. */
   private void run() {
     sources.keySet().removeIf(ReplicaState::isRemoved);
-    sources.entrySet().stream()
-        .filter(one -> one.getKey().isUnresponsive())
-        .flatMap(one -> release(one.getValue()).stream())
+    sources.values().stream()
+        .filter(this::isStalled)
+        .flatMap(one -> release(one).stream())
         .toList()
         .forEach(this::requeue);
     List<SourceQueue> idle = sources.values().stream()
         .filter(one -> !one.demanded.isEmpty() || !one.background.isEmpty())
-        .filter(one -> replicas.mayAsk(one.replica) && !one.replica.isUnresponsive())
+        .filter(one -> replicas.mayAsk(one.replica) && !isStalled(one))
         .sorted(BEST_FIRST)
         .toList();
     for (SourceQueue source : idle) {
@@ -192,6 +192,14 @@ final class PullScheduler {
         pull(source, false);
       }
     }
+    sources.values().stream()
+        .filter(one -> !isStalled(one))
+        .forEach(one -> task.at(one.pipeline.overdueAt()));
+  }
+
+  /** Its pulls stay in flight, but keep no log from other sources. */
+  private boolean isStalled(SourceQueue source) {
+    return source.replica.isUnresponsive() || clock.now() >= source.pipeline.overdueAt();
   }
 
   private boolean hasRoom(PullPipeline pipeline) {
@@ -199,9 +207,9 @@ final class PullScheduler {
   }
 
   private long bytesInFlight() {
-    return sources.entrySet().stream()
-        .filter(one -> !one.getKey().isUnresponsive())
-        .mapToLong(one -> one.getValue().pipeline.bytesInFlight())
+    return sources.values().stream()
+        .filter(one -> !isStalled(one))
+        .mapToLong(one -> one.pipeline.bytesInFlight())
         .sum();
   }
 

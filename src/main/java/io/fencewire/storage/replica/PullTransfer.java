@@ -131,6 +131,10 @@ final class PullTransfer {
     return asked.values().stream().map(AskedLog::log).toList();
   }
 
+  long sentAt() {
+    return sentAt;
+  }
+
   /** How long the reply took. */
   long millis() {
     return millis;
@@ -251,6 +255,10 @@ final class PullTransfer {
   private void handle(PullRequest request, SyncReply answer, Runnable done) {
     if (isCancelled) {
       done.run();
+    } else if (answer instanceof SyncFailure failure
+        && failure.kind() == FailureKind.TOO_LONG
+        && request.bytesMax() > PullPipeline.WINDOW_MIN) {
+      done.run(); // the replica is not blamed: the next pull asks for less
     } else if (answer instanceof PullReply reply && isAnswer(request, reply)) {
       answers = reply.batches().size() + reply.absent().size() + reply.omitted().size();
       noteSizes(reply);

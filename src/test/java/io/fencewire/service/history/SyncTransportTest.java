@@ -288,6 +288,7 @@ class SyncTransportTest {
     SyncClient client = new SyncClient(
         asker.network,
         new LegacyClient(vertx, asker.network, new LocalStoreClient(asker.bus), now::get),
+        new ReplyWatchdog(vertx, asker.bus, () -> 0),
         now::get,
         () -> {});
     SendRequest request =
