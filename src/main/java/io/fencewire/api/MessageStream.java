@@ -93,7 +93,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private @Nullable Handler<SyncStatus> statusHandler;
   private volatile SyncStatus status = SubscriptionClient.ATTACHING;
   private Consumer<Position> startListener = start -> {};
-  private long ageMax = -1;
+  private CursorOptions cursor = CursorOptions.NONE;
   private @Nullable Long credit;
   private BiConsumer<PeerId, Throwable> unreadable = (author, problem) -> {};
   private long demand = Long.MAX_VALUE;
@@ -200,7 +200,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     if (from == null) {
       return Subscribe.live(id, attempt, bus.jvm(), topic, offsets, begun, credit);
     }
-    CursorOptions start = new CursorOptions(ageMax, List.copyOf(starts.values()), null);
+    CursorOptions start = cursor.startingAt(cursor.ageMax(), List.copyOf(starts.values()));
     return Subscribe.replay(
         id, attempt, bus.jvm(), topic, offsets, from.last(), from.after(), start, begun, credit);
   }
@@ -358,7 +358,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
 
   /** Skips old messages, and reports how far; to be called before it begins. */
   void startAt(CursorOptions start, Consumer<Position> listener) {
-    ageMax = start.ageMax();
+    cursor = start;
     start.starts().forEach(one -> starts.put(one.log(), one));
     startListener = listener;
   }

@@ -77,8 +77,8 @@ public final class ReaderAdmin {
   }
 
   /**
-   * Moves the reader to what was published at this time or later. It goes by a message's age, not by
-   * its author's clock. In doubt the message is delivered.
+   * Moves the reader to what was published at this time or later. A message is skipped only if both
+   * its age and its author's clock say that it is older.
    *
    * @return fails with an {@link IllegalArgumentException} for a time in the future
    */

@@ -88,7 +88,7 @@ final class RemoteReaderLease implements ReaderOffsets.Bookmark {
     CursorOptions start = opened.start();
     return new ReaderPosition(
         opened.generation(),
-        new CursorOptions(start.ageMax() < 0 ? -1 : start.ageMax() + elapsed, start.starts(), null),
+        start.startingAt(start.ageMax() < 0 ? -1 : start.ageMax() + elapsed, start.starts()),
         opened.offsets());
   }
 

@@ -55,7 +55,7 @@ public final class OperationsSchedule implements Schedule {
     REPLAY,
     /** The hub is too small for the orders. */
     EVICTION,
-    /** Billing boots with a clock that is days behind. */
+    /** Billing boots with the time of its shutdown, or days behind. */
     STALE_CLOCK,
     /** Billing also has a plain subscriber. */
     SUBSCRIBER
@@ -145,7 +145,7 @@ public final class OperationsSchedule implements Schedule {
         evictOrders();
       }
       if (troubles.contains(Trouble.STALE_CLOCK) && billing.app() == null) {
-        billing.skewClock(-3 * 86_400_000L);
+        billing.skewClock(choices.among((BEGIN - world.now()) / MILLI, -3 * 86_400_000L));
       }
       billing.start();
       await("O1", () -> {

@@ -13,11 +13,29 @@ import org.jspecify.annotations.Nullable;
  * @param starts where logs without an offset start. {@code ageMax} still applies to them
  * @param table null unless the subscriber is a table
  * @param late if not empty, the subscriber wants only these batches, whenever they turn up
+ * @param startTime null unless the subscriber is a reader
  */
 public record CursorOptions(
-    long ageMax, List<Position> starts, @Nullable TableState table, List<LogRange> late) {
+    long ageMax,
+    List<Position> starts,
+    @Nullable TableState table,
+    List<LogRange> late,
+    @Nullable StartTime startTime) {
   /** A plain replay. */
   public static final CursorOptions NONE = new CursorOptions(-1, List.of(), null);
+
+  /**
+   * A check of {@code ageMax}: a batch that its author dates at this time or later is not skipped.
+   *
+   * @param isSeek whether it applies from the beginning. Otherwise it does once the cursor has caught up
+   */
+  public record StartTime(long millis, boolean isSeek) {}
+
+  /** Options without a start time. */
+  public CursorOptions(
+      long ageMax, List<Position> starts, @Nullable TableState table, List<LogRange> late) {
+    this(ageMax, starts, table, late, null);
+  }
 
   /** Options without late batches. */
   public CursorOptions(long ageMax, List<Position> starts, @Nullable TableState table) {
@@ -55,5 +73,10 @@ public record CursorOptions(
         boolean isStale) {
       this(name, applied, covered, ignored, suspects, isListed, isStale, 0);
     }
+  }
+
+  /** The same with another start. */
+  public CursorOptions startingAt(long otherAgeMax, List<Position> otherStarts) {
+    return new CursorOptions(otherAgeMax, otherStarts, table, late, startTime);
   }
 }

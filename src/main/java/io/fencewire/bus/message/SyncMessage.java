@@ -396,6 +396,9 @@ public sealed interface SyncMessage extends BusRecord {
    */
   record AskOffsets(String topic, MessageId id) implements SyncMessage {}
 
+  /** The same for a reader that skips the stored batches from before this time and above this age. */
+  record AskOffsetsAtTime(String topic, long time, long ageMillis) implements SyncMessage {}
+
   /** The offset after the last known batch of each log. */
   record LogEnds(List<Position> ends) implements SyncMessage {}
 

@@ -30,6 +30,7 @@ import io.fencewire.bus.message.ReaderMessage.ReaderCall;
 import io.fencewire.bus.message.ReaderMessage.ReaderStart;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AskOffsets;
+import io.fencewire.bus.message.SyncMessage.AskOffsetsAtTime;
 import io.fencewire.bus.message.SyncMessage.LogEnds;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.peer.MessageId;
@@ -41,6 +42,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the commands of applications for the named readers of this JVM. */
@@ -54,6 +56,7 @@ final class ReaderCommands {
   private final ReaderRegistry readers;
   private final ReaderSync sync;
   private final Function<String, Future<List<Position>>> ends;
+  private final LongSupplier steadyMillis;
   private final RuntimeEnvironment environment;
 
   ReaderCommands(
@@ -61,11 +64,13 @@ final class ReaderCommands {
       NodeBus bus,
       ReaderRegistry readers,
       ReaderSync sync,
-      Function<String, Future<List<Position>>> ends) {
+      Function<String, Future<List<Position>>> ends,
+      LongSupplier steadyMillis) {
     this.bus = bus;
     this.readers = readers;
     this.sync = sync;
     this.ends = ends;
+    this.steadyMillis = steadyMillis;
     this.environment = RuntimeEnvironment.of(vertx);
   }
 
@@ -84,7 +89,7 @@ final class ReaderCommands {
     if (command instanceof Open open) {
       return readers.findOrCreate(call.topic(), call.name(), open.isFromNow()).map(store -> {
         readers.setRunsRemotely(store, true);
-        return store.query(state -> state.position(wallMillis()));
+        return store.query(state -> state.position(steadyMillis.getAsLong()));
       });
     }
     if (command instanceof ReaderCommand.Operation operation) {
@@ -164,7 +169,7 @@ final class ReaderCommands {
     if (operation instanceof Discard discard) {
       return publish(store, store.withLetters(letters -> letters.discard(discard.id())));
     }
-    long now = wallMillis();
+    long now = steadyMillis.getAsLong();
     if (operation instanceof SeekToStart) {
       return seek(store, null, List.of());
     }
@@ -176,31 +181,40 @@ final class ReaderCommands {
         throw new IllegalArgumentException("a reader can't seek to the future: "
             + Instant.ofEpochMilli(to.time()) + " is after " + Instant.ofEpochMilli(now));
       }
-      return seek(store, Math.min(to.time(), now), List.of());
+      long time = Math.min(to.time(), now);
+      return offsets(
+              new AskOffsetsAtTime(store.topic(), time, now - time + 1),
+              Instant.ofEpochMilli(time).toString())
+          .compose(starts -> seek(store, time, starts));
     }
     return offsetsAt(store.topic(), ((SeekToMessage) operation).id())
         .compose(starts -> seek(store, null, starts));
   }
 
   private Future<List<Position>> offsetsAt(String topic, MessageId id) {
+    return offsets(new AskOffsets(topic, id), "message " + id).map(starts -> {
+      if (starts.isEmpty()) {
+        throw new IllegalArgumentException("can't seek to message " + id
+            + ": this node does not store it on topic '" + topic + "'");
+      }
+      return starts;
+    });
+  }
+
+  private Future<List<Position>> offsets(SyncMessage request, String target) {
     String gossip = bus.addresses().role(Role.GOSSIP);
-    return bus.askHere(gossip, new AskOffsets(topic, id), TIMEOUT_MILLIS, SyncMessage.class)
-        .map(reply -> {
-          if (!(reply instanceof LogEnds offsets)) {
-            throw new IllegalStateException(
-                "can't seek to message " + id + ": " + ((SyncFailure) reply).cause());
-          }
-          if (offsets.ends().isEmpty()) {
-            throw new IllegalArgumentException("can't seek to message " + id
-                + ": this node does not store it on topic '" + topic + "'");
-          }
-          return offsets.ends();
-        });
+    return bus.askHere(gossip, request, TIMEOUT_MILLIS, SyncMessage.class).map(reply -> {
+      if (!(reply instanceof LogEnds offsets)) {
+        throw new IllegalStateException(
+            "can't seek to " + target + ": " + ((SyncFailure) reply).cause());
+      }
+      return offsets.ends();
+    });
   }
 
   private Future<ReaderMessage> seek(
       ReaderStore store, @Nullable Long time, List<Position> starts) {
-    long now = wallMillis();
+    long now = steadyMillis.getAsLong();
     store.seek(time == null ? null : new ReaderStart(time, Math.max(0, now - time)), starts, now);
     return publish(store, 1);
   }
@@ -218,10 +232,6 @@ final class ReaderCommands {
   private static Future<?> explain(Future<?> step, String failure) {
     return step.recover(problem -> Future.failedFuture(
         new IllegalStateException(failure + ": " + problem.getMessage(), problem)));
-  }
-
-  private long wallMillis() {
-    return environment.wallMillis().getAsLong();
   }
 
   private long monotonicMillis() {

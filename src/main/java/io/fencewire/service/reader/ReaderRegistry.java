@@ -71,7 +71,7 @@ public final class ReaderRegistry implements ReaderOffsets {
   private final FailureLog failures;
   private final Function<String, Future<List<Position>>> ends;
   private final Function<String, Future<List<Position>>> deliverableEnds;
-  private final LongSupplier wallMillis;
+  private final LongSupplier steadyMillis;
   private final Map<Key, ReaderStore> all =
       new ConcurrentSkipListMap<>(Comparator.comparing(Key::topic).thenComparing(Key::name));
   private final Set<ReaderStore> saving = ConcurrentHashMap.newKeySet();
@@ -110,9 +110,12 @@ public final class ReaderRegistry implements ReaderOffsets {
     this.ends = ends;
     this.deliverableEnds = deliverableEnds;
     this.failures = failures;
-    this.wallMillis = RuntimeEnvironment.of(vertx).wallMillis();
-    this.sync = new ReaderSync(bus, this, failures, wallMillis);
-    this.commands = new ReaderCommands(vertx, bus, this, sync, ends);
+    RuntimeEnvironment environment = RuntimeEnvironment.of(vertx);
+    SteadyClock clock = new SteadyClock();
+    this.steadyMillis = () -> clock.millis(
+        environment.wallMillis().getAsLong(), environment.nanoTime().getAsLong());
+    this.sync = new ReaderSync(bus, this, failures, steadyMillis);
+    this.commands = new ReaderCommands(vertx, bus, this, sync, ends, steadyMillis);
     this.running =
         vertx.sharedData().getLocalMap("fencewire.readers." + bus.addresses().node());
     try {
@@ -187,7 +190,7 @@ public final class ReaderRegistry implements ReaderOffsets {
             "the state of reader '" + name + "' could not be fetched from another JVM; try again",
             asked.cause()));
       }
-      ReaderStart start = isFromNow ? new ReaderStart(wallMillis.getAsLong(), 0) : null;
+      ReaderStart start = isFromNow ? new ReaderStart(steadyMillis.getAsLong(), 0) : null;
       Future<List<Position>> starts =
           isFromNow ? ends.apply(topic) : Future.succeededFuture(List.of());
       return starts.compose(some -> merge(ReaderProgress.startingAt(topic, name, 0, start, some)));
@@ -215,7 +218,7 @@ public final class ReaderRegistry implements ReaderOffsets {
         ? Future.succeededFuture(known)
         : diskThreads.executeBlocking(() -> create(progress));
     return found.map(store -> {
-      store.merge(progress, wallMillis.getAsLong());
+      store.merge(progress, steadyMillis.getAsLong());
       changed(store);
       return store;
     });
@@ -237,7 +240,7 @@ public final class ReaderRegistry implements ReaderOffsets {
       if (isClosed) {
         throw new IllegalStateException("the node has stopped");
       }
-      store = ReaderStore.create(folder, first, newOrigin(), wallMillis.getAsLong(), failures);
+      store = ReaderStore.create(folder, first, newOrigin(), steadyMillis.getAsLong(), failures);
       all.put(key, store);
     }
     return store;
@@ -267,11 +270,12 @@ public final class ReaderRegistry implements ReaderOffsets {
 
     /** Blocks, but not under the lock that the reader needs. */
     private void moveTo(ReaderRegistry restarted) throws IOException {
-      long now = restarted.wallMillis.getAsLong();
+      long now = restarted.steadyMillis.getAsLong();
       ReaderStore old = store;
-      ReaderStore next = restarted.create(old.progress(now));
+      long oldNow = readers.steadyMillis.getAsLong();
+      ReaderStore next = restarted.create(old.progress(oldNow));
       synchronized (this) {
-        next.merge(old.progress(now), now);
+        next.merge(old.progress(oldNow), now);
         store = next;
         readers = restarted;
       }
@@ -281,7 +285,7 @@ public final class ReaderRegistry implements ReaderOffsets {
 
     @Override
     public synchronized ReaderPosition position() {
-      return store.query(state -> state.position(readers.wallMillis.getAsLong()));
+      return store.query(state -> state.position(readers.steadyMillis.getAsLong()));
     }
 
     @Override

@@ -141,7 +141,12 @@ final class ReaderState {
   ReaderPosition position(long wallMillis) {
     return new ReaderPosition(
         generation,
-        new CursorOptions(age(wallMillis), List.copyOf(starts.values()), null),
+        new CursorOptions(
+            age(wallMillis),
+            List.copyOf(starts.values()),
+            null,
+            List.of(),
+            new CursorOptions.StartTime(startId, generation > 0)),
         offsets());
   }
 
@@ -211,7 +216,7 @@ final class ReaderState {
     ByteReader in = StateFileCodec.open(file, HEAD);
     ReaderState state = new ReaderState(in.u64("generation"), null, 0);
     state.startId = in.u64("start id");
-    state.startMillis = in.u64("start time");
+    in.u64("start time"); // no clock knows how long the node was off, so the age is unknown
     for (long left = in.u32("offsets"); left > 0; left--) {
       state.moveStart(new Position(in.log(), in.u64("batch"), in.u64("message")));
     }

@@ -185,11 +185,20 @@ final class ReplayCursor extends StoreCursor {
     long next = batch.first() + batch.count();
     boolean isOld = !offset.hasBegun
         && (next <= offset.message
-            || (since != TaskScheduler.NEVER && stored.age() > node.clock().now() - since));
+            || (since != TaskScheduler.NEVER
+                && stored.age() > node.clock().now() - since
+                && !isDatedAfterStart(batch)));
     if (isOld) {
       moveStart(new Position(batch.log(), batch.number() + 1, Math.max(next, offset.message)));
     }
     return isOld;
+  }
+
+  /** The time of a seek depends on the local clock, and the monotonic one stops while a machine sleeps. */
+  private boolean isDatedAfterStart(Batch batch) {
+    CursorOptions.StartTime start =
+        Objects.requireNonNullElse(asked.cursor(), CursorOptions.NONE).startTime();
+    return start != null && (start.isSeek() || isCaughtUp()) && batch.time() >= start.millis();
   }
 
   // Reading.

@@ -11,11 +11,11 @@ import io.fencewire.bus.message.SyncMessage.AckRequest;
 import io.fencewire.bus.message.SyncMessage.AskDeliverableEnds;
 import io.fencewire.bus.message.SyncMessage.AskEnds;
 import io.fencewire.bus.message.SyncMessage.AskOffsets;
+import io.fencewire.bus.message.SyncMessage.AskOffsetsAtTime;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.CatalogRequest;
 import io.fencewire.bus.message.SyncMessage.ChangeNotice;
-import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.ListTopic;
 import io.fencewire.bus.message.SyncMessage.LogEnds;
 import io.fencewire.bus.message.SyncMessage.MergeSnapshot;
@@ -24,7 +24,6 @@ import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.ReplicaFound;
 import io.fencewire.bus.message.SyncMessage.ServeRequest;
-import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.SyncMessage.TopicUse;
 import io.fencewire.peer.LogId;
@@ -288,12 +287,9 @@ public final class ReplicationEngine {
     } else if (message instanceof MergeSnapshot snapshot) {
       new LegacySnapshotMerger(context).merge(snapshot, reply);
     } else if (message instanceof AskOffsets ask) {
-      ReplayStart.at(
-          context,
-          ask.topic(),
-          ask.id(),
-          offsets -> reply.accept(new LogEnds(offsets)),
-          cause -> reply.accept(new SyncFailure(FailureKind.TEMPORARY, cause)));
+      new SeekResolver(context, reply::accept).find(ask);
+    } else if (message instanceof AskOffsetsAtTime ask) {
+      new SeekResolver(context, reply::accept).find(ask);
     } else if (message instanceof AskEnds ask) {
       reply.accept(ends(ask.topic(), LogIndex::end));
     } else if (message instanceof AskDeliverableEnds ask) {
