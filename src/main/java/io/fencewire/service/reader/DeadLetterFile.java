@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -48,20 +49,15 @@ final class DeadLetterFile {
   /** Reads all intact records. The next append overwrites an incomplete last one. */
   Changes read() throws IOException {
     byte[] content = disk.has(name) ? disk.readAll(name) : new byte[0];
-    ByteReader in = new ByteReader(content, 0, content.length);
     Changes all = new Changes(new ArrayList<>(), new ArrayList<>());
-    long damaged = 0;
-    while (in.remaining() > 0) {
-      int before = in.remaining();
+    long damaged = content.length;
+    for (RecordScanner.Span span : new RecordScanner(content, HEAD).intactRecords()) {
       try {
-        decode(StateFileCodec.open(in.array(in.u32("length"), "record"), HEAD), all);
-        size = (long) content.length - in.remaining();
-      } catch (WireException problem) {
-        boolean isLengthWrong = before - in.remaining() <= Integer.BYTES;
-        damaged += isLengthWrong ? before : (long) before - in.remaining();
-        if (isLengthWrong) {
-          break;
-        }
+        decode(StateFileCodec.open(Arrays.copyOfRange(content, span.from(), span.to()), HEAD), all);
+        size = span.to();
+        damaged -= Integer.BYTES + span.to() - span.from();
+      } catch (WireException unknown) {
+        LOG.warn("{}: a record of {} is skipped: {}", disk, name, unknown.getMessage());
       }
     }
     if (damaged > 0) {

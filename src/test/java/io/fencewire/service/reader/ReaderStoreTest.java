@@ -301,4 +301,21 @@ class ReaderStoreTest {
         .hasSize(SkippedRanges.MAX)
         .startsWith(lost(1, 2), new Gap(LOG, 30, 30, Gap.Reason.UNREADABLE));
   }
+
+  @Test
+  void aDamagedDeadLetterLosesNoOther() throws Exception {
+    ReaderStore store = create(disk);
+    List.of(3, 4, 5).forEach(number -> giveUp(store, number));
+    store.close(true);
+    byte[] intact = disk.readAll(file(".letters"));
+    int second = intact.length / 3;
+    for (int at = second; at < second + 20; at++) {
+      for (int width : List.of(1, 16)) {
+        byte[] damaged = intact.clone();
+        Arrays.fill(damaged, at, at + width, (byte) 5);
+        disk.write(file(".letters"), damaged);
+        assertThat(letters(afterCrash())).as("%d bytes at %d", width, at).contains(3L, 5L);
+      }
+    }
+  }
 }
