@@ -282,7 +282,8 @@ final class DurableReader<T> {
     Letter.Status status = Objects.requireNonNull(item.deadLetter);
     if (!(reply.result() instanceof Done done) || done.count() == 0) {
       backOff(peer, author, ReaderHandler.FULL_RETRY_MILLIS);
-      if (reply.succeeded() && !item.hasWaitedForSpace) { // a failure restarts the reader
+      if (!bookmark.isStale() && !item.hasWaitedForSpace) { // else the reader restarts
+
         item.hasWaitedForSpace = true;
         handler.reportFailure(context, handler.full(id));
       }

@@ -154,7 +154,7 @@ final class LateMessageWatcher {
       addNext();
       return;
     }
-    if (to == from && !hasReportedFull) {
+    if (to == from && !hasReportedFull && !bookmark.isStale()) {
       hasReportedFull = true;
       handler.reportFailure(context, handler.full(new MessageId(batch.log(), batch.first() + to)));
     }

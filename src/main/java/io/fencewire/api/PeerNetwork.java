@@ -295,7 +295,7 @@ public final class PeerNetwork {
   }
 
   /**
-   * Purges a topic: deletes its messages from {@code storage.directory}, memory and tables, in all JVMs
+   * Purges a topic: deletes its messages from {@code storage.directory}, memory, tables and dead letters, in all JVMs
    * of this node. Other nodes keep theirs.
    */
   public Future<Void> purge(String topic) {

@@ -18,9 +18,13 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -104,7 +108,7 @@ class DeadLetterTest {
   }
 
   @Test
-  void deadLettersOutliveTheNodeAndTheirMessagesAndTheFixedProgramRetriesThem() {
+  void deadLettersOutliveTheNodeAndTheirMessagesAndTheFixedProgramRetriesThem() throws IOException {
     Node node = start("shop");
     List<Gap> gaps = new CopyOnWriteArrayList<>();
     List<MessageId> ids = publish(node, "1", "two", "3", "4", "five");
@@ -118,8 +122,12 @@ class DeadLetterTest {
     Patience.until(() -> gaps.size() >= 2, gaps::toString); // a gap follows its dead letter
     await(reader.cancel());
     assertThat(gaps).extracting(Gap::from).containsExactly(2L, 5L);
-    await(node.network().forget("orders"));
     await(node.close());
+    for (Path file : files()) {
+      if (file.toString().endsWith(".log")) {
+        Files.delete(file);
+      }
+    }
 
     node = start("shop");
     List<DeadLetter> letters = await(billing(node).deadLetters());
@@ -386,5 +394,60 @@ class DeadLetterTest {
     RetryPolicy usual = new Reading().retryPolicy();
     assertThat(IntStream.of(1, 2, 9, 10, Integer.MAX_VALUE).mapToLong(usual::backoffMillis))
         .containsExactly(1_000L, 2_000L, 256_000L, 300_000L, 300_000L);
+  }
+
+  private List<Path> files() throws IOException {
+    try (Stream<Path> all = Files.walk(folder)) {
+      return all.filter(Files::isRegularFile).toList();
+    }
+  }
+
+  private List<String> filesWith(String text) throws IOException {
+    List<String> found = new ArrayList<>();
+    for (Path file : files()) {
+      if (Files.readString(file, StandardCharsets.ISO_8859_1).contains(text)) {
+        found.add(file.toString());
+      }
+    }
+    return found;
+  }
+
+  @Test
+  @Tag("slow")
+  void aPurgeLeavesNoBodyInAnyFile() throws IOException {
+    Node node = start("shop");
+    MessageId discarded = publish(node, "bad secret 1", "bad secret 2").get(0);
+    await(node.network().publish("prices", Buffer.buffer("public")));
+    Latest<String> table = node.network().topic("orders", TEXT).latest(Key::of);
+    await(table.complete());
+    await(table.close());
+    Promise<Void> running = Promise.promise();
+    read(
+        node,
+        TEXT,
+        new Reading().setMaxAttempts(1),
+        order -> bookUnlessBad(order)
+            .compose(booked ->
+                order.body().equals("next") ? Future.succeededFuture() : running.future()));
+    publish(node, "running secret");
+    awaitHandled("running secret");
+    await(billing(node).discard(discarded));
+    for (String ending : List.of(".letters", ".table")) {
+      String file = filesWith("secret").stream()
+          .filter(one -> one.endsWith(ending))
+          .findAny()
+          .orElseThrow();
+      Files.copy(Path.of(file), Path.of(file + ".tmp"));
+      Files.copy(Path.of(file), Path.of(file).resolveSibling("0".repeat(32) + ending));
+    }
+
+    await(node.network().purge("orders"));
+    assertThat(await(billing(node).deadLetters())).isEmpty();
+    running.fail("after the purge");
+    publish(node, "next");
+    awaitHandled("next");
+    await(node.close());
+    assertThat(filesWith("secret")).isEmpty();
+    assertThat(filesWith("public")).isNotEmpty();
   }
 }

@@ -366,14 +366,16 @@ public final class HistoryVerticle extends VerticleBase {
         () -> Objects.requireNonNullElse(tables.snapshot(topic), List.of()), false);
   }
 
-  /** Purges memory, then segments, then tables: each of them could refill the next. */
+  /** Purges memory, then segments, then tables and dead letters: each of them could refill the next. */
   private Future<?> forget(Forget command) {
-    return askGossip(command, Taken.class)
-        .compose(purged -> diskThreads.executeBlocking(() -> {
+    return ends(command.topic())
+        .compose(ends -> askGossip(command, Taken.class).map(ends))
+        .compose(ends -> diskThreads.executeBlocking(() -> {
           if (journal != null) {
             journal.delete(command.topic());
           }
           tables.forget(command.topic());
+          Objects.requireNonNull(readers).purge(command.topic(), ends);
           return command;
         }))
         .compose(deleted -> askGossip(command, Taken.class)); // drops what was read meanwhile

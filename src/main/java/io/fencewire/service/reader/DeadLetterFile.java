@@ -3,6 +3,7 @@ package io.fencewire.service.reader;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.Letter.Changes;
 import io.fencewire.bus.message.Letter.KeyRange;
+import io.fencewire.common.AtomicFiles;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
@@ -139,6 +140,14 @@ final class DeadLetterFile {
 
   boolean isMissing() {
     return size == 0 || !disk.has(name);
+  }
+
+  /** Deletes the file, and a temporary one. That needs no free space. */
+  void delete() throws IOException {
+    disk.delete(name + AtomicFiles.TEMPORARY);
+    disk.delete(name);
+    size = 0;
+    disk.fsyncDirectory();
   }
 
   /** Replaces the file atomically. */

@@ -89,6 +89,7 @@ final class ReaderCommands {
     if (command instanceof Open open) {
       return readers.findOrCreate(call.topic(), call.name(), open.isFromNow()).map(store -> {
         readers.setRunsRemotely(store, true);
+        store.opened();
         return store.query(state -> state.position(steadyMillis.getAsLong()));
       });
     }
@@ -156,7 +157,7 @@ final class ReaderCommands {
     readers.skip(store, commit.generation(), commit.gaps(), commit.missed());
     commit.offsets().forEach(offset -> store.put(commit.generation(), offset));
     commit.skips().forEach(messages -> readers.logSkip(store, messages));
-    return new Committed(store.query(ReaderState::generation), nextRetry(store, Set.of()) != null);
+    return new Committed(store.runningGeneration(), nextRetry(store, Set.of()) != null);
   }
 
   private Future<ReaderMessage> operate(ReaderStore store, ReaderCommand.Operation operation) {

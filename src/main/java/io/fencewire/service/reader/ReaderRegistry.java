@@ -35,6 +35,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -265,6 +266,7 @@ public final class ReaderRegistry implements ReaderOffsets {
       this.store = store;
       this.lock = lock;
       this.generation = store.query(ReaderState::generation);
+      store.opened();
       readers.running.put(key, this);
     }
 
@@ -313,12 +315,16 @@ public final class ReaderRegistry implements ReaderOffsets {
 
     @Override
     public synchronized Future<ReaderMessage> call(ReaderCommand command) {
-      return Future.succeededFuture(readers.commands.executeRunning(store, command));
+      ReaderMessage reply = readers.commands.executeRunning(store, command);
+      if (isStale()) {
+        readers.bus.run(readers.context, listener);
+      }
+      return Future.succeededFuture(reply);
     }
 
     @Override
     public synchronized boolean isStale() {
-      return generation != store.query(ReaderState::generation);
+      return generation != store.runningGeneration();
     }
 
     @Override
@@ -407,6 +413,29 @@ public final class ReaderRegistry implements ReaderOffsets {
       }
       return null;
     });
+  }
+
+  /**
+   * Deletes the dead letters of a topic, and those whose topic is unknown. Blocks.
+   *
+   * @param ends where its logs ended before the purge
+   */
+  public synchronized void purge(String topic, List<Position> ends) throws IOException {
+    Set<String> known = new HashSet<>();
+    for (ReaderStore store : all.values()) {
+      known.add(store.letterFileName());
+      if (store.topic().equals(topic)) {
+        store.purge(ends);
+      }
+    }
+    if (folder != null) {
+      for (String name : folder.names()) {
+        if (name.endsWith(DeadLetterFile.ENDING) && !known.contains(name)) {
+          LOG.warn("{}: the purge of '{}' deletes {}, whose reader is lost", folder, topic, name);
+          new DeadLetterFile(folder, name).delete();
+        }
+      }
+    }
   }
 
   /** The lag of those that read here now, as counted a little while ago. */

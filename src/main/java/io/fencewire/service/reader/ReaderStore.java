@@ -57,6 +57,9 @@ final class ReaderStore {
   // The logs with a gap or a dead letter that is not durable, and the version that has it.
   private final Map<LogId, Long> heldLogs = new HashMap<>();
   private final Map<LogId, Position> deferred = new LinkedHashMap<>();
+  // Where the logs ended at a purge. A reader that ran then may have their messages in memory.
+  private final Map<LogId, Long> purgedEnds = new HashMap<>();
+  private boolean mustReopen;
   private @Nullable OffsetFile file;
   private ReaderState state;
   private long version;
@@ -254,8 +257,23 @@ final class ReaderStore {
     }
   }
 
-  /** Adds a dead letter; false if there is no space. */
+  /** A reader begins, with no message in memory. */
+  synchronized void opened() {
+    purgedEnds.clear();
+    mustReopen = false;
+  }
+
+  /** The generation in which a running reader may go on; -1 if it has a purged message. */
+  synchronized long runningGeneration() {
+    return mustReopen ? -1 : state.generation();
+  }
+
+  /** Adds a dead letter; false if there is no space, or if its message was purged. */
   synchronized boolean add(AddLetter letter) {
+    if (letter.id().number() < purgedEnds.getOrDefault(letter.id().log(), 0L)) {
+      mustReopen = true;
+      return false;
+    }
     boolean isAdded = letters.add(letter.id(), letter.time(), letter.body(), letter.status());
     if (isAdded) {
       hold(letter.id().log());
@@ -358,6 +376,24 @@ final class ReaderStore {
   }
 
   // The files.
+
+  /** Removes all dead letters, and the bodies of removed ones. The next save writes their keys. Blocks. */
+  void purge(List<Position> ends) throws IOException {
+    synchronized (saveLock) {
+      synchronized (this) {
+        ends.forEach(end -> purgedEnds.merge(end.log(), end.message(), Math::max));
+        letters.discard(null);
+        letters.restoreUnsaved(letters.all());
+      }
+      if (letterFile != null) {
+        letterFile.delete();
+      }
+    }
+  }
+
+  String letterFileName() {
+    return stem(topic, name) + DeadLetterFile.ENDING;
+  }
 
   /** Whether an offset waits for the next save. */
   synchronized boolean holdsOffsets() {
