@@ -11,12 +11,15 @@ import io.fencewire.peer.PeerId;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 
 /**
- * Gives a running reader the dead letters that are marked for a retry, one at a time. Each is fetched
+ * Gives a running reader the dead letters that are marked for a retry, one of each author at a time. Each is fetched
  * just before its attempt, so a discard stops all attempts that have not begun.
  */
 final class DeadLetterRetrier {
@@ -26,54 +29,102 @@ final class DeadLetterRetrier {
   private final Context context;
   private final Bookmark bookmark;
   private final ReaderHandler<?> handler;
-  private final AuthorGate gate;
-  private boolean isBusy;
-  private boolean isAttempting;
+  private final AttemptRunner runner;
+  private final Predicate<PeerId> isInHandler;
+  private final Consumer<PeerId> onReleased;
+  private final Set<PeerId> reserved = new LinkedHashSet<>();
+  // Those of them whose retry runs, or waits for its turn.
+  private final Set<PeerId> retrying = new HashSet<>();
+  private boolean isPolling;
   private boolean isPolledAgain;
+  private boolean isPollQueued;
   private boolean isPollScheduled;
   private volatile boolean isStopped;
 
-  /** Keeps the handler from getting two messages of one author at a time. */
-  interface AuthorGate {
-    /**
-     * Reserves an author, or with null none. Returns whether it is idle. Unless it is busy, the other
-     * idle authors are released.
-     */
-    boolean reserve(@Nullable PeerId author);
-
-    /** The reserved authors whose handler call has not ended. */
-    List<PeerId> busyAuthors();
-  }
-
-  DeadLetterRetrier(Context context, Bookmark bookmark, ReaderHandler<?> handler, AuthorGate gate) {
+  /**
+   * A retrier that is idle until it is polled.
+   *
+   * @param isInHandler whether the handler has another message of an author. Poll when that ends
+   * @param onReleased gets an author that is no longer reserved
+   */
+  DeadLetterRetrier(
+      Context context,
+      Bookmark bookmark,
+      ReaderHandler<?> handler,
+      AttemptRunner runner,
+      Predicate<PeerId> isInHandler,
+      Consumer<PeerId> onReleased) {
     this.context = context;
     this.bookmark = bookmark;
     this.handler = handler;
-    this.gate = gate;
+    this.runner = runner;
+    this.isInHandler = isInHandler;
+    this.onReleased = onReleased;
+  }
+
+  /** The authors whose other messages wait for a retry. */
+  Set<PeerId> reserved() {
+    return reserved;
   }
 
   /** Retries what is due. If the node does not answer, the bookmark restarts the reader. */
   void poll() {
-    isPolledAgain = isBusy;
-    if (!isBusy && !isStopped) {
-      isBusy = true;
-      then(bookmark.call(new NextRetry(gate.busyAuthors())), reply -> {
+    isPolledAgain = isPolling;
+    if (!isPolling && !isStopped) {
+      isPolling = true;
+      List<PeerId> busy =
+          reserved.stream().filter(isInHandler.or(retrying::contains)).toList();
+      then(bookmark.call(new NextRetry(busy)), reply -> {
+        isPolling = false;
         if (reply.result() instanceof Done) {
           schedulePoll();
         }
-        Letter next = reply.result() instanceof LetterList due && !due.letters().isEmpty()
-            ? due.letters().get(0)
-            : null;
-        if (next != null && gate.reserve(next.id().log().author())) {
-          attempt(next);
-        } else if (next != null || isPolledAgain) {
-          isBusy = false;
-          context.runOnContext(turn -> poll());
+        if (reply.result() instanceof LetterList due && !due.letters().isEmpty()) {
+          pollSoon();
+          reserve(due.letters().get(0));
         } else {
-          isBusy = false;
-          gate.reserve(null);
+          if (isPolledAgain) {
+            pollSoon();
+          }
+          releaseAllBut(Set.copyOf(busy));
         }
       });
+    }
+  }
+
+  private void pollSoon() {
+    if (!isPollQueued) {
+      isPollQueued = true;
+      context.runOnContext(turn -> EventLoopBudget.run(context, () -> {
+        isPollQueued = false;
+        poll();
+      }));
+    }
+  }
+
+  private void reserve(Letter letter) {
+    PeerId author = letter.id().log().author();
+    reserved.add(author);
+    if (!isStopped && !isInHandler.test(author)) {
+      retrying.add(author);
+      if (runner.admit(letter.id(), letter.status().attempts(), () -> ended(author))) {
+        attempt(letter);
+      }
+    }
+  }
+
+  private void ended(PeerId author) {
+    retrying.remove(author);
+    pollSoon();
+  }
+
+  private void releaseAllBut(Set<PeerId> busy) {
+    for (PeerId author : List.copyOf(reserved)) {
+      if (!busy.contains(author)) {
+        reserved.remove(author);
+        runner.release(author);
+        context.runOnContext(turn -> onReleased.accept(author));
+      }
     }
   }
 
@@ -91,27 +142,22 @@ final class DeadLetterRetrier {
     }
   }
 
-  /** Whether the handler has a dead letter now. */
-  boolean isAttempting() {
-    return isAttempting;
-  }
-
   private void attempt(Letter letter) {
-    isAttempting = true;
-    then(handler.attempt(context, new DeadLetter(handler.topic(), letter).message()), end -> {
-      isAttempting = false;
+    then(runner.attempt(new DeadLetter(handler.topic(), letter).message()), end -> {
       if (isStopped && end.failed()) {
         return; // it stays marked, for the next reader
       }
-      int attempts = letter.status().attempts() + 1;
-      Letter.Status failure = end.succeeded() ? null : handler.statusAfter(end.cause(), attempts);
-      long backoff = handler.policy().backoffMillis(attempts);
+      Letter.Status failure = end.succeeded()
+          ? null
+          : runner.failed(letter.id(), letter.status().attempts(), end.cause());
+      long backoff = failure == null ? 0 : handler.policy().backoffMillis(failure.attempts());
       then(bookmark.call(new EndRetry(letter.id(), letter.key(), failure, backoff)), reply -> {
-        if (failure != null && failure.isRetrying() && !isStopped) {
+        if (failure == null || !failure.isRetrying()) {
+          runner.finished(letter.id());
+        } else if (!isStopped) {
           context.owner().setTimer(backoff + 1, due -> context.runOnContext(turn -> poll()));
         }
-        isBusy = false;
-        context.runOnContext(turn -> EventLoopBudget.run(context, this::poll));
+        ended(letter.id().log().author());
       });
       if (failure != null && failure.reason() == Letter.Reason.FAILED) {
         handler.reportAttempt(context, letter.id(), end.cause());

@@ -23,13 +23,12 @@ import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -45,7 +44,7 @@ final class DurableReader<T> {
   /** The limit of bytes that are queued for the application. */
   private static final long HELD_MAX = 1024 * 1024;
 
-  /** Failed messages have their own budget, so that they hold up no other author. */
+  /** Failed and hung messages have their own budget, so that they hold up no other author. */
   private static final long FAILED_BYTES_MAX = 16 * 1024 * 1024;
 
   private static final int FAILED_COUNT_MAX = 10_000;
@@ -62,11 +61,11 @@ final class DurableReader<T> {
   private final MessageStream<Buffer> stream;
   private final ReaderHandler<T> handler;
   private final Bookmark bookmark;
+  private final AttemptRunner runner;
   private final DeadLetterRetrier retrier;
   private final LateMessageWatcher late;
   private final LongSupplier nanoTime;
   private final Map<PeerId, AuthorQueue> authors = new LinkedHashMap<>();
-  private final Set<PeerId> reserved = new LinkedHashSet<>();
   // The authors that wait for an offset's write, by the arrival of their next item.
   private final NavigableMap<Long, PeerId> ready = new TreeMap<>();
   private long arrivals;
@@ -126,14 +125,17 @@ final class DurableReader<T> {
       NodeBus bus,
       MessageStream<Buffer> stream,
       Bookmark bookmark,
-      ReaderHandler<T> handler) {
+      ReaderHandler<T> handler,
+      BooleanSupplier hasClaim) {
     ReaderPosition position = bookmark.position();
     this.context = context;
     this.nanoTime = RuntimeEnvironment.of(context.owner()).nanoTime();
     this.stream = stream;
     this.bookmark = bookmark;
     this.handler = handler;
-    this.retrier = new DeadLetterRetrier(context, bookmark, handler, new RetryGate());
+    this.runner = new AttemptRunner(context, bookmark, position.attempts(), handler, hasClaim);
+    this.retrier =
+        new DeadLetterRetrier(context, bookmark, handler, runner, this::isBusy, this::resume);
     this.late = new LateMessageWatcher(
         context, bus, bookmark, position.generation(), handler, retrier::poll);
     stream.goTo(position.offsets());
@@ -180,7 +182,7 @@ final class DurableReader<T> {
         && !author.isBusy
         && !author.isBackingOff
         && !author.waiting.isEmpty()
-        && !reserved.contains(peer)) {
+        && !retrier.reserved().contains(peer)) {
       long arrival = author.waiting.element().arrival;
       if (writes > 0 || ready.lowerKey(arrival) != null) {
         ready.put(arrival, peer);
@@ -192,7 +194,11 @@ final class DurableReader<T> {
       }
       Item item = author.waiting.element();
       if (stream.isVoid(item.source)) {
+        runner.release(peer);
         dropAll(author);
+        break;
+      }
+      if (!admit(peer, item)) {
         break;
       }
       author.isBusy = true; // before the call: on a virtual thread it may wait, and more arrives
@@ -220,6 +226,13 @@ final class DurableReader<T> {
     }
   }
 
+  private boolean admit(PeerId peer, Item item) {
+    Runnable again = () -> resume(peer);
+    return (item.message != null && item.gap == null && item.deadLetter == null)
+        ? runner.admit(item.message.id(), item.attempts, again)
+        : runner.admit(peer, again);
+  }
+
   private void defer(PeerId peer, AuthorQueue author) {
     if (!author.isDeferred) {
       author.isDeferred = true;
@@ -240,10 +253,10 @@ final class DurableReader<T> {
           Bytes.wrap(message.body().getBytes()),
           item.deadLetter));
     }
-    item.attempts++;
+
     return item.gap != null
         ? handler.report(item.gap, bookmark)
-        : handler.attempt(context, Objects.requireNonNull(message));
+        : runner.attempt(Objects.requireNonNull(message));
   }
 
   private void stepped(PeerId peer, AuthorQueue author, AsyncResult<?> step) {
@@ -256,15 +269,16 @@ final class DurableReader<T> {
     } else {
       failed(peer, author, item, step.cause());
     }
-    if (retrier.isAttempting()) {
-      reserved.remove(peer); // the retry of another author must not hold it up
-    } else if (reserved.contains(peer)) {
+    if (retrier.reserved().contains(peer)) {
       retrier.poll();
     }
   }
 
   private void failed(PeerId peer, AuthorQueue author, Item item, Throwable problem) {
-    Letter.Status status = handler.statusAfter(problem, item.attempts);
+    Letter.Status status = item.message != null && item.gap == null
+        ? runner.failed(item.message.id(), item.attempts, problem)
+        : handler.statusAfter(problem, item.attempts + 1);
+    item.attempts = status.attempts();
     if (item.message == null || item.isDeadLetter || status.isRetrying()) {
       backOff(peer, author, handler.policy().backoffMillis(item.attempts));
     } else {
@@ -309,6 +323,9 @@ final class DurableReader<T> {
       }
     }
     Future<?> written = bookmark.put(item.next);
+    if (item.message != null) {
+      runner.finished(item.message.id());
+    }
     if (!written.succeeded()) {
       writes++;
       written.onComplete(end -> context.runOnContext(turn -> offsetWritten(end)));
@@ -330,10 +347,14 @@ final class DurableReader<T> {
       if (!ready.isEmpty()) {
         context.runOnContext(turn -> handleReady());
       }
-      AuthorQueue author = authors.get(peer);
-      if (author != null) {
-        handle(peer, author);
-      }
+      resume(peer);
+    }
+  }
+
+  private void resume(PeerId peer) {
+    AuthorQueue author = authors.get(peer);
+    if (author != null) {
+      handle(peer, author);
     }
   }
 
@@ -395,37 +416,9 @@ final class DurableReader<T> {
     }
   }
 
-  /** Holds authors' messages back for their retries. The retrier is polled when one becomes idle. */
-  private final class RetryGate implements DeadLetterRetrier.AuthorGate {
-    @Override
-    public boolean reserve(@Nullable PeerId peer) {
-      if (peer != null) {
-        reserved.add(peer);
-        if (isBusy(peer)) {
-          return false;
-        }
-      }
-      for (PeerId other : List.copyOf(reserved)) {
-        if (!other.equals(peer) && !isBusy(other)) {
-          reserved.remove(other);
-          AuthorQueue released = authors.get(other);
-          if (released != null) {
-            handle(other, released);
-          }
-        }
-      }
-      return !isStopped;
-    }
-
-    @Override
-    public List<PeerId> busyAuthors() {
-      return reserved.stream().filter(this::isBusy).toList();
-    }
-
-    private boolean isBusy(PeerId peer) {
-      AuthorQueue author = authors.get(peer);
-      return author != null && author.isBusy;
-    }
+  private boolean isBusy(PeerId peer) {
+    AuthorQueue author = authors.get(peer);
+    return author != null && author.isBusy;
   }
 
   /** Looks for dead letters that are to be retried. May be called on any thread. */
@@ -436,17 +429,21 @@ final class DurableReader<T> {
   /** Drops the backlog of blocked authors first. If there is none, pauses the stream. */
   private void enforceLimit() {
     while (held > HELD_MAX) {
-      List<AuthorQueue> retried = reserved.stream()
+      List<AuthorQueue> retried = retrier.reserved().stream()
           .map(authors::get)
           .filter(one -> one != null && !one.isBusy)
           .toList();
-      AuthorQueue most = authors.values().stream()
-          .filter(one -> one.waiting.size() > 1)
+      List<AuthorQueue> blocked = authors.values().stream()
+          .filter(one -> !one.waiting.isEmpty())
           .filter(one -> one.isBackingOff || retried.contains(one) || isSlow(one))
+          .toList();
+      AuthorQueue most = blocked.stream()
+          .filter(one -> one.waiting.size() > 1)
           .max(Comparator.comparingInt(one -> one.waiting.size()))
           .orElse(null);
       if (most == null) {
-        if (!isPaused) {
+        blocked.forEach(one -> countAsFailed(one.waiting.element()));
+        if (!isPaused && held > HELD_MAX) {
           isPaused = true;
           stream.pause();
           context
@@ -519,6 +516,7 @@ final class DurableReader<T> {
   /** Calls the handler no more. May be called on any thread. */
   void stop() {
     isStopped = true;
+    runner.stop();
     retrier.stop();
   }
 

@@ -60,7 +60,8 @@ final class ReaderClient {
                   new MessageStream<>(vertx, bus, topic, From.beginning(), PeerNetwork.BYTES)
                       .statusHandler(statusHandler),
                   bookmark,
-                  application))
+                  application,
+                  () -> true))
           .start();
     });
   }

@@ -91,6 +91,10 @@ record ReaderHandler<T>(
     return attempt.future();
   }
 
+  static boolean isUndecodable(Throwable problem) {
+    return problem instanceof DecodeFailure;
+  }
+
   /** What a message is after so many attempts, of which the last has failed. */
   Letter.Status statusAfter(Throwable problem, int attempts) {
     return problem instanceof DecodeFailure

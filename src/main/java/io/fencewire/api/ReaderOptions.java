@@ -44,7 +44,7 @@ public sealed class ReaderOptions permits Reading {
 
   /**
    * After this many failed attempts a message becomes a {@link DeadLetter}, and the consumer
-   * continues. By default there is no limit. The count restarts when the consumer does.
+   * continues. By default there is no limit. The count is saved. A crash is an attempt, and a shutdown is none.
    */
   public ReaderOptions setMaxAttempts(int attempts) {
     if (attempts < 1) {

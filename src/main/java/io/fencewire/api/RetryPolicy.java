@@ -15,7 +15,8 @@ record RetryPolicy(
 
   /** The delay after so many failed attempts. */
   long backoffMillis(int attempts) {
-    return Math.min(maxBackoffMillis, (long) Math.scalb((double) firstBackoffMillis, attempts - 1));
+    return Math.min(maxBackoffMillis, (long)
+        Math.scalb((double) firstBackoffMillis, Math.max(0, attempts - 1)));
   }
 
   boolean allowsRetryAfter(int attempts) {

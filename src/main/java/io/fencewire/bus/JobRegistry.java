@@ -98,6 +98,11 @@ public final class JobRegistry implements Shareable, Closeable {
     return hasHadHandler;
   }
 
+  /** Whether the node or its Vert.x is closing. */
+  public synchronized boolean isClosing() {
+    return isDraining;
+  }
+
   /** Whether requests on a topic without an active handler are handed back. */
   public synchronized boolean isDraining(String topic) {
     return closedTopics.contains(topic)

@@ -1,5 +1,6 @@
 package io.fencewire.bus;
 
+import io.fencewire.bus.message.Attempts;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.ReaderCommand;
 import io.fencewire.bus.message.ReaderMessage;
@@ -12,6 +13,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Lock;
 import io.vertx.core.shareddata.Shareable;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -40,6 +42,12 @@ public interface ReaderOffsets extends Shareable {
      * @return completes, on any thread, when the reader may go on
      */
     Future<?> put(Position offset);
+
+    /** Replaces the saved attempts. Completes, on any thread, when they would survive a crash. */
+    Future<?> saveAttempts(List<Attempts.Count> counts);
+
+    /** Whether the node is closing or closed, which may be why a handler fails. */
+    boolean isNodeDown();
 
     /** Logs and counts messages that were skipped. */
     void logSkip(String messages);

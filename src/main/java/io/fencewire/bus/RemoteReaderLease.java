@@ -1,5 +1,6 @@
 package io.fencewire.bus;
 
+import io.fencewire.bus.message.Attempts;
 import io.fencewire.bus.message.CursorOptions;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.ReaderCommand;
@@ -49,6 +50,9 @@ final class RemoteReaderLease implements ReaderOffsets.Bookmark {
   private final List<LogRange> missed = new ArrayList<>();
   private final List<String> skips = new ArrayList<>();
   private Future<?> lastRequest = Future.succeededFuture(); // only used on the context
+  private @Nullable Attempts attempts;
+  private Future<?> lastCommit = Future.succeededFuture();
+  private volatile boolean isNodeDown;
   private boolean isCommitQueued;
   private boolean isClosed;
   private long timer = -1;
@@ -89,7 +93,8 @@ final class RemoteReaderLease implements ReaderOffsets.Bookmark {
     return new ReaderPosition(
         opened.generation(),
         start.startingAt(start.ageMax() < 0 ? -1 : start.ageMax() + elapsed, start.starts()),
-        opened.offsets());
+        opened.offsets(),
+        opened.attempts());
   }
 
   @Override
@@ -112,6 +117,18 @@ final class RemoteReaderLease implements ReaderOffsets.Bookmark {
     offsets.put(offset.log(), offset);
     queueCommit();
     return Future.succeededFuture();
+  }
+
+  @Override
+  public synchronized Future<?> saveAttempts(List<Attempts.Count> counts) {
+    attempts = Attempts.NONE.with(counts);
+    queueCommit();
+    return lastCommit;
+  }
+
+  @Override
+  public boolean isNodeDown() {
+    return isNodeDown;
   }
 
   @Override
@@ -149,7 +166,7 @@ final class RemoteReaderLease implements ReaderOffsets.Bookmark {
   private synchronized void queueCommit() {
     if (!isCommitQueued && !isClosed) {
       isCommitQueued = true;
-      queue(() -> takeCommit(false)).onSuccess(reply -> committed((Committed) reply));
+      lastCommit = queue(() -> takeCommit(false)).onSuccess(reply -> committed((Committed) reply));
     }
   }
 
@@ -161,13 +178,16 @@ final class RemoteReaderLease implements ReaderOffsets.Bookmark {
         List.copyOf(missed),
         List.copyOf(offsets.values()),
         List.copyOf(skips),
-        isLast);
+        isLast,
+        attempts);
+    attempts = null;
     List.of(starts.values(), offsets.values(), gaps, missed, skips).forEach(one -> one.clear());
     isCommitQueued = false;
     return commit;
   }
 
   private void committed(Committed reply) {
+    isNodeDown = reply.isNodeDown();
     if (reply.generation() != opened.generation()) {
       isStale = true;
     }

@@ -234,11 +234,19 @@ class DeadLetterTest {
     awaitHandled("bad shop", "next");
   }
 
-  @Test
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
   @Tag("slow")
-  void largeMessagesThatFailHoldUpOnlyTheirAuthors() {
+  void largeMessagesThatFailOrHangHoldUpOnlyTheirAuthors(boolean hangs) {
     Node node = start("shop");
-    read(node, TEXT, new Reading(), this::bookUnlessBad);
+    read(
+        node,
+        TEXT,
+        new Reading(),
+        order -> bookUnlessBad(order)
+            .recover(problem -> hangs
+                ? Future.future(never -> reported.add(problem))
+                : Future.failedFuture(problem)));
     for (int till = 0; till < 9; till++) {
       Node author = await(Fencewire.start(vertx, new FencewireOptions().setName("till" + till)));
       await(author.network().connect(node.address()));
@@ -361,6 +369,7 @@ class DeadLetterTest {
     awaitHandled("new");
     await(reader.cancel());
     await(billing(node).seek(time));
+    assertThat(lag(node)).isEqualTo(1);
     await(node.close());
 
     node = start("shop");
@@ -368,7 +377,13 @@ class DeadLetterTest {
     awaitHandled("new");
     await(reader.cancel());
     await(billing(node).seekToStart());
+    assertThat(lag(node)).isEqualTo(2);
+    await(billing(node).seek(time));
+    assertThat(lag(node)).isEqualTo(1);
+    await(billing(node).seek(publish(node, "a", "b", "c", "d").get(1)));
+    assertThat(lag(node)).isEqualTo(3);
     await(billing(node).seekToEnd());
+    assertThat(lag(node)).isZero();
     publish(node, "newest");
     read(node, TEXT, twice, this::book);
     awaitHandled("newest");
@@ -397,7 +412,7 @@ class DeadLetterTest {
   }
 
   private List<Path> files() throws IOException {
-    try (Stream<Path> all = Files.walk(folder)) {
+    try (Stream<Path> all = Files.walk(folder.resolve("shop"))) {
       return all.filter(Files::isRegularFile).toList();
     }
   }
@@ -449,5 +464,89 @@ class DeadLetterTest {
     await(node.close());
     assertThat(filesWith("secret")).isEmpty();
     assertThat(filesWith("public")).isNotEmpty();
+  }
+
+  private static long lag(Node node) {
+    return await(node.network().readers()).get(0).lag();
+  }
+
+  @Test
+  void aHungRetryBlocksNoOtherAuthorsRetry() {
+    Node node = start("shop");
+    Node till = start("till");
+    await(till.network().connect(node.address()));
+    Subscription strict = read(node, NUMBERS, new Reading(), this::book);
+    publish(node, "hangs");
+    awaitLetters(node, 1);
+    publish(till, "other");
+    awaitLetters(node, 2);
+    await(strict.cancel());
+
+    await(billing(node).retryAll());
+    read(
+        node,
+        TEXT,
+        twice,
+        order -> order.body().equals("hangs") ? Future.future(never -> {}) : book(order));
+    awaitHandled("other");
+  }
+
+  @Test
+  void aFailureCountsAfterARestartUnlessTheNodeWasClosed() {
+    Node node = start("shop");
+    publish(node, "order");
+    List<Promise<Void>> calls = new CopyOnWriteArrayList<>();
+    Subscription reader = read(node, TEXT, twice, order -> Future.future(calls::add));
+    Patience.until(() -> calls.size() == 1, calls::toString);
+    calls.get(0).fail("first");
+    Patience.until(() -> calls.size() == 2, calls::toString);
+    await(node.close());
+    calls.get(1).fail("the node is closed");
+    Patience.until(() -> reported.size() >= 2, reported::toString);
+    node = start("shop");
+    assertThat(await(billing(node).deadLetters())).isEmpty();
+    await(reader.cancel());
+
+    read(node, TEXT, twice, order -> book(order).compose(booked -> Future.failedFuture("second")));
+    assertThat(awaitLetters(node, 1).get(0).attempts()).isEqualTo(2);
+    awaitHandled("order");
+  }
+
+  /** A copy of the files during a handler call is what a crash leaves. */
+  private Node crash(Node node, int life) throws IOException {
+    Path next = Files.createDirectory(folder.resolve("life" + (life + 1)));
+    try (Stream<Path> all = Files.list(folder.resolve("life" + life))) {
+      for (Path file : all.filter(one -> !one.toString().endsWith(".tmp")).toList()) {
+        Files.copy(file, next.resolve(file.getFileName()));
+      }
+    }
+    await(node.close());
+    return start("life" + (life + 1));
+  }
+
+  @Test
+  @Tag("slow")
+  void aMessageThatCrashesItsProgramUsesUpItsAttemptsAndSoDoesItsRetry() throws IOException {
+    Function<Message<String>, Future<Void>> handler = order -> book(order)
+        .compose(booked ->
+            order.body().equals("poison") ? Future.future(never -> {}) : Future.succeededFuture());
+    Node node = start("life0");
+    publish(node, "a", "b", "poison", "next");
+    read(node, TEXT, twice, handler);
+    awaitHandled("a", "b", "poison");
+    node = crash(node, 0);
+    read(node, TEXT, twice, handler);
+    awaitHandled("poison");
+    node = crash(node, 1);
+    read(node, TEXT, twice, handler);
+    awaitHandled("next");
+    assertThat(awaitLetters(node, 1).get(0).attempts()).isEqualTo(2);
+
+    await(billing(node).retryAll());
+    awaitHandled("poison");
+    Node last = crash(node, 2);
+    read(last, TEXT, twice, handler);
+    Patience.until(() -> awaitLetters(last, 1).get(0).attempts() == 3, handled::toString);
+    assertThat(handled).isEmpty();
   }
 }

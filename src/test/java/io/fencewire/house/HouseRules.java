@@ -207,7 +207,7 @@ final class HouseRules {
   private static final Map<String, Set<String>> ADAPTERS = Map.ofEntries(
       room(
           "api",
-          "AnycastClient Asking PeerRequestOptions AssignmentGuard Blocks ChangeListeners Codec CopyClient DeadLetter"
+          "AnycastClient Asking PeerRequestOptions AssignmentGuard AttemptRunner Blocks ChangeListeners Codec CopyClient DeadLetter"
               + " DeadLetterRetrier DialClient Discovery DurableReader From HandlerRegistration JobCaller"
               + " JsonCommandParser JsonCommands JsonGateway JsonHandlerCommands JsonReaderCommands JsonTableCommands"
               + " JsonConsumerCommands JsonDelivery JsonPage JsonSubscription JsonSubscriptionCommands KeyedTaskQueue"
@@ -239,7 +239,7 @@ final class HouseRules {
           "ManifestCollector ManifestFetcher MemberClient MembershipFile NetworkRecovery NetworkSurvey OwnerSession PolicyPublisher"),
       room("service.history.legacy", "LegacyClient LegacyServer LegacyStream"),
       room("service.history.store", "LocalStoreClient SyncException"),
-      room("service.reader", "ReaderCommands ReaderState ReaderStore ReaderSync"),
+      room("service.reader", "AttemptWriter ReaderCommands ReaderState ReaderStore ReaderSync"),
       room("service.table", "TableRegistry TableStore"),
       room("service.work", "DispatcherRegistry JobDispatcher"));
 

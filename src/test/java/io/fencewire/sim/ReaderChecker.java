@@ -23,11 +23,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** The named reader of one node in a {@link ReaderSchedule}, its operator, and the rules L1 to L3. */
+/** The named reader of one node in a {@link ReaderSchedule}, its operator, and the rules L1 to L4. */
 final class ReaderChecker {
   static final String TOPIC = "orders";
 
   private static final String NAME = "billing";
+
+  /** Two attempts, and those beside other calls. A seek, a retry or a fault may repeat them. */
+  private static final int CRASHES_MAX = 12;
 
   private final ReplicaNetwork network;
   private final Choices choices;
@@ -39,6 +42,8 @@ final class ReaderChecker {
   private final Set<MessageId> missed = new HashSet<>();
   private final Set<MessageId> maybeDiscarded = new HashSet<>();
   private final Map<MessageId, DeadLetter> discarded = new HashMap<>();
+  private final Map<MessageId, Integer> crashes = new HashMap<>();
+  private final boolean hasPoison;
   private boolean hasSought;
   private long soughtAt;
   private boolean isFixed;
@@ -50,6 +55,9 @@ final class ReaderChecker {
     this.network = network;
     this.choices = network.world.choices();
     this.node = node;
+    this.hasPoison = choices.oneIn(3)
+        && network.hosts.stream()
+            .allMatch(host -> !host.node.equals(node) || host.journal.folder() != null);
     this.reading = new Reading()
         .setMaxAttempts(2)
         .setBackoff(Duration.ofMillis(50), Duration.ofSeconds(1))
@@ -79,7 +87,7 @@ final class ReaderChecker {
         .onFailure(problem -> host.note(() -> "billing can't read: " + problem));
   }
 
-  /** Until the fix, kind 0 can't be decoded, 1 fails, and 2 times out. */
+  /** Until the fix, kind 0 can't be decoded, 1 fails, 2 times out, and 3 may kill the process. */
   private static int kind(Buffer body) {
     return Math.floorMod(body.toString().hashCode(), 7);
   }
@@ -104,9 +112,24 @@ final class ReaderChecker {
       app.after(300 * MILLI, late::complete);
       return late.future();
     }
+    if (kind == 3 && hasPoison && (crashes.size() < 2 || crashes.containsKey(message.id()))) {
+      network.world.after(0, () -> crash(host, app, message.id()));
+      return Promise.<Void>promise().future();
+    }
     handled().add(message.id());
     handledAt.put(message.id(), network.world.now());
     return Future.succeededFuture();
+  }
+
+  private void crash(ReplicaHost host, ReplicaApp app, MessageId poison) {
+    if (host.app() == app) {
+      host.crash(false);
+      network.world.after(1_000 * MILLI, host::start);
+      if (crashes.merge(poison, host.disturbedUntil() > network.world.now() ? 0 : 1, Integer::sum)
+          > CRASHES_MAX) {
+        network.world.fail("L4", MessageLedger.name(poison) + " keeps killing " + host);
+      }
+    }
   }
 
   /** Retries, discards or seeks. */

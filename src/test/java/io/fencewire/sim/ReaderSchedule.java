@@ -16,9 +16,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Named readers with failing, hanging and undecodable messages, under the faults of a {@link
+ * Named readers with failing, hanging, crashing and undecodable messages, under the faults of a {@link
  * ReplicaSchedule}. An operator retries, discards and seeks. In the end the program is fixed, and
- * retries all dead letters. docs/TESTING.md states the rules, L1 to L3.
+ * retries all dead letters. docs/TESTING.md states the rules, L1 to L4.
  */
 public final class ReaderSchedule implements Schedule {
   private static final int FAULT_MILLIS = 30_000;

@@ -173,8 +173,9 @@ final class SimContext {
       }
       case "reportException" -> {
         String message = String.valueOf(((Throwable) args[0]).getMessage());
-        boolean isHandlerTimeout = message.matches("reader .* has not handled message .*");
-        if (!INJECTED.equals(message) && !isHandlerTimeout) {
+        boolean isFailedAttempt =
+            message.matches("reader .* has not handled message .*|the reader has crashed .*");
+        if (!INJECTED.equals(message) && !isFailedAttempt) {
           world.fail("crash", actor + ": " + Actor.describe((Throwable) args[0]));
         }
         yield null;

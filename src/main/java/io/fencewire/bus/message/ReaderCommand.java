@@ -93,6 +93,7 @@ public sealed interface ReaderCommand {
    * @param missed the batches of the gaps
    * @param skips lines for the log
    * @param isLast whether the reader has stopped
+   * @param attempts null if they have not changed
    */
   record Commit(
       long generation,
@@ -101,6 +102,7 @@ public sealed interface ReaderCommand {
       List<LogRange> missed,
       List<Position> offsets,
       List<String> skips,
-      boolean isLast)
+      boolean isLast,
+      @Nullable Attempts attempts)
       implements ReaderCommand {}
 }

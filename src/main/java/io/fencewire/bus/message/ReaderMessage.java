@@ -37,7 +37,8 @@ public sealed interface ReaderMessage extends BusRecord {
       List<Gap> skipped,
       List<LogRange> missed,
       List<LogRange> recovered,
-      Letter.Changes letters) {
+      Letter.Changes letters,
+      @Nullable Attempts attempts) {
     /** A reader that has only a start. */
     public static ReaderProgress startingAt(
         String topic,
@@ -55,7 +56,8 @@ public sealed interface ReaderMessage extends BusRecord {
           List.of(),
           List.of(),
           List.of(),
-          Letter.Changes.NONE);
+          Letter.Changes.NONE,
+          null);
     }
   }
 
@@ -92,11 +94,15 @@ public sealed interface ReaderMessage extends BusRecord {
   record Done(int count) implements ReaderMessage {}
 
   /** Where a reader continues. */
-  record ReaderPosition(long generation, CursorOptions start, List<Position> offsets)
-      implements ReaderMessage {}
+  record ReaderPosition(
+      long generation,
+      CursorOptions start,
+      List<Position> offsets,
+      @Nullable Attempts attempts) implements ReaderMessage {}
 
   /** The present generation of a reader, and whether a dead letter waits for a retry. */
-  record Committed(long generation, boolean hasRetries) implements ReaderMessage {}
+  record Committed(long generation, boolean hasRetries, boolean isNodeDown)
+      implements ReaderMessage {}
 
   /** Some dead letters. */
   record LetterList(List<Letter> letters) implements ReaderMessage {}

@@ -98,6 +98,10 @@ final class DeadLetterQueue {
     return id == null ? letters() : one == null ? List.of() : List.of(one.letter);
   }
 
+  boolean isRetrying(MessageId id) {
+    return select(id).stream().anyMatch(letter -> letter.status().isRetrying());
+  }
+
   /** The next letter whose retry is due, or null. */
   @Nullable
   Letter nextRetry(long nowMillis) {

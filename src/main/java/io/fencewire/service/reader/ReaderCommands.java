@@ -2,6 +2,7 @@ package io.fencewire.service.reader;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.message.Attempts;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderCommand;
@@ -55,6 +56,7 @@ final class ReaderCommands {
   private final NodeBus bus;
   private final ReaderRegistry readers;
   private final ReaderSync sync;
+  private final AttemptWriter attempts;
   private final Function<String, Future<List<Position>>> ends;
   private final LongSupplier steadyMillis;
   private final RuntimeEnvironment environment;
@@ -64,11 +66,13 @@ final class ReaderCommands {
       NodeBus bus,
       ReaderRegistry readers,
       ReaderSync sync,
+      AttemptWriter attempts,
       Function<String, Future<List<Position>>> ends,
       LongSupplier steadyMillis) {
     this.bus = bus;
     this.readers = readers;
     this.sync = sync;
+    this.attempts = attempts;
     this.ends = ends;
     this.steadyMillis = steadyMillis;
     this.environment = RuntimeEnvironment.of(vertx);
@@ -101,9 +105,18 @@ final class ReaderCommands {
     }
     ReaderStore store = require(call);
     ReaderMessage reply = executeRunning(store, command);
-    return command instanceof Commit commit && !commit.offsets().isEmpty()
-        ? readers.writeOffsets(store).map(reply)
+    return command instanceof Commit commit
+        ? write(store, commit).map(reply)
         : Future.succeededFuture(reply);
+  }
+
+  private Future<?> write(ReaderStore store, Commit commit) {
+    Attempts sent = commit.attempts();
+    Future<?> counted = attempts.change(store, commit.generation(), saved -> {
+      Attempts next = sent == null ? saved : saved.with(sent.counts());
+      return commit.isLast() ? next.stopped() : next;
+    });
+    return commit.offsets().isEmpty() ? counted : Future.join(counted, readers.writeOffsets(store));
   }
 
   private ReaderStore require(ReaderCall call) {
@@ -157,7 +170,8 @@ final class ReaderCommands {
     readers.skip(store, commit.generation(), commit.gaps(), commit.missed());
     commit.offsets().forEach(offset -> store.put(commit.generation(), offset));
     commit.skips().forEach(messages -> readers.logSkip(store, messages));
-    return new Committed(store.runningGeneration(), nextRetry(store, Set.of()) != null);
+    return new Committed(
+        store.runningGeneration(), nextRetry(store, Set.of()) != null, readers.isNodeDown());
   }
 
   private Future<ReaderMessage> operate(ReaderStore store, ReaderCommand.Operation operation) {

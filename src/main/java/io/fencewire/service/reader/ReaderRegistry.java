@@ -1,10 +1,13 @@
 package io.fencewire.service.reader;
 
 import io.fencewire.bus.DiskExecutor;
+import io.fencewire.bus.EventLoopRegistry;
+import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.ShortWriteExecutor;
+import io.fencewire.bus.message.Attempts;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.ReaderCommand;
@@ -78,6 +81,7 @@ public final class ReaderRegistry implements ReaderOffsets {
   private final Set<ReaderStore> saving = ConcurrentHashMap.newKeySet();
   private final AtomicLong skipped = new AtomicLong();
   private final ReaderSync sync;
+  private final AttemptWriter attempts;
   private final ReaderCommands commands;
   private final Map<Key, Long> remoteUntil = new ConcurrentHashMap<>();
   private final LocalMap<Key, Lease> running; // shared with the next start of the node
@@ -116,7 +120,10 @@ public final class ReaderRegistry implements ReaderOffsets {
     this.steadyMillis = () -> clock.millis(
         environment.wallMillis().getAsLong(), environment.nanoTime().getAsLong());
     this.sync = new ReaderSync(bus, this, failures, steadyMillis);
-    this.commands = new ReaderCommands(vertx, bus, this, sync, ends, steadyMillis);
+    Context lasting =
+        EventLoopRegistry.of(vertx).newInternalContext(); // a lease may outlive the node
+    this.attempts = new AttemptWriter(this::flushAttempts, sync, task -> bus.run(lasting, task));
+    this.commands = new ReaderCommands(vertx, bus, this, sync, attempts, ends, steadyMillis);
     this.running =
         vertx.sharedData().getLocalMap("fencewire.readers." + bus.addresses().node());
     try {
@@ -259,6 +266,9 @@ public final class ReaderRegistry implements ReaderOffsets {
     private ReaderRegistry readers;
     private volatile ReaderStore store;
     private Future<?> written = Future.succeededFuture();
+    private @Nullable List<Attempts.Count> counts;
+    private boolean hasMoved;
+    private boolean isReleased;
 
     private Lease(ReaderRegistry readers, Key key, ReaderStore store, Lock lock) {
       this.readers = readers;
@@ -280,6 +290,11 @@ public final class ReaderRegistry implements ReaderOffsets {
         next.merge(old.progress(oldNow), now);
         store = next;
         readers = restarted;
+        hasMoved = true;
+        List<Attempts.Count> current = counts;
+        if (current != null && !isReleased) {
+          next.changeAttempts(generation, saved -> saved.with(current));
+        }
       }
       old.writeOffsets(); // so that none of them lands on a newer one
       next.writeOffsets();
@@ -309,6 +324,20 @@ public final class ReaderRegistry implements ReaderOffsets {
     }
 
     @Override
+    public synchronized Future<?> saveAttempts(List<Attempts.Count> next) {
+      counts = next;
+      return isReleased || readers.isClosed
+          ? Future.succeededFuture()
+          : readers.attempts.change(store, generation, saved -> saved.with(next));
+    }
+
+    /** A restarted node moves its leases before its other parts run. */
+    @Override
+    public synchronized boolean isNodeDown() {
+      return readers.isNodeDown() || (hasMoved && readers.seconds == 0);
+    }
+
+    @Override
     public synchronized void logSkip(String messages) {
       readers.logSkip(store, messages);
     }
@@ -334,10 +363,37 @@ public final class ReaderRegistry implements ReaderOffsets {
 
     @Override
     public synchronized Future<Void> close() {
+      isReleased = true;
+      Future<?> stopped = readers.attempts.change(store, generation, this::stopped);
       readers.running.remove(key, this);
       lock.release();
-      return written.mapEmpty();
+      return Future.join(written, stopped).mapEmpty();
     }
+
+    /** A reader that has saved nothing leaves the record of an earlier crash. */
+    private Attempts stopped(Attempts saved) {
+      return counts == null ? saved : saved.stopped();
+    }
+
+    private synchronized void nodeStops() {
+      store.changeAttempts(generation, this::stopped);
+    }
+  }
+
+  /** In a cluster, other JVMs may serve a reader that outlives the node here. */
+  boolean isNodeDown() {
+    JobRegistry jobs = JobRegistry.find(vertx, bus.addresses().node());
+    return (jobs != null && jobs.isClosing()) || (isClosed && bus.members().size() <= 1);
+  }
+
+  private Future<?> flushAttempts(ReaderStore store) {
+    return folder == null
+        ? Future.succeededFuture()
+        : flush(store).onFailure(problem -> {
+          if (!isClosed) {
+            failures.report("save a reader's attempts", problem);
+          }
+        });
   }
 
   void logSkip(ReaderStore store, String messages) {
@@ -526,7 +582,11 @@ public final class ReaderRegistry implements ReaderOffsets {
   /** The node ends. Blocks. */
   public synchronized void close() {
     isClosed = true;
+    running.values().forEach(Lease::nodeStops);
     for (ReaderStore store : all.values()) {
+      if (remoteUntil.containsKey(new Key(store.topic(), store.name()))) {
+        store.changeAttempts(store.query(ReaderState::generation), Attempts::stopped);
+      }
       try {
         store.close(true);
       } catch (IOException problem) {

@@ -1,5 +1,6 @@
 package io.fencewire.service.reader;
 
+import io.fencewire.bus.message.Attempts;
 import io.fencewire.bus.message.CursorOptions;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
@@ -10,16 +11,19 @@ import io.fencewire.bus.message.ReaderMessage.ReaderStart;
 import io.fencewire.common.RangeMap;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +47,7 @@ final class ReaderState {
   private final long generation;
   private long startId = FROM_BEGINNING;
   private long startMillis;
+  private Attempts attempts = Attempts.NONE;
 
   /** A new reader; without a start, it begins with the oldest message. */
   ReaderState(long generation, @Nullable ReaderStart start, long wallMillis) {
@@ -97,6 +102,30 @@ final class ReaderState {
     return isLater;
   }
 
+  Attempts attempts() {
+    return attempts;
+  }
+
+  /** Takes the later revision; returns whether that is the other one. */
+  boolean mergeAttempts(@Nullable Attempts other) {
+    if (other == null || other.revision() <= attempts.revision()) {
+      return false;
+    }
+    attempts = other;
+    return true;
+  }
+
+  /** Drops the attempts of the messages that the offsets have passed, unless they are retried. */
+  void dropPassedAttempts(Predicate<MessageId> isRetried) {
+    List<Attempts.Count> counts = attempts.counts().stream()
+        .filter(count -> {
+          Position at = offsets.get(count.id().log());
+          return at == null || at.message() <= count.id().number() || isRetried.test(count.id());
+        })
+        .toList();
+    attempts = new Attempts(attempts.revision(), attempts.isOpen(), counts);
+  }
+
   SkippedRanges skipped() {
     return skipped;
   }
@@ -126,7 +155,7 @@ final class ReaderState {
 
   /** Whether it has nothing that the state file would hold. */
   boolean hasOnlyOffsets() {
-    return generation == 0 && !isFromNow() && skipped.all().isEmpty();
+    return generation == 0 && !isFromNow() && skipped.all().isEmpty() && attempts.revision() == 0;
   }
 
   List<Position> offsets() {
@@ -147,7 +176,8 @@ final class ReaderState {
             null,
             List.of(),
             new CursorOptions.StartTime(startId, generation > 0)),
-        offsets());
+        offsets(),
+        attempts);
   }
 
   private long age(long wallMillis) {
@@ -173,7 +203,8 @@ final class ReaderState {
             .toList(),
         missed.list(logs, LogRange::new),
         recovered.list(logs, LogRange::new),
-        letters);
+        letters,
+        attempts);
   }
 
   private static List<Position> select(Map<LogId, Position> all, @Nullable Set<LogId> logs) {
@@ -209,6 +240,15 @@ final class ReaderState {
           .list(LogRange::new)
           .forEach(range -> out.log(range.log()).u64(range.from()).u64(range.to()));
     }
+    if (attempts.revision() > 0) {
+      out.u64(attempts.revision())
+          .u8(attempts.isOpen() ? 1 : 0)
+          .u32(attempts.counts().size());
+      for (Attempts.Count count : attempts.counts()) {
+        out.log(count.id().log()).u64(count.id().number());
+        out.u32(count.failures()).u32(count.doubts()).constant(count.phase());
+      }
+    }
     return StateFileCodec.finish(out);
   }
 
@@ -235,6 +275,26 @@ final class ReaderState {
         table.add(in.log(), in.u64("first batch"), in.u64("last batch"));
       }
     }
+    if (in.remaining() > 0) {
+      state.attempts = decodeAttempts(in);
+    }
     return state;
+  }
+
+  private static Attempts decodeAttempts(ByteReader in) throws WireException {
+    long revision = in.u64("revision");
+    boolean isOpen = in.flag("open");
+    List<Attempts.Count> counts = new ArrayList<>();
+    for (long left = in.u32("counts"); left > 0; left--) {
+      MessageId id = new MessageId(in.log(), in.u64("message"));
+      int failures = (int) in.u32("failures");
+      int doubts = (int) in.u32("doubts");
+      int phase = in.u8("phase");
+      if (phase >= Attempts.Phase.values().length) {
+        throw new WireException("unknown phase " + phase);
+      }
+      counts.add(new Attempts.Count(id, failures, doubts, Attempts.Phase.values()[phase]));
+    }
+    return new Attempts(revision, isOpen, counts);
   }
 }

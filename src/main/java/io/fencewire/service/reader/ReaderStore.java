@@ -1,5 +1,6 @@
 package io.fencewire.service.reader;
 
+import io.fencewire.bus.message.Attempts;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderCommand.AddLate;
@@ -30,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -261,6 +263,16 @@ final class ReaderStore {
   synchronized void opened() {
     purgedEnds.clear();
     mustReopen = false;
+    state.dropPassedAttempts(letters::isRetrying);
+  }
+
+  /** Returns whether they have changed. */
+  synchronized boolean changeAttempts(long generation, UnaryOperator<Attempts> change) {
+    boolean hasChanged =
+        generation == state.generation() && state.mergeAttempts(change.apply(state.attempts()));
+    isStateUnsaved |= hasChanged;
+    isAnnounced &= !hasChanged;
+    return hasChanged;
   }
 
   /** The generation in which a running reader may go on; -1 if it has a purged message. */
@@ -351,6 +363,7 @@ final class ReaderStore {
       skip(other.generation(), other.skipped(), other.missed());
       other.recovered().forEach(batches -> isStateUnsaved |= state.recover(batches));
       other.offsets().forEach(this::advance);
+      isStateUnsaved |= state.mergeAttempts(other.attempts());
     }
   }
 

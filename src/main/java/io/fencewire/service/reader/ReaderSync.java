@@ -66,19 +66,23 @@ final class ReaderSync {
 
   /** Completes when the other JVMs have the changes of a reader. */
   Future<?> send(ReaderStore store) {
+    return send(store, CHANGE_TIMEOUT_MILLIS);
+  }
+
+  Future<?> send(ReaderStore store, long timeoutMillis) {
     return askAll(
-        Objects.requireNonNull(store.takeChanges(bus.jvm(), true, wallMillis.getAsLong())));
+        Objects.requireNonNull(store.takeChanges(bus.jvm(), true, wallMillis.getAsLong())),
+        timeoutMillis);
   }
 
   /** Deletes a reader in the other JVMs. */
   Future<?> delete(String topic, String name) {
-    return askAll(new DeleteReader(topic, name));
+    return askAll(new DeleteReader(topic, name), CHANGE_TIMEOUT_MILLIS);
   }
 
-  private Future<?> askAll(ReaderMessage request) {
-    return Future.all(otherJvms().stream()
-        .map(jvm -> ask(jvm, request, CHANGE_TIMEOUT_MILLIS))
-        .toList());
+  private Future<?> askAll(ReaderMessage request, long timeoutMillis) {
+    return Future.all(
+        otherJvms().stream().map(jvm -> ask(jvm, request, timeoutMillis)).toList());
   }
 
   private List<String> otherJvms() {

@@ -3,6 +3,7 @@ package io.fencewire.service.reader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fencewire.bus.message.Attempts;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderCommand.AddLetter;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A reader's start, gaps and dead letters are saved and passed on with its offsets. */
 class ReaderStoreTest {
   private static final long NOW = 1_800_000_000_000L;
+  private static final long NO_AGE = NOW - 1;
   private static final LogId LOG = Batches.LOG;
 
   private final FailureLog failures = new FailureLog("test", () -> 0);
@@ -130,7 +132,7 @@ class ReaderStoreTest {
     store.writeOffsets();
     assertThat(afterCrash().offsets()).containsExactly(new Position(LOG, 3, 4));
     store.save();
-    assertThat(afterCrash()).isEqualTo(store.progress(NOW));
+    assertThat(afterCrash()).isEqualTo(store.progress(NO_AGE));
     store.close(true);
   }
 
@@ -145,7 +147,7 @@ class ReaderStoreTest {
       assertThat(afterCrash()).isEqualTo(before);
       full = "none";
       store.save();
-      assertThat(afterCrash()).isEqualTo(store.progress(NOW));
+      assertThat(afterCrash()).isEqualTo(store.progress(NO_AGE));
     }
     store.close(true);
   }
@@ -317,5 +319,23 @@ class ReaderStoreTest {
         assertThat(letters(afterCrash())).as("%d bytes at %d", width, at).contains(3L, 5L);
       }
     }
+  }
+
+  @Test
+  void aStartHasNoAgeAfterARestartAndDoesNotGetYoungerBefore() throws Exception {
+    create(disk).close(true);
+    assertThat(Objects.requireNonNull(afterCrash().start()).age()).isNegative();
+
+    SteadyClock clock = new SteadyClock();
+    assertThat(clock.millis(NOW, 0)).isEqualTo(NOW);
+    assertThat(clock.millis(NOW + 1, 20_000_000_000L)).isEqualTo(NOW + 20_000);
+  }
+
+  @Test
+  void theSampleOfSavedAttemptsIsRead() throws Exception {
+    Path sample = Path.of("src/test/resources/released/files/attempts.cursor");
+    Attempts saved = Attempts.NONE.with(
+        List.of(new Attempts.Count(new MessageId(LOG, 7), 2, 1, Attempts.Phase.ALONE)));
+    assertThat(ReaderState.decode(Files.readAllBytes(sample)).attempts()).isEqualTo(saved);
   }
 }
