@@ -61,13 +61,15 @@ final class JsonConsumerCommands {
     JsonReader reader = byName.computeIfAbsent(name, this::create);
     reader.clients.add(client);
     how.setGapHandler(gap -> bus.announce(reader.address, JsonCommands.gap(name.topic, gap)));
+    boolean isLimited = how.retryPolicy().maxAttempts() != RetryPolicy.UNLIMITED;
     long given = how.retryPolicy().timeoutMillis();
     long timeoutMillis = given == 0 ? JsonDelivery.TIMEOUT_MILLIS : given + MARGIN_MILLIS;
     return tasks
         .run(
             name,
             () -> stop(reader).compose(stopped -> {
-              JsonDelivery delivery = new JsonDelivery(vertx, json, reader.address, timeoutMillis);
+              JsonDelivery delivery =
+                  new JsonDelivery(vertx, json, reader.address, timeoutMillis, isLimited);
               reader.delivery = delivery;
               return network
                   .read(name.topic, name.reader, how, message -> deliver(reader, delivery, message))
@@ -102,6 +104,9 @@ final class JsonConsumerCommands {
             : Future.failedFuture("the reader did not acknowledge the message with {}; it replied: "
                 + reply.result());
       }
+      if (JsonBus.code(reply.cause()) == JsonBus.CRASHED) {
+        return Future.failedFuture(new HandlerCrashException());
+      }
       if (!delivery.isStopped() && NodeBus.isAbsence(reply.cause())) {
         end(reader).onFailure(bus.reporter());
       }
@@ -132,11 +137,15 @@ final class JsonConsumerCommands {
     return tasks.run(reader.name, () -> stop(reader));
   }
 
-  private static Future<Void> stop(JsonReader reader) {
+  /** The reader first counts a failure that is queued on this context, such as its client's crash. */
+  private Future<Void> stop(JsonReader reader) {
     stopDelivery(reader);
     Subscription running = reader.running;
     reader.running = null;
-    return running == null ? Future.succeededFuture() : running.cancel();
+    return running == null
+        ? Future.succeededFuture()
+        : Future.<Void>future(turn -> bus.afterTurn(turn::complete))
+            .compose(counted -> running.cancel());
   }
 
   private static void stopDelivery(JsonReader reader) {

@@ -27,10 +27,14 @@ final class JsonDelivery {
   private final long timeoutMillis;
   private final LongSupplier nanoTime;
   private final long startedAt;
+  private final boolean countsCrashes;
   private boolean hasConsumer;
   private boolean isStopped;
 
-  JsonDelivery(Vertx vertx, JsonBus json, String address, long timeoutMillis) {
+  /** With {@code countsCrashes}, a client's crash fails its messages. */
+  JsonDelivery(
+      Vertx vertx, JsonBus json, String address, long timeoutMillis, boolean countsCrashes) {
+    this.countsCrashes = countsCrashes;
     this.vertx = vertx;
     this.json = json;
     this.address = address;
@@ -67,8 +71,10 @@ final class JsonDelivery {
       return !hasConsumer && now - startedAt < REGISTER_NANOS;
     }
     int code = JsonBus.code(problem);
-    boolean isHandedBack =
-        code == JsonBus.GONE || code == NodeBus.BUSY || NodeBus.isDiscarded(problem);
+    boolean isHandedBack = code == JsonBus.GONE
+        || (code == JsonBus.CRASHED && !countsCrashes)
+        || code == NodeBus.BUSY
+        || NodeBus.isDiscarded(problem);
     return isHandedBack && (now - since) / 1_000_000 < timeoutMillis;
   }
 

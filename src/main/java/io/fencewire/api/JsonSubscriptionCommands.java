@@ -99,7 +99,8 @@ final class JsonSubscriptionCommands {
     int window = !client.equals(JsonBus.NO_CLIENT) && name.startsWith(client)
         ? BRIDGE_WINDOW_BYTES
         : WINDOW_BYTES;
-    JsonDelivery delivery = new JsonDelivery(vertx, json, address, JsonDelivery.TIMEOUT_MILLIS);
+    JsonDelivery delivery =
+        new JsonDelivery(vertx, json, address, JsonDelivery.TIMEOUT_MILLIS, false);
     named.put(
         address, new JsonSubscription(network, topic, window, this::toJson, delivery, problem -> {
           if (!delivery.isStopped()) {

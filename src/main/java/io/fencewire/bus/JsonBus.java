@@ -16,6 +16,9 @@ public final class JsonBus {
   /** The failure code of a message whose client has disconnected after it was sent. */
   public static final int GONE = 502;
 
+  /** The same if the client has not closed its WebSocket normally. */
+  public static final int CRASHED = 521;
+
   /** The owner of what is started without a client id: it lasts until it is cancelled. */
   public static final String NO_CLIENT = "";
 

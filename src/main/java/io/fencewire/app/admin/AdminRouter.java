@@ -95,11 +95,7 @@ final class AdminRouter {
   /** Subscribes to the nodes' events, and starts the timers. */
   void begin() {
     streams.listen();
-    vertx.setPeriodic(SECOND_MILLIS, second -> {
-      connections.closeTimedOut(System.nanoTime());
-      bus.closeTimedOut(System.nanoTime());
-      streams.everySecond();
-    });
+    vertx.setPeriodic(SECOND_MILLIS, second -> everySecond());
     vertx.setPeriodic(KEEP_ALIVE_MILLIS, due -> {
       clients.keepAlive();
       bus.keepAlive();
@@ -111,5 +107,11 @@ final class AdminRouter {
     bus.close();
     metrics.close();
     return streams.close();
+  }
+
+  void everySecond() {
+    connections.closeTimedOut(System.nanoTime());
+    bus.closeTimedOut(System.nanoTime());
+    streams.everySecond();
   }
 }

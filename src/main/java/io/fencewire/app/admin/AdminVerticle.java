@@ -9,6 +9,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -117,5 +118,13 @@ public final class AdminVerticle extends VerticleBase {
   public Future<?> stop() {
     Future<?> ended = routes == null ? Future.succeededFuture() : routes.close();
     return ended.eventually(() -> server == null ? Future.succeededFuture() : server.close());
+  }
+
+  /** Does the work of one second now. Tests move time with it. */
+  Future<Void> tick() {
+    return Future.future(done -> context.runOnContext(turn -> {
+      Objects.requireNonNull(routes).everySecond();
+      done.complete();
+    }));
   }
 }

@@ -122,6 +122,22 @@ final class BridgeConsumers {
     }
   }
 
+  /** Moves each reader from its silent clients to a waiting one, if there is any. */
+  void moveSilentReaders() {
+    endpoints.forEach((address, endpoint) -> {
+      if (endpoint.owner != null) {
+        List<BridgeSession> silent =
+            endpoint.registered.stream().filter(one -> one.socket().isSilent()).toList();
+        List<BridgeSession> others =
+            endpoint.active().stream().filter(one -> !silent.contains(one)).toList();
+        if (!silent.isEmpty() && !others.isEmpty()) {
+          endpoint.owner = others.contains(endpoint.owner) ? endpoint.owner : others.get(0);
+          silent.forEach(session -> session.handBack(address));
+        }
+      }
+    });
+  }
+
   private void dispatch(Endpoint endpoint, Message<Object> message) {
     if (!message.isSend()) {
       List.copyOf(endpoint.registered).forEach(session -> session.deliver(message));

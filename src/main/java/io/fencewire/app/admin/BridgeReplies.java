@@ -9,7 +9,6 @@ import io.vertx.core.Promise;
 import io.vertx.core.eventbus.Message;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -93,14 +92,24 @@ final class BridgeReplies {
   }
 
   /** The client is gone. A message that it was never sent is safe to give to another. */
-  void failAll() {
-    List.copyOf(byReplyAddress.entrySet()).forEach(entry -> fail(entry.getKey(), entry.getValue()));
+  void failAll(boolean hasCrashed) {
+    int code = hasCrashed ? JsonBus.CRASHED : JsonBus.GONE;
+    new LinkedHashMap<>(byReplyAddress).forEach((reply, pending) -> fail(reply, pending, code));
   }
 
-  private void fail(String replyAddress, Pending pending) {
+  /** Another client gets the messages from this address. */
+  void handBack(String address) {
+    new LinkedHashMap<>(byReplyAddress).forEach((reply, pending) -> {
+      if (pending.message.address().equals(address)) {
+        fail(reply, pending, JsonBus.GONE);
+      }
+    });
+  }
+
+  private void fail(String replyAddress, Pending pending, int code) {
     take(replyAddress);
     if (pending.isWritten) {
-      NodeBus.fail(pending.message, JsonBus.GONE, RefusalCause.WORKER_GONE_TEXT);
+      NodeBus.fail(pending.message, code, RefusalCause.WORKER_GONE_TEXT);
     } else {
       NodeBus.fail(pending.message, NodeBus.BUSY, DrainNotice.HANDED_BACK);
     }

@@ -306,6 +306,10 @@ final class BridgeSession {
     return replies.count(address);
   }
 
+  void handBack(String address) {
+    replies.handBack(address);
+  }
+
   void expireReplies(long now) {
     replies.expire(now);
   }
@@ -320,11 +324,11 @@ final class BridgeSession {
 
   /** Commands that it has sent still run: it may have published, and closed without waiting. */
   private void ended() {
+    replies.failAll(socket.hasCrashed()); // while its readers still run, and count it
     subscriptions.values().forEach(BridgeSubscription::stop);
     subscriptions.clear();
     addresses.forEach((address, node) -> node.unregister(address, this));
     addresses.clear();
-    replies.failAll();
     commands.pump();
   }
 }

@@ -12,6 +12,7 @@ import io.vertx.core.http.WebSocketFrame;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,11 +22,15 @@ final class BridgeSocket {
   static final int MESSAGE_BYTES_MAX = 1024 * 1024;
 
   // Close codes of RFC 6455.
+  static final short NORMAL = 1000;
   static final short GOING_AWAY = 1001;
   static final short POLICY_VIOLATION = 1008;
   static final short TOO_BIG = 1009;
   static final short INTERNAL_ERROR = 1011;
   static final short TRY_AGAIN_LATER = 1013;
+
+  /** A client that has sent nothing for so long, not even a pong, may be gone. */
+  static final int SILENT_SECONDS = 45;
 
   private static final int WRITING_BYTES_MAX = 64 * 1024;
   private static final String TOO_BIG_REASON =
@@ -43,6 +48,8 @@ final class BridgeSocket {
   private Buffer incoming = Buffer.buffer();
   private long progressAt = System.nanoTime();
   private long writingBytes;
+  private int silentSeconds;
+  private @Nullable Short closeCode;
   private boolean isFlushing;
   private boolean isEnded;
 
@@ -65,6 +72,7 @@ final class BridgeSocket {
     onDrain = drained;
     onEnd = ended;
     socket.exceptionHandler(onError);
+    socket.pongHandler(pong -> silentSeconds = 0);
     socket.closeHandler(closed -> end());
     socket.frameHandler(frame -> received(frame, onMessage));
     if (framing == BridgeFraming.SOCKJS) {
@@ -73,6 +81,11 @@ final class BridgeSocket {
   }
 
   private void received(WebSocketFrame frame, Consumer<String> onMessage) {
+    silentSeconds = 0;
+    if (frame.isClose() && !isEnded) {
+      closeCode = frame.closeStatusCode();
+      end();
+    }
     if (isEnded || !(frame.isText() || frame.isBinary() || frame.isContinuation())) {
       return;
     }
@@ -133,14 +146,31 @@ final class BridgeSocket {
     return !isEnded && !socket.isClosed() && writingBytes < WRITING_BYTES_MAX;
   }
 
-  /** Keeps proxies from timing out, and lets TCP notice a client that is gone. No pong is needed. */
+  /** Keeps proxies from timing out, and asks the client for a sign of life. */
   void keepAlive() {
     if (isWritable() && queuedBytes() == 0) {
-      (framing == BridgeFraming.SOCKJS
-              ? socket.writeFinalTextFrame("h")
-              : socket.writePing(Buffer.buffer()))
-          .onFailure(onError);
+      if (framing == BridgeFraming.SOCKJS) {
+        socket.writeFinalTextFrame("h").onFailure(onError);
+      }
+      socket.writePing(Buffer.buffer()).onFailure(onError);
     }
+  }
+
+  /** Counts the client's silence, but not while the node is paused or does not read. */
+  void everySecond() {
+    if (channel.config().isAutoRead() && !isSilent()) {
+      silentSeconds++;
+    }
+  }
+
+  boolean isSilent() {
+    return silentSeconds >= SILENT_SECONDS;
+  }
+
+  /** Whether it has ended without a normal close. */
+  boolean hasCrashed() {
+    Short code = closeCode != null ? closeCode : socket.closeStatusCode();
+    return code == null || (code != NORMAL && code != GOING_AWAY);
   }
 
   /** A paused Vert.x socket would still buffer sixteen frames, of any size. */
@@ -181,6 +211,7 @@ final class BridgeSocket {
     if (code != GOING_AWAY) {
       LOG.warn("closing the WebSocket of {}: {}", socket.remoteAddress(), reason);
     }
+    closeCode = code;
     end();
     if (!socket.isClosed()) {
       if (framing == BridgeFraming.SOCKJS) {

@@ -133,6 +133,8 @@ final class WebSocketBridge {
 
   /** To be called every second. */
   void closeTimedOut(long now) {
+    sessions.forEach(session -> session.socket().everySecond());
+    nodes.forEach(BridgeConsumers::moveSilentReaders);
     List.copyOf(sessions).forEach(session -> {
       session.expireReplies(now);
       if (session.socket().stalledNanos(now) < timeoutNanos) {

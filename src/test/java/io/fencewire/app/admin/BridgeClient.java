@@ -136,7 +136,11 @@ final class BridgeClient implements WebSocket.Listener {
   }
 
   void close() {
-    written.thenCompose(same -> same.sendClose(WebSocket.NORMAL_CLOSURE, "")).join();
+    close(WebSocket.NORMAL_CLOSURE);
+  }
+
+  void close(int code) {
+    written.thenCompose(same -> same.sendClose(code, "")).join();
     closeReason();
   }
 

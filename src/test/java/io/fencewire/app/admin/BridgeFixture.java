@@ -24,11 +24,12 @@ final class BridgeFixture implements AutoCloseable {
   final WebSocketClient clients = vertx.createWebSocketClient();
   final int port;
   final String deployment;
+  private final AdminVerticle admin;
   private final Http http;
   private final List<BridgeClient> connected = new ArrayList<>();
 
   BridgeFixture(Duration timeout) {
-    AdminVerticle admin = new AdminVerticle(
+    admin = new AdminVerticle(
         AdminOptions.at(0), List.of("alpha"), new JsonObject(), timeout, 64 << 20);
     deployment = await(vertx.deployVerticle(admin));
     port = admin.port();
@@ -39,6 +40,12 @@ final class BridgeFixture implements AutoCloseable {
     BridgeClient client = new BridgeClient(port);
     connected.add(client);
     return client;
+  }
+
+  void passSeconds(int seconds) {
+    for (int left = seconds; left > 0; left--) {
+      await(admin.tick());
+    }
   }
 
   void publish(String topic, String text) {

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a WebSocket client holds ends with its socket, and nothing of other clients does. */
 @Tag("slow")
@@ -274,5 +276,39 @@ class BridgeOwnershipTest {
     leaving.call(JsonObject.of("do", "publish", "topic", "prices", "text", "2"));
 
     assertThat(leaving.nextBody(address).getString("text")).isEqualTo("2");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, 0", "1001, 0", "1011, 1", "4000, 1", "1006, 1"})
+  void onlyAnAbnormalCloseIsAnAttempt(int code, int letters) {
+    node.publish("orders", "first");
+    node.publish("orders", "second");
+    BridgeClient client = client(ORDERS, CONTINUE);
+    client.next(ORDERS);
+    if (code == 1006) {
+      client.abort();
+    } else {
+      client.close(code);
+    }
+    Patience.until(() -> !await(node.network.readers()).get(0).isReading(), () -> "it still reads");
+
+    assertThat(await(node.network.reader("orders", "billing").deadLetters())).hasSize(letters);
+    assertThat(client(ORDERS, CONTINUE).nextBody(ORDERS).getString("text"))
+        .isEqualTo(letters == 0 ? "first" : "second");
+  }
+
+  @Test
+  void aSilentClientsReaderMovesToAWaitingOne() {
+    BridgeClient waiting = client(ORDERS, CONTINUE);
+    BridgeClient silent = client(ORDERS, CONTINUE);
+    node.publish("orders", "tea");
+    silent.next(ORDERS);
+
+    node.passSeconds(30);
+    waiting.call(JsonObject.of("do", "peers"));
+    assertThat(waiting.at(ORDERS)).isEmpty();
+    node.passSeconds(15);
+
+    assertThat(waiting.nextBody(ORDERS).getString("text")).isEqualTo("tea");
   }
 }
