@@ -40,7 +40,12 @@ final class ReaderClaimExchange {
           onLoss.run();
         }
       });
-      timer = vertx.setPeriodic(ReaderClaimTracker.INTERVAL_MILLIS, due -> repeat());
+      tick();
+      timer = vertx.setPeriodic(ReaderClaimTracker.INTERVAL_MILLIS, due -> {
+        if (tick()) {
+          onLoss.run();
+        }
+      });
     }
   }
 
@@ -48,14 +53,24 @@ final class ReaderClaimExchange {
     return tracker.received(claim, nanoTime.getAsLong());
   }
 
-  synchronized boolean hasRival() {
-    return tracker.hasRival(nanoTime.getAsLong());
+  /** Whether another JVM reads, or may do so unnoticed. */
+  synchronized boolean mayHaveRival() {
+    long now = nanoTime.getAsLong();
+    return tracker.hasRival(now) || !tracker.isSure(now);
   }
 
-  private synchronized void repeat() {
-    if (isRunning) {
+  /** Whether the running reader may hand out a message. */
+  synchronized boolean hasClaim() {
+    return isRunning && tracker.isSure(nanoTime.getAsLong());
+  }
+
+  /** Repeats the claim. Returns whether it is lost. */
+  private synchronized boolean tick() {
+    boolean isLost = tracker.tick(bus.members().size(), nanoTime.getAsLong());
+    if (hasClaim()) {
       bus.publish(address, tracker.claim(true));
     }
+    return isLost;
   }
 
   synchronized void setRunning(boolean value) {

@@ -49,9 +49,10 @@ final class ReaderClient {
       Handler<SyncStatus> statusHandler = how.statusHandler();
       ReaderHandler<T> application = new ReaderHandler<>(
           topic, name, codec, handler, how.gaps(), unreadable, how.retryPolicy());
+      ReaderClaimExchange claims = new ReaderClaimExchange(vertx, bus, topic, name);
       return new ReaderRegistration(
               vertx,
-              new ReaderClaimExchange(vertx, bus, topic, name),
+              claims,
               timeoutMillis -> bus.call(
                   () -> ReaderOffsets.of(vertx, bus).open(topic, name, isFromNow, timeoutMillis)),
               (context, bookmark) -> new DurableReader<>(
@@ -61,7 +62,7 @@ final class ReaderClient {
                       .statusHandler(statusHandler),
                   bookmark,
                   application,
-                  () -> true))
+                  claims::hasClaim))
           .start();
     });
   }

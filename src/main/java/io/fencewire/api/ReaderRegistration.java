@@ -78,7 +78,7 @@ final class ReaderRegistration implements Subscription {
   }
 
   private void acquire(long timeoutMillis) {
-    if (claims.hasRival()) {
+    if (claims.mayHaveRival()) {
       retry(RETRY_MILLIS);
       return;
     }
@@ -110,7 +110,7 @@ final class ReaderRegistration implements Subscription {
   }
 
   private synchronized void acquired(Bookmark taken) {
-    if (over || claims.hasRival()) {
+    if (over || claims.mayHaveRival()) {
       taken.close().onFailure(VertxInternals.exceptionReporter(context));
       retry(RETRY_MILLIS);
     } else {

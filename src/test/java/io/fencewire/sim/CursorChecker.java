@@ -119,16 +119,18 @@ final class CursorChecker {
 
   private void checkNext(MessageId id) {
     long start = starts.computeIfAbsent(id.log(), log -> isFromBeginning ? 1 : id.number());
-    if (id.number() <= last.getOrDefault(id.log(), 0L) && !mayRedeliver()) {
+    if (id.number() <= last.getOrDefault(id.log(), 0L) && !mayRedeliver(id)) {
       fail("D5", "got " + MessageLedger.name(id) + " after #" + last.get(id.log()));
     } else if (id.number() > start && !handled.contains(new MessageId(id.log(), id.number() - 1))) {
       fail("D2", "reached " + MessageLedger.name(id) + " without the message before it, or a gap");
     }
   }
 
-  /** After a split, a reader restarts in its JVM, until the cluster has agreed on one. */
-  private boolean mayRedeliver() {
-    return isReader && world.now() < host.splitAt() + MERGE_NANOS;
+  /** After a split, a reader may restart in its JVM, and repeat the call that was running. */
+  private boolean mayRedeliver(MessageId id) {
+    return isReader
+        && id.number() == last.getOrDefault(id.log(), 0L)
+        && world.now() < host.splitAt() + MERGE_NANOS;
   }
 
   void gap(Gap gap) {

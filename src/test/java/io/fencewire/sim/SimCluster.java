@@ -45,6 +45,7 @@ final class SimCluster {
   private final Map<String, ArrayDeque<LockRequest>> locks = new LinkedHashMap<>();
   private final Map<String, MessageCodec<Object, Object>> codecs = new HashMap<>();
   private Predicate<Object> isHandled = request -> true;
+  private Predicate<Object> isLost = record -> false;
   private long lastArrival;
   private int remoteRecords;
 
@@ -62,6 +63,11 @@ final class SimCluster {
   /** Other requests find no handler. */
   void handleOnly(Predicate<Object> requests) {
     isHandled = requests;
+  }
+
+  /** These records reach no other JVM. */
+  void lose(Predicate<Object> records) {
+    isLost = records;
   }
 
   boolean isClustered() {
@@ -132,7 +138,7 @@ final class SimCluster {
     }
     if (from == to.jvm()) {
       to.post(() -> arrival.accept(body));
-    } else {
+    } else if (!isLost.test(body)) {
       Object copy =
           body instanceof BusRecord && ++remoteRecords % 8 == 0 ? throughCodec(body) : body;
       lastArrival =

@@ -34,12 +34,6 @@ final class ChainChecker {
   /** A takeover may repeat what was booked so shortly before a kill or a pause, or after its end. */
   private static final long TAKEOVER_MILLIS = 10_000;
 
-  /**
-   * How long two readers may go on after a merge. Their claims need the event bus, and the JVMs
-   * reload its registrations for the last time after 18 s.
-   */
-  private static final long MERGE_MILLIS = 20_000;
-
   enum Rule {
     /** An acknowledged order is neither booked nor in a gap. */
     LOST_ORDER,
@@ -90,7 +84,7 @@ final class ChainChecker {
   /** How many of billing's JVMs are killed or paused, from each time on. */
   private final NavigableMap<Long, Integer> outages = new TreeMap<>(Map.of(Long.MIN_VALUE, 0));
 
-  /** When a merge of billing's cluster began or ended. Until its end, each side books. */
+  /** When a merge of billing's cluster began or ended. It shows a pause that was not planned. */
   private final NavigableSet<Long> merges = new TreeSet<>();
 
   private ChainChecker(long retainedOrders) {
@@ -174,7 +168,7 @@ final class ChainChecker {
     long from = outages.floorKey(millis - TAKEOVER_MILLIS);
     return outages.subMap(from, millis + TAKEOVER_MILLIS).values().stream()
             .anyMatch(count -> count > 0)
-        || !merges.subSet(millis - MERGE_MILLIS, millis + TAKEOVER_MILLIS).isEmpty();
+        || !merges.subSet(millis - TAKEOVER_MILLIS, millis + TAKEOVER_MILLIS).isEmpty();
   }
 
   private void checkRemoval(HistoryEvent event) {

@@ -87,15 +87,15 @@ class ChainCheckerTest {
   }
 
   @Test
-  void oneJvmMustStopWithin20SecondsOfTheEndOfAMerge() {
+  void oneJvmMustStopWithin10SecondsOfTheEndOfAMerge() {
     String split = HISTORY + """
         25000 billing-b log WARN b is merging to a
         %d billing-b merged
         52000 billing-a book 5 t/1 5
         52001 billing-b book 5 t/1 5
         """;
-    assertThat(rules(split.formatted(32_000))).isEmpty();
-    assertThat(rules(split.formatted(31_999))).containsOnly(Rule.DUPLICATE);
+    assertThat(rules(split.formatted(42_000))).isEmpty();
+    assertThat(rules(split.formatted(41_999))).containsOnly(Rule.DUPLICATE);
   }
 
   @Test
