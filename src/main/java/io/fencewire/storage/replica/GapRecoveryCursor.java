@@ -60,8 +60,23 @@ final class GapRecoveryCursor extends StoreCursor {
         return obtain(track, number, missing.nextAbsent(log.id, number) - 1);
       }
     }
-    rest(track, false);
+    rest(track, asksSuspect(track));
     return null;
+  }
+
+  /** A replica that has become a suspect during an outage may have the only copy. */
+  private boolean asksSuspect(CursorLogState track) {
+    LogIndex log = track.log;
+    long number = missing.next(log.id, 1);
+    while (number != RangeSet.NONE) {
+      if (log.nextLacking(number) == number
+          && log.skipUnjudged(number) == number
+          && trySuspects(track, number)) {
+        return true;
+      }
+      number = missing.next(log.id, missing.nextAbsent(log.id, number));
+    }
+    return false;
   }
 
   @Override
