@@ -311,6 +311,9 @@ public final class JsonCommands {
         error.put("id", id.toString());
       }
     }
+    if (problem instanceof RetentionFullException) {
+      error.put("isFull", true);
+    }
     if (problem instanceof DialException dial) {
       error.put("reason", EnumNames.of(dial.reason()));
     }

@@ -107,6 +107,7 @@ public final class PeerNetwork {
   /**
    * Publishes a message to all subscribers of a topic. Completes when this node has the message;
    * with {@code storage.directory}, after its fsync. A disk error is a {@link NotStoredException}.
+   * A full retention rule that refuses new messages is a {@link RetentionFullException}.
    *
    * <p>No other node need have the message yet. It is lost if this process exits without a folder,
    * or if this disk is lost, before a peer has it. {@link #publish(String, Buffer, PublishOptions)}

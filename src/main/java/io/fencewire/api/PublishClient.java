@@ -192,8 +192,11 @@ final class PublishClient {
         Promise<MessageId> result = messages.get(i).result;
         AwaitCopies wanted = messages.get(i).wanted;
         if (i >= messages.size() - published.timedOut()) {
-          result.fail(new IllegalStateException(
-              "publish on '" + topic + "' timed out after 5 s: " + timeoutCause()));
+          result.fail(
+              !published.full().isEmpty()
+                  ? new RetentionFullException(published.full())
+                  : new IllegalStateException(
+                      "publish on '" + topic + "' timed out after 5 s: " + timeoutCause()));
         } else if (id.number() == 0) {
           result.fail(
               published.isDenied()

@@ -92,6 +92,7 @@ final class BatchWriter {
     // Of the messages that are written; 0 for an invalid one.
     private final List<Long> numbers = new ArrayList<>();
     private String problem = "";
+    private String full = "";
 
     private Draft(Publish command, long time, Consumer<Published> answer) {
       this.command = command;
@@ -120,7 +121,7 @@ final class BatchWriter {
     /** The messages that are not written by now fail. */
     private Runnable end(LogId log, boolean isDenied, int timedOut) {
       numbers.addAll(Collections.nCopies(left(), 0L));
-      Published result = new Published(log, numbers, problem, null, null, isDenied, timedOut);
+      Published result = new Published(log, numbers, problem, null, null, isDenied, timedOut, full);
       return () -> answer.accept(result);
     }
 
@@ -280,6 +281,12 @@ final class BatchWriter {
   /** Fails the rest of a draft with a timeout. */
   Unsigned timeOut(Draft draft) {
     return new Unsigned(List.of(), draft.end(remove(draft), false, draft.left()));
+  }
+
+  /** Fails the rest of a draft, because its retention rule is full. */
+  Unsigned refuseFull(Draft draft, String cause) {
+    draft.full = cause;
+    return timeOut(draft);
   }
 
   /** Fails the rest of a draft with this problem. */

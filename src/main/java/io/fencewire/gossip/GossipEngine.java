@@ -441,6 +441,7 @@ final class GossipEngine {
     gauges.put("waiting", publishing.waiting());
     gauges.put("unreplicated", replication.copies().uncopiedCount());
     gauges.put("unreplicated_age_seconds", replication.copies().uncopiedAgeMillis() / 1_000);
+    replication.store().backlogs().addGauges(gauges);
     return gauges;
   }
 

@@ -13,7 +13,6 @@ import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Batch;
-import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.storage.journal.BatchStore.Inventory;
 import io.fencewire.storage.journal.DiskJournal;
@@ -21,12 +20,15 @@ import io.fencewire.storage.journal.FailureLog;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.RecoveredBatches;
 import io.fencewire.storage.journal.RetentionClass;
+import io.fencewire.storage.replica.BacklogRegistry;
 import io.fencewire.storage.replica.CopyFile;
 import io.fencewire.storage.replica.ReplicationEngine;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.eventbus.MessageConsumer;
 import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
@@ -166,10 +168,10 @@ public final class GossipVerticle extends VerticleBase {
     policy = PolicyRegistry.ofNode(vertx, node);
     Authorizer first = policy == null ? Authorizer.OPEN : policy.current();
     return disk == null
-        ? begin(first, RecoveredBatches.NONE, null, null)
+        ? begin(first, RecoveredBatches.NONE, null, Map.of())
         : diskThreads
             .executeBlocking(() -> read(disk))
-            .compose(found -> begin(first, found.recovery, found.inventory, found.copies));
+            .compose(found -> begin(first, found.recovery, found.inventory, found.files));
   }
 
   private FolderContent read(DiskJournal disk) throws IOException {
@@ -178,28 +180,31 @@ public final class GossipVerticle extends VerticleBase {
       disk.sweep(true);
     }
     return new FolderContent(
-        disk.inventory(), disk.recover(options.journalBytes()), readCopies(disk));
+        disk.inventory(), disk.recover(options.journalBytes()), readStateFiles(disk));
   }
 
   private record FolderContent(
-      Inventory inventory,
-      RecoveredBatches recovery,
-      @Nullable Bytes copies) {}
+      Inventory inventory, RecoveredBatches recovery, Map<String, byte[]> files) {}
 
-  private @Nullable Bytes readCopies(DiskJournal disk) {
-    try {
-      return disk.disk().has(CopyFile.NAME) ? Bytes.wrap(disk.disk().readAll(CopyFile.NAME)) : null;
-    } catch (IOException problem) { // the replicas are asked again
-      failures.report("read " + CopyFile.NAME, problem);
-      return null;
+  private Map<String, byte[]> readStateFiles(DiskJournal disk) {
+    Map<String, byte[]> files = new HashMap<>();
+    for (String name : List.of(CopyFile.NAME, BacklogRegistry.FILE)) {
+      try {
+        if (disk.disk().has(name)) {
+          files.put(name, disk.disk().readAll(name));
+        }
+      } catch (IOException problem) { // the other nodes are asked again
+        failures.report("read " + name, problem);
+      }
     }
+    return files;
   }
 
   private Future<?> begin(
       Authorizer first,
       RecoveredBatches before,
       @Nullable Inventory inventory,
-      @Nullable Bytes copies) {
+      Map<String, byte[]> files) {
     bus = new NodeBus(vertx, node);
     servers = new ServerClient(bus, nanoTime);
     timer = new TimerSet<>(vertx, nanoTime);
@@ -245,7 +250,8 @@ public final class GossipVerticle extends VerticleBase {
     if (journal != null && inventory != null) {
       gossip.configure(journal.options().rules());
       gossip.replication().open(journal, inventory);
-      gossip.replication().copies().open(copies == null ? null : copies.unwrap());
+      gossip.replication().copies().open(files.get(CopyFile.NAME));
+      gossip.replication().openBacklogs(journal.options(), files.get(BacklogRegistry.FILE));
       inventory.logs().forEach(log -> writer.observe(log.log()));
       journal.onRemoved(() -> inTurn(gossip.replication().store()::applyRemovals));
     }
@@ -316,6 +322,7 @@ public final class GossipVerticle extends VerticleBase {
       turn(gossip::closePublishing, nanoTime.getAsLong());
       linger.logUndelivered(journal != null);
       turn(gossip.replication().copies()::close, nanoTime.getAsLong());
+      turn(gossip.replication().store().backlogs()::save, nanoTime.getAsLong());
       ended = true;
       stopWatchingPolicy.run();
       timer.disarmAll();

@@ -8,6 +8,7 @@ import io.fencewire.peer.Budget;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.storage.replica.BacklogRegistry;
 import io.fencewire.storage.replica.LocalStore;
 import java.util.Collection;
 import java.util.Collections;
@@ -43,6 +44,7 @@ final class PublishPipeline {
   private final GossipCounters counters;
   private final SigningQueue signing;
   private final UnsentBatchGuard guard;
+  private final BacklogRegistry backlogs;
   private final Set<String> writing = new LinkedHashSet<>();
 
   private final Budget own = authorBudget();
@@ -84,6 +86,7 @@ final class PublishPipeline {
     this.singleCopies = singleCopies;
     this.usage = usage;
     this.counters = counters;
+    this.backlogs = store.backlogs();
     this.signing = new SigningQueue(writer, port, this::accept);
     this.guard = new UnsentBatchGuard(cache, store, links, this::isUnheard);
   }
@@ -212,14 +215,22 @@ final class PublishPipeline {
       return writer.refuse(draft, denial, true);
     }
     long partBytes = Math.max(PART_BYTES_MIN, cache.bytesMax() / 8);
+    int most = writer.countWithin(draft, partBytes);
+    while (!backlogs.fitsOwn(
+        topic, signing.storedBytesMax() + writer.storedBytesMax(draft, most))) {
+      if (most <= 1) {
+        return refuseIfFull(topic, draft, now);
+      }
+      most /= 2;
+    }
     if (hasCapacity(topic, now)) {
-      return writer.next(draft, writer.countWithin(draft, partBytes));
+      return writer.next(draft, most);
     }
     if (!isDue(draft, now)) {
       return null;
     }
     usage.use(topic, now); // that sets its retention class
-    for (int count = writer.countWithin(draft, partBytes); count > 0; count /= 2) {
+    for (int count = most; count > 0; count /= 2) {
       long bytes = signing.storedBytesMax() + writer.storedBytesMax(draft, count);
       if (guard.admit(usage.retention(topic, now), bytes)) {
         return writer.next(draft, count);
@@ -229,7 +240,19 @@ final class PublishPipeline {
     return signing.storedBytesMax() > 0 ? null : writer.timeOut(draft);
   }
 
+  /** Null while space may still come: from a sweep, or because signed batches take less. */
+  private BatchWriter.@Nullable Unsigned refuseIfFull(String topic, Draft draft, long now) {
+    long bytes = writer.storedBytesMax(draft, writer.countWithin(draft, 0));
+    String cause = backlogs.fitsOwn(topic, bytes) ? null : backlogs.refusal(topic, bytes);
+    if (cause == null) {
+      return isDue(draft, now) ? writer.timeOut(draft) : null;
+    }
+    return writer.refuseFull(
+        draft, "can't publish on '" + topic + "': " + cause + ". The message was not sent");
+  }
+
   private void accept(Batch batch, long now) {
+    backlogs.published(batch);
     usage.use(batch.topic(), now);
     counters.add(GossipCounter.PUBLISHED, batch.count());
     List<GossipLink> senders = items.senders(batch); // before it counts as forwarded

@@ -10,6 +10,7 @@ import io.fencewire.bus.message.SyncMessage.AskStoredTopics;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.FindReplicas;
 import io.fencewire.bus.message.SyncMessage.NodeStatus;
+import io.fencewire.bus.message.SyncMessage.OffsetRequest;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.ReadTable;
 import io.fencewire.bus.message.SyncMessage.SearchResult;
@@ -18,11 +19,14 @@ import io.fencewire.bus.message.SyncMessage.StoredTopics;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.SyncMessage.TopicUse;
+import io.fencewire.peer.MemberStatus;
+import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
+import io.fencewire.policy.MemberNode;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.FailureLog;
 import io.fencewire.storage.journal.StorageDirectory;
-import io.fencewire.storage.replica.CopyFile;
 import io.fencewire.storage.replica.ReplicationPort;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -34,6 +38,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,6 +96,26 @@ final class ReplicationAdapter implements ReplicationPort {
   @Override
   public void readTable(PullRequest request, Consumer<SyncReply> reply) {
     ask(new ReadTable(request), TABLE_TIMEOUT_MILLIS, reply);
+  }
+
+  @Override
+  public void readOffsets(OffsetRequest request, Consumer<SyncReply> reply) {
+    ask(request, TABLE_TIMEOUT_MILLIS, reply);
+  }
+
+  @Override
+  public List<PeerId> nodesOf(String member) {
+    PolicyState policy = bus.policy();
+    return policy == null
+        ? List.of()
+        : Stream.concat(policy.nodes().stream(), Stream.of(policy.self()))
+            .filter(node -> {
+              MemberStatus status =
+                  policy.current().member(node.identity(), node.certificate().issuer());
+              return status.isActive() && status.name().equals(member);
+            })
+            .map(MemberNode::identity)
+            .toList();
   }
 
   /** A gossip verticle may be deployed without a history verticle. Then no replica is reachable. */
@@ -171,16 +196,16 @@ final class ReplicationAdapter implements ReplicationPort {
   }
 
   @Override
-  public void saveCopies(byte[] content) {
+  public void saveFile(String name, byte[] content) {
     StorageDirectory disk = Objects.requireNonNull(journal).disk();
     saved = saved
         .compose(earlier -> diskThreads.executeBlocking(
             () -> {
-              disk.replace(CopyFile.NAME, content);
+              disk.replace(name, content);
               return content;
             },
             false))
-        .onFailure(problem -> failures.report("save " + CopyFile.NAME, problem))
+        .onFailure(problem -> failures.report("save " + name, problem))
         .otherwiseEmpty();
   }
 

@@ -106,11 +106,19 @@ public final class HealthProbe {
   private static Future<PartHealth> role(PartClient parts, Role role) {
     return parts
         .role(role)
-        .map(part -> new PartHealth(
-            true,
-            part.stats().gauges().getOrDefault("disk_failing", 0L) > 0
-                ? Map.of("disk", "messages are kept in memory only; see the log for the cause")
-                : Map.of()))
+        .map(part -> new PartHealth(true, data(part.stats().gauges())))
         .otherwise(problem -> PartHealth.down(String.valueOf(problem.getMessage())));
+  }
+
+  private static Map<String, Object> data(Map<String, Long> gauges) {
+    Map<String, Object> data = new LinkedHashMap<>();
+    if (gauges.getOrDefault("disk_failing", 0L) > 0) {
+      data.put("disk", "messages are kept in memory only; see the log for the cause");
+    }
+    Map<String, Map<String, Object>> backlogs = BacklogGauge.health(gauges);
+    if (!backlogs.isEmpty()) {
+      data.put("backlog", backlogs);
+    }
+    return data;
   }
 }

@@ -176,6 +176,17 @@ public final class SampleList {
 
   private void add(Kind kind, String part, String name, Map<String, String> labels, long value) {
     int dot = name.indexOf('.');
+    BacklogGauge backlog = BacklogGauge.parse(name);
+    if (backlog != null) {
+      Map<String, String> ofRule = with(labels, "rule", label(backlog.rule()));
+      add(
+          kind,
+          part,
+          BacklogGauge.PREFIX + backlog.measure(),
+          backlog.reader().isEmpty() ? ofRule : with(ofRule, "reader", label(backlog.reader())),
+          value);
+      return;
+    }
     String label = dot < 0 ? null : LABELS.get(name.substring(0, dot));
     samples.add(new MetricSample(
         kind,

@@ -36,7 +36,7 @@ final class StorageKeys {
       RuleList.kind(
           "a list such as [{\"topic\": \"orders.*\", \"keep\": \"500MiB\", \"keepFor\": \"30d\"}]",
           RULES_MAX,
-          List.of("topic", "keep", "keepFor"),
+          List.of("topic", "keep", "keepFor", "whenFull", "readers", "keepPerAuthor"),
           StorageKeys::readRetention,
           StorageKeys::write,
           StorageKeys::warning),
@@ -87,10 +87,13 @@ final class StorageKeys {
   }
 
   private static RetentionRule readRetention(RuleList.Entry entry, List<RetentionRule> earlier) {
+    String topic = topic(entry);
+    long keep = entry.required("keep", OptionType.largeSize(JournalOptions.KEEP_MIN));
     RetentionRule rule = new RetentionRule(
-        topic(entry),
-        entry.required("keep", OptionType.largeSize(JournalOptions.KEEP_MIN)),
-        entry.optional("keepFor", OptionType.durationOrNone()));
+        topic,
+        keep,
+        entry.optional("keepFor", OptionType.durationOrNone()),
+        BackpressureFields.read(entry, keep));
     if (rule.stem().contains("*")) {
       throw entry.wrong("a * may only end the topic, as in orders.*");
     }
@@ -164,6 +167,7 @@ final class StorageKeys {
   private static JsonObject write(RetentionRule rule) {
     JsonObject json =
         JsonObject.of("topic", rule.topic(), "keep", QuantityFormatter.text(rule.keepBytes()));
+    BackpressureFields.write(rule.backpressure(), json);
     Duration keepFor = rule.keepFor();
     return keepFor == null
         ? json

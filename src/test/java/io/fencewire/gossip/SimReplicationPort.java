@@ -3,6 +3,7 @@ package io.fencewire.gossip;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.FindReplicas;
+import io.fencewire.bus.message.SyncMessage.OffsetRequest;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SearchResult;
@@ -144,7 +145,7 @@ final class SimReplicationPort implements ReplicationPort {
   }
 
   @Override
-  public void saveCopies(byte[] content) {}
+  public void saveFile(String name, byte[] content) {}
 
   @Override
   public void reportWait(String text) {
@@ -180,5 +181,15 @@ final class SimReplicationPort implements ReplicationPort {
   @Override
   public void mirrorChanged(UnmirroredTopics topics) {
     unmirrored = topics;
+  }
+
+  @Override
+  public void readOffsets(OffsetRequest request, Consumer<SyncReply> reply) {
+    throw new AssertionError("no rule of these nodes waits for a reader");
+  }
+
+  @Override
+  public List<PeerId> nodesOf(String member) {
+    return List.of();
   }
 }

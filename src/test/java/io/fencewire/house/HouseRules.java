@@ -239,7 +239,9 @@ final class HouseRules {
           "ManifestCollector ManifestFetcher MemberClient MembershipFile NetworkRecovery NetworkSurvey OwnerSession PolicyPublisher"),
       room("service.history.legacy", "LegacyClient LegacyServer LegacyStream"),
       room("service.history.store", "LocalStoreClient SyncException"),
-      room("service.reader", "AttemptWriter ReaderCommands ReaderState ReaderStore ReaderSync"),
+      room(
+          "service.reader",
+          "AttemptWriter OffsetReporter ReaderCommands ReaderState ReaderStore ReaderSync"),
       room("service.table", "TableRegistry TableStore"),
       room("service.work", "DispatcherRegistry JobDispatcher"));
 

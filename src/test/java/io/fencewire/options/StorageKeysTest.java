@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.FencewireOptions;
+import io.fencewire.storage.journal.Backpressure;
 import io.fencewire.storage.journal.ConfiguredTableSpec;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.RetentionRule;
@@ -55,6 +56,24 @@ class StorageKeysTest {
   }
 
   @Test
+  void aRefusingRuleIsWrittenAsItWasRead() {
+    JsonObject written = gossip(
+            "retention",
+            json("[{'topic': 'a', 'keep': '2MiB', 'whenFull': 'refuse', 'keepPerAuthor': '1MiB',"
+                + " 'readers': [{'name': 'audit'}, {'name': 'billing', 'node': 'office'}]}]"))
+        .toJson();
+
+    Backpressure expected = new Backpressure(
+        List.of(
+            new Backpressure.AwaitedReader("audit", ""),
+            new Backpressure.AwaitedReader("billing", "office")),
+        1 << 20);
+    assertThat(NodeOptions.fromJson(written).journal().rules())
+        .isEqualTo(
+            new StorageRules(List.of(new RetentionRule("a", 2 << 20, null, expected)), List.of()));
+  }
+
+  @Test
   void aRuleHasTheGeneralAgeLimitUnlessItNamesOne() {
     JsonObject file = gossip(
             "retention",
@@ -83,6 +102,11 @@ class StorageKeysTest {
         "retention | [{'topic':'a','keep':'1GiB'}] | keep 1GiB together, but storage.maxBytes is 1GiB",
         "retention | [{'topic':'a','keep':9e18},{'topic':'b','keep':9e18}] | but storage.maxBytes is",
         "retention | [{'topic':'a','keep':'1MiB','keepfor':'1d'}] | no field .keepfor.; known are .*keepFor",
+        "retention | [{'topic':'a','keep':'1MiB','whenFull':'refuse'}] | readers is missing",
+        "retention | [{'topic':'a','keep':'1MiB','whenFull':'block'}] | whenFull = .block. is wrong",
+        "retention | [{'topic':'a','keep':'1MiB','readers':[]}] | need .whenFull",
+        "retention | [{'topic':'a','keep':'1MiB','whenFull':'refuse','readers':['b']}] | readers = .* is wrong",
+        "retention | [{'topic':'a','keep':'1MiB','whenFull':'refuse','keepPerAuthor':'2MiB'}] | more than keep",
         "retention | [{'topic':'a','keepFor':'1d'}] | keep is missing",
         "retention | [{'topic':'a','keep':'1G'}] | keep = .1G. is wrong.*GiB",
         "retention | [{'topic':'a','keep':'1KiB'}] | at least 1MiB",

@@ -35,6 +35,9 @@ final class ReplicaNetwork {
   /** Whether {@link FleetSchedule#add} makes members of a private network. */
   boolean isPrivate;
 
+  /** Whether nodes relay connections for others. */
+  boolean hasRelays = true;
+
   private final Set<Fault> faults = EnumSet.noneOf(Fault.class);
   private boolean isHealed;
   private long settledAt = Long.MAX_VALUE;

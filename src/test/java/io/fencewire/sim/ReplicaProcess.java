@@ -60,7 +60,9 @@ final class ReplicaProcess implements SimServers.Deployer {
     this.reach = network.has(ReplicaNetwork.Fault.SEVERAL_JVMS)
         ? new ReachOptions(
             ReachOptions.Ask.NETWORK, DEFAULTS.reach().passBytes(), ReachOptions.Tells.ADDRESSES)
-        : DEFAULTS.reach();
+        : network.hasRelays
+            ? DEFAULTS.reach()
+            : new ReachOptions(DEFAULTS.reach().ask(), 0, ReachOptions.Tells.ADDRESSES);
     this.main = jvm.newContext("main");
     ServerOptions options = SimServers.options(SimNet.address(host.address), host.node.isEdge());
     if (host.member != null) {

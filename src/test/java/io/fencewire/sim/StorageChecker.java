@@ -41,6 +41,9 @@ final class StorageChecker {
 
   /** The options of the next start. Rules come, change and go. */
   JournalOptions nextOptions() {
+    if (!plain.rules().retentionClasses().isEmpty()) {
+      return plain; // the schedule has its own
+    }
     Choices choices = network.world.choices();
     List<RetentionRule> rules = new ArrayList<>();
     retainsQuiet = hasRules && !choices.oneIn(4);

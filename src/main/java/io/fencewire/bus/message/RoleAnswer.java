@@ -88,6 +88,7 @@ public sealed interface RoleAnswer extends BusRecord {
    * @param writer what counts their copies; null from a JVM of a release
    * @param isDenied whether the problem is the policy
    * @param timedOut how many of the last ones have timed out, whatever the problem of others is
+   * @param full if not empty, a full retention rule has refused those instead, for this cause
    */
   record Published(
       LogId log,
@@ -96,22 +97,23 @@ public sealed interface RoleAnswer extends BusRecord {
       @Nullable RoleInstance keeper,
       @Nullable RoleInstance writer,
       boolean isDenied,
-      int timedOut)
+      int timedOut,
+      String full)
       implements RoleAnswer {
     /** One that names no writer. */
     public Published(LogId log, List<Long> numbers, String problem, @Nullable RoleInstance keeper) {
-      this(log, numbers, problem, keeper, null, false, 0);
+      this(log, numbers, problem, keeper, null, false, 0, "");
     }
 
     /** The policy denies so many messages. */
     public static Published denied(LogId log, int count, String denial) {
-      return new Published(log, Collections.nCopies(count, 0L), denial, null, null, true, 0);
+      return new Published(log, Collections.nCopies(count, 0L), denial, null, null, true, 0, "");
     }
 
     /** The same from this instance, which may be writing them to disk. */
     public Published writtenBy(RoleInstance instance, boolean isStored) {
       return new Published(
-          log, numbers, problem, isStored ? instance : null, instance, isDenied, timedOut);
+          log, numbers, problem, isStored ? instance : null, instance, isDenied, timedOut, full);
     }
   }
 }

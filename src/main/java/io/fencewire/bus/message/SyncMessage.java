@@ -266,6 +266,43 @@ public sealed interface SyncMessage extends BusRecord {
     }
   }
 
+  /**
+   * A node whose retention rule waits for a reader asks for that reader's offsets.
+   *
+   * @param rule the rule's topic or prefix
+   */
+  record OffsetRequest(String rule, String reader, List<OffsetQuery> logs) implements SyncRequest {
+    /** The most logs in one request. */
+    public static final int LOGS_MAX = 96;
+  }
+
+  /**
+   * The question about one log.
+   *
+   * @param gone batches that the asking node neither has nor expects
+   */
+  record OffsetQuery(String topic, LogId log, List<LogRange> gone) {}
+
+  /**
+   * The answers to an {@link OffsetRequest}, in the order of its logs.
+   *
+   * @param deadLetters of the readers of that name, in all topics of the rule
+   */
+  record OffsetReply(List<OffsetReport> logs, long deadLetters) implements SyncReply {}
+
+  /**
+   * A reader's durable offset in one log.
+   *
+   * @param missed the last batches before it that were in a gap, and have not arrived since
+   * @param gaps the messages of its last gaps, while a batch is missed
+   */
+  record OffsetReport(Position offset, List<LogRange> missed, List<LogRange> gaps) {
+    /** That of a reader which has passed nothing. */
+    public static OffsetReport none(LogId log) {
+      return new OffsetReport(new Position(log, 1, 1), List.of(), List.of());
+    }
+  }
+
   /** A request has failed. That says nothing about what the store has. */
   record SyncFailure(FailureKind kind, String cause) implements SyncReply {
     private static final int CAUSE_MAX = 256;

@@ -29,6 +29,7 @@ import io.fencewire.bus.message.SyncMessage.CopyResult;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.FindReplicas;
 import io.fencewire.bus.message.SyncMessage.LogEnds;
+import io.fencewire.bus.message.SyncMessage.OffsetRequest;
 import io.fencewire.bus.message.SyncMessage.PullReply;
 import io.fencewire.bus.message.SyncMessage.ReadTable;
 import io.fencewire.bus.message.SyncMessage.SearchResult;
@@ -48,6 +49,7 @@ import io.fencewire.service.history.legacy.LegacyClient;
 import io.fencewire.service.history.legacy.LegacyServer;
 import io.fencewire.service.history.store.LocalStoreClient;
 import io.fencewire.service.history.store.SyncException;
+import io.fencewire.service.reader.OffsetReporter;
 import io.fencewire.service.reader.ReaderRegistry;
 import io.fencewire.service.table.TableRegistry;
 import io.fencewire.service.table.TableStore;
@@ -243,6 +245,8 @@ public final class HistoryVerticle extends VerticleBase {
           .onFailure(problem -> NodeBus.fail(message, 0, problem.toString()));
     } else if (record instanceof Asked forwarded) {
       reply(message, server.handleForwarded(forwarded));
+    } else if (record instanceof OffsetRequest request && readers != null) {
+      reply(message, OffsetReporter.report(readers, request));
     } else if (record instanceof ReadTable read) {
       reply(message, diskThreads.executeBlocking(() -> tables.read(read.request()), false));
     } else {

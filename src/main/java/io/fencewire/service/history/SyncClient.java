@@ -6,6 +6,7 @@ import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AckRequest;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.OffsetRequest;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
@@ -133,6 +134,9 @@ final class SyncClient {
   }
 
   private Future<SyncReply> fallBack(SendRequest command) {
+    if (command.request() instanceof OffsetRequest) {
+      return Future.failedFuture("its store is not running, or its release reports no offsets");
+    }
     if (command.request() instanceof AckRequest) {
       return Future.succeededFuture(
           new SyncFailure(FailureKind.UNSUPPORTED, "its release does not acknowledge messages"));

@@ -1,5 +1,6 @@
 package io.fencewire.service.history;
 
+import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AckMode;
 import io.fencewire.bus.message.SyncMessage.AckQuery;
@@ -14,6 +15,10 @@ import io.fencewire.bus.message.SyncMessage.Compaction;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.LogAck;
 import io.fencewire.bus.message.SyncMessage.NoticeReceipt;
+import io.fencewire.bus.message.SyncMessage.OffsetQuery;
+import io.fencewire.bus.message.SyncMessage.OffsetReply;
+import io.fencewire.bus.message.SyncMessage.OffsetReport;
+import io.fencewire.bus.message.SyncMessage.OffsetRequest;
 import io.fencewire.bus.message.SyncMessage.PullReply;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
@@ -48,6 +53,7 @@ final class SyncCodec {
   private static final int FRAGMENT = 4;
   private static final int FAILURE = 5;
   private static final int ACK = 6;
+  private static final int OFFSETS = 8;
 
   private static final int TEXT_MAX = 4_096;
 
@@ -90,6 +96,15 @@ final class SyncCodec {
       out.number(pull.bytesMax()).number(Math.max(0, pull.ageMax())).flag(table != null);
       return (table == null ? out : out.topic(table.topic()).text(table.name())).finish();
     }
+    if (to.request instanceof OffsetRequest ask) {
+      Encoder out = new Encoder(OFFSETS)
+          .fixed(to.store)
+          .topic(ask.rule())
+          .text(ask.reader())
+          .number(ask.logs().size());
+      ask.logs().forEach(one -> out.topic(one.topic()).log(one.log()).ranges(one.gone()));
+      return out.finish();
+    }
     if (to.request instanceof AckRequest ack) {
       Encoder out = new Encoder(ACK).fixed(to.store);
       out.number(List.of(AckMode.values()).indexOf(ack.mode()))
@@ -115,6 +130,7 @@ final class SyncCodec {
                     in.number("sequence"),
                     in.number("page"),
                     in.bytes.flag("filter") ? TopicFilter.decode(in.bytes) : null));
+          case OFFSETS -> new StoreCall(target, offsetRequest(in));
           case NOTICE -> new StoreCall(target, new ChangeNotice());
           case ACK -> new StoreCall(target, ackRequest(in));
           case PULL ->
@@ -133,6 +149,30 @@ final class SyncCodec {
                 in.count("fragment", ReplyFragmentBuffer.count(ReplyFragmentBuffer.REPLY_MAX) - 1));
           default -> throw new WireException("unknown sync request " + in.kind);
         });
+  }
+
+  private static OffsetRequest offsetRequest(Decoder in) throws WireException {
+    String rule = TopicMessage.decode(in.bytes);
+    String reader = in.text();
+    List<OffsetQuery> logs = new ArrayList<>();
+    for (int left = in.count("logs", OffsetRequest.LOGS_MAX); left > 0; left--) {
+      String topic = TopicMessage.decode(in.bytes);
+      LogId log = in.log();
+      logs.add(new OffsetQuery(topic, log, in.ranges(log, AckRequest.RANGES_MAX)));
+    }
+    return new OffsetRequest(rule, reader, logs);
+  }
+
+  private static OffsetReply offsetReply(Decoder in, OffsetRequest request) throws WireException {
+    List<OffsetReport> logs = new ArrayList<>();
+    for (OffsetQuery asked : request.logs()) {
+      LogId log = asked.log();
+      logs.add(new OffsetReport(
+          new Position(log, in.number("batch", NUMBER_MAX), in.number("message", NUMBER_MAX)),
+          in.ranges(log, AckRequest.RANGES_MAX),
+          in.ranges(log, AckRequest.RANGES_MAX)));
+    }
+    return new OffsetReply(logs, in.number("dead letters", NUMBER_MAX));
   }
 
   private static AckRequest ackRequest(Decoder in) throws WireException {
@@ -177,6 +217,16 @@ final class SyncCodec {
         ack.logs().forEach(one -> out.number(one.retainedFrom()));
       }
       return out.finish();
+    }
+    if (reply instanceof OffsetReply offsets) {
+      Encoder out = new Encoder(OFFSETS);
+      for (OffsetReport one : offsets.logs()) {
+        out.number(Math.min(NUMBER_MAX, one.offset().batch()))
+            .number(Math.min(NUMBER_MAX, one.offset().message()))
+            .ranges(one.missed());
+        out.ranges(one.gaps());
+      }
+      return out.number(offsets.deadLetters()).finish();
     }
     if (reply instanceof CatalogPage page) {
       Encoder out = new Encoder(CATALOG).fixed(page.store()).fixed(page.epoch());
@@ -235,6 +285,9 @@ final class SyncCodec {
     }
     if (in.kind == CATALOG && request instanceof CatalogRequest) {
       return in.finish(page(in));
+    }
+    if (in.kind == OFFSETS && request instanceof OffsetRequest ask) {
+      return in.finish(offsetReply(in, ask));
     }
     if (in.kind == PULL && request instanceof PullRequest) {
       List<AgedBatch> batches = batches(in);

@@ -9,6 +9,7 @@ import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
 import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
 import io.fencewire.bus.message.ReaderMessage.ReaderStart;
 import io.fencewire.common.RangeMap;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
@@ -140,6 +141,11 @@ final class ReaderState {
     return recovered.add(batches.log(), batches.from(), batches.to());
   }
 
+  /** The missed batches of a log that have not arrived since. */
+  RangeSet missing(LogId log) {
+    return missed.get(log).minus(recovered.get(log));
+  }
+
   boolean isMissing(LogId log, long batch) {
     return missed.has(log, batch) && !recovered.has(log, batch);
   }
@@ -160,6 +166,12 @@ final class ReaderState {
 
   List<Position> offsets() {
     return List.copyOf(offsets.values());
+  }
+
+  /** Where it continues in a log; null at its beginning. */
+  @Nullable
+  Position offsetOrStart(LogId log) {
+    return offsets.getOrDefault(log, starts.get(log));
   }
 
   private boolean isFromNow() {

@@ -4,12 +4,14 @@ import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.BatchId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.VerdictMask;
 import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 public interface BatchStore {
   /** Order keys advance by this much in a millisecond. */
   long ORDER_PER_MILLI = 1_024;
+
+  /** The most that a batch takes in a segment besides its own size. */
+  int BATCH_OVERHEAD = 2 * SegmentWriter.RECORD + Long.BYTES;
 
   /**
    * A stored batch.
@@ -154,6 +159,19 @@ public interface BatchStore {
 
   /** Another directory lists these own batches, so fetched ones may evict them. */
   void markReplicated(LogId log, RangeSet batches);
+
+  /** The size of a class's segments, and of its batches that wait for the disk. */
+  long usedBytes(RetentionClass retentionClass);
+
+  /**
+   * Shrinks a refusing class towards a size, and keeps its backlog.
+   *
+   * @param backlogs a log that it lacks is kept whole
+   * @return the size of each author's backlog
+   */
+  Map<PeerId, Long> free(
+      RetentionClass retentionClass, Map<LogId, LogBacklog> backlogs, long targetBytes)
+      throws IOException;
 
   /** The numbers of a log's messages that are fsynced. The caller may change the result. */
   RangeSet fsyncedMessages(LogId log);

@@ -5,6 +5,7 @@ import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.BatchId;
@@ -50,8 +51,9 @@ public final class DiskJournal implements BatchStore, Closeable {
   private final JournalWriter writer;
   private final @Nullable Thread thread;
 
-  // Held while a topic is deleted.
+  // Held while a topic is deleted or compacted: a copy must not bring deleted messages back.
   private final Object rewriting = new Object();
+  private final Map<RetentionClass, BacklogSweeper> backlogSweepers = new HashMap<>();
 
   /**
    * Opens or creates the journal in its directory. Intact records are used, and damage is reported.
@@ -294,6 +296,32 @@ public final class DiskJournal implements BatchStore, Closeable {
     metadata(TopicUsePeriod.PREFIX)
         .forEach((topic, record) -> uses.put(topic, TopicUsePeriod.of(record).last()));
     return uses;
+  }
+
+  @Override
+  public long usedBytes(RetentionClass retentionClass) {
+    synchronized (index) {
+      return index.bytes(retentionClass) + index.queuedBytes(retentionClass);
+    }
+  }
+
+  @Override
+  public Map<PeerId, Long> free(
+      RetentionClass retentionClass, Map<LogId, LogBacklog> backlogs, long targetBytes)
+      throws IOException {
+    if (usedBytes(retentionClass) > targetBytes
+        && index.queuedBytes(retentionClass) > store.options.segmentBytes(retentionClass)) {
+      awaitFsync(); // only closed segments can be freed
+    }
+    synchronized (rewriting) {
+      return writer.hasEnded()
+          ? Map.of()
+          : backlogSweepers
+              .computeIfAbsent(
+                  retentionClass,
+                  none -> new BacklogSweeper(store, reader, writer, this, retentionClass))
+              .sweep(backlogs, targetBytes);
+    }
   }
 
   /** Deletes a topic, and raises the floors of its logs. */

@@ -43,7 +43,8 @@ final class EvictionPolicy {
     ToLongFunction<RetentionClass> size =
         retentionClass -> index.bytes(retentionClass) + extraBytes.getOrDefault(retentionClass, 0L);
     for (RetentionClass retentionClass : options.rules().retentionClasses()) {
-      SegmentInfo victim = size.applyAsLong(retentionClass) > options.keepBytes(retentionClass)
+      SegmentInfo victim = !retentionClass.refuses()
+              && size.applyAsLong(retentionClass) > options.keepBytes(retentionClass)
           ? oldest(retentionClass, List.of(), false)
           : null;
       if (victim != null) {
@@ -102,7 +103,7 @@ final class EvictionPolicy {
     List<SegmentInfo> victims = new ArrayList<>();
     long ageMax = options.keepMillis(retentionClass);
     boolean isBlocked = false;
-    while (total > keepBytes - keepBytes / RESERVE) {
+    while (!retentionClass.refuses() && total > keepBytes - keepBytes / RESERVE) {
       RetentionClass from = isShared ? RetentionClass.tooLarge(others, keepBytes) : retentionClass;
       boolean reclaimsShare =
           !isHistory && retentionClass == RetentionClass.WANTED && from == RetentionClass.OTHERS;

@@ -75,7 +75,7 @@ public record JournalOptions(
   }
 
   /** The size at which a segment of a retention class is closed. */
-  long segmentBytes(RetentionClass retentionClass) {
+  public long segmentBytes(RetentionClass retentionClass) {
     return Math.min(SEGMENT_MAX, keepBytes(retentionClass) / SEGMENTS_MIN);
   }
 

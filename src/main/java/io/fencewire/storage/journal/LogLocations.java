@@ -87,6 +87,13 @@ final class LogLocations {
     }
   }
 
+  /** The space that its queued batches will take. */
+  long queuedBytes() {
+    return queued == null
+        ? 0
+        : queued.values().stream().mapToLong(QueuedRecord::diskBytes).sum();
+  }
+
   private int countBelow(long number) {
     int low = 0;
     int high = extents.size();

@@ -51,7 +51,7 @@ final class QueuedRecord {
 
   /** The most that a batch takes in a segment, with its order key. */
   int diskBytes() {
-    return size() + 2 * SegmentWriter.RECORD + Long.BYTES;
+    return size() + BatchStore.BATCH_OVERHEAD;
   }
 
   IndexEntry entry() {

@@ -21,6 +21,11 @@ public final class RetentionClass {
     return rule;
   }
 
+  /** Whether it refuses new messages when it is full. Then nothing of it is evicted. */
+  public boolean refuses() {
+    return rule != null && rule.backpressure() != null;
+  }
+
   /**
    * Which of the two shared classes is evicted from when they are full. Topics in use have three
    * quarters of the space, and the others have the rest.

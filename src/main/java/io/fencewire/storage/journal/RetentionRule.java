@@ -9,12 +9,28 @@ import org.jspecify.annotations.Nullable;
  * @param topic a topic, or a prefix followed by {@code *}
  * @param keepBytes the space that is reserved for the matching topics, and their limit
  * @param keepFor their highest age; zero for any age, null for {@code storage.maxAge}
+ * @param backpressure null if it evicts when it is full
  */
 public record RetentionRule(
-    String topic, long keepBytes, @Nullable Duration keepFor) {
+    String topic,
+    long keepBytes,
+    @Nullable Duration keepFor,
+    @Nullable Backpressure backpressure) {
+  /** A rule that evicts. */
+  public RetentionRule(String topic, long keepBytes, @Nullable Duration keepFor) {
+    this(topic, keepBytes, keepFor, null);
+  }
+
   /** Whether it applies to this topic. */
   public boolean matches(String name) {
-    return topic.endsWith("*") ? name.startsWith(stem()) : name.equals(topic);
+    return matches(topic, name);
+  }
+
+  /** Whether a rule with this topic or prefix applies to that topic. */
+  public static boolean matches(String pattern, String name) {
+    return pattern.endsWith("*")
+        ? name.regionMatches(0, pattern, 0, pattern.length() - 1)
+        : name.equals(pattern);
   }
 
   /** Whether some topic matches both. */

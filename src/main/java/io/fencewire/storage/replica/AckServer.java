@@ -144,7 +144,9 @@ final class AckServer {
     return new AckReply(
         catalog.store(),
         catalog.kind(),
-        request.logs().stream().map(this::answer).toList());
+        request.logs().stream()
+            .map(query -> store.backlogs().withFreed(query, answer(query)))
+            .toList());
   }
 
   private LogAck answer(AckQuery query) {
@@ -177,6 +179,7 @@ final class AckServer {
     String topic = log == null ? query.topic() : log.topic.name;
     return store.disk() != null
         && gossip.wants(topic)
+        && !store.backlogs().isOutbox(topic)
         && gossip.retentionClass(topic) != RetentionClass.OTHERS;
   }
 

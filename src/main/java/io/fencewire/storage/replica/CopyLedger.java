@@ -315,7 +315,7 @@ final class CopyLedger {
   void save() {
     if (isDirty) {
       isDirty = false;
-      port.saveCopies(CopyFile.encode(logs.values()));
+      port.saveFile(CopyFile.NAME, CopyFile.encode(logs.values()));
     }
   }
 

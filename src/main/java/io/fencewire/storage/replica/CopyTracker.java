@@ -3,6 +3,7 @@ package io.fencewire.storage.replica;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.bus.message.SyncMessage.CopyResult;
 import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.WireException;
@@ -69,6 +70,27 @@ public final class CopyTracker {
         .computeIfAbsent(own, absent -> new PublishTimes())
         .add(batch.first(), clock.now(), () -> firstUncopied(own));
     client.written(own);
+  }
+
+  /** Those of these own messages that a refusing rule keeps for lack of a copy. */
+  RangeSet withoutCopy(LogId id, RangeSet messages) {
+    OwnLogCopies log = ledger.find(id);
+    if (log == null) {
+      return messages;
+    }
+    if (!log.isInBacklog) {
+      log.isInBacklog = true;
+      ledger.changed(log);
+    }
+    return messages.intersect(log.uncopied());
+  }
+
+  /** Asks the peers about a log again. One that has space again sends no notice of that. */
+  void askAgain(LogId id) {
+    OwnLogCopies log = ledger.find(id);
+    if (log != null) {
+      client.written(log);
+    }
   }
 
   void evicted(LogIndex log) {

@@ -28,6 +28,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** The index of all batches that this node has, in memory and on disk. */
@@ -54,6 +55,7 @@ public final class LocalStore {
   private final Observer observer;
   private final ReadCache cache;
   private final VerdictIndex verdicts;
+  private final BacklogRegistry backlogs;
   private final Map<String, TopicIndex> topics = new LinkedHashMap<>();
 
   // A listing may name a wrong topic. Only a signed batch binds a log to one.
@@ -73,6 +75,8 @@ public final class LocalStore {
 
     /** Batches of a log are due for another validation. */
     void retry(LogIndex log);
+    /** A batch that was only in memory is queued for the disk. */
+    void written(LogIndex log);
 
     /** A log has left the index. */
     void forgotten(LogIndex log);
@@ -91,6 +95,7 @@ public final class LocalStore {
     this.observer = observer;
     this.cache = new ReadCache(clock, this);
     this.verdicts = new VerdictIndex(clock, this);
+    this.backlogs = new BacklogRegistry(self, clock, this, port);
   }
 
   /** Takes over what the directory holds. */
@@ -177,6 +182,11 @@ public final class LocalStore {
     return cache;
   }
 
+  /** The rules that refuse new messages when they are full. */
+  public BacklogRegistry backlogs() {
+    return backlogs;
+  }
+
   boolean isOwn(LogIndex log) {
     return log.id.author().equals(self);
   }
@@ -198,7 +208,13 @@ public final class LocalStore {
 
   /** A copy of the list of all logs. */
   List<LogIndex> logs() {
+    return logs(topic -> true);
+  }
+
+  /** The same for some topics. */
+  List<LogIndex> logs(Predicate<String> names) {
     return topics.values().stream()
+        .filter(topic -> names.test(topic.name))
         .flatMap(topic -> topic.logs.values().stream())
         .toList();
   }
@@ -357,6 +373,7 @@ public final class LocalStore {
     if (verdicts.save(batch)
         && disk != null
         && !log.onDisk.has(batch.number())
+        && backlogs.admit(log, batch)
         && disk.addLive(batch, order, retentionClass, isOwn(log))) {
       log.onDisk.add(batch.number());
     }
@@ -413,7 +430,7 @@ public final class LocalStore {
     observer.added(log, batch);
   }
 
-  /** Queues the batches that are only in memory, because the disk was behind when they came. */
+  /** Queues the batches that are only in memory, because the disk was behind or full when they came. */
   void retryWrites(LogIndex log) {
     RangeSet unwritten = log.stored.minus(log.onDisk);
     for (long number = unwritten.next(floor(log) + 1);
@@ -424,11 +441,13 @@ public final class LocalStore {
         continue;
       }
       if (held == null
+          || !backlogs.admit(log, held.batch())
           || !disk.addLive(
               held.batch(), held.order(), gossip.retentionClass(log.topic.name), false)) {
         return;
       }
       log.onDisk.add(number);
+      observer.written(log);
     }
   }
 
@@ -436,6 +455,15 @@ public final class LocalStore {
   private boolean isOnlyForReading(BatchStore folder, LogIndex log, StoredBatch stored) {
     return log.isTooOld(stored.batch().number())
         || (gossip.filter() != null && folder.isHistory(stored));
+  }
+
+  private AddResult addIfAdmitted(BatchStore folder, LogIndex log, StoredBatch stored) {
+    if (backlogs.isDeferred(log)) {
+      retryWrites(log); // earlier batches go first
+    }
+    return backlogs.admit(log, stored.batch())
+        ? folder.addFetched(stored, gossip.retentionClass(log.topic.name))
+        : AddResult.LATER;
   }
 
   /** Stores a validated batch if there is space, and offers it to the cursors in any case. */
@@ -459,7 +487,7 @@ public final class LocalStore {
         ? AddResult.TOO_OLD
         : wasEvicted || isOnlyForReading(disk, log, stored)
             ? disk.addIfSpare(stored, gossip.retentionClass(batch.topic()))
-            : disk.addFetched(stored, gossip.retentionClass(batch.topic()));
+            : addIfAdmitted(disk, log, stored);
     if (result == AddResult.STORED) {
       log.onDisk.add(batch.number());
       add(log, batch);

@@ -26,6 +26,9 @@ final class OwnLogCopies {
   final String topic;
   long lastBatch;
 
+  /** Whether a refusing rule keeps it. Once replicas were named, only their copies count then. */
+  boolean isInBacklog;
+
   /** What was published, unless it was abandoned. */
   final RangeSet tracked = new RangeSet();
 
@@ -190,8 +193,9 @@ final class OwnLogCopies {
   /** The messages without any copy. */
   RangeSet uncopied() {
     RangeSet rest = tracked.copy();
+    boolean needsNamed = isInBacklog && copies.values().stream().anyMatch(one -> one.wasNamed);
     copies.values().stream()
-        .filter(one -> one.isRetained || one.wasNamed)
+        .filter(one -> (one.isRetained && !needsNamed) || one.wasNamed)
         .forEach(one -> rest.removeAll(one.fsynced));
     return rest;
   }

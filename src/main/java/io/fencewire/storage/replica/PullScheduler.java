@@ -131,6 +131,15 @@ final class PullScheduler {
     }
   }
 
+  /** There is space for a log again, so its backoff ends. */
+  void resume(LogIndex log) {
+    deferred.computeIfPresent(log, (same, known) -> {
+      known.backgroundAt = known.demandAt;
+      return known;
+    });
+    check(log);
+  }
+
   void forget(LogIndex log) {
     incomplete.remove(log);
     deferred.remove(log);
@@ -289,7 +298,7 @@ final class PullScheduler {
       if (!ranges.isEmpty()) {
         RetentionClass retentionClass = gossip.retentionClass(log.topic.name);
         long ageMax = Objects.requireNonNull(store.disk()).fetchAgeMax(retentionClass);
-        if (ageMax >= 0) {
+        if (ageMax >= 0 && store.backlogs().mayFetch(log, ranges.get(0).from())) {
           transfer.acceptAge(retentionClass, ageMax);
           return transfer.add(log, listing, ranges, retentionClass, null);
         }

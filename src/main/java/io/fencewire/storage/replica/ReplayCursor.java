@@ -34,6 +34,7 @@ final class ReplayCursor extends StoreCursor {
   /** In a log that has not begun, what was published before this time is skipped. */
   private long since = TaskScheduler.NEVER;
 
+  private final boolean isDurable;
   private boolean isPositioned;
   private boolean isPositioning;
   private long deliveredMessages;
@@ -42,6 +43,7 @@ final class ReplayCursor extends StoreCursor {
   ReplayCursor(CursorContext node, Subscribe asked) {
     super(node, asked);
     CursorOptions options = Objects.requireNonNullElse(asked.cursor(), CursorOptions.NONE);
+    isDurable = options.startTime() != null;
     options.starts().forEach(start -> offset(start.log()).moveTo(start));
     for (Position position : asked.positions()) {
       offset(position.log()).moveTo(position);
@@ -299,7 +301,11 @@ final class ReplayCursor extends StoreCursor {
     return round
         .await(recheck)
         .then(CompletenessPolicy.beforeGap(
-            hole, node.rounds().lookup(), node.replicas().hasUnlisted(), now));
+            hole, node.rounds().lookup(), node.replicas().hasUnlisted(), now))
+        .then(
+            isDurable
+                ? node.store().backlogs().atHole(log, offset.batch, track.holeSince)
+                : CursorWait.READY);
   }
 
   /** A gap needs its first message. Returns false while the batch before it is being read. */

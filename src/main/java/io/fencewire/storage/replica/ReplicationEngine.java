@@ -20,6 +20,7 @@ import io.fencewire.bus.message.SyncMessage.ListTopic;
 import io.fencewire.bus.message.SyncMessage.LogEnds;
 import io.fencewire.bus.message.SyncMessage.MergeSnapshot;
 import io.fencewire.bus.message.SyncMessage.NoticeReceipt;
+import io.fencewire.bus.message.SyncMessage.OffsetRequest;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.ReplicaFound;
@@ -33,6 +34,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.BatchStore.Inventory;
+import io.fencewire.storage.journal.JournalOptions;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -162,6 +164,11 @@ public final class ReplicationEngine {
     }
 
     @Override
+    public void written(LogIndex log) {
+      acks.added(log);
+    }
+
+    @Override
     public void forgotten(LogIndex log) {
       catalog.remove(log);
       pulls.forget(log);
@@ -180,6 +187,11 @@ public final class ReplicationEngine {
     catalog.setFolder(inventory.store());
     store.open(disk, inventory);
     replicas.setActive(true);
+  }
+
+  /** Starts the refusing rules, with the content of {@link BacklogRegistry#FILE} if there is one. */
+  public void openBacklogs(JournalOptions options, byte @Nullable [] file) {
+    store.backlogs().open(context, copies, options, file);
   }
 
   /** The index that gossip reports its batches to. */
@@ -256,6 +268,7 @@ public final class ReplicationEngine {
     rounds.linksChanged(hadLinks);
     if (canSync && !address.isOwnJvm()) {
       copies.client().connected(address.peer());
+      store.backlogs().connected(address.peer());
     }
   }
 
@@ -316,6 +329,8 @@ public final class ReplicationEngine {
         catalog.markListed();
       }
       acks.serve(from, ack, reply);
+    } else if (request instanceof OffsetRequest offsets) {
+      store.backlogs().serve(offsets, reply);
     } else if (request instanceof CatalogRequest list) {
       needsReplicas |= from.isOwnJvm();
       updateActive();

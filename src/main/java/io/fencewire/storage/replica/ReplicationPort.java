@@ -2,13 +2,16 @@ package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.SyncMessage.FindReplicas;
+import io.fencewire.bus.message.SyncMessage.OffsetRequest;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SearchResult;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.SyncMessage.TopicUse;
 import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
+import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
+import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,14 +27,20 @@ public interface ReplicationPort {
   /** Reads an open table for another node. */
   void readTable(PullRequest request, Consumer<SyncReply> reply);
 
+  /** Reads the offsets of one of this node's readers. */
+  void readOffsets(OffsetRequest request, Consumer<SyncReply> reply);
+
+  /** The nodes of a member that this node has met, the latest last. None in an open network. */
+  List<PeerId> nodesOf(String member);
+
   /** Runs a task that reads files. A failure is also logged. */
   <T> void readDisk(Callable<T> task, Consumer<T> result, Consumer<String> failure);
 
   /** Fsyncs what waits for the disk. The callback also follows a failure. */
   void fsync(Runnable done);
 
-  /** Replaces the file of acknowledgements. A failure is logged. */
-  void saveCopies(byte[] content);
+  /** Replaces a file in the directory. A failure is logged. */
+  void saveFile(String name, byte[] content);
 
   /** Gives a subscriber its next parts. */
   void deliver(String jvm, Delivery delivery);

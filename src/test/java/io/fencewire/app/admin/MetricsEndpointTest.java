@@ -89,6 +89,8 @@ class MetricsEndpointTest {
         Files.readString(Path.of("src/main/resources/io/fencewire/monitor/metrics.properties"))));
     help.keySet()
         .removeIf(name -> name.toString().startsWith("membership_")); // see MemberRoutesTest
+    help.keySet()
+        .removeIf(name -> name.toString().startsWith("gossip_backlog_")); // see RefusingRuleTest
 
     assertThat(all("# TYPE fencewire_(\\w+?)(?:_total|(?<!_age)_seconds)? \\w+\n", text))
         .containsExactlyInAnyOrderElementsOf(help.stringPropertyNames());
@@ -136,6 +138,7 @@ class MetricsEndpointTest {
     Set<String> asked = new TreeSet<>(names(Files.readString(Path.of(file))));
     Set<String> exported = new TreeSet<>(names(scrape()));
 
+    asked.remove("fencewire_gossip_backlog_percent"); // needs a rule: see RefusingRuleTest
     assertThat(asked).hasSizeGreaterThan(5);
     assertThat(exported).containsAll(asked);
   }

@@ -1,5 +1,6 @@
 package io.fencewire.sim.proof;
 
+import io.fencewire.sim.BackpressureSchedule;
 import io.fencewire.sim.CompanySchedule;
 import io.fencewire.sim.CopySchedule;
 import io.fencewire.sim.CrowdSchedule;
@@ -35,6 +36,7 @@ final class Schedules {
       Map.entry("operations", OperationsSchedule::new),
       Map.entry("drain", DrainSchedule::new),
       Map.entry("reader", ReaderSchedule::new),
+      Map.entry("backpressure", BackpressureSchedule::new),
       Map.entry("copies", CopySchedule::new),
       Map.entry("members", MemberSchedule::new),
       Map.entry("links", LinkSchedule::new),

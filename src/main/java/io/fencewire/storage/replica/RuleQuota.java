@@ -1,0 +1,83 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.peer.PeerId;
+import io.fencewire.storage.journal.Backpressure;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The space of a refusing rule. New batches leave a reserve for those that a reader waits for. It is
+ * larger than the two open segments, which can't be freed.
+ */
+final class RuleQuota {
+  private final long keepBytes;
+  private final long segmentBytes;
+  private final long authorBytes;
+  // Each author's backlog at the last measurement, plus what was added since that began.
+  private Map<PeerId, Long> authors = new HashMap<>();
+  private Map<PeerId, Long> added = new HashMap<>();
+  private long backlogBytes;
+  private boolean isMeasured;
+
+  RuleQuota(long keepBytes, long segmentBytes, long authorBytes) {
+    this.keepBytes = keepBytes;
+    this.segmentBytes = segmentBytes;
+    this.authorBytes = authorBytes;
+  }
+
+  /** The size up to which new batches are taken. */
+  long limitBytes() {
+    return keepBytes - segmentBytes * 9 / 4;
+  }
+
+  /** The size to free the rule down to, so that writes need not wait for that. */
+  long targetBytes() {
+    return limitBytes() - 3 * segmentBytes;
+  }
+
+  /** Half of the space between the target and the limit. */
+  long marginBytes() {
+    return (limitBytes() - targetBytes()) / 2;
+  }
+
+  boolean fits(long usedBytes, PeerId author, long bytes) {
+    return usedBytes + bytes <= limitBytes() && fitsShare(author, bytes);
+  }
+
+  boolean fitsShare(PeerId author, long bytes) {
+    return authorBytes == Backpressure.NO_SHARE
+        || (isMeasured && authors.getOrDefault(author, 0L) + bytes <= authorBytes);
+  }
+
+  /** Whether there is space for one more batch that a reader waits for. */
+  boolean fitsReserve(long usedBytes, PeerId author) {
+    return usedBytes < keepBytes && authors.getOrDefault(author, 0L) - segmentBytes < authorBytes;
+  }
+
+  void add(PeerId author, long bytes) {
+    authors.merge(author, bytes, Long::sum);
+    added.merge(author, bytes, Long::sum);
+    backlogBytes += bytes;
+  }
+
+  void beginMeasuring() {
+    added = new HashMap<>();
+  }
+
+  void measured(Map<PeerId, Long> backlogs) {
+    authors = new HashMap<>(backlogs);
+    added.forEach((author, bytes) -> authors.merge(author, bytes, Long::sum));
+    backlogBytes = authors.values().stream().mapToLong(Long::longValue).sum();
+    isMeasured = true;
+  }
+
+  long backlogBytes() {
+    return backlogBytes;
+  }
+
+  /** The backlog in percent of the limit, or that of an author in percent of the share if it is more. */
+  long percent() {
+    long largest = authors.values().stream().mapToLong(Long::longValue).max().orElse(0);
+    return Math.min(100, Math.max(100 * backlogBytes / limitBytes(), 100 * largest / authorBytes));
+  }
+}
