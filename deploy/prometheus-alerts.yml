@@ -119,6 +119,12 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} has had messages without a copy for 15 minutes"
+      - alert: FencewireBacklogFilling
+        expr: max by (node, rule) (last_over_time(fencewire_gossip_backlog_percent[3m])) >= 60
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "rule {{ $labels.rule }} of {{ $labels.node }} is {{ $value }} % full, and will refuse messages"
       - alert: FencewireEvictedWithoutCopy
         expr: |
           sum by (node) (increase(fencewire_gossip_unreplicated_evicted_total[10m])) > 0

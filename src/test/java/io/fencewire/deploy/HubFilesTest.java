@@ -4,10 +4,16 @@ import static io.fencewire.deploy.Yaml.at;
 import static io.fencewire.deploy.Yaml.list;
 import static io.fencewire.deploy.Yaml.texts;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fencewire.NetworkOwner;
 import io.fencewire.common.QuantityParser;
 import io.fencewire.options.NodeOptions;
+import io.fencewire.options.NodeSettings;
+import io.fencewire.storage.journal.RetentionClass;
+import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -74,6 +80,24 @@ class HubFilesTest {
         .contains(Map.of("name", at(claim, "metadata", "name"), "mountPath", DATA));
     assertThat(QuantityParser.bytes((String) at(claim, "spec", "resources", "requests", "storage")))
         .isGreaterThanOrEqualTo(volumeBytes(hub));
+  }
+
+  @Test
+  void onlyAHubWithAnInvitationRefusesMessages() throws IOException {
+    JsonObject open = new JsonObject(Files.readString(HUB.resolve("hub.json")));
+    JsonObject file = new JsonObject(Files.readString(HUB.resolve("private-hub.json")));
+    Vertx vertx = Vertx.vertx();
+    String invitation = NetworkOwner.create(
+            vertx, folder.resolve("owner").toString(), "shops", "127.0.0.1:1")
+        .await();
+    vertx.close().await();
+    NodeSettings invited =
+        NodeSettings.read(file, Map.of("FENCEWIRE_NETWORK_INVITATION", invitation));
+
+    assertThat(NodeOptions.fromJson(open).journal().retentionClasses())
+        .noneMatch(RetentionClass::refuses);
+    assertThatThrownBy(() -> NodeOptions.fromJson(file)).hasMessageContaining("network.invitation");
+    assertThat(invited.toJson().encode()).contains("\"whenFull\":\"refuse\"");
   }
 
   private static long volumeBytes(NodeOptions hub) {

@@ -202,6 +202,19 @@ tests:
           - exp_labels: {severity: critical, node: alpha}
             exp_annotations: {summary: alpha has evicted messages that had no copy}
 
+  - name: one refusing rule of alpha fills up, and another does not
+    interval: 1m
+    input_series:
+      - {series: 'fencewire_gossip_backlog_percent{node="alpha",rule="orders"}', values: 0+3x30}
+      - {series: 'fencewire_gossip_backlog_percent{node="alpha",rule="jobs"}', values: 40x30}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: FencewireBacklogFilling}
+      - eval_time: 25m
+        alertname: FencewireBacklogFilling
+        exp_alerts:
+          - exp_labels: {severity: warning, node: alpha, rule: orders}
+            exp_annotations: {summary: "rule orders of alpha is 75 % full, and will refuse messages"}
+
   - name: a reader of alpha meets a gap, and one of beta before the first scrape
     interval: 1m
     input_series:
