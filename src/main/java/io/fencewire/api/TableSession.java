@@ -399,7 +399,8 @@ final class TableSession<T> {
       setStatus(changed.status());
     }
     sinceSaved += part.batch() == null ? 0 : part.batch().size();
-    if (sinceSaved >= SAVED_BYTES && sinceSaved >= replica.table().bytes()) {
+    if ((sinceSaved > 0 && part.kind() == Delivery.Part.Kind.CAUGHT_UP)
+        || (sinceSaved >= SAVED_BYTES && sinceSaved >= replica.table().bytes())) {
       sinceSaved = 0;
       save(); // the node logs and counts a failure
     }

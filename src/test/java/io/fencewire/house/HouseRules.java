@@ -242,7 +242,7 @@ final class HouseRules {
       room(
           "service.reader",
           "AttemptWriter OffsetReporter ReaderCommands ReaderState ReaderStore ReaderSync"),
-      room("service.table", "TableRegistry TableStore"),
+      room("service.table", "TableChangeFile TableRegistry TableStore"),
       room("service.work", "DispatcherRegistry JobDispatcher"));
 
   private static final Set<String> SOCKETS = Set.of(

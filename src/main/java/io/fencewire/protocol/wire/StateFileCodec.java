@@ -13,7 +13,14 @@ public final class StateFileCodec {
 
   /** Starts a file with this magic. */
   public static ByteWriter begin(String head) {
-    return new ByteWriter(256).bytes(head.getBytes(StandardCharsets.US_ASCII)).u32(FORMAT);
+    return begin(head, 256);
+  }
+
+  /** The same for content of a known size, which is then never copied. */
+  public static ByteWriter begin(String head, int contentBytes) {
+    return new ByteWriter(head.length() + contentBytes + 2 * Integer.BYTES)
+        .bytes(head.getBytes(StandardCharsets.US_ASCII))
+        .u32(FORMAT);
   }
 
   /** Appends the checksum. */

@@ -12,6 +12,8 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -44,10 +46,35 @@ final class TableFile {
 
   /** A name that is empty or too long is not written. */
   static byte[] encode(Saved table, Bytes network, String name) {
-    ByteWriter out = StateFileCodec.begin(HEAD);
+    byte[] trailer = trailer(Objects.requireNonNull(table.coverage()), network, name);
+    ByteWriter out = StateFileCodec.begin(
+        HEAD, Math.toIntExact(Integer.BYTES + size(table.batches()) + trailer.length));
     out.u32(0); // no offsets, so a released node replays the topic
-    out.u32(table.batches().size());
-    for (Kept kept : table.batches()) {
+    writeBatches(out, table.batches());
+    return StateFileCodec.finish(out.bytes(trailer));
+  }
+
+  /** The checksum at the end of a file. */
+  static long checksum(byte[] file) {
+    return Integer.toUnsignedLong(
+        ByteBuffer.wrap(file).order(ByteOrder.LITTLE_ENDIAN).getInt(file.length - Integer.BYTES));
+  }
+
+  /** How many bytes {@link #writeBatches} writes. */
+  static long size(List<Kept> batches) {
+    long size = Integer.BYTES;
+    for (Kept kept : batches) {
+      size += Integer.BYTES + kept.batch().size() + Short.BYTES;
+      for (Mark mark : kept.marks()) {
+        size += 2 + Short.BYTES + mark.key().getBytes(StandardCharsets.UTF_8).length;
+      }
+    }
+    return size;
+  }
+
+  static void writeBatches(ByteWriter out, List<Kept> batches) {
+    out.u32(batches.size());
+    for (Kept kept : batches) {
       out.u32(kept.batch().size());
       kept.batch().encode(out);
       out.u16(kept.marks().size());
@@ -55,7 +82,10 @@ final class TableFile {
         writeKey(out.u8(mark.index()).u8(mark.isRemoved() ? 1 : 0), mark.key());
       }
     }
-    Coverage coverage = Objects.requireNonNull(table.coverage());
+  }
+
+  private static byte[] trailer(Coverage coverage, Bytes network, String name) {
+    ByteWriter out = new ByteWriter(256);
     out.u8(network.size()).bytes(network);
     for (List<LogRange> ranges : List.of(
         coverage.applied(),
@@ -65,12 +95,9 @@ final class TableFile {
         coverage.dropped())) {
       writeRanges(out, ranges);
     }
-    out.u32(coverage.dropTimes().size());
-    coverage.dropTimes().forEach((log, time) -> out.log(log).u64(time));
-    out.u64(coverage.horizon())
-        .u64(coverage.coveredAt())
-        .u32(coverage.staleKeys().size());
-    coverage.staleKeys().forEach(key -> writeKey(out, key));
+    writeTimes(out, coverage.dropTimes());
+    out.u64(coverage.horizon()).u64(coverage.coveredAt());
+    writeKeys(out, coverage.staleKeys());
     boolean hasName =
         !name.isEmpty() && name.getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES_MAX;
     boolean hasMissing = !coverage.lacking().isEmpty() || !coverage.dismissed().isEmpty();
@@ -81,10 +108,20 @@ final class TableFile {
       writeRanges(out, coverage.lacking());
       writeRanges(out, coverage.dismissed());
     }
-    return StateFileCodec.finish(out);
+    return out.toArray();
   }
 
-  private static void writeRanges(ByteWriter out, List<LogRange> ranges) {
+  static void writeTimes(ByteWriter out, Map<LogId, Long> times) {
+    out.u32(times.size());
+    times.forEach((log, time) -> out.log(log).u64(time));
+  }
+
+  static void writeKeys(ByteWriter out, List<String> keys) {
+    out.u32(keys.size());
+    keys.forEach(key -> writeKey(out, key));
+  }
+
+  static void writeRanges(ByteWriter out, List<LogRange> ranges) {
     out.u32(ranges.size());
     ranges.forEach(range -> out.log(range.log()).u64(range.from()).u64(range.to()));
   }
@@ -135,7 +172,7 @@ final class TableFile {
         name.isEmpty() ? null : name);
   }
 
-  private static List<LogRange> readRanges(ByteReader in) throws WireException {
+  static List<LogRange> readRanges(ByteReader in) throws WireException {
     List<LogRange> ranges = new ArrayList<>();
     for (long left = in.u32("ranges"); left > 0; left--) {
       ranges.add(new LogRange(in.log(), in.u64("first"), in.u64("last")));
@@ -143,7 +180,7 @@ final class TableFile {
     return ranges;
   }
 
-  private static Map<LogId, Long> readTimes(ByteReader in) throws WireException {
+  static Map<LogId, Long> readTimes(ByteReader in) throws WireException {
     Map<LogId, Long> times = new LinkedHashMap<>();
     for (long left = in.u32("logs"); left > 0; left--) {
       times.put(in.log(), in.u64("time"));
@@ -151,7 +188,7 @@ final class TableFile {
     return times;
   }
 
-  private static List<String> readKeys(ByteReader in) throws WireException {
+  static List<String> readKeys(ByteReader in) throws WireException {
     List<String> keys = new ArrayList<>();
     for (long left = in.u32("keys"); left > 0; left--) {
       keys.add(readKey(in));
@@ -163,7 +200,7 @@ final class TableFile {
     return new String(in.array(in.u16("length of a key"), "key"), StandardCharsets.UTF_8);
   }
 
-  private static List<Kept> readBatches(ByteReader in) throws WireException {
+  static List<Kept> readBatches(ByteReader in) throws WireException {
     List<Kept> batches = new ArrayList<>();
     for (int left = in.room(in.u32("batches"), 6, "batches"); left > 0; left--) {
       Batch batch = Batch.decode(in.part(in.u32("length"), "batch"));

@@ -202,6 +202,10 @@ public final class TableRegistry implements TableService {
 
   @Override
   public Future<Void> save(String topic, String name, Holder holder) {
+    return save(topic, name, holder, false);
+  }
+
+  private Future<Void> save(String topic, String name, Holder holder, boolean isLast) {
     Key key = new Key(topic, name);
     TableStore files = store;
     boolean isLoaded = holder.isLoaded();
@@ -213,16 +217,29 @@ public final class TableRegistry implements TableService {
     return diskThreads
         .<Void>executeBlocking(
             () -> {
-              files.save(topic, name, holder::save);
+              if (isLast) {
+                files.save(topic, name, holder::save);
+              } else {
+                saveChanges(files, key, holder);
+              }
               return null;
             },
             false)
         .onFailure(problem -> failures.report("save a table", problem));
   }
 
+  private void saveChanges(TableStore files, Key key, Holder holder) throws IOException {
+    synchronized (files) {
+      if (runningHolder(key) == holder) { // else its last save has it all
+        files.saveChanges(key.topic, key.name, holder::save);
+      }
+    }
+  }
+
   @Override
   public Future<Void> close(String topic, String name, Holder holder) {
-    return save(topic, name, holder).onComplete(saved -> remove(new Key(topic, name), holder));
+    return save(topic, name, holder, true)
+        .onComplete(saved -> remove(new Key(topic, name), holder));
   }
 
   /**
@@ -261,7 +278,7 @@ public final class TableRegistry implements TableService {
           && (failedSaves.remove(key) || holder.takeChanged())) {
         long bytes = 0;
         try {
-          bytes = files.save(key.topic, key.name, holder::save);
+          bytes = files.saveChanges(key.topic, key.name, holder::save);
         } catch (IOException problem) {
           failedSaves.add(key);
           failures.report("save a table", problem);

@@ -3,10 +3,13 @@ package io.fencewire.service.table;
 import io.fencewire.bus.TableService.Kept;
 import io.fencewire.bus.TableService.Saved;
 import io.fencewire.common.Sha256;
+import io.fencewire.service.table.TableChangeFile.Digest;
 import io.fencewire.storage.journal.NetworkBatchFilter;
 import io.fencewire.storage.journal.StorageDirectory;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
@@ -25,11 +28,19 @@ public final class TableStore {
   private static final Logger LOG = LoggerFactory.getLogger(TableStore.class);
   private static final Pattern NAME = Pattern.compile("[0-9a-f-]{32,}\\.table(\\.tmp)?");
 
+  private static final Pattern CHANGES = Pattern.compile("[0-9a-f-]{32,}\\.changes");
+
+  /** A snapshot of one disk block is no dearer than a record of changes. */
+  private static final int BLOCK_BYTES = 4_096;
+
   private final StorageDirectory disk;
   private final NetworkBatchFilter network;
 
   // Files with another network's messages. A mistyped network.name must not overwrite them.
   private final Set<String> foreign = new HashSet<>();
+
+  // Of the open tables, by file name. Without one, the next save writes a snapshot.
+  private final Map<String, LastSave> lastSaves = new HashMap<>();
 
   // The files with batches, by file name; null until they are first asked for.
   private @Nullable Map<String, StoredTable> stored;
@@ -46,6 +57,9 @@ public final class TableStore {
       return topic.equals(otherTopic) && file.startsWith(stem(otherTopic, otherName));
     }
   }
+
+  /** What a table's files hold: a snapshot with this checksum, and changes. */
+  private record LastSave(Digest digest, long checksum, int snapshotBytes, long changeBytes) {}
 
   public TableStore(StorageDirectory disk, NetworkBatchFilter network) {
     this.disk = disk;
@@ -73,13 +87,19 @@ public final class TableStore {
     if (!disk.has(file)) {
       return null;
     }
-    TableFile.Content content = TableFile.decode(disk.readAll(file));
+    byte[] snapshot = disk.readAll(file);
+    TableFile.Content content = withChanges(file, snapshot);
     if (content == null) {
       LOG.warn("{}: {} is damaged, so the table of '{}' is rebuilt", disk, file, topic);
       return null;
     }
     List<Kept> ours = ownBatches(content);
     if (ours.size() == content.table().batches().size()) {
+      if (!disk.has(changeFile(file))
+          && network.id().equals(content.network())
+          && (name.isEmpty() || content.name() != null)) {
+        remember(file, Digest.of(content.table()), snapshot);
+      }
       return content.table();
     }
     foreign.add(file);
@@ -90,27 +110,105 @@ public final class TableStore {
     return ours.isEmpty() ? null : new Saved(ours, null);
   }
 
+  private static String changeFile(String file) {
+    return file.replace(TableFile.ENDING, TableChangeFile.ENDING);
+  }
+
+  private TableFile.@Nullable Content withChanges(String file, byte[] snapshot) throws IOException {
+    TableFile.Content content = TableFile.decode(snapshot);
+    return content == null || !disk.has(changeFile(file))
+        ? content
+        : new TableFile.Content(
+            TableChangeFile.apply(
+                content.table(), TableFile.checksum(snapshot), disk.readAll(changeFile(file))),
+            content.network(),
+            content.name());
+  }
+
+  /** A snapshot without batches names no topic, so a purge would miss its changes. */
+  private void remember(String file, @Nullable Digest digest, byte[] snapshot) {
+    if (digest != null && !digest.hashes().isEmpty()) {
+      lastSaves.put(file, new LastSave(digest, TableFile.checksum(snapshot), snapshot.length, 0));
+    }
+  }
+
   private List<Kept> ownBatches(TableFile.Content content) {
     return content.table().batches().stream()
         .filter(kept -> network.accepts(kept.batch(), content.network()))
         .toList();
   }
 
-  /**
-   * Takes the snapshot under the lock, so that an older one never follows a newer one. Returns its
-   * size.
-   */
-  public synchronized int save(String topic, String name, Supplier<Saved> snapshot)
+  /** The last save of a table. It leaves only a snapshot, which released nodes can read. */
+  public synchronized void save(String topic, String name, Supplier<Saved> source)
       throws IOException {
-    Saved table = snapshot.get();
-    byte[] content = TableFile.encode(table, network.id(), name);
+    write(topic, name, source.get(), false);
+    lastSaves.remove(fileName(topic, name));
+  }
+
+  /**
+   * Appends what has changed, up to a quarter of the snapshot's size. It reads the table under the lock, so that an older state never follows a newer one.
+   *
+   * @return the size of the snapshot
+   */
+  synchronized int saveChanges(String topic, String name, Supplier<Saved> source)
+      throws IOException {
+    return write(topic, name, source.get(), true);
+  }
+
+  private int write(String topic, String name, Saved table, boolean mayAppend) throws IOException {
     String file = fileName(topic, name);
-    disk.replace(file, content);
+    Digest digest = Digest.of(table);
+    LastSave last = lastSaves.remove(file); // it stays removed after a failure
+    LastSave next = null;
+    if (last != null && digest != null && disk.has(file)) {
+      if (last.digest.isSame(digest) && (mayAppend || last.changeBytes == 0)) {
+        next = last;
+      } else if (mayAppend) {
+        next = append(file, last, digest, table);
+      }
+    }
+    int size = next == null ? writeSnapshot(file, name, table, digest) : next.snapshotBytes;
+    if (next != null) {
+      lastSaves.put(file, next);
+    }
     if (stored != null) {
       stored.compute(
           file, (same, old) -> summary(file, new TableFile.Content(table, network.id(), name)));
     }
-    return content.length;
+    return size;
+  }
+
+  private int writeSnapshot(String file, String name, Saved table, @Nullable Digest digest)
+      throws IOException {
+    byte[] snapshot = TableFile.encode(table, network.id(), name);
+    disk.replace(file, snapshot);
+    if (disk.has(changeFile(file))) {
+      disk.delete(changeFile(file));
+      disk.fsyncDirectory();
+    }
+    remember(file, digest, snapshot);
+    return snapshot.length;
+  }
+
+  /** Null if a snapshot is due. */
+  private @Nullable LastSave append(String file, LastSave last, Digest digest, Saved table)
+      throws IOException {
+    long addedBytes = TableFile.size(TableChangeFile.added(last.digest, digest, table));
+    if (last.snapshotBytes <= BLOCK_BYTES
+        || last.changeBytes + addedBytes > last.snapshotBytes / 4) {
+      return null;
+    }
+    byte[] record = TableChangeFile.encode(last.checksum, last.digest, digest, table);
+    if (last.changeBytes == 0) {
+      disk.write(changeFile(file), new byte[0]);
+      disk.fsyncDirectory();
+    }
+    try (StorageDirectory.Output out = disk.update(changeFile(file))) {
+      out.write(ByteBuffer.wrap(record), last.changeBytes);
+      out.fsync();
+    }
+    return new LastSave(
+        digest, last.checksum, last.snapshotBytes, last.changeBytes + record.length);
   }
 
   /** The topics of the saved tables of all networks. The file of an empty table names none. */
@@ -129,7 +227,7 @@ public final class TableStore {
       Map<String, StoredTable> found = new TreeMap<>();
       for (String file : disk.names()) {
         TableFile.Content content = NAME.matcher(file).matches() && file.endsWith(TableFile.ENDING)
-            ? TableFile.decode(disk.readAll(file))
+            ? withChanges(file, disk.readAll(file))
             : null;
         if (content != null) {
           found.compute(file, (same, none) -> summary(file, content));
@@ -161,8 +259,17 @@ public final class TableStore {
         if (content == null
             || content.table().batches().stream()
                 .anyMatch(kept -> kept.batch().topic().equals(topic))) {
+          lastSaves.remove(file);
           disk.delete(file);
+        } else if (content.table().batches().isEmpty()) {
+          disk.delete(changeFile(file)); // a crash may have left an earlier snapshot's
         }
+      }
+    }
+    for (String file : disk.names()) {
+      if (CHANGES.matcher(file).matches()
+          && !disk.has(file.replace(TableChangeFile.ENDING, TableFile.ENDING))) {
+        disk.delete(file);
       }
     }
     disk.fsyncDirectory();
