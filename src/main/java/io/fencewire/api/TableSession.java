@@ -26,6 +26,7 @@ import io.fencewire.storage.table.TableServer;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.lang.ref.SoftReference;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -75,7 +76,7 @@ final class TableSession<T> {
   private final TableServer server;
   private final TableAuditor auditor;
   private final MissingValueMonitor missing;
-  private final Map<String, T> decoded = new HashMap<>();
+  private final TableHeapBudget heap;
   private final TableService.Holder holder = new Holder();
   private final Promise<Void> complete = Promise.promise();
   private final Promise<Void> readable = Promise.promise();
@@ -95,6 +96,8 @@ final class TableSession<T> {
   // For the node's loop. It must not wait for the lock, under which a codec or a rule may block.
   private volatile boolean wasComplete;
   private volatile boolean hasFailedToOpen;
+  // Soft, because the size of decoded values is unknown.
+  private SoftReference<Map<String, T>> decoded = new SoftReference<>(new HashMap<>());
   private boolean isLoaded;
   private boolean isChanged;
   private boolean hasLoggedFull;
@@ -135,6 +138,7 @@ final class TableSession<T> {
         new TableAuditor(this, lock, name, replica, decoder, new SingleTimer(context.owner()));
     this.missing =
         new MissingValueMonitor(this, lock, replica, decoder, new SingleTimer(context.owner()));
+    this.heap = TableHeapBudget.of(context.owner());
     this.filter = new TablePolicyFilter(replica);
   }
 
@@ -145,6 +149,7 @@ final class TableSession<T> {
       return;
     }
     hook.add();
+    heap.open(this);
     TableService.holders(context.owner(), bus.addresses().node()).put(holder, true);
     bind();
     inTurn(() -> {
@@ -214,7 +219,8 @@ final class TableSession<T> {
         fallBehind();
       }
       isLoaded = true;
-      decoded.clear();
+      shareHeap();
+      decoded().clear();
       changed.addAll(replica.table().keys());
       changed.removeIf(key -> Objects.equals(values.get(key), replica.table().get(key)));
     }
@@ -322,19 +328,26 @@ final class TableSession<T> {
       if (isClosed() || readIn != epoch.get()) {
         return;
       }
+      shareHeap();
       changed = step.apply(wallMillis.getAsLong());
-      changed.forEach(decoded::remove);
+      shareHeap();
+      changed.forEach(decoded()::remove);
       isChanged |= !changed.isEmpty();
       if (replica.progress().isFull() && !hasLoggedFull) {
         hasLoggedFull = true;
         LOG.warn(
-            "table '{}' of '{}' is full and incomplete; raise tables.maxBytes and restart",
+            "table '{}' of '{}' is full and incomplete; raise {} and restart",
             name,
-            topic);
+            topic,
+            replica.table().isHeapScarcer() ? "the heap (-Xmx)" : "tables.maxBytes");
       }
     }
     arm();
     notifyListeners(changed);
+  }
+
+  private void shareHeap() {
+    replica.table().limitHeap(heap.report(this, replica.table().heapBytes()));
   }
 
   private Authorizer authorizer() {
@@ -347,7 +360,7 @@ final class TableSession<T> {
     TablePolicyFilter.Result result;
     synchronized (lock) {
       result = filter.apply(authorizer, wallMillis.getAsLong());
-      result.keys().forEach(decoded::remove);
+      result.keys().forEach(decoded()::remove);
       isChanged |= result.wantsMore();
       if (result.wantsMore()) {
         fallBehind();
@@ -484,8 +497,25 @@ final class TableSession<T> {
   T get(String key) {
     synchronized (lock) {
       Version version = replica.table().get(key);
-      return version == null ? null : decoded.computeIfAbsent(key, none -> decoder.value(version));
+      if (version == null) {
+        return null;
+      }
+      T value = decoded().get(key);
+      if (value == null) {
+        value = decoder.value(version); // meanwhile the cache can be collected
+        decoded().put(key, value);
+      }
+      return value;
     }
+  }
+
+  private Map<String, T> decoded() {
+    Map<String, T> cache = decoded.get();
+    if (cache == null) {
+      cache = new HashMap<>();
+      decoded = new SoftReference<>(cache);
+    }
+    return cache;
   }
 
   @Nullable
@@ -607,6 +637,7 @@ final class TableSession<T> {
       state.updateAndGet(TableSessionState::closed);
     }
     TableService.holders(context.owner(), bus.addresses().node()).remove(holder);
+    heap.close(this);
     failPending(label() + " was closed before it had caught up");
     TableService tables = node;
     return tables == null ? Future.succeededFuture() : tables.close(topic, name, holder);
@@ -688,7 +719,7 @@ final class TableSession<T> {
         replica.forget();
         filter.forget();
         isChanged = false;
-        decoded.clear();
+        decoded().clear();
         inTurn(() -> {
           resubscribe();
           notifyListeners(removed);

@@ -215,7 +215,7 @@ final class HouseRules {
               + " PeerException PeerNetwork PeerRequest PeerStream PublishClient PublishOptions"
               + " ReaderAdmin ReaderClaimExchange ReaderClient ReaderHandler ReaderRegistration ReaderOptions Reading RequestClient"
               + " RttCache ServerDirectory StatusListener StreamClient SubscriptionClient"
-              + " KeyFieldProbe MissingValueMonitor"
+              + " KeyFieldProbe MissingValueMonitor TableHeapBudget"
               + " TableAuditor TableDecoder TableSession TableSubscription Topic UndeployHook"
               + " ValidatorRegistration Work Membership PermissionCheck OwnerOptions"),
       room("storage.table", "TablePolicyFilter TableProgress TableReplica TableServer"),

@@ -57,6 +57,11 @@ public final class LastValueMap {
   /** What a tombstone takes on the heap besides its batch, roughly. */
   private static final int TOMBSTONE_BYTES = 256;
 
+  /** What a version, and a batch, take on the heap during a save besides their text, roughly. */
+  private static final int VERSION_HEAP_BYTES = 360;
+
+  private static final int BATCH_HEAP_BYTES = 600;
+
   private final Consumer<Version> onDrop;
   // Tombstones that win their key.
   private final TreeSet<Version> tombstones =
@@ -72,6 +77,8 @@ public final class LastValueMap {
   private long bytes;
   private long valueBytes;
   private long bytesMax;
+  private long heapBytes;
+  private long heapBytesMax = Long.MAX_VALUE;
   private int size;
   private long refusals;
 
@@ -148,6 +155,50 @@ public final class LastValueMap {
     bytesMax = max;
   }
 
+  /** Sets the limit for {@link #heapBytes}. Updates may take a quarter more. */
+  public void limitHeap(long max) {
+    heapBytesMax = max;
+  }
+
+  /** An estimate of its heap, with the copy that a save makes. */
+  public long heapBytes() {
+    return heapBytes;
+  }
+
+  /** Whether it is closer to its share of the heap than to its own limit. */
+  public boolean isHeapScarcer() {
+    return (double) heapBytes / heapBytesMax > (double) bytes / bytesMax;
+  }
+
+  /** What was saved is loaded without any limit. */
+  private boolean exceedsHeap(long heap) {
+    return heap > heapBytesMax && bytesMax != Long.MAX_VALUE;
+  }
+
+  private static long heapOf(Version version) {
+    return VERSION_HEAP_BYTES + 3L * version.key.length();
+  }
+
+  private static long heapOf(Batch batch) {
+    return BATCH_HEAP_BYTES + 2L * batch.size();
+  }
+
+  private long heapWith(Version version, @Nullable Version replaced) {
+    PinnedBatch added = batches.get(BatchId.of(version.batch));
+    PinnedBatch freed = replaced == null ? null : batches.get(BatchId.of(replaced.batch));
+    return heapBytes
+        + (replaced == null ? heapOf(version) : 0)
+        + (added == null ? heapOf(version.batch) : 0)
+        - (freed != null && freed != added && freed.uses + freed.undecodable == 1
+            ? heapOf(freed.batch)
+            : 0);
+  }
+
+  private boolean fitsHeap(Version version, @Nullable Version replaced) {
+    return !exceedsHeap(heapBytes + heapOf(version) + heapOf(version.batch))
+        || !exceedsHeap(heapWith(version, replaced));
+  }
+
   /** The current time: the later of the local clock and the median of the authors' clocks. */
   public long now(long wall) {
     long[] all = LongStream.concat(
@@ -201,10 +252,11 @@ public final class LastValueMap {
     }
     Version after = winner(version.key);
     boolean hasChanged = changeWinner(before, after);
-    while (bytes + (long) TOMBSTONE_BYTES * tombstones.size() > bytesMax && !tombstones.isEmpty()) {
+    while ((bytes + (long) TOMBSTONE_BYTES * tombstones.size() > bytesMax || exceedsHeap(heapBytes))
+        && !tombstones.isEmpty()) {
       dropTombstone(tombstones.first());
     }
-    if (version.isRemoved && isValue(after) && bytes > bytesMax) {
+    if (version.isRemoved && isValue(after) && (bytes > bytesMax || exceedsHeap(heapBytes))) {
       drop(version.key, List.of(authored)); // it beat only its own author's value
     }
     return hasChanged;
@@ -212,14 +264,16 @@ public final class LastValueMap {
 
   /** Drops tombstones of other keys until the version fits; false if it does not. */
   private boolean makeSpace(Version version, @Nullable Version replaced, @Nullable Version winner) {
-    while (bytesWith(version, replaced) > bytesMax) {
+    while (bytesWith(version, replaced) > bytesMax || !fitsHeap(version, replaced)) {
       Version oldest = tombstones.stream()
           .filter(one -> !one.key.equals(version.key))
           .findFirst()
           .orElse(null);
       if (oldest == null) {
         int growth = length(version) - length(winner);
+        long heap = heapWith(version, replaced);
         return isValue(winner)
+            && (heap <= heapBytes || !exceedsHeap(heap / 5 * 4))
             && (growth <= 0 || valueBytes + growth <= bytesMax)
             && bytesWith(version, replaced) <= Math.max(bytes, 2 * bytesMax);
       }
@@ -307,13 +361,16 @@ public final class LastValueMap {
   private PinnedBatch pin(Version version) {
     PinnedBatch held =
         batches.computeIfAbsent(BatchId.of(version.batch), none -> new PinnedBatch(version.batch));
+    heapBytes += heapOf(version) + (held.uses + held.undecodable == 0 ? heapOf(held.batch) : 0);
     held.messages.set(version.index);
     return held;
   }
 
   private void unpin(PinnedBatch held, Version version) {
     held.messages.clear(version.index);
+    heapBytes -= heapOf(version);
     if (held.uses + held.undecodable == 0) {
+      heapBytes -= heapOf(held.batch);
       batches.remove(BatchId.of(held.batch));
     }
   }
@@ -325,7 +382,11 @@ public final class LastValueMap {
       return true;
     }
     long growth = held != null && held.undecodable > 0 ? 0 : version.batch.size();
-    if (undecodableBytes + growth > bytesMax / 4) {
+    long heap =
+        2 * (undecodableBytes + growth) + undecodable.size() * (heapOf(version) + BATCH_HEAP_BYTES);
+    if (undecodableBytes + growth > bytesMax / 4
+        || exceedsHeap(4 * heap)
+        || !fitsHeap(version, null)) {
       return false;
     }
     undecodable.add(version);

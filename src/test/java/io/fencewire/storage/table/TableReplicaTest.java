@@ -127,6 +127,24 @@ class TableReplicaTest {
   }
 
   @Test
+  void atItsShareOfTheHeapItRefusesNewKeysButNoUpdateOrRemoval() {
+    IntStream.range(0, 100).forEach(i -> publish(1, "k" + i + "=1"));
+    TableReplica table = table(LARGE, List.of());
+    table.table().limitHeap(20_000);
+    take(table, parts(log));
+    assertThat(table.table().size()).isBetween(10, 20);
+    assertThat(table.progress().isFull()).isTrue();
+
+    Batch update = publish(1, "k0=" + "2".repeat(1_000));
+    take(table, parts(List.of(update)));
+    assertThat(table.table().get("k0").batch()).isEqualTo(update);
+
+    table.table().limitHeap(0);
+    take(table, parts(table.table().keys().stream().map(key -> publish(1, key)).toList()));
+    assertThat(table.table().heapBytes()).isZero();
+  }
+
+  @Test
   void anOldValueInABatchThatIsHeldForAnotherKeyStaysRemoved() {
     publish(1, "tea=1", "milk=1");
     publish(1, "tea");
