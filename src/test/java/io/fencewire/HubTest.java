@@ -159,8 +159,7 @@ class HubTest {
     assertThat(log.lines())
         .anyMatch(line -> line.contains("not a JSON object with a key in the field 'sku'"));
     JsonObject latest = JsonObject.of(
-        "do", "latest", "topic", "prices", "table", "", "key", "sku", "removed", "deleted", "most",
-        200);
+        "do", "latest", "topic", "prices", "key", "sku", "removed", "deleted", "most", 200);
     JsonObject answer = await(
             vertx.eventBus().<JsonObject>request("fencewire." + hub.name() + ".json", latest))
         .body();

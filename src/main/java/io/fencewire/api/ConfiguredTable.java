@@ -3,7 +3,11 @@ package io.fencewire.api;
 import io.fencewire.storage.table.LastValueMap;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.shareddata.LocalMap;
+import io.vertx.core.shareddata.Shareable;
+import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +28,8 @@ public final class ConfiguredTable extends VerticleBase {
   private long unknownKeys;
   private long nextWarning = 1;
 
+  private record Open(ConfiguredTable owner, Latest<Buffer> table) implements Shareable {}
+
   /**
    * Creates a table of the node with this name.
    *
@@ -38,6 +44,27 @@ public final class ConfiguredTable extends VerticleBase {
     this.removedField = removedField;
   }
 
+  private static LocalMap<String, Open> all(Vertx vertx, String node) {
+    return vertx.sharedData().getLocalMap("fencewire.configured-tables." + node);
+  }
+
+  /** The node's table in this JVM with these fields, and with this name unless that is null. */
+  static @Nullable Latest<Buffer> find(
+      Vertx vertx, String node, String topic, @Nullable String name, String key, String removed) {
+    return all(vertx, node).values().stream()
+        .filter(open -> open.owner.topic.equals(topic)
+            && (name == null || open.owner.name.equals(name))
+            && open.owner.keyField.equals(key)
+            && open.owner.removedField.equals(removed))
+        .min(Comparator.comparing(open -> open.owner.name))
+        .map(Open::table)
+        .orElse(null);
+  }
+
+  private String id() {
+    return topic + "\0" + name;
+  }
+
   /** Waits until the table is listed: a peer that came earlier would take its absence as final. */
   @Override
   public Future<?> start() {
@@ -46,8 +73,10 @@ public final class ConfiguredTable extends VerticleBase {
     table = opened;
     opened.serveOnlyWhole();
     opened.setKeyField(keyField);
+    all(vertx, node).put(id(), new Open(this, opened));
     return opened
         .attached()
+        .onFailure(problem -> all(vertx, node).remove(id()))
         .recover(problem -> Future.failedFuture(new IllegalStateException(
             "tables.definitions: table '" + name + "' of '" + topic + "' can't be opened: "
                 + problem,
@@ -56,6 +85,7 @@ public final class ConfiguredTable extends VerticleBase {
 
   @Override
   public Future<?> stop() {
+    all(vertx, node).remove(id());
     // The node logs and counts a failed save.
     return table == null ? Future.succeededFuture() : table.close().otherwiseEmpty();
   }

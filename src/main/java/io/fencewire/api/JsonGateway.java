@@ -44,7 +44,7 @@ public final class JsonGateway extends VerticleBase {
       this.commands = new JsonCommands(network);
       this.subscriptions = new JsonSubscriptionCommands(vertx, bus, json, network);
       this.readers = new JsonConsumerCommands(vertx, bus, json, network);
-      this.tables = new JsonTableCommands(network);
+      this.tables = new JsonTableCommands(vertx, node, network);
       this.handlers = new JsonHandlerCommands(vertx, bus, network);
     }
 

@@ -1,19 +1,25 @@
 package io.fencewire.api;
 
+import io.fencewire.storage.table.LastValueMap;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Set;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Last-value tables for JSON clients. Messages are JSON objects, and one field is the key. A table
- * stays open after its first query.
+ * stays open after its first query, until another one needs its place.
  */
 final class JsonTableCommands {
   private static final int TABLES_MAX = 64;
@@ -24,13 +30,20 @@ final class JsonTableCommands {
   private static final int READ = 100;
   private static final int READ_MAX = 1_000;
 
+  private final Vertx vertx;
+  private final String node;
   private final PeerNetwork network;
-  private final Map<Name, Latest<Buffer>> tables = new HashMap<>();
+  private final Map<Name, Latest<Buffer>> tables =
+      new LinkedHashMap<>(16, 0.75f, true); // by last use
+  // A timeout ends a query on another thread.
+  private final Map<Name, Integer> waitingQueries = new ConcurrentHashMap<>();
 
   /** Identifies a table. A topic may have several. */
   private record Name(String topic, @Nullable String table, String key, String removed) {}
 
-  JsonTableCommands(PeerNetwork network) {
+  JsonTableCommands(Vertx vertx, String node, PeerNetwork network) {
+    this.vertx = vertx;
+    this.node = node;
     this.network = network;
   }
 
@@ -46,27 +59,62 @@ final class JsonTableCommands {
       int most = (int) request.number("most", 1, READ_MAX, READ);
       String after = request.has("after") ? request.text("after") : "";
       String of = request.has("of") ? request.text("of") : null;
+      boolean dismisses = request.flag("dismissMissing");
       request.end();
       Latest<Buffer> table = table(name);
-      return table.readable().timeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).transform(done -> {
-        if (done.failed() && !(done.cause() instanceof TimeoutException)) {
-          tables.remove(name, table); // the next command opens it again
-          return Future.failedFuture(done.cause());
-        }
-        return Future.succeededFuture(
-            of == null ? values(table, after, most) : values(table, Set.of(of), 1));
-      });
+      waitingQueries.merge(name, 1, Integer::sum);
+      return readable(name, table)
+          .compose(done -> dismisses ? table.dismissMissing() : Future.<Void>succeededFuture())
+          .map(done -> of == null
+              ? values(
+                  table,
+                  Stream.iterate(table.keyAfter(after), Objects::nonNull, table::keyAfter),
+                  most)
+              : values(
+                  table,
+                  Stream.of(of).filter(key -> !key.startsWith(LastValueMap.UNKNOWN_PREFIX)),
+                  1))
+          .andThen(done -> waitingQueries.computeIfPresent(
+              name, (same, count) -> count == 1 ? null : count - 1));
     } catch (RuntimeException problem) {
       return Future.failedFuture(problem);
     }
   }
 
+  private Future<Void> readable(Name name, Latest<Buffer> table) {
+    return table.readable().timeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).recover(problem -> {
+      if (problem instanceof TimeoutException) {
+        return Future.succeededFuture();
+      }
+      close(name); // the next command opens it again
+      return Future.failedFuture(problem);
+    });
+  }
+
+  private void close(Name name) {
+    Latest<Buffer> table = tables.remove(name);
+    if (table != null) {
+      table.close(); // the node logs and counts a failed save
+    }
+  }
+
+  /** The least recently used table that no query waits for. Empty ones go first: they may be mistyped. */
+  private Name idlest(String topic) {
+    return tables.entrySet().stream()
+        .filter(one -> !waitingQueries.containsKey(one.getKey()))
+        .min(Comparator.comparing(one -> one.getValue().size() > 0))
+        .map(Map.Entry::getKey)
+        .orElseThrow(() -> new IllegalStateException("can't open a table of '" + topic
+            + "': the gateway is at its limit of " + TABLES_MAX + " tables, and all are loading"));
+  }
+
   private Latest<Buffer> table(Name name) {
-    Latest<Buffer> table = tables.get(name);
+    Latest<Buffer> configured =
+        ConfiguredTable.find(vertx, node, name.topic, name.table, name.key, name.removed);
+    Latest<Buffer> table = configured != null ? configured : tables.get(name);
     if (table == null) {
       if (tables.size() >= TABLES_MAX) {
-        throw new IllegalStateException("can't open a table of '" + name.topic
-            + "': the gateway is at its limit of " + TABLES_MAX + " tables");
+        close(idlest(name.topic));
       }
       table = network
           .topic(name.topic, PeerNetwork.BYTES)
@@ -90,16 +138,12 @@ final class JsonTableCommands {
     return Boolean.TRUE.equals(json.getValue(removedField)) ? Key.removed(key) : Key.of(key);
   }
 
-  private static JsonObject values(Latest<Buffer> table, String after, int most) {
-    return values(
-        table, table.keys().stream().filter(key -> key.compareTo(after) > 0).toList(), most);
-  }
-
-  private static JsonObject values(Latest<Buffer> table, Iterable<String> keys, int most) {
+  private static JsonObject values(Latest<Buffer> table, Stream<String> keys, int most) {
     JsonObject values = new JsonObject();
     boolean isAll = true;
     JsonPage page = new JsonPage(most);
-    for (String key : keys) {
+    for (Iterator<String> rest = keys.iterator(); rest.hasNext(); ) {
+      String key = rest.next();
       Message<Buffer> message = table.message(key);
       if (message != null) {
         JsonObject json = JsonCommands.message(message);

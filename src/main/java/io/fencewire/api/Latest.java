@@ -84,6 +84,12 @@ public final class Latest<T> {
     return session.keys();
   }
 
+  /** The next key that has a value; null after the last. */
+  @Nullable
+  String keyAfter(String key) {
+    return session.keyAfter(key);
+  }
+
   /** How many keys have a value. */
   public int size() {
     return session.size();

@@ -532,6 +532,13 @@ final class TableSession<T> {
     }
   }
 
+  @Nullable
+  String keyAfter(String key) {
+    synchronized (lock) {
+      return replica.table().keyAfter(key);
+    }
+  }
+
   int size() {
     synchronized (lock) {
       return replica.table().size();
@@ -547,7 +554,7 @@ final class TableSession<T> {
   }
 
   Future<Void> readable() {
-    return readable.future();
+    return bus.toCaller(readable.future());
   }
 
   boolean isComplete() {

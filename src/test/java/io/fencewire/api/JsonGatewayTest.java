@@ -185,6 +185,19 @@ class JsonGatewayTest {
   }
 
   @Test
+  void mistypedTablesMakeRoomForOthers() {
+    ask(command("publish").put("topic", "prices").put("text", "{\"article\": \"tea\"}"));
+    JsonObject latest = command("latest").put("topic", "prices");
+    for (int i = 0; i < 65; i++) {
+      assertThat(ask(latest.put("key", "typo" + i)).getJsonObject("values")).isEmpty();
+    }
+
+    JsonObject answer = ask(latest.put("key", "article").put("dismissMissing", true));
+
+    assertThat(answer.getJsonObject("values").fieldNames()).containsExactly("tea");
+  }
+
+  @Test
   void aPeerIsBanned() {
     connect();
     JsonObject ban = command("ban").put("peer", nodes.betaId().toString()).put("seconds", 60);

@@ -42,6 +42,9 @@ public final class LastValueMap {
   /** Saved keys with this prefix stand for a key that is not known. Each open asks for it again. */
   public static final String UNKNOWN_PREFIX = "\u0000unknown ";
 
+  /** The lowest key above all with that prefix. */
+  private static final String AFTER_UNKNOWN = "\u0000unknown!";
+
   /** The key of all messages that the codec can't decode. */
   public static final String UNDECODABLE = UNKNOWN_PREFIX + "undecodable";
 
@@ -68,6 +71,7 @@ public final class LastValueMap {
       new TreeSet<>(LATER.thenComparingLong(Version::number).thenComparing(Version::key));
   private final Comparator<Version> rule;
   private final Map<String, Map<PeerId, AuthorVersions>> keys = new LinkedHashMap<>();
+  private final TreeSet<String> liveKeys = new TreeSet<>();
   private final TreeMap<BatchId, PinnedBatch> batches = new TreeMap<>();
   private final TreeMap<Long, Set<Version>> due = new TreeMap<>();
   private final Map<PeerId, Long> clocks = new BoundedMap<>(CLOCKS_MAX);
@@ -79,7 +83,7 @@ public final class LastValueMap {
   private long bytesMax;
   private long heapBytes;
   private long heapBytesMax = Long.MAX_VALUE;
-  private int size;
+
   private long refusals;
 
   /** One message for one key. */
@@ -331,7 +335,11 @@ public final class LastValueMap {
       tombstones.add(after);
     }
     valueBytes += length(after) - length(before);
-    size += (isValue(after) ? 1 : 0) - (isValue(before) ? 1 : 0);
+    if (after != null && isValue(after) && !isValue(before)) {
+      liveKeys.add(after.key);
+    } else if (before != null && !isValue(after)) {
+      liveKeys.remove(before.key);
+    }
     return !Objects.equals(before, after) && (isValue(before) || isValue(after));
   }
 
@@ -468,9 +476,15 @@ public final class LastValueMap {
     return keys.keySet().stream().filter(key -> get(key) != null).toList();
   }
 
+  /** The next known key that has a value; null if there is none. */
+  public @Nullable String keyAfter(String key) {
+    String next = liveKeys.higher(key);
+    return next != null && next.startsWith(UNKNOWN_PREFIX) ? liveKeys.ceiling(AFTER_UNKNOWN) : next;
+  }
+
   /** How many keys have a value. */
   public int size() {
-    return size;
+    return liveKeys.size();
   }
 
   /** When the next deferred message is due, in milliseconds since 1970. */
