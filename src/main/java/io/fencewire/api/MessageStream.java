@@ -33,13 +33,11 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -84,7 +82,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
 
   // Ids of received transactions and solutions: several nodes may publish the same one, each in its
   // own log. Null for other topics.
-  private final @Nullable Set<Long> items;
+  private final @Nullable Map<Long, MessageId> items;
   private @Nullable Handler<Message<T>> handler;
   private @Nullable Handler<Gap> gapHandler;
   private @Nullable Handler<Void> endHandler;
@@ -140,9 +138,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     this.positions = new BoundedMap<>(from == null ? REMEMBERED_MAX : REPLAY_LOGS_MAX, true);
     this.newest = from != null && from.last() > 0 ? new LastMessagesBuffer<>(from.last()) : null;
     this.codec = codec;
-    this.items = TopicMessage.isItem(topic)
-        ? Collections.newSetFromMap(new BoundedMap<>(REMEMBERED_MAX, true))
-        : null;
+    this.items = TopicMessage.isItem(topic) ? new BoundedMap<>(REMEMBERED_MAX, true) : null;
     this.feed =
         new SubscriptionClient(bus, context, id, this::subscribeCommand, this::take, nanoTime);
     this.nextTask = task -> bus.run(context, task);
@@ -325,9 +321,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
           && (i == last || !batch.verdicts().isFailed(i + 1))) {
         takeUnjudged(batch, first, i);
       }
-      if (name.number() < first
-          || !batch.verdicts().isAccepted(i)
-          || (items != null && !items.add(TopicMessage.solutionId(Bytes.wrap(body.getBytes()))))) {
+      if (name.number() < first || !batch.verdicts().isAccepted(i) || isRepeat(name, body)) {
         feed.took(bytes);
       } else if (newest != null) {
         feed.took(bytes);
@@ -340,6 +334,19 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         waiting.add(new Waiting(name, batch.number(), time, body, bytes, judged));
       }
     }
+  }
+
+  /** Whether another message had this body. A message that is read again is no repeat of itself. */
+  private boolean isRepeat(MessageId name, Buffer body) {
+    if (items == null || feed.keepsRepeats()) {
+      return false;
+    }
+    MessageId first = items.putIfAbsent(TopicMessage.solutionId(Bytes.wrap(body.getBytes())), name);
+    boolean isRepeat = first != null && !first.equals(name);
+    if (isRepeat) {
+      feed.countRepeat(topic);
+    }
+    return isRepeat;
   }
 
   private static Buffer copy(byte[] source, int from, int to) {

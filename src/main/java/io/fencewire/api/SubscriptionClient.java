@@ -5,6 +5,7 @@ import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.Delivery;
+import io.fencewire.bus.message.GossipCommand.Deduplicated;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.GossipCommand.Took;
 import io.fencewire.bus.message.GossipCommand.Unsubscribe;
@@ -65,7 +66,9 @@ final class SubscriptionClient {
   private long consumed;
   private long reported;
   private long reportBytes = REPORT_BYTES;
+  private @Nullable Deduplicated repeats; // not reported yet
   private boolean begun;
+  private boolean keepsRepeats;
   private boolean asking;
   private boolean isToAttach;
   private volatile boolean over;
@@ -159,6 +162,7 @@ final class SubscriptionClient {
             PolicyRegistry.follow(context.owner(), bus.addresses().node());
           }
           announcedAt = nanoTime.getAsLong();
+          reportRepeats();
           if (!Objects.equals(before, source)) {
             unsubscribe(before); // it may still be running
           }
@@ -206,7 +210,26 @@ final class SubscriptionClient {
       return;
     }
     sequence++;
+    keepsRepeats = delivery.keepsRepeats();
     handler.accept(delivery.parts());
+    reportRepeats();
+  }
+
+  private void reportRepeats() {
+    if (repeats != null && source != null) {
+      bus.tell(source, repeats);
+      repeats = null;
+    }
+  }
+
+  /** Whether the node has turned deduplication off. */
+  boolean keepsRepeats() {
+    return keepsRepeats;
+  }
+
+  /** Counts a message that was dropped for its body. The node logs that. */
+  void countRepeat(String topic) {
+    repeats = new Deduplicated(topic, repeats == null ? 1 : repeats.count() + 1);
   }
 
   /** Counts bytes that the application has consumed or discarded. */

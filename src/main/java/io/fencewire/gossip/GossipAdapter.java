@@ -51,6 +51,9 @@ final class GossipAdapter implements GossipPort {
   /** The signatures a second that are made on the event loop. They take about a quarter of it. */
   private static final int SIGNATURES_IN_TURN = 6_000;
 
+  private static final long REPEAT_LOG_NANOS = 600_000_000_000L;
+
+  private final Map<String, Long> repeatLoggedAt = new HashMap<>();
   private final Budget signaturesInTurn = new Budget(SIGNATURES_IN_TURN, 1);
   private final List<Check> unverified = new ArrayList<>();
   private final List<LongConsumer> results = new ArrayList<>();
@@ -242,7 +245,23 @@ final class GossipAdapter implements GossipPort {
   @Override
   public void deliver(String jvm, Delivery delivery) {
     String address = bus.addresses().subscriber(delivery.subscriber());
-    bus.tell(new NodeBus.RemoteListener(jvm, address), delivery);
+    bus.tell(
+        new NodeBus.RemoteListener(jvm, address),
+        options.deduplicates() ? delivery : delivery.keepingRepeats());
+  }
+
+  @Override
+  public void deduplicated(String topic) {
+    long now = nanoTime.getAsLong();
+    Long last = repeatLoggedAt.get(topic);
+    if (last == null || now - last >= REPEAT_LOG_NANOS) {
+      repeatLoggedAt.put(topic, now);
+      LOG.warn(
+          "{}: dropped a message on '{}', because an earlier one had the same body. Set"
+              + " gossip.deduplicate to false to get all",
+          node,
+          topic);
+    }
   }
 
   @Override

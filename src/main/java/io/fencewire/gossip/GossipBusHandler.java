@@ -4,6 +4,7 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.Delivery;
+import io.fencewire.bus.message.GossipCommand.Deduplicated;
 import io.fencewire.bus.message.GossipCommand.Frames;
 import io.fencewire.bus.message.GossipCommand.Publish;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
@@ -101,6 +102,9 @@ final class GossipBusHandler {
     on(AwaitCopies.class, this::awaitCopies);
     on(Subscribe.class, this::subscribe);
     on(Took.class, this::grantCredit);
+    on(
+        Deduplicated.class,
+        (report, message, now) -> gossip.items().dropped(report.topic(), report.count()));
     on(Unsubscribe.class, this::unsubscribe);
     on(HistoryMessage.Forget.class, this::forget);
 

@@ -10,6 +10,8 @@ enum GossipCounter {
   RECEIVED,
   /** Duplicates of known batches and items. */
   DUPLICATES,
+  /** Transactions and solutions that were not delivered, because an earlier one had their body. */
+  DEDUPLICATED,
   /** Batches that were accepted, our own included. */
   ACCEPTED,
   /** Messages in them that were not here before in another log. */

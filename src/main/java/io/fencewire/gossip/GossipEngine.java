@@ -113,7 +113,7 @@ final class GossipEngine {
         replication.store(),
         this::isSubscribed,
         counters);
-    this.items = new ItemDeduplicator(format);
+    this.items = new ItemDeduplicator(options, port, counters);
     this.validation =
         new ValidationPipeline(format, validator, policy, logs, cache, items, counters);
     this.sources = new SourceSelector(links);
@@ -190,6 +190,10 @@ final class GossipEngine {
 
   ValidationPipeline validation() {
     return validation;
+  }
+
+  ItemDeduplicator items() {
+    return items;
   }
 
   RepairScheduler repair() {

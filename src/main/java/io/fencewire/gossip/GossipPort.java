@@ -46,6 +46,9 @@ interface GossipPort {
   /** Delivers to a subscriber in the given JVM. */
   void deliver(String jvm, Delivery delivery);
 
+  /** A message of this topic was dropped, because an earlier one had its body. */
+  default void deduplicated(String topic) {}
+
   /** A batch was accepted. */
   void accepted(Batch batch);
 

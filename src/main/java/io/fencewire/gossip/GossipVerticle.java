@@ -231,8 +231,8 @@ public final class GossipVerticle extends VerticleBase {
         wallMillis,
         this::turn,
         () -> inTurn(gossip::flushSigning));
-    replication =
-        new ReplicationAdapter(vertx, bus, siblings, journal, failures, wallMillis, this::inTurn);
+    replication = new ReplicationAdapter(
+        vertx, bus, siblings, adapter, journal, failures, wallMillis, this::inTurn);
     gossip = new GossipEngine(
         options,
         writer,

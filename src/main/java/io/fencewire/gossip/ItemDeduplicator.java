@@ -17,14 +17,20 @@ final class ItemDeduplicator {
   static final int KNOWN_MAX = 131_072;
 
   private final ItemFormat format;
+  private final boolean isEnabled;
+  private final GossipPort port;
+  private final GossipCounters counters;
 
   // The links that have sent an item that no author has vouched for. With an empty list, the item
   // may have been forwarded.
   private final Map<ItemKey, List<GossipLink>> known = new BoundedMap<>(KNOWN_MAX);
   private final Map<ItemKey, List<GossipLink>> candidates = new HashMap<>();
 
-  ItemDeduplicator(ItemFormat format) {
-    this.format = format;
+  ItemDeduplicator(GossipOptions options, GossipPort port, GossipCounters counters) {
+    this.format = options.form();
+    this.isEnabled = options.deduplicates();
+    this.port = port;
+    this.counters = counters;
   }
 
   /**
@@ -47,10 +53,19 @@ final class ItemDeduplicator {
       news |= senders == null;
       vouched |= senders != null && !senders.isEmpty();
     }
-    if (news) {
+    if (news || !isEnabled) {
       return CachedBatch.Use.ALL;
     }
+    dropped(batch.topic(), batch.count() - batch.verdicts().refusedCount());
     return vouched ? CachedBatch.Use.VOUCHED : CachedBatch.Use.PEERS;
+  }
+
+  /** Messages were not delivered for their bodies. In an Aleo network that is expected. */
+  void dropped(String topic, int count) {
+    if (format != ItemFormat.ALEO) {
+      counters.add(GossipCounter.DEDUPLICATED, count);
+      port.deduplicated(topic);
+    }
   }
 
   /**

@@ -55,6 +55,7 @@ final class ReplicationAdapter implements ReplicationPort {
   private final DiskExecutor diskThreads;
   private final NodeBus bus;
   private final SiblingLinks siblings;
+  private final GossipPort subscribers;
   private final String history;
   private final @Nullable DiskJournal journal;
   private final FailureLog failures;
@@ -68,6 +69,7 @@ final class ReplicationAdapter implements ReplicationPort {
       Vertx vertx,
       NodeBus bus,
       SiblingLinks siblings,
+      GossipPort subscribers,
       @Nullable DiskJournal journal,
       FailureLog failures,
       LongSupplier wallMillis,
@@ -75,6 +77,7 @@ final class ReplicationAdapter implements ReplicationPort {
     this.diskThreads = new DiskExecutor(vertx);
     this.bus = bus;
     this.siblings = siblings;
+    this.subscribers = subscribers;
     this.history = bus.addresses().history(bus.jvm());
     this.journal = journal;
     this.failures = failures;
@@ -226,9 +229,7 @@ final class ReplicationAdapter implements ReplicationPort {
 
   @Override
   public void deliver(String jvm, Delivery delivery) {
-    bus.tell(
-        new NodeBus.RemoteListener(jvm, bus.addresses().subscriber(delivery.subscriber())),
-        delivery);
+    subscribers.deliver(jvm, delivery);
   }
 
   @Override

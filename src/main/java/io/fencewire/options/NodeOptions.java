@@ -302,7 +302,8 @@ public record NodeOptions(
         all.get(OptionKeys.GOSSIP_LINGER),
         all.get(OptionKeys.GOSSIP_EDGE),
         all.get(OptionKeys.GOSSIP_VALIDATION_RETRY),
-        true);
+        all.get(OptionKeys.GOSSIP_DEDUPLICATE)
+            || server.profile().protocol() == ProtocolFamily.ALEO);
   }
 
   private static RefreshOptions refresh(NodeSettings all, ServerOptions server) {

@@ -145,6 +145,11 @@ final class OptionKeys {
       durationOrZero(),
       GossipOptions.VALIDATION_RETRY,
       "for how long a failed validator is retried before the message is a gap");
+  static final OptionKey<Boolean> GOSSIP_DEDUPLICATE = key(
+      "gossip.deduplicate",
+      flag(),
+      true,
+      "whether equal bodies on the topics transactions and solutions are delivered once");
   static final OptionKey<Duration> GOSSIP_LINGER = key(
       "gossip.linger",
       durationOrZero(),

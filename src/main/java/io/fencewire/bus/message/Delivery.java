@@ -13,9 +13,20 @@ import org.jspecify.annotations.Nullable;
  * @param attempt which of its {@link GossipCommand.Subscribe}s this answers
  * @param sequence counts from 1, so that a lost delivery is detected; 0 if gossip does not know the
  *     subscriber, which must subscribe again
+ * @param keepsRepeats whether equal transactions and solutions are all delivered
  */
-public record Delivery(long subscriber, long attempt, long sequence, List<Part> parts)
+public record Delivery(
+    long subscriber, long attempt, long sequence, List<Part> parts, boolean keepsRepeats)
     implements BusRecord {
+  public Delivery(long subscriber, long attempt, long sequence, List<Part> parts) {
+    this(subscriber, attempt, sequence, parts, false);
+  }
+
+  /** The same from a node that does not deduplicate. */
+  public Delivery keepingRepeats() {
+    return new Delivery(subscriber, attempt, sequence, parts, true);
+  }
+
   /**
    * Messages that were published together, or what is missing before them, or a read error, after
    * which the node retries. An empty part says that the replay has caught up.

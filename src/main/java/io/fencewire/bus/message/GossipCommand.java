@@ -168,4 +168,7 @@ public sealed interface GossipCommand extends BusRecord {
    * @param taken the total bytes of batches that the sender has consumed from the receiver
    */
   record Frames(RoleInstance from, List<WireMessage> frames, long taken) implements GossipCommand {}
+
+  /** A subscriber has dropped so many messages, because their bodies were those of earlier ones. */
+  record Deduplicated(String topic, int count) implements GossipCommand {}
 }
