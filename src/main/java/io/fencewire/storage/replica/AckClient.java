@@ -503,6 +503,7 @@ final class AckClient {
                   MessageRanges.lastCovered(ack.fsynced()))
               + 1,
           LogRange.NUMBER_MAX + 1);
+      boolean hasDeclined = ack.isFinal() && !absent.minus(copy.declined).isEmpty();
       if (ack.isFinal()) {
         copy.declined.addAll(absent);
       } else if (isReceipt) { // only a node with a directory fetches what gossip no longer has
@@ -515,6 +516,11 @@ final class AckClient {
       ledger.changed(log);
       waiters.acknowledged(log);
       if (request.mode() == AckMode.NOW && counts) {
+        if ((isNews || hasDeclined)
+            && Math.max(asked.rangeCount(), ack.fsynced().size()) >= AckRequest.RANGES_MAX) {
+          peer.due.add(log); // the lists were full, so there is another page
+          inBackground.add(peer);
+        }
         peer.sweepDelay = isNews ? BACKGROUND_MILLIS : peer.sweepDelay;
         if (isNews || !rest.intersect(copy.received).minus(copy.declined).isEmpty()) {
           sweep(peer); // an fsync causes no change notice
@@ -574,10 +580,6 @@ final class AckClient {
       }
       if (!quorum.counts(peer.id, copy)) {
         return "it neither uses '" + log.topic + "' nor has retention for it";
-      }
-      if (copy.fsynced.rangeCount() >= OwnLogCopies.RANGES_MAX) {
-        return "its copy of '" + log.topic + "' has " + OwnLogCopies.RANGES_MAX
-            + " holes, the limit; later messages count only after a restart of this node";
       }
       RangeSet rest = log.tracked.minus(copy.fsynced);
       if (!rest.isEmpty()) {

@@ -153,8 +153,11 @@ final class AckServer {
     BatchStore disk = store.disk();
     long first = query.messages().isEmpty() ? 1 : query.messages().get(0).from();
     RangeSet fsynced = disk == null ? new RangeSet() : disk.fsyncedMessages(query.log());
-    boolean isWriting =
-        disk != null && !disk.storedMessages(query.log()).minus(fsynced).isEmpty();
+    boolean isWriting = disk != null
+        && !disk.storedMessages(query.log())
+            .intersect(MessageRanges.toSet(query.messages()))
+            .minus(fsynced)
+            .isEmpty();
     return new LogAck(
         isRetained(query),
         isFinal(query) && !isWriting,
@@ -207,7 +210,7 @@ final class AckServer {
         expired = Math.max(expired, listing.tooOld());
       }
     }
-    return log.nextLacking(expired + 1) > query.lastBatch()
+    return log.nextAwaited(expired + 1) > query.lastBatch()
         && (disk == null || log.stored.minus(log.onDisk).last() <= expired);
   }
 }

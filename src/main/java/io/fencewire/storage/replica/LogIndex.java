@@ -179,6 +179,15 @@ final class LogIndex {
     return number;
   }
 
+  /** The same, but not one at which the validator kept failing. */
+  long nextAwaited(long from) {
+    long number = nextLacking(from);
+    while (skipUnjudged(number) != number) {
+      number = nextLacking(skipUnjudged(number));
+    }
+    return number;
+  }
+
   /** The first batch from this one on in the log of a replica that counts. */
   long nextListed(long from) {
     long first = RangeSet.NONE;

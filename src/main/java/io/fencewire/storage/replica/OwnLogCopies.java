@@ -19,8 +19,8 @@ import java.util.stream.Stream;
 final class OwnLogCopies {
   private static final int PEERS_MAX = 64;
 
-  /** A peer's acknowledgements may have this many holes. */
-  static final int RANGES_MAX = 1_024;
+  /** A peer's acknowledgements are exact for this many holes. Beyond them the oldest are merged. */
+  private static final int RANGES_MAX = 8_192;
 
   final LogId id;
   final String topic;
@@ -81,7 +81,7 @@ final class OwnLogCopies {
       gone.remove(end + 1, LogRange.NUMBER_MAX + 1);
       fsynced.removeAll(gone);
       received.removeAll(gone);
-      unconfirmedFrom = end >= unconfirmedFrom && end < fsynced.last() ? end + 1 : 0;
+      unconfirmedFrom = end >= unconfirmedFrom && end < fsynced.last() ? fsynced.next(end + 1) : 0;
     }
 
     /** The third release does not say. If it knows the log, a missing start is taken as evicted. */
@@ -132,16 +132,26 @@ final class OwnLogCopies {
       copies.put(peer, copy);
     }
     copy.isRetained = ack.isRetained();
-    add(copy.received, ack.received());
-    add(copy.fsynced, ack.fsynced());
+    add(copy, copy.received, ack.received());
+    add(copy, copy.fsynced, ack.fsynced());
     return copy;
   }
 
-  private void add(RangeSet known, List<LogRange> ranges) {
+  private void add(PeerCopy copy, RangeSet known, List<LogRange> ranges) {
     for (LogRange range : ranges) {
-      boolean joins = known.next(range.from() - 1) <= range.to() + 1;
-      if (range.from() <= tracked.last() && (joins || known.rangeCount() < RANGES_MAX)) {
+      if (range.from() <= tracked.last()) {
         known.add(range.from(), Math.min(range.to(), tracked.last()));
+      }
+    }
+    while (known.rangeCount() > RANGES_MAX) {
+      long hole = known.nextAbsent(known.next(0));
+      long next = known.next(hole);
+      if (abandoned.nextAbsent(hole) >= next) {
+        known.add(hole, next - 1); // nobody asks for these any more
+      } else { // two holes become one: a copy may be forgotten, but never invented
+        long end = known.nextAbsent(next) - 1;
+        known.remove(next, end);
+        copy.declined.add(hole, end);
       }
     }
   }

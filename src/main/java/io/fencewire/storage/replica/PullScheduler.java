@@ -170,7 +170,7 @@ final class PullScheduler {
     List<LogRange> ranges = new ArrayList<>(0);
     long from = listing.ranges().next(Math.max(store.floor(log), listing.tooOld()) + 1);
     while (from != RangeSet.NONE && ranges.size() < max) {
-      long next = log.nextLacking(log.skipUnjudged(from));
+      long next = log.nextAwaited(from);
       if (next == from) {
         next = Math.min(listing.ranges().nextAbsent(from), log.nextLocal(from));
         ranges.add(new LogRange(log.id, from, next - 1));

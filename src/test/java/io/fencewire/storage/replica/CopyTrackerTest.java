@@ -14,6 +14,7 @@ import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
@@ -85,6 +86,19 @@ class CopyTrackerTest {
     answer(new LogAck(true, isFinal, held, held, retainedFrom));
     pass(20_000);
     assertThat(results).extracting(CopyResult::missing).containsExactly(lost);
+  }
+
+  @Test
+  void beyondTheLimitOfHolesLaterCopiesCountAndNoneIsInvented() {
+    OwnLogCopies log = new OwnLogCopies(new LogId(SELF, 1), "orders");
+    log.tracked.add(1, 20_000);
+    for (long number = 1; number < 20_000; number += 2) {
+      List<LogRange> one = List.of(new LogRange(log.id, number, number));
+      RangeSet copied = log.acknowledge(HUB, 7, new LogAck(true, false, one, one)).fsynced;
+      assertThat(copied.has(number) && copied.rangeCount() <= 8_192).isTrue();
+    }
+    RangeSet uncopied = log.uncopied();
+    assertThat(LongStream.rangeClosed(1, 10_000)).allMatch(half -> uncopied.has(2 * half));
   }
 
   @Test
