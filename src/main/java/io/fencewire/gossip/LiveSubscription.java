@@ -356,7 +356,11 @@ final class LiveSubscription {
   private void reportGap(LogId log, long first, Offset offset, boolean late) {
     if (offset.message != 0 && first > offset.message) {
       Gap.Reason why = late ? Gap.Reason.TOO_LATE : Gap.Reason.LOST;
-      add(Part.ofGap(new Gap(log, offset.message, first - 1, why)));
+      store
+          .verdicts()
+          .withoutRefused(log, offset.message, first - 1)
+          .all()
+          .forEach((from, to) -> add(Part.ofGap(new Gap(log, from, to, why))));
     }
   }
 

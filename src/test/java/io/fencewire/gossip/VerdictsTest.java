@@ -101,6 +101,22 @@ class VerdictsTest {
   }
 
   @Test
+  void aFetchedBatchThatIsRefusedIsNoGapForASubscriber() {
+    judgeBad(ValidationResult.IGNORE);
+    Reader live = shop.subscribe(TOPIC);
+    world.run(5_000);
+    publish("1");
+    publish("bad");
+    publish("3");
+    fillCaches();
+    connect(till, shop);
+    world.run(40_000);
+
+    assertThat(live.texts).containsExactly("1", "3");
+    assertThat(live.gaps).isEmpty();
+  }
+
+  @Test
   void aFailedValidatorIsRetriedWithBackoff() {
     int[] calls = {0};
     shop.validator =

@@ -420,6 +420,9 @@ public final class LocalStore {
     if (!batch.verdicts().isEmpty()) {
       log.markMixed(batch.number());
     }
+    if (log.unjudged != null) {
+      log.unjudged.remove(batch.number(), batch.number());
+    }
     RangeSet received = Objects.requireNonNullElseGet(log.received, RangeSet::new);
     log.received = received;
     received.add(batch.first(), batch.first() + batch.count() - 1);

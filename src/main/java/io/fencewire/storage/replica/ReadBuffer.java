@@ -120,6 +120,11 @@ public final class ReadBuffer {
     LogId log = stored.batch().log();
     LogWindow window = Objects.requireNonNullElseGet(windows.remove(log), LogWindow::new);
     windows.put(log, window);
+    BufferedBatch before = window.batches.get(stored.batch().number());
+    if (before != null && before.stored.batch().verdicts().hasFailed()) {
+      window.batches.remove(stored.batch().number());
+      resize(window, -cost(before.stored));
+    }
     if (window.batches.putIfAbsent(stored.batch().number(), new BufferedBatch(stored, clock.now()))
         == null) {
       resize(window, cost(stored));

@@ -53,6 +53,9 @@ final class TableCursor extends StoreCursor {
     /** Holes before available batches, until they are filled or gossip gives them up. */
     private final RangeSet holes = new RangeSet();
 
+    /** Applied in part, because the validator kept failing. */
+    private final RangeSet unjudged = new RangeSet();
+
     /** Counted as applied, but not listed. */
     private final RangeSet ignored = new RangeSet();
 
@@ -181,6 +184,7 @@ final class TableCursor extends StoreCursor {
   StoredBatch next(CursorLogState track) {
     LogIndex log = track.log;
     LogCoverage has = of(log.id);
+    reopenUnjudged(log, has);
     long number = nextNeeded(log);
     noteHoleBefore(log, number);
     boolean wantsSnapshot = false;
@@ -232,6 +236,15 @@ final class TableCursor extends StoreCursor {
       buffer.load(new LogRange(log.id, number, log.onDisk.nextAbsent(number) - 1));
     }
     return stored;
+  }
+
+  /** Wants those batches again that have got their verdicts, or are due for another validation. */
+  private static void reopenUnjudged(LogIndex log, LogCoverage has) {
+    if (!has.unjudged.isEmpty()) {
+      RangeSet due = log.unjudged == null ? has.unjudged.copy() : has.unjudged.minus(log.unjudged);
+      has.applied.removeAll(due);
+      has.unjudged.removeAll(due);
+    }
   }
 
   private void noteHoleBefore(LogIndex log, long number) {
@@ -323,7 +336,11 @@ final class TableCursor extends StoreCursor {
 
   @Override
   void deliver(CursorLogState track, StoredBatch stored) {
-    markApplied(track.log, stored.batch().number());
+    long number = stored.batch().number();
+    if (stored.batch().verdicts().hasFailed() && !track.log.stored.has(number)) {
+      of(track.log.id).unjudged.add(number);
+    }
+    markApplied(track.log, number);
     send(Delivery.Part.ofBatch(stored.batch()));
   }
 

@@ -109,6 +109,22 @@ public final class VerdictIndex {
         : batch;
   }
 
+  /** These messages without those of wholly refused batches. */
+  public RangeSet withoutRefused(LogId id, long from, long to) {
+    RangeSet rest = new RangeSet();
+    rest.add(from, to);
+    LogIndex log = store.signedLog(id);
+    if (log != null) {
+      for (RefusedBatch batch : log.refused.descendingMap().values()) {
+        if (batch.nextMessage() <= from) {
+          break;
+        }
+        rest.remove(batch.firstMessage(), batch.nextMessage() - 1);
+      }
+    }
+    return rest;
+  }
+
   /** Whether the third release has dropped this batch, for one message or for a failure. */
   public boolean isDoubtful(Batch batch) {
     return !doubtful.isEmpty() && doubtful.contains(BatchId.of(batch));

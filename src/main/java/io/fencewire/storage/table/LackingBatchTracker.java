@@ -93,7 +93,7 @@ public final class LackingBatchTracker {
     masked.add(batch);
   }
 
-  /** An undecodable message of this batch had no space. */
+  /** A message of this batch has no verdict, or was undecodable and had no space. */
   void skipped(LogRange batch) {
     LogRange range = widened(skipped, batch);
     skipped.add(range);

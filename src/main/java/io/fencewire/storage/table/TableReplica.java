@@ -145,7 +145,10 @@ public final class TableReplica {
       importHorizon(source.horizon(), range, wall);
     }
     boolean isImported = source != null && mask != null && source.horizon() == importedHorizon;
-    boolean isWhole = true;
+    boolean isWhole = !batch.verdicts().hasFailed() || lacking.isDismissed(range);
+    if (!isWhole) {
+      lacking.skipped(range);
+    }
     long refusals = table.refusals();
     List<String> changed = new ArrayList<>();
     for (Version version : versions) {
