@@ -14,6 +14,8 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -107,6 +109,18 @@ class DroppedMessagesTest {
     Node behind = start("behind");
     await(behind.network().connect(restarted.address()));
     assertThat(table(behind).keys()).isEmpty();
+  }
+
+  @Test
+  void theSampleOfAMixedBatchIsRead() throws IOException {
+    Path shop = Files.createDirectory(folder.resolve("shop"));
+    try (Stream<Path> files = Files.list(Path.of("src/test/resources/released/files/verdicts"))) {
+      for (Path file : files.toList()) {
+        Files.copy(file, shop.resolve(file.getFileName()));
+      }
+    }
+    Node node = start("shop");
+    awaitTexts(read(node, "orders", "billing"), "a", "b");
   }
 
   @Test

@@ -373,7 +373,10 @@ final class GossipWorld {
     private OptionalLong armedFor = OptionalLong.empty();
     private boolean isTurnLost;
     private @Nullable DiskJournal journal;
-    private @Nullable StorageDirectory folder;
+
+    @Nullable
+    StorageDirectory folder;
+
     private long keepBytes;
 
     private Node(PeerId id, int journalBytes) {

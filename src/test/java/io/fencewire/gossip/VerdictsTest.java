@@ -10,8 +10,10 @@ import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.VerdictMask;
 import io.fencewire.storage.journal.BatchStore.RefusedBatch;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -114,6 +116,21 @@ class VerdictsTest {
 
     assertThat(live.texts).containsExactly("1", "3");
     assertThat(live.gaps).isEmpty();
+  }
+
+  @Test
+  void aMixedBatchWhoseVerdictsAreLostIsAGap() throws IOException {
+    judgeBad(ValidationResult.REJECT);
+    connect(till, shop);
+    publish("1", "bad");
+    publish("3");
+    world.run(3_000);
+    Objects.requireNonNull(shop.folder).delete("store.state");
+    shop.restart();
+    Reader reader = replay(shop);
+
+    assertThat(reader.texts).containsExactly("3");
+    assertThat(reader.gaps).hasSize(2);
   }
 
   @Test

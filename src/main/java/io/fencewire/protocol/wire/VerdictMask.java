@@ -17,6 +17,13 @@ public final class VerdictMask {
     this.failed = (BitSet) failed.clone();
   }
 
+  /** None of so many messages has a verdict. */
+  public static VerdictMask unknown(int count) {
+    BitSet all = new BitSet();
+    all.set(0, count);
+    return new VerdictMask(new BitSet(), all);
+  }
+
   public boolean isEmpty() {
     return refused.isEmpty() && failed.isEmpty();
   }

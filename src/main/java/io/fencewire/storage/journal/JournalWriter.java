@@ -257,7 +257,7 @@ final class JournalWriter {
       if (!work.group.isEmpty()) {
         if (work.group.stream()
             .anyMatch(one -> one.batch != null && !one.batch.verdicts().isEmpty())) {
-          store.state.save(); // else a crash could leave a refused message without its verdict
+          store.state.save(); // else a crash could turn the accepted messages into a gap
         }
         files.put(work.group);
         recovered();

@@ -3,6 +3,7 @@ package io.fencewire.storage.journal;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.VerdictMask;
 import io.fencewire.protocol.wire.WireException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -117,7 +118,7 @@ final class SegmentReader implements Closeable {
   }
 
   private void decode() {
-    batch = kind() == SegmentWriter.BATCH ? decode(body()) : null;
+    batch = hasBatch() ? decode(kind(), body()) : null;
     if (batch != null) {
       long derived = keys.next(batch.topic(), time());
       order = orderFor == offset() ? order : derived;
@@ -129,9 +130,17 @@ final class SegmentReader implements Closeable {
     }
   }
 
-  private static @Nullable Batch decode(ByteReader body) {
+  private boolean hasBatch() {
+    return kind() == SegmentWriter.BATCH || kind() == SegmentWriter.MIXED_BATCH;
+  }
+
+  /** A mixed batch is a gap unless it gets its saved verdicts. */
+  private static @Nullable Batch decode(int kind, ByteReader body) {
     try {
-      return Batch.decode(body);
+      Batch batch = Batch.decode(body);
+      return kind == SegmentWriter.MIXED_BATCH
+          ? batch.withVerdicts(VerdictMask.unknown(batch.count()))
+          : batch;
     } catch (WireException later) {
       return null; // a later version wrote it
     }
@@ -145,7 +154,9 @@ final class SegmentReader implements Closeable {
         && bytes.getInt(at + 4) == entry.size()
         && bytes.getInt(at + 8) == SegmentWriter.crc(entry.offset(), bytes, at, entry.size());
     int from = bytes.arrayOffset() + body;
-    return isIntact ? decode(new ByteReader(bytes.array(), from, from + entry.size())) : null;
+    return isIntact
+        ? decode(bytes.get(body - 1), new ByteReader(bytes.array(), from, from + entry.size()))
+        : null;
   }
 
   /** The record's batch; null if it has none. */
@@ -195,7 +206,7 @@ final class SegmentReader implements Closeable {
 
   /** Whether it is a batch on this topic, in UTF-8. */
   boolean isBatch(byte[] topic) {
-    return kind() == SegmentWriter.BATCH && Batch.isOn(topic, bytes, body, length);
+    return hasBatch() && Batch.isOn(topic, bytes, body, length);
   }
 
   /** How many bytes so far were no records; 0 if the file is whole. */

@@ -29,6 +29,9 @@ final class SegmentWriter implements Closeable {
   /** A record that says that the fetched batches of the file are of topics not in use. */
   static final int FETCHED_OTHERS = 5;
 
+  /** As {@link #BATCH}, but some of its messages are refused. The state file says which. */
+  static final int MIXED_BATCH = 6;
+
   /** The size of the file header. */
   static final int HEADER_SIZE = 28;
 
@@ -149,7 +152,7 @@ final class SegmentWriter implements Closeable {
       put(ORDER, time, Long.BYTES, body -> body.putLong(order));
     }
     long offset = size();
-    put(BATCH, time, batch.size(), batch::encode);
+    put(batch.verdicts().isEmpty() ? BATCH : MIXED_BATCH, time, batch.size(), batch::encode);
     return offset;
   }
 
