@@ -170,6 +170,16 @@ final class DeadLetterQueue {
     return wins;
   }
 
+  /** The key of a message's letter, which must exist. */
+  Letter.Key keyOf(MessageId id) {
+    return select(id).get(0).key();
+  }
+
+  /** Whether it has a letter of this message, or has removed the one with this key. */
+  boolean knows(MessageId id, long keyOrigin, long keySerial) {
+    return entries.containsKey(id) || removed.has(keyOrigin, keySerial);
+  }
+
   private boolean isRemoved(Letter letter) {
     return removed.has(letter.key().origin(), letter.key().serial());
   }

@@ -127,6 +127,17 @@ final class ReaderState {
     attempts = new Attempts(attempts.revision(), attempts.isOpen(), counts);
   }
 
+  /** The offset from which this message is the next; null if it is passed. */
+  @Nullable
+  Position before(MessageId id) {
+    Position now = offsets.getOrDefault(id.log(), new Position(id.log(), 1, 1));
+    return now.message() > id.number() ? null : new Position(id.log(), now.batch(), id.number());
+  }
+
+  void rewind(Position to) {
+    offsets.computeIfPresent(to.log(), (log, now) -> to.message() < now.message() ? to : now);
+  }
+
   SkippedRanges skipped() {
     return skipped;
   }

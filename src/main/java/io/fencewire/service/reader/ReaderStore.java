@@ -17,6 +17,7 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.journal.FailureLog;
+import io.fencewire.storage.journal.LetterMarker;
 import io.fencewire.storage.journal.OffsetFile;
 import io.fencewire.storage.journal.StorageDirectory;
 import java.io.IOException;
@@ -29,6 +30,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -62,6 +64,7 @@ final class ReaderStore {
   // Where the logs ended at a purge. A reader that ran then may have their messages in memory.
   private final Map<LogId, Long> purgedEnds = new HashMap<>();
   private boolean mustReopen;
+  private final List<LetterMarker> unsavedMarkers = new ArrayList<>();
   private @Nullable OffsetFile file;
   private ReaderState state;
   private long version;
@@ -121,12 +124,12 @@ final class ReaderStore {
     try {
       ReaderState state =
           loadState(disk, fileName.replace(OffsetFile.ENDING, STATE_ENDING), file.generation());
-      if (state.generation() == file.generation()) {
-        file.offsets().forEach(state::advance);
-      }
       ReaderStore store = new ReaderStore(file.topic(), file.name(), disk, state, origin, failures);
       store.file = file;
       store.loadLetters();
+      if (state.generation() == file.generation()) {
+        store.loadOffsets(disk, file);
+      }
       return store;
     } catch (IOException problem) {
       file.close();
@@ -148,6 +151,28 @@ final class ReaderStore {
           damaged.getMessage());
     }
     return new ReaderState(generation, null, 0);
+  }
+
+  /** An offset goes back to a dead letter that a backup lacks. */
+  private void loadOffsets(StorageDirectory folder, OffsetFile from) throws IOException {
+    List<Position> missing = from.markers().stream()
+        .filter(one -> !letters.knows(
+            new MessageId(one.before().log(), one.before().message()), one.origin(), one.serial()))
+        .map(LetterMarker::before)
+        .toList();
+    if (missing.size() < LetterMarker.COUNT_MAX) { // else earlier ones may be missing in any log
+      from.offsets().forEach(state::advance);
+    }
+    if (!missing.isEmpty()) {
+      LOG.warn(
+          "{}: reader '{}' of '{}' lacks {} dead letters, as after a restore; it goes back to their messages",
+          folder,
+          name,
+          topic,
+          missing.size());
+      missing.forEach(state::rewind);
+      replaceOffsetFile(folder, state.generation(), state.offsets());
+    }
   }
 
   private void loadLetters() throws IOException {
@@ -289,6 +314,11 @@ final class ReaderStore {
     boolean isAdded = letters.add(letter.id(), letter.time(), letter.body(), letter.status());
     if (isAdded) {
       hold(letter.id().log());
+      Position before = state.before(letter.id());
+      if (before != null && disk != null) {
+        Letter.Key key = letters.keyOf(letter.id());
+        unsavedMarkers.add(new LetterMarker(before, key.origin(), key.serial()));
+      }
     }
     return isAdded;
   }
@@ -447,12 +477,14 @@ final class ReaderStore {
     Letter.Changes changes;
     Letter.Changes all;
     List<Position> offsets;
+    List<LetterMarker> markers;
     if (!hasUnsavedState()) {
       return;
     }
     boolean isMissing = letterFile != null && letterFile.isMissing();
     synchronized (this) {
       savedVersion = version;
+      markers = List.copyOf(unsavedMarkers);
       saved = state;
       content = isStateUnsaved ? state.encode() : null;
       isStateUnsaved = false;
@@ -480,6 +512,12 @@ final class ReaderStore {
     }
     if (!hasOffsetFile(saved)) {
       replaceOffsetFile(folder, saved.generation(), offsets);
+    }
+    for (LetterMarker marker : markers) {
+      synchronized (this) {
+        unsavedMarkers.remove(marker);
+      }
+      Objects.requireNonNull(file).mark(marker);
     }
     release(savedVersion, saved, offsets);
   }
@@ -543,6 +581,9 @@ final class ReaderStore {
       try {
         if (isKept) {
           save();
+          if (file != null) {
+            file.clearMarkers();
+          }
         }
       } finally {
         synchronized (this) {

@@ -11,8 +11,10 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -50,11 +52,13 @@ public final class OffsetFile implements Closeable {
   private final ByteBuffer slotBuffer =
       ByteBuffer.allocate(SLOT_SIZE).order(ByteOrder.LITTLE_ENDIAN);
   private final CRC32C checksum = new CRC32C();
+  private final List<LetterMarker> markers = new ArrayList<>();
+  private final ArrayDeque<Integer> markerSlots = new ArrayDeque<>();
   private final String topic;
   private final String name;
   private final long generation;
   private byte[] content;
-  private int logs;
+  private final BitSet usedPairs = new BitSet();
   private volatile boolean isFsynced = true;
   private boolean hasFailed;
   private volatile boolean isClosed;
@@ -141,6 +145,56 @@ public final class OffsetFile implements Closeable {
     return List.copyOf(offsets.values());
   }
 
+  /** The markers when the file was opened. */
+  public List<LetterMarker> markers() {
+    return List.copyOf(markers);
+  }
+
+  /** The files of a closed reader agree, and need no markers. */
+  public synchronized void clearMarkers() throws IOException {
+    for (Integer slot = markerSlots.poll(); slot != null; slot = markerSlots.poll()) {
+      Arrays.fill(content, position(slot), position(slot + 2), (byte) 0);
+      writePair(slot);
+    }
+  }
+
+  private void writePair(int slot) throws IOException {
+    isFsynced = false;
+    writeSlot(position(slot));
+    writeSlot(position(slot + 1));
+  }
+
+  /** Writes a marker into a pair of slots. If that fails, {@link #fsync} retries it. */
+  public synchronized void mark(LetterMarker marker) throws IOException {
+    int slot = markerSlots.size() < LetterMarker.COUNT_MAX ? addPair() : markerSlots.remove();
+    markerSlots.add(slot);
+    System.arraycopy(marker.encode(), 0, content, position(slot), LetterMarker.SIZE);
+    writePair(slot);
+  }
+
+  private int addPair() {
+    int pair = usedPairs.nextClearBit(0);
+    usedPairs.set(pair);
+    reserve(2 * pair + 1);
+    return 2 * pair;
+  }
+
+  private void reserve(int slot) {
+    if (position(slot + 1) > content.length) {
+      content = Arrays.copyOf(content, position(2 * (slot + 1)));
+    }
+  }
+
+  private void readMarker(int slot) {
+    LetterMarker marker = LetterMarker.decode(content, position(slot));
+    if (marker != null) {
+      markers.add(marker);
+      markerSlots.add(slot);
+      reserve(slot + 1);
+      usedPairs.set(slot / 2);
+    }
+  }
+
   private void readOffsets() {
     for (int slot = 0; position(slot + 1) <= content.length; slot++) {
       slotBuffer.put(0, content, position(slot), SLOT_SIZE);
@@ -157,7 +211,9 @@ public final class OffsetFile implements Closeable {
           offsets.put(log, here);
           slots.put(log, slot);
         }
-        logs = slot / 2 + 1;
+        usedPairs.set(slot / 2);
+      } else if (slot % 2 == 0 && content[position(slot)] != 0) {
+        readMarker(slot);
       }
     }
   }
@@ -210,10 +266,8 @@ public final class OffsetFile implements Closeable {
   private int encode(Position next) {
     LogId log = next.log();
     Integer last = slots.get(log);
-    int slot = last == null ? 2 * logs++ : last ^ 1;
-    if (position(slot + 1) > content.length) {
-      content = Arrays.copyOf(content, position(4 * logs));
-    }
+    int slot = last == null ? addPair() : last ^ 1;
+    reserve(slot);
     slotBuffer
         .put(0, log.author().toBytes())
         .putLong(PeerId.SIZE, log.run())
