@@ -59,6 +59,8 @@ public final class Ear {
               } else if (message.body() instanceof RoleMessage.Arrivals
                   || message.body() instanceof RoleQuestion.AskHeard) {
                 NodeBus.answer(message, new RoleAnswer.Taken());
+              } else if (message.body() instanceof RoleQuestion.AskLinger) {
+                NodeBus.answer(message, new RoleAnswer.LingerAnswer(0));
               }
               ear.unheard.add(message);
             })

@@ -95,6 +95,7 @@ final class GossipBusHandler {
         (event, now) -> links.reconciled(event.serverId(), event.holdings(), now));
     onEvent(Frames.class, (frames, now) -> siblings.heard(frames, links, now));
     on(RoleQuestion.AskHeard.class, this::awaitDelivery);
+    onQuery(RoleQuestion.AskLinger.class, () -> new RoleAnswer.LingerAnswer(linger.awaitPeer()));
 
     // From applications.
     on(Publish.class, this::publish);

@@ -28,11 +28,14 @@ final class LingerTimer {
   private final Consumer<Runnable> turns;
   private @Nullable Future<Void> waiting;
 
-  /** Each server and gossip itself wait in turn. They share one deadline. */
+  /** The refresher, each server and gossip itself wait in turn. They share one deadline. */
   private @Nullable Long deadline;
 
   /** Whether the last peers got everything, but were of a kind that acknowledges nothing. */
   private boolean wasSentUnconfirmed;
+
+  /** Whether the deadline began with a wait for a dial, and the wait for receipts is yet to come. */
+  private boolean hasAwaitedPeer;
 
   /** {@code turns} runs a task in a later turn of gossip. */
   LingerTimer(
@@ -53,6 +56,7 @@ final class LingerTimer {
   /** Only a server may have stopped. A new message of the application gets a new deadline. */
   void published(String topic) {
     if (waiting == null
+        && !hasAwaitedPeer
         && !topic.startsWith(TopicMessage.OF_NODES)
         && gossip.links().hasPeer()) {
       deadline = null;
@@ -60,15 +64,31 @@ final class LingerTimer {
     }
   }
 
+  /** For how many more milliseconds a stop should wait for a dial. */
+  long awaitPeer() {
+    if (gossip.links().hasPeer() || gossip.unheard() == 0) {
+      return 0;
+    }
+    hasAwaitedPeer = true;
+    return Math.max(0, deadline() - nanoTime.getAsLong()) / 1_000_000;
+  }
+
+  private long deadline() {
+    if (deadline == null) {
+      deadline = nanoTime.getAsLong() + options.linger().toNanos();
+    }
+    return deadline;
+  }
+
   /** Completes when there is nothing to wait for, or at the deadline. */
   Future<Void> await() {
+    hasAwaitedPeer = false;
     if (waiting != null || !gossip.links().hasPeer()) {
       return Objects.requireNonNullElseGet(waiting, Future::succeededFuture);
     }
-    long end =
-        deadline != null ? deadline : nanoTime.getAsLong() + options.linger().toNanos();
+    long end = deadline();
     Promise<Void> done = Promise.promise();
-    deadline = end;
+
     waiting = done.future();
     turns.accept(() -> {
       gossip.replication().copies().setClosing(true);

@@ -1,5 +1,6 @@
 package io.fencewire.refresh;
 
+import io.fencewire.bus.DialWaiter;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.RoleAnnouncer;
@@ -84,6 +85,7 @@ public final class RefreshVerticle extends VerticleBase {
   private @Nullable RefresherFailover failover;
 
   private NextTick nextTick = NextTick.NONE;
+  private boolean hasActed;
   private long discoveredAt;
   private int discoveries; // in flight
   private Runnable stopWatchingPolicy = () -> {};
@@ -165,6 +167,16 @@ public final class RefreshVerticle extends VerticleBase {
 
   @Override
   public Future<?> stop() {
+    return new DialWaiter(vertx, bus, this::isJoining).await().compose(waited -> end());
+  }
+
+  /** Whether a discovery or a dial is in flight, or the next tick may start one. */
+  private boolean isJoining() {
+    boolean isTickDue = nextTick != NextTick.NONE && (nextTick != NextTick.LATER || !hasActed);
+    return selector.dialing() + discoveries > 0 || (isTickDue && selector.dialable() > 0);
+  }
+
+  private Future<?> end() {
     stopWatchingPolicy.run();
     stopTicks();
     Future<?> left = failover == null ? Future.succeededFuture() : failover.end();
@@ -267,6 +279,7 @@ public final class RefreshVerticle extends VerticleBase {
   }
 
   private void act(PeerSelector.Actions actions) {
+    hasActed = true;
     for (PeerSelector.Close close : actions.closes()) {
       client
           .close(close.token(), close.reason())

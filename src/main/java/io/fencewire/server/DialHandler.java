@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Stream;
@@ -29,6 +30,8 @@ import org.jspecify.annotations.Nullable;
  * Executes dial commands. A host name is resolved at each dial. Its addresses are tried in order
  * until one leads to a peer, all within one dial timeout. The server's own listen address is never
  * dialled.
+ *
+ * @param pending counts the dials without an answer, except probes
  */
 record DialHandler(
     PeerServer server,
@@ -36,7 +39,8 @@ record DialHandler(
     HostResolver resolver,
     Context context,
     LongSupplier nanoTime,
-    ListenAddress listening) {
+    ListenAddress listening,
+    AtomicInteger pending) {
   /** How many addresses of one name are tried; further ones are named in the answer. */
   static final int ADDRESSES_MAX = 16;
 
@@ -50,6 +54,7 @@ record DialHandler(
    */
   void connect(DialTarget target, boolean looks, Consumer<ConnectAnswer> answer) {
     Attempt attempt = new Attempt(target, looks, nanoTime.getAsLong(), answer);
+    pending.addAndGet(looks ? 0 : 1);
     if (looks && !server.dials().mayLook()) {
       answer.accept(ConnectAnswer.undone(Outcome.UNSUPPORTED, nanoTime.getAsLong()));
     } else if (target instanceof ListenAddress address) {
@@ -211,6 +216,7 @@ record DialHandler(
     }
 
     private void answer(ConnectAnswer answer) {
+      pending.addAndGet(looks ? 0 : -1);
       caller.accept(answer.naming(
           Stream.concat(others.stream(), left.stream()).limit(OTHERS_MAX).toList()));
     }

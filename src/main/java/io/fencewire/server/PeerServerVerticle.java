@@ -1,5 +1,6 @@
 package io.fencewire.server;
 
+import io.fencewire.bus.DialWaiter;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
@@ -26,6 +27,7 @@ import io.vertx.core.eventbus.MessageConsumer;
 import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -230,7 +232,8 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
     server = made;
     bus.serve(made);
     resolver = new HostResolver(vertx, lookup);
-    DialHandler dialing = new DialHandler(made, bus, resolver, context, nanoTime, address);
+    DialHandler dialing =
+        new DialHandler(made, bus, resolver, context, nanoTime, address, new AtomicInteger());
     commands = new CommandHandler(made, bus, dialing, network, nanoTime);
     Home home = new Home(nodeBus.jvm(), identity.peerId());
     membership =
@@ -320,6 +323,13 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
     if (server == null) {
       return Future.succeededFuture();
     }
+    return new DialWaiter(
+            vertx, new NodeBus(vertx, node), () -> commands.dialing().pending().get() > 0)
+        .await()
+        .compose(waited -> end());
+  }
+
+  private Future<?> end() {
     vertx.cancelTimer(tickTimer);
     membership.rest();
     if (listed != null) {

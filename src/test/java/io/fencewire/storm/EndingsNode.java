@@ -6,10 +6,12 @@ import io.fencewire.Ear;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RoleAnnouncer;
 import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.RoleAnswer.LingerAnswer;
 import io.fencewire.bus.message.RoleAnswer.Prepared;
 import io.fencewire.bus.message.RoleAnswer.Taken;
 import io.fencewire.bus.message.RoleMessage.Prepare;
 import io.fencewire.bus.message.RoleQuestion.AskHeard;
+import io.fencewire.bus.message.RoleQuestion.AskLinger;
 import io.fencewire.bus.message.ServerAnswer.Answer;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.bus.message.ServerAnswer.ServerStats;
@@ -163,6 +165,8 @@ final class EndingsNode implements AutoCloseable {
       } else {
         NodeBus.answer(message, new Prepared(prepare.connection().token(), prepare.lease()));
       }
+    } else if (message.body() instanceof AskLinger) {
+      NodeBus.answer(message, new LingerAnswer(0));
     } else if (message.body() instanceof AskHeard) {
       NodeBus.answer(message, new Taken());
     }

@@ -3,10 +3,12 @@ package io.fencewire.storm;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RoleAnnouncer;
 import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.RoleAnswer.LingerAnswer;
 import io.fencewire.bus.message.RoleAnswer.Prepared;
 import io.fencewire.bus.message.RoleAnswer.Taken;
 import io.fencewire.bus.message.RoleMessage;
 import io.fencewire.bus.message.RoleQuestion.AskHeard;
+import io.fencewire.bus.message.RoleQuestion.AskLinger;
 import io.fencewire.bus.message.ServerAnswer;
 import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.peer.CloseReason;
@@ -90,6 +92,8 @@ final class WindowGossip extends VerticleBase {
     } else if (message.body() instanceof RoleMessage.Arrivals arrivals) {
       NodeBus.answer(message, new Taken());
       arrivals.all().forEach(received -> heard(received.token()));
+    } else if (message.body() instanceof AskLinger) {
+      NodeBus.answer(message, new LingerAnswer(0));
     } else if (message.body() instanceof AskHeard) {
       NodeBus.answer(message, new Taken());
     } else if (message.body() instanceof RoleMessage.Ended ended) {

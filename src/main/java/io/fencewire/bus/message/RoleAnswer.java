@@ -116,4 +116,7 @@ public sealed interface RoleAnswer extends BusRecord {
           log, numbers, problem, isStored ? instance : null, instance, isDenied, timedOut, full);
     }
   }
+
+  /** What is left of {@code gossip.linger}; 0 unless unsent messages lack a peer. */
+  record LingerAnswer(long remainingMillis) implements RoleAnswer {}
 }

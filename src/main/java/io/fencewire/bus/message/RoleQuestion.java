@@ -36,4 +36,7 @@ public sealed interface RoleQuestion extends BusRecord {
 
   /** To the refresher: may it bring a peer? Answered with {@link RoleAnswer.DialsAnswer}. */
   record AskDials() implements RoleQuestion {}
+
+  /** To gossip in this JVM: should a stop wait for a dial? Answered with {@link RoleAnswer.LingerAnswer}. */
+  record AskLinger() implements RoleQuestion {}
 }
