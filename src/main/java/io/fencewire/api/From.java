@@ -33,8 +33,9 @@ public final class From {
   }
 
   /**
-   * Starts after this message, in this node's arrival order. If the node no longer stores it, its
-   * author starts at the next message, and all other authors at their oldest.
+   * Starts after this message, in this node's arrival order. Messages of other logs
+   * are repeated if it is in doubt whether they were delivered before it. To page, cancel each
+   * stream before you open the next.
    */
   public static From after(MessageId message) {
     return new From(0, PeerNetwork.given(message, "message id"));

@@ -33,6 +33,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -79,6 +80,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private final Map<LogId, Long> firsts = new BoundedMap<>(REMEMBERED_MAX);
   private final DispatchQueue<Object> waiting;
   private final Consumer<Runnable> nextTask;
+  private final @Nullable ResumeCache resumes;
+  private @Nullable DeliveryHistory history;
 
   // Ids of received transactions and solutions: several nodes may publish the same one, each in its
   // own log. Null for other topics.
@@ -111,12 +114,24 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
    * @param from null for live messages only
    */
   MessageStream(Vertx vertx, NodeBus bus, String topic, @Nullable From from, Codec<T> codec) {
+    this(vertx, bus, topic, from, codec, null);
+  }
+
+  /** The same for an application, which may resume it by a message id. */
+  MessageStream(
+      Vertx vertx,
+      NodeBus bus,
+      String topic,
+      @Nullable From from,
+      Codec<T> codec,
+      @Nullable ResumeCache resumes) {
     this(
         vertx,
         bus,
         topic,
         from,
         codec,
+        resumes,
         RuntimeEnvironment.of(vertx).random().nextLong(),
         RuntimeEnvironment.of(vertx).nanoTime());
   }
@@ -127,8 +142,10 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       String topic,
       @Nullable From from,
       Codec<T> codec,
+      @Nullable ResumeCache resumes,
       long id,
       LongSupplier nanoTime) {
+    this.resumes = resumes;
     this.id = id;
     this.begun = nanoTime.getAsLong();
     this.bus = bus;
@@ -154,6 +171,10 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       feed.abandon();
       return Future.succeededFuture();
     });
+    MessageId after = from == null ? null : from.after();
+    if (resumes != null && after != null) {
+      starts.putAll(Objects.requireNonNullElse(resumes.after(topic, after), Map.of()));
+    }
     hook.add();
     feed.onDetach(() -> setStatus(SubscriptionClient.detached(status)));
     feed.begin();
@@ -434,7 +455,40 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     return gapBatches;
   }
 
+  /** Records what a replay is about to deliver. */
+  private void record(Object next, From start) {
+    if (history == null) {
+      Map<LogId, Position> offsets = new HashMap<>(starts);
+      offsets.putAll(positions);
+      offsets.putAll(waiting());
+      if (next instanceof Waiting message) {
+        offsets.put(
+            message.name.log(),
+            new Position(message.name.log(), message.batch, message.name.number()));
+      } else if (next instanceof WaitingGap lost) {
+        offsets.put(lost.gap.log(), new Position(lost.gap.log(), lost.batch, lost.gap.from()));
+      }
+      history = new DeliveryHistory(offsets, start.after());
+    }
+    if (next instanceof Waiting message && !isVoid(message.source)) {
+      history.addMessage(message.name, message.batch);
+    } else if (next instanceof WaitingGap lost) {
+      history.addGap(new Position(lost.gap.log(), lost.batch, lost.gap.to() + 1));
+    }
+  }
+
+  private void saveHistory() {
+    DeliveryHistory ended = firsts.isEmpty() ? history : DeliveryHistory.ofLive(firsts, positions);
+    if (resumes != null && ended != null && !over) {
+      resumes.add(topic, ended);
+    }
+    history = null;
+  }
+
   private void dispatch(Object next) {
+    if (from != null && resumes != null) {
+      record(next, from);
+    }
     if (next == ALL) {
       catchUp();
     } else if (next instanceof Waiting message && isVoid(message.source)) {
@@ -592,6 +646,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   public Future<Void> cancel() {
     hook.remove();
     inTurn(() -> {
+      saveHistory();
       over = true;
       waiting.clear();
       feed.end();

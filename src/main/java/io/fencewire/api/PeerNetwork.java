@@ -57,6 +57,7 @@ public final class PeerNetwork {
 
   private final Vertx vertx;
   private final NodeBus bus;
+  private final ResumeCache resumes = new ResumeCache();
   private final ServerDirectory servers;
   private final DialClient dialer;
   private final PublishClient publisher;
@@ -321,7 +322,7 @@ public final class PeerNetwork {
   <T> MessageStream<T> stream(String topic, @Nullable From from, Codec<T> codec) {
     TopicMessage.check(topic);
     MessageStream<T> stream =
-        bus.loops().asCaller(() -> new MessageStream<>(vertx, bus, topic, from, codec));
+        bus.loops().asCaller(() -> new MessageStream<>(vertx, bus, topic, from, codec, resumes));
     if (UndeployHook.reportIfLate()) {
       stream.cancel().onFailure(bus.reporter());
     }

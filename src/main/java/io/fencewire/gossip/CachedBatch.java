@@ -107,6 +107,10 @@ final class CachedBatch {
     order = key;
   }
 
+  long order() {
+    return order;
+  }
+
   /** The batch as the local store gives it out. */
   StoredBatch stored(long now) {
     return new StoredBatch(batch, (now - publishedAt()) / 1_000_000, order);

@@ -167,4 +167,9 @@ final class LiveStateView implements GossipView {
   public void verify(Batch batch, Consumer<Boolean> isSigned) {
     validator.verify(batch, false, (result, now) -> isSigned.accept(result));
   }
+
+  @Override
+  public void markOvertaken(String topic) {
+    engine.subscriptions().markOvertaken(topic);
+  }
 }

@@ -39,6 +39,7 @@ final class LiveSubscription {
   private final long since;
   private final JoinBacklogDetector joinTracker;
   private final Map<LogId, Offset> offsets = new BoundedMap<>(OFFSETS_MAX, true);
+  private long highestOrder;
 
   /**
    * Starts with what was published since its first request; in logs that it has read before, at the
@@ -323,7 +324,7 @@ final class LiveSubscription {
     Batch batch = stored.batch();
     if (batch.first() + batch.count() > offset.message) {
       reportGap(log.id(), batch.first(), offset, log.wasDropped(offset.batch - 1));
-      add(Part.ofBatch(batch));
+      deliver(batch, stored.order());
       offset.message = batch.first() + batch.count();
     }
     disk.release(log.id(), offset.batch++);
@@ -347,7 +348,7 @@ final class LiveSubscription {
       reportGap(log.id(), batch.first(), offset, late);
     }
     if (entry.use().isForSubscribers()) {
-      add(Part.ofBatch(batch));
+      deliver(batch, entry.order());
     }
     offset.message = batch.first() + batch.count();
   }
@@ -362,6 +363,23 @@ final class LiveSubscription {
           .all()
           .forEach((from, to) -> add(Part.ofGap(new Gap(log, from, to, why))));
     }
+  }
+
+  private void deliver(Batch batch, long order) {
+    store.markDelivered(batch, order, highestOrder);
+    highestOrder = Math.max(highestOrder, order);
+    add(Part.ofBatch(batch));
+  }
+
+  /** Tells the store what it has yet to get, so that a replay after its last message has that. */
+  void markOvertaken() {
+    offsets.forEach((log, offset) -> {
+      if (offset.message != 0) {
+        store.markOvertaken(log, highestOrder, offset.batch);
+      } else if (offset.owed != null) {
+        store.markOvertaken(log, highestOrder, offset.owed.batch());
+      }
+    });
   }
 
   private void add(Part part) {

@@ -79,6 +79,7 @@ final class SubscriptionRegistry {
   void unsubscribe(long id) {
     LiveSubscription gone = all.remove(id);
     if (gone != null) {
+      gone.markOvertaken();
       gone.disk().close();
       unflushed.remove(gone);
       waiting.remove(gone);
@@ -100,6 +101,10 @@ final class SubscriptionRegistry {
     for (LiveSubscription one : byTopic.getOrDefault(batch.topic(), List.of())) {
       one.expect(batch.log(), new LogState.Arrival(batch, now));
     }
+  }
+
+  void markOvertaken(String topic) {
+    byTopic.getOrDefault(topic, List.of()).forEach(LiveSubscription::markOvertaken);
   }
 
   boolean has(String topic) {

@@ -102,7 +102,16 @@ final class ReplicaApp {
     MessageStream<Buffer> stream = peers.subscribe(topic);
     stream.gapHandler(checker::gap).handler(message -> {
       checker.received(message);
-      if (isSlow && !network.isHealed() && choices.oneIn(6)) {
+      if (!network.isHealed() && choices.oneIn(20)) {
+        checker.resumesAfter(message.id());
+        stream.cancel().onFailure(problem -> host.note(() -> "can't cancel: " + problem));
+        after(
+            choices.among(0, 10 * SECOND),
+            () -> peers
+                .replay(topic, From.after(message.id()))
+                .gapHandler(checker::gap)
+                .handler(checker::received));
+      } else if (isSlow && !network.isHealed() && choices.oneIn(6)) {
         stream.pause();
         after(choices.among(3 * SECOND, 25 * SECOND), stream::resume);
       }

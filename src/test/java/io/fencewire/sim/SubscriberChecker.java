@@ -44,6 +44,16 @@ final class SubscriberChecker {
     ended.add(id);
   }
 
+  /** A replay after this message takes over. It owes nothing before it in the same log. */
+  void resumesAfter(MessageId id) {
+    host.note(() -> "subscriber resumes after " + MessageLedger.name(id));
+    last.clear();
+    last.put(id.log(), id.number());
+    for (long number = 1; number < id.number(); number++) {
+      ended.add(new MessageId(id.log(), number));
+    }
+  }
+
   void gap(Gap gap) {
     host.note(() -> "subscriber gets " + gap);
     for (long number = gap.from(); number <= gap.to(); number++) {

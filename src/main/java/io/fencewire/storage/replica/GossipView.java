@@ -90,4 +90,7 @@ public interface GossipView {
 
   /** Checks only the signature. */
   void verify(Batch batch, Consumer<Boolean> isSigned);
+
+  /** Reports to {@link LocalStore#markOvertaken} what a topic's subscribers have yet to get. */
+  void markOvertaken(String topic);
 }

@@ -152,6 +152,7 @@ public final class LocalStore {
       log.onDisk.addAll(batches);
       log.unsent = isOwn(log) ? log.onDisk.copy() : null;
       log.topic.expose(summary.lastOrder());
+      log.topic.restoredOrder = Math.max(log.topic.restoredOrder, summary.lastOrder());
       update(log, false, () -> log.stored.addAll(batches));
     }
   }
@@ -282,6 +283,22 @@ public final class LocalStore {
   public long nextOnDisk(LogId id, long from) {
     LogIndex log = signed.get(id);
     return log == null ? RangeSet.NONE : log.onDisk.next(from);
+  }
+
+  /** A subscriber gets a batch with this key, after others with keys up to {@code highestOrder}. */
+  public void markDelivered(Batch batch, long order, long highestOrder) {
+    LogIndex log = signed.get(batch.log());
+    if (log != null) {
+      log.markDelivered(batch.number(), order, highestOrder);
+    }
+  }
+
+  /** A subscriber has had a batch with this order key, and has yet to get this one. */
+  public void markOvertaken(LogId id, long order, long batch) {
+    LogIndex log = signed.get(id);
+    if (log != null) {
+      log.markOvertaken(order, batch);
+    }
   }
 
   /** The highest batch of a log that was here and is not void; 0 if there is none. */
@@ -425,6 +442,9 @@ public final class LocalStore {
     }
     RangeSet received = Objects.requireNonNullElseGet(log.received, RangeSet::new);
     log.received = received;
+    if (batch.number() < log.delivered) {
+      log.backfilledBefore = log.delivered;
+    }
     received.add(batch.first(), batch.first() + batch.count() - 1);
     if (received.rangeCount() > RECEIVED_RANGES_MAX) {
       received.remove(0, received.nextAbsent(received.next(0)));
@@ -495,6 +515,8 @@ public final class LocalStore {
       log.onDisk.add(batch.number());
       add(log, batch);
       gossip.added(batch.aged(fetched.age()), true);
+      log.fetched = Objects.requireNonNullElseGet(log.fetched, ResumeMarks::new);
+      log.fetched.add(order - 1, batch.number());
     }
     // What was evicted came before all that is stored.
     StoredBatch offered = result != AddResult.STORED && wasEvicted

@@ -78,6 +78,19 @@ final class LogIndex {
   @Nullable
   RangeSet received;
 
+  /** Batches that later arrivals have overtaken in some stream; null if there are none. */
+  @Nullable
+  ResumeMarks overtaken;
+
+  /** Fetched batches, which may be evicted before earlier arrivals; null if there are none. */
+  @Nullable
+  ResumeMarks fetched;
+
+  /** The highest batch that a stream has delivered, and the same when a lower one last arrived. */
+  long delivered;
+
+  long backfilledBefore;
+
   /** When gossip last brought a batch. */
   long liveAt = TaskScheduler.NEVER;
 
@@ -127,6 +140,22 @@ final class LogIndex {
   void removeRefused(long number) {
     if (!refused.isEmpty()) {
       refused.remove(number);
+    }
+  }
+
+  /** A stream delivers a batch with this key, after others with keys up to {@code highestOrder}. */
+  void markDelivered(long batch, long order, long highestOrder) {
+    delivered = Math.max(delivered, batch);
+    if (order < highestOrder) {
+      markOvertaken(highestOrder, batch);
+    }
+  }
+
+  /** A stream has delivered a batch with this order key, and has yet to deliver this one. */
+  void markOvertaken(long order, long batch) {
+    if (order > 0 && batch <= highest) {
+      overtaken = Objects.requireNonNullElseGet(overtaken, ResumeMarks::new);
+      overtaken.add(order, batch);
     }
   }
 

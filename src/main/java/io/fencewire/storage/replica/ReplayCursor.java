@@ -38,6 +38,7 @@ final class ReplayCursor extends StoreCursor {
   private boolean isPositioned;
   private boolean isPositioning;
   private long deliveredMessages;
+  private long highestOrder;
   private long newestDelivered = TaskScheduler.NEVER;
 
   ReplayCursor(CursorContext node, Subscribe asked) {
@@ -75,6 +76,11 @@ final class ReplayCursor extends StoreCursor {
       forgotten.put(log.id, offset);
     }
     super.forgotten(log);
+  }
+
+  @Override
+  void markOvertaken() {
+    logsBefore(highestOrder).forEach(log -> log.markOvertaken(highestOrder, offset(log.id).batch));
   }
 
   // The start.
@@ -369,6 +375,8 @@ final class ReplayCursor extends StoreCursor {
     long next = batch.first() + batch.count();
     if (!skipIfOld(offset, stored) && next > offset.message) {
       long publishedAt = node.clock().now() - stored.age();
+      track.log.markDelivered(batch.number(), stored.order(), highestOrder);
+      highestOrder = Math.max(highestOrder, stored.order());
       reportGap(track.log, offset, batch.number(), batch.first());
       if (!node.gossip().isRepeat(batch)) {
         send(

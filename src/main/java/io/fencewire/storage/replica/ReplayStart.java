@@ -6,6 +6,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.BatchStore.BatchMark;
@@ -76,12 +77,19 @@ final class ReplayStart {
       Consumer<List<Position>> result,
       BooleanSupplier isCancelled) {
     if (!isCancelled.getAsBoolean()) {
-      cut(node, topic, id, cut -> result.accept(offsets(node.store(), topic, id, cut)), cause -> {
-        errors.accept(cause);
-        node.clock()
-            .task(() -> after(node, topic, id, errors, result, isCancelled))
-            .after(RETRY_MILLIS);
-      });
+      topic.cursors.forEach(StoreCursor::markOvertaken);
+      node.gossip().markOvertaken(topic.name);
+      cut(
+          node,
+          topic,
+          id,
+          cut -> result.accept(offsets(node.store(), topic, id, cut, true)),
+          cause -> {
+            errors.accept(cause);
+            node.clock()
+                .task(() -> after(node, topic, id, errors, result, isCancelled))
+                .after(RETRY_MILLIS);
+          });
     }
   }
 
@@ -100,7 +108,7 @@ final class ReplayStart {
     Consumer<ArrivalCut> found = cut -> {
       List<Position> starts = new ArrayList<>();
       if (cut.named != null) {
-        starts.addAll(offsets(node.store(), topic, id, cut));
+        starts.addAll(offsets(node.store(), topic, id, cut, false));
         starts.set(0, new Position(id.log(), cut.named.number(), id.number()));
       }
       result.accept(starts);
@@ -116,16 +124,18 @@ final class ReplayStart {
       Consumer<String> failure) {
     BatchStore disk = node.store().disk();
     List<LogId> logs = List.copyOf(topic.logs.keySet());
+    LogIndex named = topic.logs.get(id.log());
+    long backfilled = named == null ? 0 : named.backfilledBefore;
     if (disk == null) {
-      result.accept(cutInMemory(node.gossip(), logs, id));
+      result.accept(cutInMemory(node.gossip(), logs, id, backfilled));
     } else {
-      node.port().readDisk(() -> cutOnDisk(disk, logs, id), result, failure);
+      node.port().readDisk(() -> cutOnDisk(disk, logs, id, backfilled), result, failure);
     }
   }
 
-  private static ArrivalCut cutOnDisk(BatchStore disk, List<LogId> logs, MessageId id)
-      throws IOException {
-    BatchMark named = logs.contains(id.log()) ? disk.find(id) : null;
+  private static ArrivalCut cutOnDisk(
+      BatchStore disk, List<LogId> logs, MessageId id, long backfilled) throws IOException {
+    BatchMark named = logs.contains(id.log()) ? find(disk, id, backfilled) : null;
     Map<LogId, BatchMark> before = new HashMap<>();
     for (LogId log : logs) {
       BatchMark last = named == null ? null : disk.lastBefore(log, bound(log, id, named));
@@ -136,25 +146,40 @@ final class ReplayStart {
     return new ArrivalCut(named, before);
   }
 
+  /** The named batch. Only its own key counts if lower ones have arrived after its delivery. */
+  private static @Nullable BatchMark find(BatchStore disk, MessageId id, long backfilled)
+      throws IOException {
+    BatchMark mark = disk.find(id);
+    if (mark == null || mark.number() > backfilled) {
+      return mark;
+    }
+    List<StoredBatch> read =
+        disk.read(List.of(new LogRange(id.log(), mark.number(), mark.number())), 1);
+    return read.isEmpty()
+        ? null
+        : new BatchMark(mark.number(), mark.nextMessage(), read.get(0).order());
+  }
+
   /** Equal order keys are sorted by log, as in {@link CursorLogState#BY_ARRIVAL}. */
   private static long bound(LogId log, MessageId id, BatchMark named) {
     return named.order() + (log.compareTo(id.log()) < 0 ? 1 : 0);
   }
 
-  private static ArrivalCut cutInMemory(GossipView gossip, List<LogId> logs, MessageId id) {
-    BatchMark named = scan(gossip, id.log(), one -> one.batch().first() <= id.number());
+  private static ArrivalCut cutInMemory(
+      GossipView gossip, List<LogId> logs, MessageId id, long backfilled) {
+    BatchMark named = scan(gossip, id.log(), backfilled, one -> one.batch().first() <= id.number());
     if (named == null || named.nextMessage() <= id.number() || !logs.contains(id.log())) {
       return new ArrivalCut(null, Map.of());
     }
     Map<LogId, BatchMark> before = new HashMap<>();
     logs.forEach(log -> before.compute(
-        log, (same, none) -> scan(gossip, log, one -> one.order() < bound(log, id, named))));
+        log, (same, none) -> scan(gossip, log, 0, one -> one.order() < bound(log, id, named))));
     return new ArrivalCut(named, before);
   }
 
   /** The end of the longest prefix of a log in memory that passes a test, with its highest key. */
   private static @Nullable BatchMark scan(
-      GossipView gossip, LogId log, Predicate<StoredBatch> test) {
+      GossipView gossip, LogId log, long backfilled, Predicate<StoredBatch> test) {
     BatchMark last = null;
     StoredBatch next = gossip.heldFrom(log, 1);
     while (next != null && test.test(next)) {
@@ -162,7 +187,7 @@ final class ReplayStart {
       last = new BatchMark(
           batch.number(),
           batch.first() + batch.count(),
-          Math.max(next.order(), last == null ? 0 : last.order()));
+          Math.max(next.order(), last == null || batch.number() <= backfilled ? 0 : last.order()));
       next = gossip.heldFrom(log, batch.number() + 1);
     }
     return last;
@@ -172,7 +197,7 @@ final class ReplayStart {
    * In doubt a batch is delivered: once a run has something left, so have its author's later runs.
    */
   private static List<Position> offsets(
-      LocalStore store, TopicIndex topic, MessageId id, ArrivalCut cut) {
+      LocalStore store, TopicIndex topic, MessageId id, ArrivalCut cut, boolean isResume) {
     List<Position> starts = new ArrayList<>();
     starts.add(new Position(id.log(), cut.named == null ? 1 : cut.named.number(), id.number() + 1));
     Set<PeerId> unfinished = new HashSet<>();
@@ -183,10 +208,15 @@ final class ReplayStart {
       LogIndex log = track.log;
       if (log.id.equals(id.log())) {
         unfinished.add(log.id.author());
-      } else if (LogRunNumber.isEarlier(log.id, id.log())) {
+      } else if (!isResume && LogRunNumber.isEarlier(log.id, id.log())) {
         starts.add(new Position(log.id, RangeSet.NONE / 2, RangeSet.NONE / 2));
       } else if (cut.named != null && !unfinished.contains(log.id.author())) {
         Position start = offset(log, store.floor(log), cut.before.get(log.id));
+        long doubtful =
+            isResume ? firstInDoubt(log, store.floor(log), cut.named.order()) : RangeSet.NONE;
+        if (doubtful < start.batch()) {
+          start = new Position(log.id, doubtful, doubtful == 1 ? 1 : 0);
+        }
         starts.add(start);
         if (Math.min(log.stored.next(start.batch()), log.nextListed(start.batch()))
             != RangeSet.NONE) {
@@ -195,6 +225,15 @@ final class ReplayStart {
       }
     }
     return starts;
+  }
+
+  /** The first batch that a stream may have lacked when it delivered one with this order key. */
+  private static long firstInDoubt(LogIndex log, long floor, long order) {
+    long first = log.overtaken == null ? RangeSet.NONE : log.overtaken.firstNeeded(order);
+    if (log.fetched != null && log.fetched.firstNeeded(order) <= floor) {
+      first = Math.min(first, log.fetched.firstNeeded(order));
+    }
+    return order <= log.topic.restoredOrder ? Math.min(first, log.nextLacking(floor + 1)) : first;
   }
 
   /** What was evicted came before the named message. What is only listed has yet to come. */

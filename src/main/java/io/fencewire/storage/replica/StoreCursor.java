@@ -125,6 +125,9 @@ abstract class StoreCursor {
     return 0;
   }
 
+  /** Marks the batches that it has yet to deliver, although it has delivered later arrivals. */
+  void markOvertaken() {}
+
   // Events.
 
   void open() {
@@ -134,6 +137,7 @@ abstract class StoreCursor {
   }
 
   void close() {
+    markOvertaken();
     isClosed = true;
     buffer.close();
     recheck.cancel();
@@ -256,6 +260,14 @@ abstract class StoreCursor {
     return out.hasCredit();
   }
 
+  /** The logs whose next batch may have a lower order key than this. */
+  List<LogIndex> logsBefore(long order) {
+    return tracks.values().stream()
+        .filter(track -> !ready.contains(track) || track.order < order)
+        .map(track -> track.log)
+        .toList();
+  }
+
   boolean isClosed() {
     return isClosed;
   }
@@ -369,7 +381,7 @@ abstract class StoreCursor {
 
   /**
    * A log waits. In a new replay its stored and evicted batches keep their position in the arrival
-   * order. Otherwise {@code From.after} a message that overtook them would skip them.
+   * order. Otherwise {@code From.after} a message that overtook them would repeat them.
    */
   void awaitInOrder(CursorLogState track, long from, CursorWait wait) {
     await(track, wait);

@@ -13,6 +13,9 @@ final class TopicIndex {
   final Map<LogId, LogIndex> logs = new LinkedHashMap<>(2);
   final List<StoreCursor> cursors = new ArrayList<>(0);
 
+  /** The highest order key of earlier runs. What their streams have delivered is not known. */
+  long restoredOrder;
+
   private long highestOrder;
   private long exposedOrder;
 

@@ -1,0 +1,109 @@
+package io.fencewire.gossip;
+
+import static io.fencewire.gossip.GossipWorld.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.gossip.GossipWorld.Node;
+import io.fencewire.gossip.GossipWorld.Reader;
+import io.fencewire.gossip.GossipWorld.Wire;
+import io.fencewire.peer.MessageId;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A replay after a message id skips nothing where delivery order and arrival order differ. */
+class ResumeOrderTest {
+  private static final int CACHE = 1 << 20;
+
+  private final GossipWorld world = new GossipWorld(1);
+  private final Node first = world.node(CACHE);
+  private final Node second = world.node(CACHE);
+  private final Node node = world.node(CACHE).storing(64 << 20);
+
+  @ParameterizedTest
+  @CsvSource({
+    "false,0,false",
+    "true,0,false",
+    "false,60000,false",
+    "true,60000,false",
+    "true,0,true"
+  })
+  void aMessageThatWaitedAtAHoleIsNotSkipped(boolean isReplay, long pauseMillis, boolean restarts) {
+    Wire wire = world.connect(first, node);
+    world.connect(second, node);
+    Reader reader = node.subscribe(TOPIC, isReplay);
+    world.run(20_000);
+    publish(first, "before");
+    wire.cut();
+    publish(first, "lost");
+    overflowCache(first);
+    world.connect(first, node);
+    publish(first, "overtaken");
+    MessageId last = publish(second, "last");
+    assertThat(reader.texts).containsExactly("before", "last");
+    world.run(pauseMillis);
+    if (restarts) {
+      node.restart();
+    }
+
+    assertThat(resume(last)).containsExactly("overtaken");
+  }
+
+  @Test
+  void aLateTailOfAnEarlierRunIsNotSkipped() {
+    Wire wire = world.connect(first, node);
+    world.connect(first, second);
+    publish(first, "before");
+    wire.cut();
+    publish(first, "tail");
+    first.restart();
+    world.connect(first, node);
+    MessageId last = publish(first, "last");
+    Reader reader = node.subscribe(TOPIC, true);
+    world.run(60_000);
+    world.connect(second, node);
+    world.run(20_000);
+    assertThat(reader.texts).containsExactly("before", "last", "tail");
+
+    assertThat(resume(last)).containsExactly("tail");
+  }
+
+  @Test
+  void aBackfillOfTheNamedLogDoesNotHideOtherAuthors() {
+    Node replica = world.node(CACHE).storing(64 << 20);
+    Wire wire = world.connect(first, replica);
+    publish(first, "old");
+    overflowCache(first);
+    wire.cut();
+    node.subscribe(TOPIC);
+    world.connect(first, node);
+    world.connect(second, node);
+    MessageId last = publish(first, "last");
+    world.run(20_000);
+    publish(second, "next");
+    world.connect(replica, node);
+    world.run(20_000);
+
+    assertThat(resume(last)).containsExactly("next");
+  }
+
+  private List<String> resume(MessageId id) {
+    Reader reader = node.replay(one -> one.after = id);
+    world.run(90_000);
+    return reader.texts;
+  }
+
+  private MessageId publish(Node author, String text) {
+    var answers = author.publish(TOPIC, text);
+    world.run(1_000);
+    return new MessageId(answers.get(0).log(), answers.get(0).numbers().get(0));
+  }
+
+  private void overflowCache(Node author) {
+    for (int i = 0; i < 12; i++) {
+      author.publish("loud", " ".repeat(CACHE / 10));
+      world.run(500);
+    }
+  }
+}
