@@ -12,7 +12,7 @@ import java.util.List;
  */
 final class TraceDigests {
   private static final List<String> KINDS =
-      List.of("replica", "released", "reader", "copies", "authors", "members");
+      List.of("replica", "released", "reader", "copies", "authors", "members", "operations");
 
   private TraceDigests() {}
 
