@@ -34,7 +34,6 @@ import io.fencewire.bus.message.SyncMessage.PullReply;
 import io.fencewire.bus.message.SyncMessage.ReadTable;
 import io.fencewire.bus.message.SyncMessage.SearchResult;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
-import io.fencewire.bus.message.SyncMessage.ServeRequest;
 import io.fencewire.bus.message.SyncMessage.StoredTopics;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
@@ -233,8 +232,6 @@ public final class HistoryVerticle extends VerticleBase {
     BusRecord record = message.body();
     if (record instanceof SendRequest command) {
       reply(message, bus.call(() -> send(command)));
-    } else if (record instanceof ServeRequest fromSibling) {
-      reply(message, store.ask(fromSibling)); // the third release, in a rolling upgrade
     } else if (record instanceof AwaitCopies flush) {
       bus.askHere(
               bus.addresses().role(Role.GOSSIP),
