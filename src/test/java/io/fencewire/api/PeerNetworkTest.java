@@ -24,7 +24,9 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -240,16 +242,19 @@ class PeerNetworkTest {
   }
 
   @Test
-  void aValidatorMayTakeItsTimeAndItsFailureIsIgnorance() {
+  void aValidatorMayTakeItsTimeAndItsFailureIsRetried() {
+    Set<String> asked = ConcurrentHashMap.newKeySet();
     connect();
     Promise<Judgement> later = Promise.promise();
     Heard there = new Heard(beta, "prices");
-    await(beta.validate("prices", message -> switch (message.body().toString()) {
-      case "late" -> later.future();
-      case "thrown" -> throw new IllegalStateException("no judge today");
-      case "null" -> null;
-      default -> Future.succeededFuture(Judgement.ACCEPT);
-    }));
+    await(beta.validate(
+        "prices",
+        message -> switch (asked.add(message.body().toString()) ? message.body().toString() : "") {
+          case "late" -> later.future();
+          case "thrown" -> throw new IllegalStateException("no judge today");
+          case "null" -> null;
+          default -> Future.succeededFuture(Judgement.ACCEPT);
+        }));
     BlockingQueue<Throwable> reported = new LinkedBlockingQueue<>();
     nodes.vertx.exceptionHandler(reported::add);
     for (String text : List.of("thrown", "null", "late", "good")) {
@@ -257,6 +262,8 @@ class PeerNetworkTest {
     }
     assertThat(there.isEmpty()).as("an author's order holds").isTrue();
     later.complete(Judgement.ACCEPT);
+    assertThat(there.text()).isEqualTo("thrown");
+    assertThat(there.text()).isEqualTo("null");
     assertThat(there.text()).isEqualTo("late");
     assertThat(there.text()).isEqualTo("good");
     assertThat(reported)
