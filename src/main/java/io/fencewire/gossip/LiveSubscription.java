@@ -276,6 +276,10 @@ final class LiveSubscription {
         }
         continue;
       }
+      if (entry != null && held == offset.batch && offset.message != 0 && held > settled) {
+        give(log, entry, offset, late); // replication has brought those before it
+        continue;
+      }
       if (offset.batch > settled) {
         reportEvictedTail(log, offset);
         return;
