@@ -21,10 +21,12 @@ final class KeyFieldProbe {
   private static final long BYTES_MAX = 1 << 20;
 
   private final Function<Buffer, @Nullable Key> keyFunction;
+  private final JsonObject leftOut;
   private long bytesLeft = BYTES_MAX;
 
-  /** The function returns null for a message without a key. */
-  KeyFieldProbe(Function<Buffer, @Nullable Key> keyFunction) {
+  /** The function returns null for a message without a key, such as {@code leftOut}. */
+  KeyFieldProbe(Function<Buffer, @Nullable Key> keyFunction, @Nullable Version leftOut) {
+    this.leftOut = leftOut == null ? new JsonObject() : parse(leftOut.body());
     this.keyFunction = keyFunction;
   }
 
@@ -37,13 +39,21 @@ final class KeyFieldProbe {
         Object value = message.getValue(field);
         if (TableRevision.keyTagOf(field) == keyTag
             && value != null
-            && !value.toString().equals(sample.key())
-            && new Trial(message, sample.key(), value.toString()).usesFields(message, field)) {
+            && (filtersByOtherField(message, field)
+                || (!value.toString().equals(sample.key())
+                    && new Trial(message, sample.key(), value.toString())
+                        .usesFields(message, field)))) {
           return field;
         }
       }
     }
     return null;
+  }
+
+  /** Whether a message that is left out can replace a value at the other table, as another shop's price does. */
+  private boolean filtersByOtherField(JsonObject message, String field) {
+    Object value = leftOut.getValue(field);
+    return value != null && keyFunction.apply(message.copy().put(field, value).toBuffer()) != null;
   }
 
   private static JsonObject parse(byte[] body) {

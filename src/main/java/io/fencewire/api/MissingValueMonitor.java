@@ -80,7 +80,7 @@ final class MissingValueMonitor {
     if (samples.isEmpty()) {
       return;
     }
-    String field = new KeyFieldProbe(decoder::keyOfCopy).coarserField(keyTag, samples);
+    String field = decoder.coarserField(keyTag, samples);
     synchronized (lock) {
       replica.lacking().decide(keyTag, field != null, keys);
     }

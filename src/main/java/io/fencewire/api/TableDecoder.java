@@ -15,7 +15,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Applies an application's codec, key function and conflict rule to a table's messages. */
@@ -30,6 +29,8 @@ final class TableDecoder<T> {
   private final Codec<T> codec;
   private final Function<T, Key> reader;
   private String lastFailure = "";
+  // The last message for which the function has returned null.
+  private @Nullable Version leftOut;
 
   TableDecoder(String topic, Codec<T> codec, Function<T, Key> reader) {
     this.topic = topic;
@@ -109,9 +110,7 @@ final class TableDecoder<T> {
         .flatMap(kept -> versions(kept.batch()).stream())
         .filter(Version::hasKey)
         .toList();
-    boolean isCoarser =
-        new KeyFieldProbe(this::keyOfCopy).coarserField(TableRevision.keyTagOf(keyField), samples)
-            != null;
+    boolean isCoarser = coarserField(TableRevision.keyTagOf(keyField), samples) != null;
     return withKeys(
         saved.batches(), isCoarser ? coverage.with(List.of(), coverage.covered()) : coverage, true);
   }
@@ -156,7 +155,15 @@ final class TableDecoder<T> {
       lastFailure = problem.toString();
       return new Version(LastValueMap.UNDECODABLE, false, batch, index);
     }
-    Key key = key(() -> value);
+    Key key;
+    try {
+      key = reader.apply(value);
+    } catch (Throwable noKey) { // it is no part of the table
+      return null;
+    }
+    if (key == null) {
+      leftOut = new Version("", false, batch, index);
+    }
     if (key == null || key.text().equals(LastValueMap.UNDECODABLE)) {
       return null;
     }
@@ -167,16 +174,16 @@ final class TableDecoder<T> {
     return new Version(text, key.isRemoved(), batch, index);
   }
 
-  /** The key of bytes that no author has published; null if they have none. */
+  /** The field with this tag, if the samples show that it is a coarser key than the function; else null. */
   @Nullable
-  Key keyOfCopy(Buffer body) {
-    return key(() -> codec.decode(body));
+  String coarserField(int keyTag, List<Version> samples) {
+    return new KeyFieldProbe(this::keyOfCopy, leftOut).coarserField(keyTag, samples);
   }
 
-  private @Nullable Key key(Supplier<T> value) {
+  private @Nullable Key keyOfCopy(Buffer body) {
     try {
-      return reader.apply(value.get());
-    } catch (Throwable noKey) { // it is no part of the table
+      return reader.apply(codec.decode(body));
+    } catch (Throwable invalid) {
       return null;
     }
   }

@@ -116,6 +116,16 @@ class MissingValuesTest {
   }
 
   @Test
+  void aMessageThatIsLeftOutMayHaveReplacedAValueAtTheHub() throws IOException {
+    Node till = start(new FencewireOptions().setBootstrap(hubWithoutLogs().address()));
+    publish(till, JsonObject.of("shop", "north", "sku", "milk"));
+
+    assertThat(table(till, price -> price.getString("shop").equals("north") ? bySku(price) : null)
+            .isComplete())
+        .isFalse();
+  }
+
+  @Test
   void aTableOnTheHubItselfIsIncompleteToo() throws IOException {
     Latest<JsonObject> table = table(hubWithoutLogs(), MissingValuesTest::byShop);
 
