@@ -64,8 +64,8 @@ public final class TableSchedule implements Schedule {
     }
 
     private void run() {
-      isCodecOld = !choices.oneIn(3);
-      office.skewClock(choices.oneIn(2) ? AHEAD_MILLIS : 0);
+      isCodecOld = choices.oneIn(2);
+      office.skewClock(!isCodecOld || choices.oneIn(3) ? AHEAD_MILLIS : 0);
       till.start();
       office.start();
       pause(5);
