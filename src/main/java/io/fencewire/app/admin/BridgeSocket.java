@@ -156,7 +156,7 @@ final class BridgeSocket {
     }
   }
 
-  /** Counts the client's silence, but not while the node is paused or does not read. */
+  /** Counts the client's silence, but not while the node does not read. */
   void everySecond() {
     if (channel.config().isAutoRead() && !isSilent()) {
       silentSeconds++;
