@@ -4,7 +4,7 @@ import io.fencewire.bus.message.Attempts;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,7 +22,7 @@ final class AttemptWriter {
   private final Consumer<Runnable> executor;
 
   // Each reader has one write in progress. Changes since its beginning share the next one.
-  private final Map<ReaderStore, List<Promise<Void>>> waiting = new IdentityHashMap<>();
+  private final Map<ReaderStore, List<Promise<Void>>> waiting = new HashMap<>();
 
   /** {@code flush} reports its own failures. */
   AttemptWriter(
