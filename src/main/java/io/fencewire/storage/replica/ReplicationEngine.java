@@ -300,9 +300,9 @@ public final class ReplicationEngine {
     } else if (message instanceof MergeSnapshot snapshot) {
       new LegacySnapshotMerger(context).merge(snapshot, reply);
     } else if (message instanceof AskOffsets ask) {
-      new SeekResolver(context, reply::accept).find(ask);
+      new SeekResolver(context, reply).find(ask);
     } else if (message instanceof AskOffsetsAtTime ask) {
-      new SeekResolver(context, reply::accept).find(ask);
+      new SeekResolver(context, reply).find(ask);
     } else if (message instanceof AskEnds ask) {
       reply.accept(ends(ask.topic(), LogIndex::end));
     } else if (message instanceof AskDeliverableEnds ask) {

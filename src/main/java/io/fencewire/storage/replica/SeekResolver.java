@@ -59,8 +59,7 @@ final class SeekResolver {
         disk.read(List.of(new LogRange(log, number, LogRange.NUMBER_MAX)), 1).stream()
             .findFirst()
             .orElse(null);
-    node.port()
-        .readDisk(() -> new LogEnds(passOld(inMemory, isOld, source)), reply::accept, this::failed);
+    node.port().readDisk(() -> new LogEnds(passOld(inMemory, isOld, source)), reply, this::failed);
   }
 
   private static <E extends Exception> List<Position> passOld(
