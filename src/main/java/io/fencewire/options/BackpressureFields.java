@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class BackpressureFields {
   private static final int READERS_MAX = 16;
 
-  /** A share has space for the largest batch. */
+  /** The length of the longest message. */
   private static final long SHARE_MIN = 128L << 10;
 
   private static final OptionType<String> NAME = OptionType.text("a reader's name", "(?s).{1,255}");

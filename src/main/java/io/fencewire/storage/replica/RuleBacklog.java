@@ -253,7 +253,8 @@ final class RuleBacklog {
       }
     }
     long begunAt = node.clock().now();
-    long targetBytes = quota.targetBytes();
+    long largest = deferred.values().stream().mapToLong(Long::longValue).max().orElse(0);
+    long targetBytes = Math.min(quota.targetBytes(), quota.limitBytes() - largest);
     quota.beginMeasuring();
     node.port()
         .readDisk(

@@ -1,6 +1,7 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.WireLimits;
 import io.fencewire.storage.journal.Backpressure;
 import java.util.HashMap;
 import java.util.Map;
@@ -10,6 +11,9 @@ import java.util.Map;
  * larger than the two open segments, which can't be freed.
  */
 final class RuleQuota {
+  /** More than the batch of the longest message takes. */
+  private static final long BATCH_BYTES_MAX = WireLimits.PRIVATE_BODY_MAX + 4_096L;
+
   private final long keepBytes;
   private final long segmentBytes;
   private final long authorBytes;
@@ -44,9 +48,12 @@ final class RuleQuota {
     return usedBytes + bytes <= limitBytes() && fitsShare(author, bytes);
   }
 
+  /** An author without a backlog may add a batch of any size, or that one would never fit. */
   boolean fitsShare(PeerId author, long bytes) {
+    long backlog = authors.getOrDefault(author, 0L);
     return authorBytes == Backpressure.NO_SHARE
-        || (isMeasured && authors.getOrDefault(author, 0L) + bytes <= authorBytes);
+        || (isMeasured
+            && (backlog + bytes <= authorBytes || (backlog == 0 && bytes <= BATCH_BYTES_MAX)));
   }
 
   /** Whether there is space for one more batch that a reader waits for. */
