@@ -1,52 +1,52 @@
 package io.fencewire.storage.journal;
 
-import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
-import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.Batch;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Measures the backlog of one refusing rule, and frees the segments that have none of it. If that
  * is not enough, it compacts: a few unread batches must not hold a whole segment. Blocks.
  */
 final class BacklogSweeper {
-  private static final int COPY_BYTES = 1 << 20;
 
   private final SegmentStore store;
   private final BatchIndex index;
-  private final BatchReader reader;
-  private final JournalWriter writer;
+
   private final DiskJournal journal;
   private final RetentionClass retentionClass;
   // The sizes of the extents that the last sweep kept whole, so that an index file is read once.
   private Map<SegmentBatchRange, Long> sizes = Map.of();
 
+  // The segments whose files still have freed batches, because their rewrite has failed.
+  private final Set<SegmentInfo> unfinished = new HashSet<>();
+
+  /** An extent with batches to free, and its parts that stay. */
+  private record ExtentCut(LogId log, SegmentBatchRange extent, List<SegmentBatchRange> kept) {}
+
   /** The backlog in one segment. */
   private static final class SegmentBacklog {
-    private final List<LogRange> batches = new ArrayList<>();
+    private final List<ExtentCut> cuts = new ArrayList<>();
     private long bytes;
-    private boolean hasReleased;
+    private boolean hasBatches;
   }
 
-  BacklogSweeper(
-      SegmentStore store,
-      BatchReader reader,
-      JournalWriter writer,
-      DiskJournal journal,
-      RetentionClass retentionClass) {
+  BacklogSweeper(SegmentStore store, DiskJournal journal, RetentionClass retentionClass) {
+
     this.store = store;
     this.index = store.index;
-    this.reader = reader;
-    this.writer = writer;
+
     this.journal = journal;
     this.retentionClass = retentionClass;
   }
@@ -66,19 +66,23 @@ final class BacklogSweeper {
     for (Map.Entry<SegmentInfo, SegmentBacklog> one : emptiestFirst) {
       SegmentInfo segment = one.getKey();
       SegmentBacklog backlog = one.getValue();
-      if (journal.usedBytes(retentionClass) > targetBytes
-          && (backlog.batches.isEmpty()
-              || (isToCompact(segment, backlog) && move(segment, backlog.batches)))) {
+      if (journal.usedBytes(retentionClass) <= targetBytes) {
+        break;
+      }
+      if (!backlog.hasBatches) {
         store.remove(segment, BatchIndex.Removal.DISCARDED);
         store.tryDeleteRemoved();
+      } else if (isToCompact(segment, backlog)) {
+        compact(segment, backlog);
       }
     }
+    unfinished.removeIf(segment -> !index.isListed(segment));
     return authors;
   }
 
   /** A small gain is worth a rewrite only when even awaited batches have no space. */
   private boolean isToCompact(SegmentInfo segment, SegmentBacklog backlog) {
-    return backlog.hasReleased
+    return (!backlog.cuts.isEmpty() || unfinished.contains(segment))
         && (backlog.bytes <= segment.bytes * 3 / 4
             || journal.usedBytes(retentionClass) >= store.options.keepBytes(retentionClass));
   }
@@ -105,7 +109,7 @@ final class BacklogSweeper {
         if (backlog == null || backlog.hasAll(extent)) {
           kept = size(log.id, extent);
           whole.put(extent, kept);
-          ofSegment.batches.add(new LogRange(log.id, extent.from(), extent.to()));
+          ofSegment.hasBatches = true;
         } else {
           kept = measurePart(log.id, extent, backlog, ofSegment);
         }
@@ -131,10 +135,12 @@ final class BacklogSweeper {
       LogId log, SegmentBatchRange extent, LogBacklog backlog, SegmentBacklog into)
       throws IOException {
     RangeSet kept = new RangeSet();
+    List<IndexEntry> entries = List.of();
     long bytes = 0;
     if (backlog.hasAny(extent)) {
       kept.add(extent.from(), extent.to());
-      for (IndexEntry entry : entries(log, extent)) {
+      entries = entries(log, extent);
+      for (IndexEntry entry : entries) {
         if (backlog.hasAny(
             SegmentBatchRange.of(extent.segment(), entry, SegmentBatchRange.UNSAVED))) {
           bytes += entry.size() + BatchStore.BATCH_OVERHEAD;
@@ -143,8 +149,14 @@ final class BacklogSweeper {
         }
       }
     }
-    kept.all().forEach((from, to) -> into.batches.add(new LogRange(log, from, to)));
-    into.hasReleased |= kept.count() < extent.count();
+    into.hasBatches |= !kept.isEmpty();
+    if (kept.count() < extent.count()) {
+      into.cuts.add(new ExtentCut(
+          log,
+          extent,
+          SegmentBatchRange.of(
+              extent.segment(), entries, extent.slot(), entry -> kept.has(entry.number()))));
+    }
     return bytes;
   }
 
@@ -162,43 +174,20 @@ final class BacklogSweeper {
     }
   }
 
-  /** Copies batches out of a segment. Returns whether all of them are fsynced in another. */
-  private boolean move(SegmentInfo segment, List<LogRange> batches) throws IOException {
-    for (LogRange range : batches) {
-      for (long from = range.from(); from <= range.to(); ) {
-        if (!writer.isBackfillBelow(COPY_BYTES)) {
-          journal.awaitFsync();
-        }
-        List<BatchReader.Found> found =
-            reader.read(new LogRange(range.log(), from, range.to()), COPY_BYTES);
-        if (found.isEmpty() || !writer.trouble().isEmpty()) {
-          return false;
-        }
-        for (BatchReader.Found one : found) {
-          copy(one.stored());
-          from = one.stored().batch().number() + 1;
-        }
-      }
-    }
-    journal.awaitFsync();
-    RangeMap<LogId> left = RangeMap.of(batches);
-    for (LogLocations log : index.logsOf(segment)) {
-      synchronized (index) {
-        log.extents().stream()
-            .filter(extent -> !extent.segment().equals(segment))
-            .forEach(extent -> left.remove(log.id, extent.from(), extent.to()));
-      }
-    }
-    return left.isEmpty();
-  }
-
-  private void copy(JournalRecord stored) {
-    synchronized (writer) {
-      synchronized (index) {
-        if (index.has(stored.batch())) { // else it was reported as removed
-          writer.add(new QueuedRecord(new SegmentKind(retentionClass, true), stored, true));
-        }
-      }
+  /** The backlog stays under its file name, so a backup that runs meanwhile has it. */
+  private void compact(SegmentInfo segment, SegmentBacklog backlog) {
+    backlog.cuts.forEach(
+        cut -> index.shrink(cut.log, cut.extent, cut.kept, BatchIndex.Removal.DISCARDED));
+    store.saveState();
+    try {
+      store.rewriter.rewrite(segment, reader -> {
+        Batch batch = reader.batch();
+        return batch != null && index.extentAt(batch.log(), segment, batch.number()) == null;
+      });
+      unfinished.remove(segment);
+    } catch (IOException problem) {
+      unfinished.add(segment);
+      store.failures.report("compact a segment", problem);
     }
   }
 }

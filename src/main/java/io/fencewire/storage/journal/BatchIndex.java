@@ -208,7 +208,12 @@ final class BatchIndex {
       parts.forEach(log::add);
       RangeSet numbers = new RangeSet();
       numbers.add(extent.from(), extent.to());
-      report(log, numbers, extent.nextMessage() - 1, why, extent.segment());
+      long nextMessage = parts.stream()
+          .filter(part -> part.to() == extent.to())
+          .mapToLong(SegmentBatchRange::firstMessage)
+          .findAny()
+          .orElse(extent.nextMessage());
+      report(log, numbers, nextMessage - 1, why, extent.segment());
     }
   }
 

@@ -318,8 +318,7 @@ public final class DiskJournal implements BatchStore, Closeable {
           ? Map.of()
           : backlogSweepers
               .computeIfAbsent(
-                  retentionClass,
-                  none -> new BacklogSweeper(store, reader, writer, this, retentionClass))
+                  retentionClass, none -> new BacklogSweeper(store, this, retentionClass))
               .sweep(backlogs, targetBytes);
     }
   }
