@@ -73,7 +73,8 @@ public final class PublishOptions {
   /**
    * Sets whether a flush accepts the loss of {@linkplain NotReplicatedException#abandoned abandoned}
    * messages, once a flush has reported them. The default is true. With false, every retry fails too,
-   * until a flush with true has accepted the loss.
+   * until a flush with true has accepted the loss. It also counts no named replica that is offline,
+   * since that may come back from a backup.
    */
   public PublishOptions setAcceptLoss(boolean accept) {
     acceptsLoss = accept;

@@ -167,10 +167,14 @@ final class AckClient {
   void checkFarStores(List<PeerId> named) {
     for (PeerId id :
         named.isEmpty() ? folders().stream().map(ReplicaState::peer).toList() : named) {
-      if (replicas.hasLinks()
-          && !replicas.isConnected(new ReplicaAddress(id, ""))
-          && !ledger.isSuspended(id)) {
+      if (replicas.isConnected(new ReplicaAddress(id, "")) || ledger.isSuspended(id)) {
+        continue;
+      }
+      if (replicas.hasLinks()) {
         checkStore(id);
+      } else { // the check fails without a request
+        ledger.suspend(id);
+        ledger.resume(id);
       }
     }
   }
@@ -184,6 +188,7 @@ final class AckClient {
     }
     if (ledger.knows(id)) {
       ledger.suspend(id);
+      waiters.suspended();
       PeerState peer = peer(id);
       confirm(peer, ++peer.check);
     }
@@ -309,6 +314,7 @@ final class AckClient {
       task.at(scanAt);
     }
     List<ReplicaState> folders = demands.isEmpty() ? List.of() : folders();
+    Set<PeerState> unconfirmed = new LinkedHashSet<>();
     for (Demand demand : demands) {
       boolean isNamed = !demand.quorum.replicas().isEmpty();
       RangeSet lacking = demand.lacking();
@@ -316,6 +322,9 @@ final class AckClient {
         PeerState peer = peer(id);
         PeerCopy copy = demand.log.copies.get(id);
         boolean counts = copy != null && demand.quorum.counts(id, copy);
+        if (copy != null && demand.quorum.awaitsConfirmation(copy)) {
+          unconfirmed.add(peer);
+        }
         if (copy != null && !counts && clock.now() < copy.answeredAt + REPEAT_MILLIS) {
           task.at(copy.answeredAt + REPEAT_MILLIS);
         } else if ((peer.mayHaveFolder() && wants(id, demand.log)) || isNamed) {
@@ -324,6 +333,11 @@ final class AckClient {
               .computeIfAbsent(demand.log, none -> new RangeSet())
               .addAll(counts ? Objects.requireNonNull(copy).toAskFor(lacking) : lacking);
         }
+      }
+    }
+    for (PeerState peer : unconfirmed) {
+      if (replicas.hasLinks() && !ledger.isSuspended(peer.id) && mayAsk(peer)) {
+        checkStore(peer.id);
       }
     }
     forNamed.forEach((peer, wanted) -> ask(peer, AckMode.FSYNCED_NAMED, wanted));
@@ -575,7 +589,7 @@ final class AckClient {
       if (!wants(peer.id, log)) {
         return "it is an edge node that does not want '" + log.topic + "'";
       }
-      if (copy == null || copy.isSuspended()) {
+      if (copy == null || quorum.awaitsConfirmation(copy)) {
         return "it has not answered";
       }
       if (!quorum.counts(peer.id, copy)) {

@@ -207,7 +207,10 @@ final class CopyLedger {
   /** The peer can't be asked, so its last answers count. Returns their logs. */
   Set<OwnLogCopies> resume(PeerId peer) {
     Map<OwnLogCopies, PeerCopy> open = Objects.requireNonNullElse(suspended.remove(peer), Map.of());
-    open.values().forEach(copy -> copy.unconfirmedFrom = 0);
+    for (PeerCopy copy : open.values()) {
+      copy.unconfirmedFrom = 0;
+      copy.isAssumed = !copy.fsynced.isEmpty();
+    }
     return open.keySet();
   }
 

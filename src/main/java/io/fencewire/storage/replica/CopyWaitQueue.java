@@ -35,7 +35,7 @@ final class CopyWaitQueue {
   private final BiFunction<Quorum, Collection<OwnLogCopies>, String> diagnosis;
   private final Map<OwnLogCopies, Map<Quorum, Demand>> demands = new LinkedHashMap<>();
   private Set<Demand> added = new LinkedHashSet<>();
-  private int flushes;
+  private final Set<Waiter> flushes = new LinkedHashSet<>();
 
   /** The ranges of one log that wait for one quorum. */
   static final class Demand {
@@ -75,12 +75,19 @@ final class CopyWaitQueue {
 
     private Waiter(AwaitCopies command, Consumer<CopyResult> result) {
       this.command = command;
-      this.quorum = new Quorum(command.copies(), new LinkedHashSet<>(command.replicas()));
+      this.quorum = new Quorum(
+          command.copies(),
+          new LinkedHashSet<>(command.replicas()),
+          isFlush() && !command.acceptsLoss() && !command.replicas().isEmpty());
       this.result = result;
     }
 
     private boolean isFlush() {
       return command.messages() == null;
+    }
+
+    private boolean covers(OwnLogCopies log) {
+      return command.topic() == null || log.topic.equals(command.topic());
     }
 
     private RangeSet awaited(OwnLogCopies log) {
@@ -109,9 +116,9 @@ final class CopyWaitQueue {
     Waiter waiter = new Waiter(command, result);
     LogRange messages = command.messages();
     if (messages == null) {
-      flushes++;
+      flushes.add(waiter);
       for (OwnLogCopies log : ledger.logs()) {
-        if (command.topic() == null || log.topic.equals(command.topic())) {
+        if (waiter.covers(log)) {
           if (command.acceptsLoss() && !log.reported.isEmpty()) {
             ledger.abandon(log, log.reported.copy());
           }
@@ -128,11 +135,27 @@ final class CopyWaitQueue {
     }
     if (waiter.open.isEmpty()) {
       succeed(waiter);
-    } else if (waiter.isFlush() && flushes > FLUSHES_MAX) {
+    } else if (waiter.isFlush() && flushes.size() > FLUSHES_MAX) {
       fail(waiter, "the limit of " + FLUSHES_MAX + " concurrent flushes is reached", 0);
     } else {
       waiter.timeout.after(command.timeoutMillis());
       shortenIfLost(waiter);
+    }
+  }
+
+  /** A peer must confirm its copies. The flushes that have counted them wait for them again. */
+  void suspended() {
+    for (Waiter flush : flushes) {
+      for (OwnLogCopies log : ledger.logs()) {
+        if (flush.covers(log)) {
+          add(
+              flush,
+              log,
+              log.tracked
+                  .intersect(log.lastKnownReplicated(flush.quorum))
+                  .minus(flush.awaited(log)));
+        }
+      }
     }
   }
 
@@ -313,7 +336,7 @@ final class CopyWaitQueue {
     new LinkedHashMap<>(waiter.open)
         .forEach((log, parts) -> List.copyOf(parts).forEach(part -> remove(waiter, log, part)));
     waiter.timeout.cancel();
-    flushes -= waiter.isFlush() ? 1 : 0;
+    flushes.remove(waiter);
     waiter.result.accept(result);
   }
 }

@@ -59,6 +59,9 @@ final class OwnLogCopies {
     /** The peer is back, and has yet to confirm the messages from this one on; 0 if it need not. */
     long unconfirmedFrom;
 
+    /** Whether the peer could not be reached for its last confirmation. */
+    boolean isAssumed;
+
     /** What it will not take. */
     final RangeSet declined = new RangeSet();
 
@@ -75,6 +78,7 @@ final class OwnLogCopies {
 
     /** Takes one page of a confirmation. What the peer has evicted in due course still counts. */
     void confirm(LogAck ack) {
+      isAssumed = false;
       long end = MessageRanges.lastCovered(ack.fsynced());
       RangeSet gone = fsynced.minus(MessageRanges.toSet(ack.fsynced()));
       gone.remove(0, Math.max(unconfirmedFrom, retainedFrom(ack)) - 1);
@@ -108,8 +112,13 @@ final class OwnLogCopies {
    * How many copies a caller wants.
    *
    * @param replicas the nodes that count; empty for all that retain the topic
+   * @param needsConfirmation whether the last answers of an unreachable node are not enough
    */
-  record Quorum(int copies, Set<PeerId> replicas) {
+  record Quorum(int copies, Set<PeerId> replicas, boolean needsConfirmation) {
+    boolean awaitsConfirmation(PeerCopy copy) {
+      return copy.isSuspended() || (needsConfirmation && copy.isAssumed);
+    }
+
     boolean counts(PeerId peer, PeerCopy copy) {
       return replicas.isEmpty() ? copy.isRetained : replicas.contains(peer);
     }
@@ -177,7 +186,7 @@ final class OwnLogCopies {
 
   private List<RangeSet> fsynced(Quorum quorum, boolean withSuspended) {
     return copies.entrySet().stream()
-        .filter(one -> withSuspended || !one.getValue().isSuspended())
+        .filter(one -> withSuspended || !quorum.awaitsConfirmation(one.getValue()))
         .filter(one -> quorum.counts(one.getKey(), one.getValue()))
         .map(one -> one.getValue().fsynced)
         .toList();

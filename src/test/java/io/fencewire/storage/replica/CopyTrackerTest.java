@@ -102,6 +102,49 @@ class CopyTrackerTest {
   }
 
   @Test
+  void aWaitingFlushNoticesARestore() {
+    acceptsLoss = true;
+    reconnectWithCopies(10);
+    acknowledgeAll();
+    results.clear();
+    engine.disconnected(ADDRESS);
+    publishTo("orders", 1, 11);
+    await(null);
+
+    engine.connected(ADDRESS, true);
+    LogId log = new LogId(SELF, 1);
+    List<LogRange> held = List.of(new LogRange(log, 1, 4), new LogRange(log, 11, 11));
+    LogAck ack = new LogAck(true, false, held, held, 1);
+    answer(ack);
+    calls.remove().reply.accept(new AckReply(7, StoreKind.FOLDER, List.of(ack)));
+    pass(20_000);
+
+    assertThat(results).extracting(CopyResult::missing).containsExactly(6L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false", "true"})
+  void aFlushThatAcceptsNoLossWaitsForAnOfflineReplica(boolean returnsAsPeer) {
+    reconnectWithCopies(10);
+    acknowledgeAll();
+    results.clear();
+    engine.disconnected(ADDRESS);
+    await(null);
+    pass(20_000);
+    assertThat(results).extracting(CopyResult::missing).containsExactly(10L);
+    assertThat(results.remove(0).abandoned()).isZero();
+
+    await(null);
+    engine.connected(returnsAsPeer ? ADDRESS : new ReplicaAddress(Fakes.peer(3), ""), true);
+    pass(100);
+    calls.remove().reply.accept(new SyncFailure(FailureKind.TEMPORARY, "no route"));
+    pass(100);
+    assertThat(results).isEmpty();
+    acknowledgeAll();
+    assertThat(results).extracting(CopyResult::problem).containsExactly("");
+  }
+
+  @Test
   void aConfirmationWithManyHolesHasPages() {
     reconnectWithCopies(40);
     List<LogRange> odd = LongStream.range(0, 20)
@@ -189,6 +232,7 @@ class CopyTrackerTest {
 
   @Test
   void theCopiesOfAReplicaThatIsAwayAgainCount() {
+    acceptsLoss = true;
     reconnectAndFlush();
     assertThat(results).isEmpty();
     engine.disconnected(ADDRESS);
