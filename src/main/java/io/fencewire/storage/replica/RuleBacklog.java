@@ -170,7 +170,24 @@ final class RuleBacklog {
         hasLater |= LogRunNumber.isEarlier(log.id, other.id) && !other.onDisk.isEmpty();
       }
     }
-    return hasLater && number <= firstUnwritten(log);
+    return hasLater && number <= firstUnwritten(log) && !hasHoleBefore(log, number);
+  }
+
+  /** Whether a reader waits at an earlier batch. It may be listed only later, and then needs the reserve. */
+  private boolean hasHoleBefore(LogIndex log, long number) {
+    long from = readers.stream()
+        .mapToLong(one -> one.report(log.id).offset().batch())
+        .min()
+        .orElse(number);
+    for (LogIndex.Listing listing : log.listings) {
+      from = Math.max(from, listing.tooOld() + 1);
+    }
+    RangeSet settled = gone(log);
+    settled.addAll(log.stored);
+    if (log.unjudged != null) {
+      settled.addAll(log.unjudged);
+    }
+    return settled.nextAbsent(Math.max(1, from)) < number;
   }
 
   /** A batch is being stored. */
