@@ -131,7 +131,6 @@ public final class OperationsSchedule implements Schedule {
           () -> unless(hub.app() != null && hub.disturbedUntil() < world.now(), "the hub is off"));
       if (troubles.contains(Trouble.RESTORE)) {
         hub.restore();
-        tills.forEach(this::awaitConnection);
         acknowledged.clear(); // only a later flush can vouch for them
       }
       if (troubles.contains(Trouble.REPLAY)) {
@@ -207,7 +206,6 @@ public final class OperationsSchedule implements Schedule {
 
     /** A till may be switched off for good as soon as its flush has succeeded. */
     private void flush(ReplicaHost till) {
-      awaitConnection(till);
       List<Future<Void>> tries = new ArrayList<>();
       await("C2", () -> {
         Future<Void> last = tries.isEmpty() ? null : tries.get(tries.size() - 1);
@@ -229,7 +227,11 @@ public final class OperationsSchedule implements Schedule {
           .filter(id -> id.log().author().equals(identity(till)))
           .forEach(acknowledged::add);
       if (!choices.oneIn(4)) {
-        world.after(0, () -> till.crash(true));
+        world.after(0, () -> {
+          if (till.app() != null) { // several tries may succeed together
+            till.crash(true);
+          }
+        });
       }
     }
 

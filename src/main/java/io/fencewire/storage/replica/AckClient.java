@@ -179,6 +179,15 @@ final class AckClient {
     }
   }
 
+  /** A connection outlasts its peer's power cut for a while. One confirmed log shows that it works. */
+  void probe(PeerId id, @Nullable String topic) {
+    boolean isChecking = ledger.isSuspended(id);
+    if (replicas.hasLinks() && ledger.suspendOne(id, topic) && !isChecking) {
+      PeerState peer = peer(id);
+      confirm(peer, ++peer.check);
+    }
+  }
+
   /** Has a node confirm what it has acknowledged. It may have lost its directory, or restored it. */
   void checkStore(PeerId id) {
     PeerState known = peers.get(id);

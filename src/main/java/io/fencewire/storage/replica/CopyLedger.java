@@ -154,10 +154,31 @@ final class CopyLedger {
     for (OwnLogCopies log : all) {
       PeerCopy copy = log.copies.get(peer);
       if (copy != null && !copy.fsynced.isEmpty()) {
-        copy.unconfirmedFrom = 1;
-        suspended.computeIfAbsent(peer, none -> new LinkedHashMap<>()).put(log, copy);
+        suspend(peer, log, copy);
       }
     }
+  }
+
+  private void suspend(PeerId peer, OwnLogCopies log, PeerCopy copy) {
+    copy.unconfirmedFrom = 1;
+    suspended.computeIfAbsent(peer, none -> new LinkedHashMap<>()).put(log, copy);
+  }
+
+  /** The same for one log of a topic, or of any. Returns whether that has changed anything. */
+  boolean suspendOne(PeerId peer, @Nullable String topic) {
+    for (OwnLogCopies log : logs.values()) {
+      PeerCopy copy = log.copies.get(peer);
+      if (copy != null
+          && (topic == null || log.topic.equals(topic))
+          && !copy.fsynced.intersect(log.tracked).isEmpty()) {
+        if (copy.isSuspended()) {
+          return false;
+        }
+        suspend(peer, log, copy);
+        return true;
+      }
+    }
+    return false;
   }
 
   boolean isSuspended(PeerId peer) {

@@ -105,6 +105,9 @@ public final class CopyTracker {
     ledger.expectCopies();
     if (command.messages() == null) {
       client.checkFarStores(command.replicas());
+      if (!command.acceptsLoss()) {
+        command.replicas().forEach(id -> client.probe(id, command.topic()));
+      }
     }
     waiters.await(command, result);
     client.wake();

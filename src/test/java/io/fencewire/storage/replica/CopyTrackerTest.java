@@ -145,6 +145,18 @@ class CopyTrackerTest {
   }
 
   @Test
+  void aFlushThatAcceptsNoLossTrustsNoSilentConnection() {
+    reconnectWithCopies(10);
+    acknowledgeAll();
+    results.clear();
+
+    await(null);
+    assertThat(results).isEmpty();
+    acknowledgeAll();
+    assertThat(results).extracting(CopyResult::problem).containsExactly("");
+  }
+
+  @Test
   void aConfirmationWithManyHolesHasPages() {
     reconnectWithCopies(40);
     List<LogRange> odd = LongStream.range(0, 20)
