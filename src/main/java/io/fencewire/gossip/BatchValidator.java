@@ -24,9 +24,11 @@ final class BatchValidator {
   private final Supplier<VerdictIndex> saved;
   private final long retryNanos;
 
-  // By signature: fetched batches, which gossip may bring a moment later, and those that are
-  // retried.
+  // By signature: fetched batches, which gossip may bring a moment later.
   private final Map<Bytes, BatchVerdicts> recent = new BoundedMap<>(RECENT_MAX, true);
+
+  // Those that lack a verdict. They are kept apart, so that other traffic restarts no retry period.
+  private final Map<Bytes, BatchVerdicts> open = new BoundedMap<>(RECENT_MAX, true);
 
   /**
    * The result of one attempt.
@@ -82,6 +84,9 @@ final class BatchValidator {
       return;
     }
     BatchVerdicts known = recent.isEmpty() ? null : recent.get(batch.signature());
+    if (known == null && !open.isEmpty()) {
+      known = open.get(batch.signature());
+    }
     ValidationResult unasked = port.resultWithoutValidator(batch.topic());
     if (known == null && unasked != null && !saved.get().isDoubtful(batch)) {
       answer.take(new Attempt(batch, unasked, 0), now);
@@ -96,7 +101,9 @@ final class BatchValidator {
     Judge question =
         new Judge(batch.topic(), batch.messages(), batch.log(), batch.first(), batch.time(), from);
     LongConsumer done = then -> {
-      if (isFetched || verdicts.isOpen()) {
+      if (verdicts.isOpen()) {
+        open.put(batch.signature(), verdicts);
+      } else if ((!open.isEmpty() && open.remove(batch.signature()) != null) || isFetched) {
         recent.put(batch.signature(), verdicts);
       }
       answer.take(
@@ -154,7 +161,9 @@ final class BatchValidator {
           true,
           (attempt, then) -> {
             if (attempt.retryNanos > 0) {
-              listener.accept(batch, Validity.TIMED_OUT);
+              boolean mayGoOn =
+                  attempt.worst == ValidationResult.FAILED && open.size() < RECENT_MAX / 2;
+              listener.accept(batch, mayGoOn ? Validity.FAILED : Validity.TIMED_OUT);
             } else {
               count(attempt);
               listener.accept(

@@ -174,6 +174,21 @@ class VerdictsTest {
   }
 
   @Test
+  void theFailingMessagesOfABacklogAreRetriedTogether() {
+    judgeBad(ValidationResult.FAILED);
+    for (int i = 0; i < 100; i++) {
+      publish(i % 10 == 0 ? "bad" : "good");
+    }
+    fillCaches();
+    connect(till, shop);
+    Reader reader = replay(shop);
+    world.run(60_000);
+
+    assertThat(reader.texts).hasSize(90);
+    assertThat(reader.gaps).hasSize(10);
+  }
+
+  @Test
   void mutingDelaysASubscriberAndHidesNothing() {
     Node diskless = world.node(MIB);
     judgeBad(ValidationResult.REJECT);

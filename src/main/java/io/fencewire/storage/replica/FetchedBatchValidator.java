@@ -2,6 +2,7 @@ package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage.AgedBatch;
 import io.fencewire.peer.PeerId;
+import io.fencewire.storage.replica.GossipView.Validity;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -15,15 +16,21 @@ final class FetchedBatchValidator {
   /** More would queue up at a slow validator, and time out. */
   private static final int CONCURRENT_MAX = 8;
 
+  /** After a failure, the rest is still validated for this long. Else each failure would wait out its retries in turn. */
+  private static final long LOOK_AHEAD_MILLIS = 1_000;
+
+  private final TaskScheduler clock;
   private final GossipView gossip;
   private final PeerId from;
   private final List<AgedBatch> batches;
-  private final BiPredicate<AgedBatch, GossipView.Validity> handler;
+  private final BiPredicate<AgedBatch, Validity> handler;
   private final Consumer<Boolean> done;
-  private final Map<Integer, GossipView.Validity> results = new HashMap<>();
+  private final Map<Integer, Validity> results = new HashMap<>();
   private int started;
   private int handled;
   private boolean isAborted;
+  private boolean isLookingAhead;
+  private long lookAheadUntil;
 
   /**
    * Does nothing before {@link #start}.
@@ -32,11 +39,13 @@ final class FetchedBatchValidator {
    * @param done gets whether all were handled
    */
   FetchedBatchValidator(
+      TaskScheduler clock,
       GossipView gossip,
       PeerId from,
       List<AgedBatch> batches,
-      BiPredicate<AgedBatch, GossipView.Validity> handler,
+      BiPredicate<AgedBatch, Validity> handler,
       Consumer<Boolean> done) {
+    this.clock = clock;
     this.gossip = gossip;
     this.from = from;
     this.batches = new ArrayList<>(batches);
@@ -46,7 +55,7 @@ final class FetchedBatchValidator {
 
   void start() {
     if (isAborted || handled == batches.size()) {
-      done.accept(!isAborted);
+      done.accept(!isAborted && !isLookingAhead);
       return;
     }
     while (started < Math.min(batches.size(), handled + CONCURRENT_MAX)) {
@@ -58,16 +67,30 @@ final class FetchedBatchValidator {
     }
   }
 
-  private void validated(int index, GossipView.Validity validity) {
+  private void validated(int index, Validity validity) {
     if (isAborted) {
       return;
     }
     results.put(index, validity);
     while (!isAborted && results.containsKey(handled)) {
-      isAborted =
-          !handler.test(batches.get(handled), Objects.requireNonNull(results.remove(handled)));
+      isAborted = !take(batches.get(handled), Objects.requireNonNull(results.remove(handled)));
       handled++;
     }
     start();
+  }
+
+  /** Returns whether to go on. */
+  private boolean take(AgedBatch batch, Validity validity) {
+    if (isLookingAhead) {
+      return validity != Validity.TIMED_OUT
+          && validity != Validity.FORGED
+          && clock.now() < lookAheadUntil;
+    }
+    if (validity != Validity.FAILED) {
+      return handler.test(batch, validity);
+    }
+    isLookingAhead = !handler.test(batch, Validity.TIMED_OUT);
+    lookAheadUntil = clock.now() + LOOK_AHEAD_MILLIS;
+    return true;
   }
 }

@@ -25,7 +25,9 @@ public interface GossipView {
     DENIED,
     FORGED,
     /** The validator has failed or timed out, and is to be retried. */
-    TIMED_OUT
+    TIMED_OUT,
+    /** The same, and later batches may be tried meanwhile, so that their retry periods overlap. */
+    FAILED
   }
 
   /** The first batch in memory from this number on, or null. */

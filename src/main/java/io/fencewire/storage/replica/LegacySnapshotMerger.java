@@ -31,6 +31,7 @@ final class LegacySnapshotMerger {
         .map(batch -> new AgedBatch(batch, 0))
         .toList();
     new FetchedBatchValidator(
+            node.clock(),
             node.gossip(),
             snapshot.from(),
             batches,

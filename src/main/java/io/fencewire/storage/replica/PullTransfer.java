@@ -263,16 +263,17 @@ final class PullTransfer {
       answers = reply.batches().size() + reply.absent().size() + reply.omitted().size();
       noteSizes(reply);
       noteMasks(reply);
-      new FetchedBatchValidator(gossip, replica.peer(), reply.batches(), this::take, isWhole -> {
-            if (isWhole) {
-              takeRanges(reply);
-            }
-            if (isWhole && isBounded && keepRest(reply) && requests < REQUESTS_MAX) {
-              request(request.bytesMax(), done);
-            } else {
-              done.run();
-            }
-          })
+      new FetchedBatchValidator(
+              clock, gossip, replica.peer(), reply.batches(), this::take, isWhole -> {
+                if (isWhole) {
+                  takeRanges(reply);
+                }
+                if (isWhole && isBounded && keepRest(reply) && requests < REQUESTS_MAX) {
+                  request(request.bytesMax(), done);
+                } else {
+                  done.run();
+                }
+              })
           .start();
     } else {
       failed(
