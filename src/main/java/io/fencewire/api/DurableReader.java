@@ -139,7 +139,7 @@ final class DurableReader<T> {
     this.late = new LateMessageWatcher(
         context, bus, bookmark, position.generation(), handler, retrier::poll);
     stream.goTo(position.offsets());
-    stream.startAt(position.start(), bookmark::moveStart);
+    stream.startAt(position.start(), bookmark::moveStart, bookmark::foundStart);
     stream.gapHandler(gap -> {
       Item item = new Item(null, new Position(gap.log(), stream.batch(), gap.to() + 1));
       item.gap = gap;

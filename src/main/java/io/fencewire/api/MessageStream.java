@@ -94,6 +94,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private @Nullable Handler<SyncStatus> statusHandler;
   private volatile SyncStatus status = SubscriptionClient.ATTACHING;
   private Consumer<Position> startListener = start -> {};
+  private Runnable syncListener = () -> {};
   private CursorOptions cursor = CursorOptions.NONE;
   private @Nullable Long credit;
   private BiConsumer<PeerId, Throwable> unreadable = (author, problem) -> {};
@@ -266,6 +267,9 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private void setStatus(SyncStatus next) {
     if (!next.equals(status) && !over) {
       status = next;
+      if (next.state() == SyncStatus.State.IN_SYNC) {
+        syncListener.run();
+      }
       if (statusHandler != null) {
         VertxInternals.dispatch(context, next, statusHandler);
       }
@@ -385,7 +389,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   // Towards the application.
 
   /** Skips old messages, and reports how far; to be called before it begins. */
-  void startAt(CursorOptions start, Consumer<Position> listener) {
+  void startAt(CursorOptions start, Consumer<Position> listener, Runnable inSync) {
+    syncListener = inSync;
     cursor = start;
     start.starts().forEach(one -> starts.put(one.log(), one));
     startListener = listener;

@@ -29,6 +29,9 @@ public interface ReaderOffsets extends Shareable {
     /** What is before this offset is older than the reader. */
     void moveStart(Position start);
 
+    /** The reader is in sync, so it has found its start in the existing logs. */
+    default void foundStart() {}
+
     /**
      * Remembers a gap. No later offset of its log is saved before the gap is.
      *

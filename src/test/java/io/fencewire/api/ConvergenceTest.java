@@ -252,11 +252,13 @@ class ConvergenceTest {
     Node shop = start("shop");
     publish(shop, "old=1", "old=2");
     long published = System.currentTimeMillis();
-    Node till = start("till");
+    Node first = start("till");
     // An age lacks its transit time, and in doubt a message is delivered.
     until(() -> System.currentTimeMillis() > published + 2_000, true);
-    await(read(till, new Reading().setFromNow(true)).cancel());
+    await(read(first, new Reading().setFromNow(true)).cancel());
+    close(first);
     publish(shop, "new=1");
+    Node till = start("till");
     read(till, new Reading().setFromNow(true));
     connect(till, shop);
     until(() -> handled, List.of("new=1"));

@@ -28,8 +28,13 @@ public record CursorOptions(
    * A check of {@code ageMax}: a batch that its author dates at this time or later is not skipped.
    *
    * @param isSeek whether it applies from the beginning. Otherwise it does once the cursor has caught up
+   * @param isRestored whether {@code ageMax} spans a restart. Then a batch is skipped only if its author's
+   *     clock confirms that age
    */
-  public record StartTime(long millis, boolean isSeek) {}
+  public record StartTime(long millis, boolean isSeek, boolean isRestored) {
+    /** Clocks that differ by more than this disagree. */
+    public static final long TOLERANCE_MILLIS = 10_000;
+  }
 
   /** Options without a start time. */
   public CursorOptions(

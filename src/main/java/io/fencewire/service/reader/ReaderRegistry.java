@@ -9,6 +9,7 @@ import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.ShortWriteExecutor;
 import io.fencewire.bus.message.Attempts;
 import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.CursorOptions.StartTime;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.ReaderCommand;
 import io.fencewire.bus.message.ReaderMessage;
@@ -147,6 +148,10 @@ public final class ReaderRegistry implements ReaderOffsets {
   private void load(StorageDirectory disk, String name) throws IOException {
     try {
       ReaderStore store = ReaderStore.load(disk, name, newOrigin(), failures);
+      // In a cluster, another JVM may have found the start.
+      if (bus.isClustered() || store.query(state -> state.startsAfter(steadyMillis.getAsLong()))) {
+        store.dropSavedAge();
+      }
       all.put(new Key(store.topic(), store.name()), store);
     } catch (WireException damaged) {
       LOG.warn(
@@ -308,6 +313,11 @@ public final class ReaderRegistry implements ReaderOffsets {
     @Override
     public synchronized void moveStart(Position start) {
       store.moveStart(generation, start);
+    }
+
+    @Override
+    public synchronized void foundStart() {
+      store.dropSavedAge();
     }
 
     @Override
@@ -520,6 +530,11 @@ public final class ReaderRegistry implements ReaderOffsets {
       list(this::isRunning)
           .onSuccess(known -> lag = known.stream().mapToLong(KnownReader::lag).sum())
           .onFailure(problem -> failures.report("count the lag of readers", problem));
+    }
+    long setBackMillis =
+        steadyMillis.getAsLong() - RuntimeEnvironment.of(vertx).wallMillis().getAsLong();
+    if (setBackMillis > StartTime.TOLERANCE_MILLIS) {
+      all.values().forEach(ReaderStore::dropSavedAge);
     }
     sync.everySecond(second);
     all.values().forEach(this::save);

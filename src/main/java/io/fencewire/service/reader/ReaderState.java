@@ -48,7 +48,18 @@ final class ReaderState {
   private final long generation;
   private long startId = FROM_BEGINNING;
   private long startMillis;
+  private StartAge startAge = StartAge.OF_THIS_RUN;
   private Attempts attempts = Attempts.NONE;
+
+  /** Only the wall clock can carry the age of a start over a restart, so that is a last resort. */
+  private enum StartAge {
+    /** It is unknown after a restart. */
+    OF_THIS_RUN,
+    /** It is saved: the reader has never been in sync, and would take all history for new. */
+    SAVED,
+    /** The same after a restart. */
+    RESTORED
+  }
 
   /** A new reader; without a start, it begins with the oldest message. */
   ReaderState(long generation, @Nullable ReaderStart start, long wallMillis) {
@@ -62,7 +73,23 @@ final class ReaderState {
     startMillis = start == null || start.age() < 0
         ? Long.MAX_VALUE
         : Math.min(start.id(), wallMillis - start.age());
+    startAge =
+        generation == 0 && startMillis != Long.MAX_VALUE ? StartAge.SAVED : StartAge.OF_THIS_RUN;
     starts.clear();
+  }
+
+  /** From now on the age of the start outlasts no restart. Returns whether it did. */
+  boolean dropSavedAge() {
+    boolean wasSaved = startAge != StartAge.OF_THIS_RUN;
+    if (startAge == StartAge.RESTORED) {
+      startMillis = Long.MAX_VALUE;
+    }
+    startAge = StartAge.OF_THIS_RUN;
+    return wasSaved;
+  }
+
+  boolean startsAfter(long wallMillis) {
+    return startId > wallMillis;
   }
 
   private static long id(@Nullable ReaderStart start) {
@@ -198,7 +225,7 @@ final class ReaderState {
             List.copyOf(starts.values()),
             null,
             List.of(),
-            new CursorOptions.StartTime(startId, generation > 0)),
+            new CursorOptions.StartTime(startId, generation > 0, startAge == StartAge.RESTORED)),
         offsets(),
         attempts);
   }
@@ -218,7 +245,9 @@ final class ReaderState {
         topic,
         name,
         generation,
-        isFromNow() ? new ReaderStart(startId, age(wallMillis)) : null,
+        isFromNow()
+            ? new ReaderStart(startId, startAge == StartAge.RESTORED ? -1 : age(wallMillis))
+            : null,
         select(starts, logs),
         select(offsets, logs),
         skipped.all().stream()
@@ -250,7 +279,8 @@ final class ReaderState {
   }
 
   byte[] encode() {
-    ByteWriter out = StateFileCodec.begin(HEAD).u64(generation).u64(startId).u64(startMillis);
+    ByteWriter out = StateFileCodec.begin(HEAD).u64(generation).u64(startId);
+    out.u64(startAge == StartAge.OF_THIS_RUN ? Long.MAX_VALUE : startMillis);
     out.u32(starts.size());
     starts.values().forEach(one -> out.log(one.log()).u64(one.batch()).u64(one.message()));
     List<Gap> gaps = skipped.all();
@@ -279,7 +309,11 @@ final class ReaderState {
     ByteReader in = StateFileCodec.open(file, HEAD);
     ReaderState state = new ReaderState(in.u64("generation"), null, 0);
     state.startId = in.u64("start id");
-    in.u64("start time"); // no clock knows how long the node was off, so the age is unknown
+    long saved = in.u64("start time");
+    if (saved != Long.MAX_VALUE) {
+      state.startMillis = saved;
+      state.startAge = StartAge.RESTORED;
+    }
     for (long left = in.u32("offsets"); left > 0; left--) {
       state.moveStart(new Position(in.log(), in.u64("batch"), in.u64("message")));
     }

@@ -284,6 +284,11 @@ final class ReaderStore {
     }
   }
 
+  /** See {@link ReaderState#dropSavedAge}. */
+  synchronized void dropSavedAge() {
+    isStateUnsaved |= state.dropSavedAge();
+  }
+
   /** A reader begins, with no message in memory. */
   synchronized void opened() {
     purgedEnds.clear();

@@ -135,6 +135,7 @@ public final class LocalStore {
     LogIndex log = prove(batch);
     if (log != null && log.highest == batch.number()) {
       log.endPublishedAt = clock.now() - age;
+      log.endTime = batch.time();
       log.holeTick = clock.tick();
       touch(log);
     }

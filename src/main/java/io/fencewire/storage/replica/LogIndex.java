@@ -62,6 +62,9 @@ final class LogIndex {
   /** When the highest batch was published, if a kept end has shown it. */
   long endPublishedAt = Long.MAX_VALUE;
 
+  /** The same by its author's clock. */
+  long endTime;
+
   /** The key that has certified the author of the highest batch; null if none or not known. */
   @Nullable
   PeerId issuer;

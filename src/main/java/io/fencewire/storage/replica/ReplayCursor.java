@@ -149,8 +149,7 @@ final class ReplayCursor extends StoreCursor {
       since =
           Math.max(since, Math.min(newestDelivered, openedAt)); // backfill is not among the last
     }
-    if (since != TaskScheduler.NEVER
-        && log.endPublishedAt < since
+    if (isBeforeStart(log.endPublishedAt, log.endTime)
         && offset.batch <= log.highest
         && offset.message < log.nextMessage) {
       moveStart(log.end());
@@ -193,9 +192,7 @@ final class ReplayCursor extends StoreCursor {
     long next = batch.first() + batch.count();
     boolean isOld = !offset.hasBegun
         && (next <= offset.message
-            || (since != TaskScheduler.NEVER
-                && stored.age() > node.clock().now() - since
-                && !isDatedAfterStart(batch)));
+            || isBeforeStart(node.clock().now() - stored.age(), batch.time()));
     if (isOld) {
       moveStart(new Position(batch.log(), batch.number() + 1, Math.max(next, offset.message)));
     }
@@ -203,10 +200,18 @@ final class ReplayCursor extends StoreCursor {
   }
 
   /** The time of a seek depends on the local clock, and the monotonic one stops while a machine sleeps. */
-  private boolean isDatedAfterStart(Batch batch) {
+  private boolean isBeforeStart(long publishedAt, long authorTime) {
+    if (since == TaskScheduler.NEVER || publishedAt >= since) {
+      return false;
+    }
     CursorOptions.StartTime start =
         Objects.requireNonNullElse(asked.cursor(), CursorOptions.NONE).startTime();
-    return start != null && (start.isSeek() || isCaughtUp()) && batch.time() >= start.millis();
+    if (start == null || !(start.isSeek() || start.isRestored() || isCaughtUp())) {
+      return true;
+    }
+    long skew = (start.millis() - authorTime) - (since - publishedAt);
+    return authorTime < start.millis()
+        && (!start.isRestored() || Math.abs(skew) <= CursorOptions.StartTime.TOLERANCE_MILLIS);
   }
 
   // Reading.
