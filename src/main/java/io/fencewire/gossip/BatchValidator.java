@@ -163,7 +163,7 @@ final class BatchValidator {
             if (attempt.retryNanos > 0) {
               boolean mayGoOn =
                   attempt.worst == ValidationResult.FAILED && open.size() < RECENT_MAX / 2;
-              listener.accept(batch, mayGoOn ? Validity.FAILED : Validity.TIMED_OUT);
+              listener.accept(attempt.batch, mayGoOn ? Validity.FAILED : Validity.TIMED_OUT);
             } else {
               count(attempt);
               listener.accept(

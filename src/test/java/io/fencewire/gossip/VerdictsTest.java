@@ -189,6 +189,22 @@ class VerdictsTest {
   }
 
   @Test
+  void aValidatorsOutageLeavesMostOfABacklogWaiting() {
+    judgeBad(ValidationResult.FAILED);
+    for (int i = 0; i < 100; i++) {
+      publish("bad");
+    }
+    fillCaches();
+    connect(till, shop);
+    Reader reader = replay(shop);
+    world.run(30_000);
+    judgeBad(ValidationResult.ACCEPT);
+    world.run(60_000);
+
+    assertThat(reader.texts).hasSizeGreaterThan(70);
+  }
+
+  @Test
   void mutingDelaysASubscriberAndHidesNothing() {
     Node diskless = world.node(MIB);
     judgeBad(ValidationResult.REJECT);

@@ -19,6 +19,9 @@ final class FetchedBatchValidator {
   /** After a failure, the rest is still validated for this long. Else each failure would wait out its retries in turn. */
   private static final long LOOK_AHEAD_MILLIS = 1_000;
 
+  /** So many batches in a row without any verdict suggest an outage. The rest then keeps its retry period. */
+  private static final int OUTAGE_BATCHES = 4;
+
   private final TaskScheduler clock;
   private final GossipView gossip;
   private final PeerId from;
@@ -31,6 +34,7 @@ final class FetchedBatchValidator {
   private boolean isAborted;
   private boolean isLookingAhead;
   private long lookAheadUntil;
+  private int failedInARow;
 
   /**
    * Does nothing before {@link #start}.
@@ -81,8 +85,11 @@ final class FetchedBatchValidator {
 
   /** Returns whether to go on. */
   private boolean take(AgedBatch batch, Validity validity) {
+    failedInARow =
+        batch.batch().verdicts().failedCount() == batch.batch().count() ? failedInARow + 1 : 0;
     if (isLookingAhead) {
-      return validity != Validity.TIMED_OUT
+      return failedInARow < OUTAGE_BATCHES
+          && validity != Validity.TIMED_OUT
           && validity != Validity.FORGED
           && clock.now() < lookAheadUntil;
     }
