@@ -42,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordCodec {
   /** The only version that is read. */
-  static final int VERSION = 2;
+  static final int VERSION = 3;
 
   /** What a constant means that only a newer version has; any other unknown one is refused. */
   private static final Map<Class<?>, Enum<?>> UNKNOWN =

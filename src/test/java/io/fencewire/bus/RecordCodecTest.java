@@ -72,11 +72,11 @@ class RecordCodecTest {
   }
 
   @Test
-  void jvmsOfVersionTwoWriteARecordLikeThis() {
+  void jvmsOfVersionThreeWriteARecordLikeThis() {
     assertThat(HexFormat.of()
             .formatHex(RecordCodec.encode(
                 new ServerCommand.Hello(new RoleInstance(Role.GOSSIP, 0x17, "j")))))
-        .isEqualTo("02" + "13" + hex("ServerCommand.Hello")
+        .isEqualTo("03" + "13" + hex("ServerCommand.Hello")
             + "1b000000" + "01" + "16000000" // the lengths of Hello and of its instance
             + "01" + "06" + hex("GOSSIP") + "1700000000000000" + "01" + "01000000" + hex("j"));
   }
@@ -125,7 +125,7 @@ class RecordCodecTest {
     bytes[0] = 1;
     assertThatThrownBy(() -> RecordCodec.decode(bytes))
         .isInstanceOf(WireException.class)
-        .hasMessage("unsupported bus record version 1; this JVM reads version 2 only");
+        .hasMessage("unsupported bus record version 1; this JVM reads version 3 only");
   }
 
   @Test
