@@ -23,6 +23,7 @@ import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.replica.BacklogRegistry;
 import io.fencewire.storage.replica.CopyFile;
 import io.fencewire.storage.replica.ReplicationEngine;
+import io.fencewire.storage.replica.ResumeFile;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.eventbus.MessageConsumer;
@@ -188,7 +189,7 @@ public final class GossipVerticle extends VerticleBase {
 
   private Map<String, byte[]> readStateFiles(DiskJournal disk) {
     Map<String, byte[]> files = new HashMap<>();
-    for (String name : List.of(CopyFile.NAME, BacklogRegistry.FILE)) {
+    for (String name : List.of(CopyFile.NAME, BacklogRegistry.FILE, ResumeFile.NAME)) {
       try {
         if (disk.disk().has(name)) {
           files.put(name, disk.disk().readAll(name));
@@ -252,6 +253,7 @@ public final class GossipVerticle extends VerticleBase {
       gossip.replication().open(journal, inventory);
       gossip.replication().copies().open(files.get(CopyFile.NAME));
       gossip.replication().openBacklogs(journal.options(), files.get(BacklogRegistry.FILE));
+      gossip.replication().store().resumes().open(files.get(ResumeFile.NAME));
       inventory.logs().forEach(log -> writer.observe(log.log()));
       journal.onRemoved(() -> inTurn(gossip.replication().store()::applyRemovals));
     }
@@ -323,6 +325,7 @@ public final class GossipVerticle extends VerticleBase {
       linger.logUndelivered(journal != null);
       turn(gossip.replication().copies()::close, nanoTime.getAsLong());
       turn(gossip.replication().store().backlogs()::save, nanoTime.getAsLong());
+      turn(gossip.replication().store().resumes()::close, nanoTime.getAsLong());
       ended = true;
       stopWatchingPolicy.run();
       timer.disarmAll();

@@ -41,6 +41,7 @@ import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.NetworkBatchFilter;
 import io.fencewire.storage.journal.StorageDirectory;
 import io.fencewire.storage.replica.ReplicationEngine;
+import io.fencewire.storage.replica.ResumeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -336,6 +337,7 @@ final class GossipWorld {
 
   /** One node: its gossip, and what its applications have heard. */
   final class Node implements GossipPort {
+    final Map<String, byte[]> stateFiles = new HashMap<>();
     BooleanSupplier signsInTurn = () -> true;
     int extensions = CURRENT;
     final PeerId id;
@@ -471,6 +473,7 @@ final class GossipWorld {
             () -> {});
         journal = opened;
         replication().open(opened, opened.inventory());
+        replication().store().resumes().open(stateFiles.get(ResumeFile.NAME));
         gossip.restore(opened.recover(journalBytes), Map.of(), wallMillis(), now);
         step(opened);
       } catch (IOException problem) {

@@ -7,6 +7,8 @@ import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
 import io.fencewire.gossip.GossipWorld.Wire;
 import io.fencewire.peer.MessageId;
+import io.fencewire.storage.replica.ResumeFile;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -48,6 +50,51 @@ class ResumeOrderTest {
     }
 
     assertThat(resume(last)).containsExactly("overtaken");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"stop,false", "crash,false", "late crash,false", "damage,true"})
+  void aSubscriberThatLaggedResumesAfterARestart(String end, boolean repeatsAll) {
+    world.connect(first, node);
+    world.connect(second, node);
+    Reader reader = node.subscribe(TOPIC);
+    List<MessageId> old = List.of(publish(first, "old"), publish(second, "old"));
+    world.run(70_000);
+    reader.pause();
+    for (int i = 0; i < 40; i++) {
+      publish(i % 2 == 0 ? first : second, i + " ".repeat(CACHE / 20));
+    }
+    reader.resume();
+    world.run(5_000);
+    List<MessageId> delivered = ids(reader);
+    assertThat(reader.gaps).isEmpty();
+    assertThat(delivered).hasSize(42);
+    switch (end) {
+      case "stop" -> node.turn(node.replication().store().resumes()::close);
+      case "late crash" -> world.run(70_000);
+      case "damage" -> node.stateFiles.put(ResumeFile.NAME, new byte[20]);
+      default -> {}
+    }
+    node.restart();
+
+    for (int i = old.size(); i < delivered.size() - 1; i++) {
+      MessageId last = delivered.get(i);
+      Reader resumed = node.replay(one -> one.after = last);
+      world.run(20_000);
+      assertThat(ids(resumed)).containsAll(delivered.subList(i + 1, delivered.size()));
+      assertThat(resumed.texts.contains("old")).isEqualTo(repeatsAll);
+    }
+  }
+
+  private static List<MessageId> ids(Reader reader) {
+    List<MessageId> ids = new ArrayList<>();
+    for (var part : reader.parts) {
+      var batch = part.batch();
+      if (batch != null) {
+        ids.add(new MessageId(batch.log(), batch.first()));
+      }
+    }
+    return ids;
   }
 
   @Test

@@ -145,7 +145,9 @@ final class SimReplicationPort implements ReplicationPort {
   }
 
   @Override
-  public void saveFile(String name, byte[] content) {}
+  public void saveFile(String name, byte[] content) {
+    node.stateFiles.put(name, content);
+  }
 
   @Override
   public void reportWait(String text) {

@@ -9,8 +9,9 @@ import java.util.regex.Pattern;
 
 /** Repairs the file names that a crash or an earlier version has left, before the journal opens. */
 final class DirectoryRepair {
-  private static final Pattern TEMPORARY = Pattern.compile(
-      "([0-9a-f-]{32,}\\.(reader|cursor|letters|table)|(store|ends|copies)\\.state)\\.(draft|tmp)");
+  private static final Pattern TEMPORARY =
+      Pattern.compile("([0-9a-f-]{32,}\\.(reader|cursor|letters|table)"
+          + "|(store|ends|copies|backlog|resume)\\.state)\\.(draft|tmp)");
 
   /** Summaries are what released versions have in place of an index. They rebuild them. */
   private static final Pattern DERIVED =

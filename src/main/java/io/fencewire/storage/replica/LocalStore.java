@@ -56,6 +56,7 @@ public final class LocalStore {
   private final ReadCache cache;
   private final VerdictIndex verdicts;
   private final BacklogRegistry backlogs;
+  private final ResumeFile resumes;
   private final Map<String, TopicIndex> topics = new LinkedHashMap<>();
 
   // A listing may name a wrong topic. Only a signed batch binds a log to one.
@@ -96,6 +97,7 @@ public final class LocalStore {
     this.cache = new ReadCache(clock, this);
     this.verdicts = new VerdictIndex(clock, this);
     this.backlogs = new BacklogRegistry(self, clock, this, port);
+    this.resumes = new ResumeFile(clock, this, gossip, port);
   }
 
   /** Takes over what the directory holds. */
@@ -187,6 +189,11 @@ public final class LocalStore {
   /** The rules that refuse new messages when they are full. */
   public BacklogRegistry backlogs() {
     return backlogs;
+  }
+
+  /** What a resume by message id needs after a restart. */
+  public ResumeFile resumes() {
+    return resumes;
   }
 
   boolean isOwn(LogIndex log) {
@@ -286,15 +293,16 @@ public final class LocalStore {
     return log == null ? RangeSet.NONE : log.onDisk.next(from);
   }
 
-  /** A subscriber gets a batch with this key, after others with keys up to {@code highestOrder}. */
+  /** A stream delivers a batch with this key, after others with keys up to {@code highestOrder}. */
   public void markDelivered(Batch batch, long order, long highestOrder) {
     LogIndex log = signed.get(batch.log());
     if (log != null) {
       log.markDelivered(batch.number(), order, highestOrder);
+      resumes.delivered(log.topic, highestOrder == 0);
     }
   }
 
-  /** A subscriber has had a batch with this order key, and has yet to get this one. */
+  /** A stream has yet to deliver this batch. It has delivered one with this order key, unless that is 0. */
   public void markOvertaken(LogId id, long order, long batch) {
     LogIndex log = signed.get(id);
     if (log != null) {

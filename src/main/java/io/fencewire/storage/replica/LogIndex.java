@@ -94,6 +94,9 @@ final class LogIndex {
 
   long backfilledBefore;
 
+  /** The lowest batch that an open stream has yet to deliver. Valid while {@link ResumeFile} saves. */
+  long pending;
+
   /** When gossip last brought a batch. */
   long liveAt = TaskScheduler.NEVER;
 
@@ -156,6 +159,7 @@ final class LogIndex {
 
   /** A stream has delivered a batch with this order key, and has yet to deliver this one. */
   void markOvertaken(long order, long batch) {
+    pending = Math.min(pending, batch);
     if (order > 0 && batch <= highest) {
       overtaken = Objects.requireNonNullElseGet(overtaken, ResumeMarks::new);
       overtaken.add(order, batch);

@@ -80,6 +80,7 @@ final class ReplayCursor extends StoreCursor {
 
   @Override
   void markOvertaken() {
+    offsets.forEach((id, offset) -> node.store().markOvertaken(id, 0, offset.batch));
     logsBefore(highestOrder).forEach(log -> log.markOvertaken(highestOrder, offset(log.id).batch));
   }
 
@@ -380,7 +381,7 @@ final class ReplayCursor extends StoreCursor {
     long next = batch.first() + batch.count();
     if (!skipIfOld(offset, stored) && next > offset.message) {
       long publishedAt = node.clock().now() - stored.age();
-      track.log.markDelivered(batch.number(), stored.order(), highestOrder);
+      node.store().markDelivered(batch, stored.order(), highestOrder);
       highestOrder = Math.max(highestOrder, stored.order());
       reportGap(track.log, offset, batch.number(), batch.first());
       if (!node.gossip().isRepeat(batch)) {

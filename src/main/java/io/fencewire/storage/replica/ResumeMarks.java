@@ -1,8 +1,12 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.common.RangeSet;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.WireException;
 import java.util.ArrayList;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The batches of one log that an application may lack, although it has had a message with some
@@ -56,5 +60,20 @@ final class ResumeMarks {
     }
     long batch = marks.remove(best).batch;
     marks.set(best, new Mark(marks.get(best).order, batch));
+  }
+
+  static void write(@Nullable ResumeMarks some, ByteWriter out) {
+    List<Mark> all = some == null ? List.of() : some.marks;
+    out.u8(all.size());
+    all.forEach(mark -> out.u64(mark.order).u64(mark.batch));
+  }
+
+  /** Null if there are no marks. */
+  static @Nullable ResumeMarks read(ByteReader in) throws WireException {
+    ResumeMarks read = new ResumeMarks();
+    for (int left = in.u8("marks"); left > 0; left--) {
+      read.add(in.u64("order"), in.u64("batch"));
+    }
+    return read.marks.isEmpty() ? null : read;
   }
 }

@@ -13,7 +13,7 @@ final class TopicIndex {
   final Map<LogId, LogIndex> logs = new LinkedHashMap<>(2);
   final List<StoreCursor> cursors = new ArrayList<>(0);
 
-  /** The highest order key of earlier runs. What their streams have delivered is not known. */
+  /** The highest order key of earlier runs. */
   long restoredOrder;
 
   private long highestOrder;

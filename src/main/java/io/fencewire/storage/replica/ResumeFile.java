@@ -1,0 +1,129 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.StateFileCodec;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.WireException;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps the {@link ResumeMarks} across restarts. After a crash the latest marks are lost, so a
+ * resume repeats what the streams still had to deliver at the last save. docs/FORMATS.md has the
+ * layout.
+ */
+public final class ResumeFile {
+  /** Its name in the directory. */
+  public static final String NAME = "resume.state";
+
+  private static final String MAGIC = "fwresume";
+  private static final long FIRST_SAVE_MILLIS = 1_000;
+  private static final long SAVE_MILLIS = 60_000;
+
+  /** A large file is saved less often. */
+  private static final int BYTES_PER_MILLI = 10;
+
+  private final LocalStore store;
+  private final GossipView gossip;
+  private final ReplicationPort port;
+  private final TaskScheduler.Task task;
+
+  /** The topics that a stream has delivered. */
+  private final Set<String> topics = new LinkedHashSet<>();
+
+  private int size;
+
+  private record Entry(
+      long pending,
+      long backfilledBefore,
+      @Nullable ResumeMarks overtaken,
+      @Nullable ResumeMarks fetched) {
+    /** For a log that came after the last save. */
+    private static final Entry UNKNOWN = new Entry(1, 0, null, null);
+  }
+
+  ResumeFile(TaskScheduler clock, LocalStore store, GossipView gossip, ReplicationPort port) {
+    this.store = store;
+    this.gossip = gossip;
+    this.port = port;
+    this.task = clock.task(() -> save(false));
+  }
+
+  /** Restores the marks of the stored logs from the file's content, if there is a file. */
+  public void open(byte @Nullable [] content) {
+    if (content == null) {
+      return;
+    }
+    try {
+      ByteReader in = StateFileCodec.open(content, MAGIC);
+      while (in.remaining() > 0) {
+        String topic = TopicMessage.decode(in);
+        Map<LogId, Entry> entries = new HashMap<>();
+        for (long left = in.u32("logs"); left > 0; left--) {
+          entries.put(
+              in.log(),
+              new Entry(
+                  in.u64("batch"), in.u64("batch"), ResumeMarks.read(in), ResumeMarks.read(in)));
+        }
+        store.logs(topic).forEach(log -> restore(log, entries.getOrDefault(log.id, Entry.UNKNOWN)));
+      }
+    } catch (WireException damaged) {
+      port.report("read " + NAME, damaged.getMessage() + "; a resume repeats more");
+      store.logs().forEach(log -> restore(log, Entry.UNKNOWN));
+    }
+  }
+
+  private void restore(LogIndex log, Entry entry) {
+    topics.add(log.topic.name);
+    log.backfilledBefore = entry.backfilledBefore;
+    log.overtaken = entry.overtaken;
+    log.fetched = entry.fetched;
+    log.markOvertaken(log.topic.restoredOrder, entry.pending);
+  }
+
+  /** A stream delivers a batch. Its first one is saved soon, since the stream may be far behind. */
+  void delivered(TopicIndex topic, boolean isFirst) {
+    if (store.hasFolder()) {
+      topics.add(topic.name);
+      task.after((isFirst ? FIRST_SAVE_MILLIS : SAVE_MILLIS) + size / BYTES_PER_MILLI);
+    }
+  }
+
+  /** Saves the final marks. */
+  public void close() {
+    if (!topics.isEmpty()) {
+      save(true);
+    }
+  }
+
+  private void save(boolean isFinal) {
+    ByteWriter out = StateFileCodec.begin(MAGIC);
+    topics.removeIf(name -> store.findTopic(name) == null);
+    for (String name : topics) {
+      List<LogIndex> logs =
+          store.logs(name).stream().filter(log -> log.highest > 0).toList();
+      logs.forEach(log -> log.pending = RangeSet.NONE);
+      store.topic(name).cursors.forEach(StoreCursor::markOvertaken);
+      gossip.markOvertaken(name);
+      TopicMessage.encode(name, out);
+      out.u32(logs.size());
+      for (LogIndex log : logs) {
+        out.log(log.id);
+        out.u64(isFinal ? log.highest + 1 : Math.min(log.pending, log.highest + 1));
+        out.u64(log.backfilledBefore);
+        ResumeMarks.write(log.overtaken, out);
+        ResumeMarks.write(log.fetched, out);
+      }
+    }
+    byte[] content = StateFileCodec.finish(out);
+    size = content.length;
+    port.saveFile(NAME, content);
+  }
+}
