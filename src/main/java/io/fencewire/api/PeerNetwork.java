@@ -331,9 +331,9 @@ public final class PeerNetwork {
 
   /**
    * Registers a topic's validator. It checks messages before they are delivered or forwarded,
-   * including this node's own. The messages of one batch are accepted or dropped together. If the
-   * validator fails, they are ignored. If it takes longer than {@code gossip.validationTimeout}, they are a
-   * gap for live subscribers, and are retried for replays, durable consumers and tables.
+   * including this node's own. A verdict concerns one message. If the validator fails, or takes
+   * longer than {@code gossip.validationTimeout}, it is retried for a while. Then the message is a
+   * gap or a dead letter.
    *
    * @return fails with an {@link IllegalStateException} if the topic already has a validator
    */
@@ -349,9 +349,9 @@ public final class PeerNetwork {
       Function<Message<T>, Future<Judgement>> validator) {
     return register(
         topic,
-        () -> new ValidatorRegistration<>(
+        () -> publisher.pauseDuring(new ValidatorRegistration<>(
                 bus, topic, codec, unreadable, given(validator, "validator"))
-            .begin());
+            .begin()));
   }
 
   /** Returns a typed topic, with a codec such as {@code Codec.json(Price.class)}. */

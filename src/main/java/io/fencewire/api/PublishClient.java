@@ -35,6 +35,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,8 @@ final class PublishClient {
   /** The longest time that a message waits to be batched. */
   private static final long BATCH_MILLIS = 20;
 
+  private static final long PAUSE_MILLIS = 2_000;
+
   private static final int OVERHEAD = 64;
 
   private static final long TIMEOUT_NANOS = ServerDirectory.ANSWER_MILLIS * 1_000_000;
@@ -66,6 +69,7 @@ final class PublishClient {
   private final Set<Future<Published>> writing = ConcurrentHashMap.newKeySet();
   private final Queue<Runnable> submitted = new ConcurrentLinkedQueue<>();
   private final AtomicLong inFlight = new AtomicLong();
+  private final AtomicInteger pauses = new AtomicInteger();
 
   // The next batch of each topic that has a write in flight.
   private final Map<String, List<PendingMessage>> waiting = new HashMap<>();
@@ -105,17 +109,29 @@ final class PublishClient {
 
   /** Waits for the copies of all that was published, also if its future is still open. */
   Future<Void> flush(AwaitCopies command) {
-    return Future.<Void>future(written -> context.runOnContext(turn -> {
-          addSubmitted();
-          waiting.forEach((topic, messages) -> {
-            if (!messages.isEmpty()) {
-              sendBatch(topic, messages);
-            }
-          });
-          // A failed publish is reported to its own caller.
-          Future.join(List.copyOf(writing)).onComplete(all -> written.complete());
-        }))
-        .compose(written -> copies.flush(command));
+    Promise<Void> written = Promise.promise();
+    submitted.add(() -> {
+      waiting.forEach((topic, messages) -> {
+        if (!messages.isEmpty()) {
+          sendBatch(topic, messages);
+        }
+      });
+      // A failed publish is reported to its own caller.
+      Future.join(List.copyOf(writing)).onComplete(all -> written.complete());
+    });
+    wake();
+    return written.future().compose(all -> copies.flush(command));
+  }
+
+  /** Holds back new messages during a registration. That may need a thread which awaits a publish, so it has a timeout. */
+  <T> Future<T> pauseDuring(Future<T> registration) {
+    Promise<Void> ended = VertxInternals.promise(context);
+    pauses.incrementAndGet();
+    ended.future().timeout(PAUSE_MILLIS, TimeUnit.MILLISECONDS).onComplete(either -> {
+      pauses.decrementAndGet();
+      addSubmitted();
+    });
+    return registration.onComplete(done -> ended.complete());
   }
 
   private void wake() {
@@ -125,8 +141,8 @@ final class PublishClient {
   }
 
   private void addSubmitted() {
-    for (Runnable add = submitted.poll(); add != null; add = submitted.poll()) {
-      add.run();
+    while (!submitted.isEmpty() && pauses.get() == 0) {
+      submitted.remove().run();
     }
   }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fencewire.Fencewire;
 import io.fencewire.LoggedWarnings;
 import io.fencewire.Node;
+import io.fencewire.bus.BusAddresses;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.MessageId;
@@ -15,6 +16,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.shareddata.Lock;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -42,6 +44,19 @@ class TopicTest {
     await(prices.publish(price));
 
     assertThat(next()).isEqualTo(price);
+  }
+
+  @Test
+  void aPublishWaitsForAValidatorThatIsBeingRegistered() {
+    String address = new BusAddresses(node.name()).validator("prices");
+    Lock slowRegistration = await(vertx.sharedData().getLocalLock(address));
+    var registered = prices.validate(message -> Future.succeededFuture(Judgement.REJECT));
+    Future<MessageId> published = prices.publish(new JsonObject());
+    await(PeerNetwork.of(vertx, node.name()).publish("other", Buffer.buffer("overtakes it")));
+    slowRegistration.release();
+    await(registered);
+
+    assertThatThrownBy(() -> await(published)).hasMessageContaining("REJECT");
   }
 
   @Test
