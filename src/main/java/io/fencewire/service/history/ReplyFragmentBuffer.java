@@ -22,6 +22,9 @@ final class ReplyFragmentBuffer {
   /** Longer than the usual timeout of one fragment. */
   static final long IDLE_MILLIS = 70_000;
 
+  /** Two of the longest frames take this long at the minimum rate. */
+  static final long SLOWEST_MILLIS = 20 * 60_000;
+
   private final Map<Key, Reply> replies = new LinkedHashMap<>();
 
   private record Key(PeerId peer, long id) {}
@@ -106,9 +109,7 @@ final class ReplyFragmentBuffer {
     replies
         .values()
         .removeIf(reply -> now - reply.usedAt
-            >= (count(reply.bytes.size()) <= FRAGMENTS_MIN
-                ? ReplyWatchdog.TIMEOUT_MAX.toMillis()
-                : IDLE_MILLIS));
+            >= (count(reply.bytes.size()) <= FRAGMENTS_MIN ? SLOWEST_MILLIS : IDLE_MILLIS));
   }
 
   int size() {

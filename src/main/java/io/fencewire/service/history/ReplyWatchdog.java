@@ -16,8 +16,7 @@ import java.util.function.LongSupplier;
 
 /** Times a sync request out, unless bytes keep arriving from its peer. */
 record ReplyWatchdog(Vertx vertx, NodeBus bus, LongSupplier millis) {
-  /** Two of the longest frames take this long at the minimum rate. */
-  static final Duration TIMEOUT_MAX = Duration.ofMinutes(20);
+  static final Duration TIMEOUT_MAX = Duration.ofMillis(ReplyFragmentBuffer.SLOWEST_MILLIS);
 
   private static final long TIMEOUT_MILLIS = 60_000;
 
