@@ -42,7 +42,7 @@ class StalledDiskTest {
 
   /** No event loop takes these monitors. A plain object is a lock that exists for I/O. */
   private static final Set<String> DISK_LOCKS =
-      Set.of("Object", "OffsetFile", "ReaderRegistry", "TableStore");
+      Set.of("Object", "LogEndStore", "OffsetFile", "ReaderRegistry", "TableStore");
 
   private final Vertx vertx = Vertx.vertx(new VertxOptions().setWorkerPoolSize(1));
   private final Path folder;

@@ -137,7 +137,8 @@ class ClusteredNodeBusTest {
     await(PeerNetwork.of(other, "judged")
         .validate("news", message -> Future.succeededFuture(Judgement.REJECT)));
 
-    assertThat(await(bus.judge(QUESTION, ANSWER_MILLIS))).isEqualTo(Judgement.REJECT);
+    assertThat(await(bus.judge(QUESTION, ANSWER_MILLIS)).judgements())
+        .containsExactly(Judgement.REJECT);
     await(cluster.leave(other));
   }
 
