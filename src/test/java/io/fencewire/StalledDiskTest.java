@@ -41,8 +41,8 @@ class StalledDiskTest {
   private static final Buffer BODY = Buffer.buffer("milk");
 
   /** No event loop takes these monitors. A plain object is a lock that exists for I/O. */
-  private static final Set<String> DISK_LOCKS =
-      Set.of("Object", "LogEndStore", "OffsetFile", "ReaderRegistry", "TableStore");
+  private static final Set<String> DISK_LOCKS = Set.of(
+      "Object", "LogEndStore", "OffsetFile", "ReaderRegistry", "SegmentRewriter", "TableStore");
 
   private final Vertx vertx = Vertx.vertx(new VertxOptions().setWorkerPoolSize(1));
   private final Path folder;
