@@ -149,6 +149,13 @@ final class GossipReceiver {
     }
 
     @Override
+    public void hasLeftHole(GossipLink link, LogState log, long now) {
+      if (!repair.isSearching(log.id())) {
+        repair.suspect(link, log.id(), RepairScheduler.PUSH_TIMEOUT_NANOS, now);
+      }
+    }
+
+    @Override
     public void isUnmuted(LogState log, long now) {
       links.stream()
           .filter(link -> !link.isPlain())

@@ -101,6 +101,9 @@ final class ValidationPipeline {
 
     /** This log is muted no longer. What was dropped meanwhile is missing. */
     void isUnmuted(LogState log, long now);
+
+    /** A batch is settled ahead of others. Their repair may have ended during its validation. */
+    void hasLeftHole(GossipLink link, LogState log, long now);
   }
 
   /** A batch has arrived; returns whether it is a duplicate. */
@@ -222,6 +225,9 @@ final class ValidationPipeline {
     LogState log = logOf(candidate, now);
     if (log == null || log.isSettled(batch.number())) {
       return; // another batch of this number was quicker
+    }
+    if (batch.number() > log.seen() + 1) {
+      arrivals.hasLeftHole(candidate.first(), log, now);
     }
     validator.count(attempt);
     if (batch.verdicts().hasFailed()) {

@@ -119,6 +119,27 @@ class VerdictsTest {
   }
 
   @Test
+  void aBatchThatIsAcceptedAfterTheRepairBeforeItHasEndedReachesASubscriber() {
+    Node sensor = world.node(MIB);
+    judgeBad(ValidationResult.FAILED);
+    Reader live = shop.subscribe(TOPIC);
+    world.run(5_000);
+    sensor.publish(TOPIC, "evicted");
+    connect(sensor, world.node(MIB));
+    for (int i = 0; i < 10; i++) {
+      sensor.publish("other", " ".repeat(120_000));
+      world.run(100);
+    }
+    connect(sensor, shop);
+    sensor.publish(TOPIC, "bad");
+    world.run(20_000);
+    judgeBad(ValidationResult.ACCEPT);
+    world.run(40_000);
+
+    assertThat(live.texts).containsExactly("bad");
+  }
+
+  @Test
   void aMixedBatchWhoseVerdictsAreLostIsAGap() throws IOException {
     judgeBad(ValidationResult.REJECT);
     connect(till, shop);
