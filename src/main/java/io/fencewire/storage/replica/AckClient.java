@@ -513,7 +513,9 @@ final class AckClient {
       LogAck ack = reply.logs().get(i);
       RangeSet asked = MessageRanges.toSet(request.logs().get(i).messages());
       PeerCopy copy = log.acknowledge(peer.id, reply.store(), ack);
-      copy.wasNamed |= request.mode() == AckMode.FSYNCED_NAMED;
+      if (request.mode() == AckMode.FSYNCED_NAMED) {
+        ledger.markNamed(log, copy);
+      }
       copy.answeredAt = clock.now();
       boolean counts = copy.isRetained || copy.wasNamed;
       boolean isReceipt = request.mode() == AckMode.RECEIVED;

@@ -126,6 +126,10 @@ public final class BacklogRegistry {
     return backlog == null || backlog.mayFetch(log, number);
   }
 
+  boolean refuses(String topic) {
+    return of(topic) != null;
+  }
+
   boolean isDeferred(LogIndex log) {
     RuleBacklog backlog = of(log.topic.name);
     return backlog != null && backlog.isDeferred(log);

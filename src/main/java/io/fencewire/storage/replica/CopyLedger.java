@@ -261,6 +261,22 @@ final class CopyLedger {
     }
   }
 
+  /** A publish has named its replicas. */
+  void name(OwnLogCopies log, List<PeerId> named) {
+    if (!named.isEmpty() && !named.equals(log.named)) {
+      log.named = named;
+      update(log);
+    }
+  }
+
+  /** A named replica has answered. If a crash lost that, any other node's copy would free a backlog. */
+  void markNamed(OwnLogCopies log, PeerCopy copy) {
+    if (!copy.wasNamed && store.backlogs().refuses(log.topic)) {
+      save.after(logs.size());
+    }
+    copy.wasNamed = true;
+  }
+
   private void update(OwnLogCopies log) {
     if (log.uncopied().isEmpty()) {
       uncopied.remove(log);

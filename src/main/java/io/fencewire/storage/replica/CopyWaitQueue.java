@@ -131,6 +131,7 @@ final class CopyWaitQueue {
         result.accept(new CopyResult("its topic is not stored", 0, 0, 0, List.of()));
         return;
       }
+      ledger.name(log, command.replicas());
       add(waiter, log, MessageRanges.toSet(List.of(messages)));
     }
     if (waiter.open.isEmpty()) {

@@ -29,6 +29,9 @@ final class OwnLogCopies {
   /** Whether a refusing rule keeps it. Once replicas were named, only their copies count then. */
   boolean isInBacklog;
 
+  /** The replicas that its last publish has named. They may not have answered yet. */
+  List<PeerId> named = List.of();
+
   /** What was published, unless it was abandoned. */
   final RangeSet tracked = new RangeSet();
 
@@ -212,10 +215,13 @@ final class OwnLogCopies {
   /** The messages without any copy. */
   RangeSet uncopied() {
     RangeSet rest = tracked.copy();
-    boolean needsNamed = isInBacklog && copies.values().stream().anyMatch(one -> one.wasNamed);
-    copies.values().stream()
-        .filter(one -> (one.isRetained && !needsNamed) || one.wasNamed)
-        .forEach(one -> rest.removeAll(one.fsynced));
+    boolean needsNamed =
+        isInBacklog && (!named.isEmpty() || copies.values().stream().anyMatch(one -> one.wasNamed));
+    copies.forEach((peer, copy) -> {
+      if (copy.wasNamed || (needsNamed ? named.contains(peer) : copy.isRetained)) {
+        rest.removeAll(copy.fsynced);
+      }
+    });
     return rest;
   }
 

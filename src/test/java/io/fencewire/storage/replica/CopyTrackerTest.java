@@ -157,6 +157,24 @@ class CopyTrackerTest {
   }
 
   @Test
+  void anotherNodesCopyFreesNoBacklogWhileTheNamedReplicaIsOffline() {
+    engine.connected(new ReplicaAddress(Fakes.peer(3), ""), true);
+    publishTo("orders", 1, 1);
+    calls.clear();
+    engine.copies().client().sawStore(Fakes.peer(3));
+    pass(2_000);
+    acknowledgeAll();
+    assertThat(engine.copies().uncopiedCount()).isZero();
+
+    LogRange order = new LogRange(new LogId(SELF, 1), 1, 1);
+    assertThat(engine
+            .copies()
+            .withoutCopy(order.log(), MessageRanges.toSet(List.of(order)))
+            .count())
+        .isOne();
+  }
+
+  @Test
   void aConfirmationWithManyHolesHasPages() {
     reconnectWithCopies(40);
     List<LogRange> odd = LongStream.range(0, 20)
