@@ -362,9 +362,24 @@ final class RuleBacklog {
     }
     expected.removeAll(upTo(store.floor(log)).minus(log.stored));
     RangeSet gone = upTo(last).minus(expected);
+    if (log.lastKnown() > last && hasEnded(log)) { // a crash has cut off what the author had sent
+      gone.addAll(upTo(log.lastKnown()).minus(expected).minus(log.listed()));
+    }
     log.refused.keySet().forEach(gone::add);
     gone.addAll(log.stored.minus(log.served(false)));
     return gone;
+  }
+
+  /** Whether its end was evicted somewhere, and its author lists a later run. */
+  private static boolean hasEnded(LogIndex log) {
+    PeerId author = log.id.author();
+    return (log.endPublishedAt != Long.MAX_VALUE
+            || log.listings.stream().anyMatch(one -> LogEndFetcher.TABLE.equals(one.table())))
+        && log.topic.logs.values().stream()
+            .filter(other ->
+                other.id.author().equals(author) && LogRunNumber.isEarlier(log.id, other.id))
+            .flatMap(other -> other.listings.stream())
+            .anyMatch(one -> one.replica().peer().equals(author));
   }
 
   private static RangeSet upTo(long last) {
