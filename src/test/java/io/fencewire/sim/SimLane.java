@@ -12,6 +12,11 @@ final class SimLane {
   private static final int HANDSHAKE_SEGMENTS = 4;
   private static final long SLOW_NANOS = 1_000_000_000L;
 
+  /** A write that takes longer arrives in parts, as on a real link. */
+  private static final long WHOLE_WRITE_NANOS = 30_000_000_000L;
+
+  private static final int TLS_RECORD_BYTES = 16 * 1024;
+
   private final SimNet net;
   private final World world;
   private final SimEnd from;
@@ -63,7 +68,13 @@ final class SimLane {
   /** Bytes set out. */
   void carry(byte[] bytes) {
     segments++;
-    if (bytes.length > 1 && world.choices().oneIn(16)) {
+    if (from.other() != null
+        && net.transmitNanos(from.host(), to().host(), bytes.length) > WHOLE_WRITE_NANOS) {
+      for (int at = 0; at < bytes.length; at += TLS_RECORD_BYTES) {
+        send(new Segment(
+            Arrays.copyOfRange(bytes, at, Math.min(bytes.length, at + TLS_RECORD_BYTES)), false));
+      }
+    } else if (bytes.length > 1 && world.choices().oneIn(16)) {
       int half = 1 + world.choices().pick(bytes.length - 1);
       send(new Segment(Arrays.copyOf(bytes, half), false));
       send(new Segment(Arrays.copyOfRange(bytes, half, bytes.length), false));

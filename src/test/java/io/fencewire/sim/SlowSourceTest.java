@@ -63,6 +63,23 @@ class SlowSourceTest {
     assertIsComplete();
   }
 
+  @ParameterizedTest
+  @CsvSource({"62, true", "300, false"})
+  void aTransferContinuesAfterAnOutage(int seconds, boolean isAwaited) {
+    ReplicaHost author = start(network.journalOptions(true));
+    publish(author, 120_000);
+    ReplicaHost reader = replayBehind(author, 20_000);
+    run(1);
+    network.net.cut(author.address, reader.address, true);
+    run(seconds);
+    network.net.cut(author.address, reader.address, false);
+    run(seconds + 100); // the dials have backed off
+
+    assertThat(gaps).isEmpty();
+    assertThat(numbers).hasSize(MESSAGES).isSorted();
+    assertThat(caughtUpWith).isEqualTo(isAwaited ? MESSAGES : 0);
+  }
+
   private ReplicaHost start(JournalOptions journal) {
     ReplicaHost host = FleetSchedule.add(network, false, journal);
     host.plan = new ReplicaApp.Plan(List.of(), List.of(), List.of());
@@ -88,7 +105,7 @@ class SlowSourceTest {
     }
   }
 
-  private void replayBehind(ReplicaHost source, int bytesPerSecond) {
+  private ReplicaHost replayBehind(ReplicaHost source, int bytesPerSecond) {
     ReplicaHost reader = start(JournalOptions.NONE);
     network.net.shape(source.address, new SimNet.Uplink(bytesPerSecond, 20 * MILLI));
     onApp(
@@ -100,6 +117,7 @@ class SlowSourceTest {
             .exceptionHandler(problem -> {})
             .caughtUpHandler(now -> caughtUpWith = numbers.size())
             .handler(message -> numbers.add(message.number())));
+    return reader;
   }
 
   private void run(long seconds) {

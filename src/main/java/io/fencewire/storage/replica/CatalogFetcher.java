@@ -273,6 +273,9 @@ final class CatalogFetcher {
       if (replica.catalog().epoch() != epoch && replica.catalog().epoch() != 0) {
         replicas.dropListings(replica, epoch);
       }
+      if (since != 0 && (replica.isDown() || !replica.catalog().isListed())) {
+        wakeCursors();
+      }
       replica.listingEnded(epoch, firstSequence, replicas.hasLinks());
       if (replica.origin() == ReplicaState.Origin.NODE && !replica.isDown()) {
         replicas.setSecondaries(replica, last.siblings());
@@ -282,6 +285,16 @@ final class CatalogFetcher {
       } else if (last.sequence() != firstSequence) {
         noticed(replica);
       }
+    }
+
+    /** The replica is back. Its unchanged logs are on no page, and cursors may have given them up. */
+    private void wakeCursors() {
+      usedTopics.stream()
+          .flatMap(topic -> store.logs(topic).stream())
+          .filter(log -> log.listings.stream()
+              .anyMatch(one ->
+                  one.replica() == replica && !one.ranges().minus(log.stored).isEmpty()))
+          .forEach(store::touch);
     }
 
     private void failed(SyncFailure failure, long sentAt) {

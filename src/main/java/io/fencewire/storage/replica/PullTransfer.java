@@ -479,7 +479,7 @@ final class PullTransfer {
     if (replica.isDown()) {
       replica.catalog().requested(); // it has something that we lack, so it is tried again
       if (!replica.score().hasDelivered(ranges.get(0).log().author())) {
-        replica.score().waste(millis + CompletenessPolicy.GRACE_MILLIS / 3, clock.now());
+        replica.score().requestFailed(sentAt, CompletenessPolicy.GRACE_MILLIS / 3, clock.now());
       }
     } else if (failure.kind() == FailureKind.READ_ERROR || !replica.isTrusted()) {
       String cause = "peer " + replica.peer() + " lists messages, but " + failure.cause();

@@ -17,6 +17,9 @@ final class ReplicaReputation {
   /** When all together have wasted this much, new identities start as suspects. */
   static final long TOTAL_WASTE_MAX = 2 * WASTE_MAX;
 
+  /** A request lasts longer only while bytes arrive, and those are progress. */
+  private static final long REQUEST_WASTE_MAX = 60_000;
+
   /** Wasted time is forgiven this many times more slowly than it passes. */
   private static final int DECAY = 10;
 
@@ -27,6 +30,7 @@ final class ReplicaReputation {
       Collections.newSetFromMap(new BoundedMap<>(AUTHORS_MAX, true));
   private long forgivenAt;
   private long suspectUntil;
+  private long failedAt;
 
   /** The score of all replicas together. */
   ReplicaReputation() {
@@ -50,6 +54,13 @@ final class ReplicaReputation {
 
   void delivered(PeerId author) {
     delivered.add(author);
+  }
+
+  /** A request has failed. Requests that were in flight together count once, with one penalty. */
+  void requestFailed(long sentAt, long penaltyMillis, long now) {
+    long waited = Math.min(REQUEST_WASTE_MAX, now - Math.max(sentAt, failedAt));
+    waste(waited + (sentAt < failedAt ? 0 : penaltyMillis), now);
+    failedAt = now;
   }
 
   void waste(long millis, long now) {

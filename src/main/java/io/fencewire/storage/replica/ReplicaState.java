@@ -196,7 +196,7 @@ final class ReplicaState {
     if (!isConnected() && (why == FailureKind.UNREACHABLE || failures > 2)) {
       lost();
     } else if (!isDown) {
-      score.waste(clock.now() - sentAt + backoff, clock.now());
+      score.requestFailed(sentAt, backoff, clock.now());
     }
   }
 
