@@ -97,7 +97,10 @@ class CompletenessPolicyTest {
 
     setTime(90_000);
     replica.listingFailed(FailureKind.TEMPORARY, 0);
-    assertThat(forCatalog(Purpose.START, replica, true, 90_000)).isEqualTo(READY);
+    assertHasNoTimeout(CATALOG, forCatalog(Purpose.START, replica, true, 90_000));
+    setTime(130_000);
+    replica.listingFailed(FailureKind.TEMPORARY, 90_000);
+    assertThat(forCatalog(Purpose.START, replica, true, 130_000)).isEqualTo(READY);
   }
 
   @Test
