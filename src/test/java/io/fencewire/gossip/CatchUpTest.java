@@ -74,10 +74,10 @@ class CatchUpTest {
     chain.world.run(1_000);
 
     chain.hub.restart();
-    chain.publish(2_452);
+    chain.publish(4_000);
     atHub.attach();
     chain.connect();
-    chain.publish(2_000);
+    chain.publish(4_000);
     chain.world.run(60_000);
 
     assertThat(chain.reader.gaps).isEmpty();

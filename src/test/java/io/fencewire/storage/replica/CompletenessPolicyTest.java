@@ -104,6 +104,18 @@ class CompletenessPolicyTest {
   }
 
   @Test
+  void anAuthorThatOffersANewRevisionIsAwaited() {
+    replica.disconnected();
+    replica.met();
+    listAndAskAgain(StoreKind.FOLDER);
+    assertThat(forCatalog(Purpose.START, replica, true, HOUR)).isEqualTo(READY);
+
+    replica.offered("2");
+
+    assertHasNoTimeout(CATALOG, forCatalog(Purpose.START, replica, true, HOUR));
+  }
+
+  @Test
   void aReplicaThatIsLostBeforeItsFirstListingIsAwaited() {
     replica.found(false);
     replica.disconnected();
