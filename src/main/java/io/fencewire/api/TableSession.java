@@ -355,7 +355,7 @@ final class TableSession<T> {
     return policy == null ? Authorizer.OPEN : policy.current();
   }
 
-  /** Drops the values that a new policy makes void. Returns whether the table has subscribed anew. */
+  /** Drops the values that a new policy makes void. Returns whether the table has resubscribed. */
   private boolean applyPolicy(Authorizer authorizer) {
     TablePolicyFilter.Result result;
     synchronized (lock) {

@@ -53,7 +53,7 @@ public final class TableServer {
     return replica.progress().cursor(name, mayList(isBound), isWithheld(), listedTraits);
   }
 
-  /** Whether the node must list the table anew. Each change is reported once. */
+  /** Whether the node must list the table again. Each change is reported once. */
   public boolean takeListingChange(boolean isBound) {
     boolean hasChanged = isServed != mayServe(isBound) || (isServed && hasDeniedPull);
     hasChanged |= isServed && listedTraits != traits();
