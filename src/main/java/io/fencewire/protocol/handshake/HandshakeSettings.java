@@ -28,7 +28,7 @@ public record HandshakeSettings(
   public static final long VERSION = 17;
 
   /** The version of the extensions that we speak. The lower one of both ends is in force. */
-  public static final int EXTENSION_VERSION = 4;
+  public static final int EXTENSION_VERSION = 5;
 
   /** A peer with an older version is treated as if it had no extensions. */
   static final int EXTENSION_VERSION_MIN = 2;
