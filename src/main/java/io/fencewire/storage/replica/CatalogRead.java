@@ -1,0 +1,212 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.SyncMessage.CatalogEntry;
+import io.fencewire.bus.message.SyncMessage.CatalogPage;
+import io.fencewire.bus.message.SyncMessage.CatalogRequest;
+import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.SendRequest;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.common.RangeSet;
+import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.storage.journal.BatchStore;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** One listing, from its first page to its last. */
+final class CatalogRead {
+  /** Logs that are known without a stored batch. Topics with a cursor may have as many again. */
+  static final int UNSTORED_LOGS_MAX = 196_608;
+
+  private static final int PAGES_MAX = 4_096;
+
+  /** What all reads of a node share. */
+  record Context(
+      TaskScheduler clock,
+      LocalStore store,
+      ReplicaSet replicas,
+      PullScheduler pulls,
+      GossipView gossip,
+      ReplicationPort port,
+      AckClient acks,
+      Set<String> usedTopics,
+      Consumer<ReplicaState> noticed) {}
+
+  private final Context node;
+  private final LocalStore store;
+  private final ReplicaState replica;
+
+  private final @Nullable TopicFilter filter;
+  private final CatalogSource.TopicPoll poll;
+  private long epoch;
+  private long since;
+  private long firstSequence = -1;
+  private long rangesMax;
+  private int pages;
+
+  CatalogRead(Context node, ReplicaState replica) {
+    this.node = node;
+    this.store = node.store;
+    this.filter = node.gossip.filter();
+    this.replica = replica;
+    epoch = replica.catalog().epoch();
+    since = replica.catalog().readBegan();
+    poll = replica
+        .source()
+        .readBegan(
+            !replica.catalog().isListed(), node.usedTopics, this::hasTable, node.clock.now());
+  }
+
+  private boolean hasTable(String name) {
+    TopicIndex topic = store.findTopic(name);
+    return topic != null && !topic.tables().isEmpty();
+  }
+
+  void start() {
+    ask(0);
+  }
+
+  private void ask(long after) {
+    long sentAt = node.clock.now();
+    CatalogRequest request = new CatalogRequest(epoch, since, after, filter);
+    node.port.send(
+        new SendRequest(
+            replica.address(), replica.store(), request, poll.topics(), poll.tableTopics()),
+        reply -> {
+          if (!replica.isActive()) {
+            replica.catalog().readAborted();
+            node.replicas.changed();
+          } else if (reply instanceof CatalogPage page && ++pages <= PAGES_MAX) {
+            take(page, sentAt);
+          } else {
+            failed(
+                reply instanceof SyncFailure failure
+                    ? failure
+                    : new SyncFailure(
+                        FailureKind.TEMPORARY, "its catalog is malformed or too long"),
+                sentAt);
+          }
+        });
+  }
+
+  private void take(CatalogPage page, long sentAt) {
+    ReplicaState primary = replica.primary();
+    if (primary != null && page.store() != replica.store()) {
+      primary.catalog().requested();
+      failed(new SyncFailure(FailureKind.TEMPORARY, "the store's JVM does not run"), sentAt);
+      return;
+    }
+    if (page.store() != replica.store() && replica.source().isPersistent()) {
+      node.replicas.retireListings(replica);
+    }
+    boolean hasRestarted = page.store() != replica.store() || page.epoch() != epoch;
+    if (page.epoch() != epoch || firstSequence < 0) {
+      since = page.epoch() == epoch ? since : 0;
+      epoch = page.epoch();
+      firstSequence = page.sequence();
+      replica.catalog().pagesBegan(since);
+    }
+    if (hasRestarted && !replica.isConnected()) {
+      node.acks.checkStore(replica.peer());
+    }
+    replica.pageArrived(page);
+    rangesMax = node.replicas.rangesMax(replica);
+    page.entries().forEach(this::take);
+    if (page.next() == 0) {
+      finish(page);
+    } else {
+      // A page must be worth its time, or an endless catalog would hold every round.
+      long ranges =
+          page.entries().stream().mapToLong(entry -> 1 + entry.ranges().size()).sum();
+      long allowed = replica.catalog().isTruncated() ? 0 : 10 * ranges;
+      replica.score().waste(Math.max(0, node.clock.now() - sentAt - allowed), node.clock.now());
+      ask(page.next());
+    }
+    node.replicas.changed();
+  }
+
+  private void take(CatalogEntry entry) {
+    TopicIndex topic = store.findTopic(entry.topic());
+    boolean isKnown = topic != null && topic.logs.containsKey(entry.log());
+    if (entry.topic().startsWith(TopicMessage.OF_NODES)
+        || (entry.ranges().isEmpty() ? !isKnown : !hasSpace(entry, isKnown))) {
+      return;
+    }
+    LogIndex log = store.log(entry.topic(), entry.log(), entry.time());
+    RangeSet ranges = new RangeSet();
+    entry.ranges().forEach(range -> ranges.add(range.from(), range.to()));
+    if (entry.table() == null) {
+      replica.logListed(log.id, ranges);
+    }
+    log.list(new LogIndex.Listing(replica, epoch, entry.table(), entry.revision(), ranges, 0));
+    log.holeTick = node.clock.tick();
+    BatchStore disk = store.disk();
+    if (disk != null
+        && store.isOwn(log)
+        && entry.table() == null
+        && !replica.source().isMemoryOnly()) {
+      disk.markReplicated(log.id, ranges.copy());
+    }
+    if (store.isOwn(log) && replica.source().isPersistent() && !replica.isOwnJvm()) {
+      node.acks.sawStore(replica.peer());
+    }
+    node.pulls.check(log);
+    store.touch(log);
+  }
+
+  private boolean hasSpace(CatalogEntry entry, boolean isKnown) {
+    boolean isUsed = node.usedTopics.contains(entry.topic());
+    int factor = isUsed ? 2 : 1;
+    if (replica.catalog().ranges() < factor * rangesMax
+        && (isKnown || store.unstoredLogs() < factor * UNSTORED_LOGS_MAX)) {
+      return true;
+    }
+    String cause = "the catalog of " + replica.peer() + " exceeds the limits of the index";
+    if (!replica.catalog().isTruncated()) {
+      replica.catalog().truncated();
+      node.port.report("read a replica's catalog", cause);
+    }
+    if (isUsed) {
+      store.topic(entry.topic()).report(cause);
+    }
+    return false;
+  }
+
+  private void finish(CatalogPage last) {
+    if (replica.catalog().epoch() != epoch && replica.catalog().epoch() != 0) {
+      node.replicas.dropListings(replica, epoch);
+    }
+    if (since != 0 && (replica.isDown() || !replica.catalog().isListed())) {
+      wakeCursors();
+    }
+    replica.listingEnded(epoch, firstSequence, node.replicas.hasLinks());
+    if (replica.origin() == ReplicaState.Origin.NODE && !replica.isDown()) {
+      node.replicas.setSecondaries(replica, last.siblings());
+    }
+    if (!replica.source().hasNotices() && replica.isConnected()) {
+      replica.catalog().requestedBy(replica.source().pollAt());
+    } else if (last.sequence() != firstSequence) {
+      node.noticed.accept(replica);
+    }
+  }
+
+  /** The replica is back. Its unchanged logs are on no page, and cursors may have given them up. */
+  private void wakeCursors() {
+    node.usedTopics.stream()
+        .flatMap(topic -> store.logs(topic).stream())
+        .filter(log -> log.listings.stream()
+            .anyMatch(one ->
+                one.replica() == replica && !one.ranges().minus(log.stored).isEmpty()))
+        .forEach(store::touch);
+  }
+
+  private void failed(SyncFailure failure, long sentAt) {
+    replica.source().readFailed(poll);
+    replica.listingFailed(failure.kind(), sentAt);
+    if (!replica.isDown() && (failure.kind() == FailureKind.READ_ERROR || replica.isSuspect())) {
+      node.port.report("read a replica's catalog", replica.peer() + ": " + failure.cause());
+    }
+    node.replicas.changed();
+  }
+}
