@@ -68,6 +68,7 @@ final class HouseRules {
       "io.fencewire.storage.journal.JournalContext",
       "io.fencewire.storage.journal.JournalWriter",
       "io.fencewire.storage.journal.SegmentSplitter",
+      "io.fencewire.storage.journal.SegmentMerger",
       "io.fencewire.storage.journal.SegmentStore",
       "io.fencewire.storage.journal.StartupReader",
       "io.fencewire.storage.journal.StateFile",

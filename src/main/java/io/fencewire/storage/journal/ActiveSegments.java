@@ -1,6 +1,5 @@
 package io.fencewire.storage.journal;
 
-import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -49,9 +48,7 @@ final class ActiveSegments {
       if (item.batch != null) {
         item.offset = segment.putBatch(item.batch, item.time, item.order);
       } else {
-        ByteWriter out = new ByteWriter(item.size());
-        SegmentSummary.encodeMetadata(item.name, item.value, out);
-        segment.put(SegmentWriter.METADATA, item.time, out.size(), body -> body.put(out.toArray()));
+        segment.putMetadata(item.name, item.value, item.time);
       }
       unsynced.add(item);
     }

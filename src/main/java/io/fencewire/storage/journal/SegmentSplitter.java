@@ -2,7 +2,6 @@ package io.fencewire.storage.journal;
 
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteReader;
-import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.WireException;
 import java.io.IOException;
@@ -144,10 +143,7 @@ final class SegmentSplitter {
           info.kind, Objects.requireNonNullElse(reader.network(), Bytes.EMPTY), source.from);
       // An empty metadata record dates it like its source. Else overlapping times would look like a
       // wrong clock.
-      ByteWriter encoded = new ByteWriter(Long.BYTES);
-      SegmentSummary.encodeMetadata("", Bytes.EMPTY, encoded);
-      part.put(
-          SegmentWriter.METADATA, source.from, encoded.size(), out -> out.put(encoded.toArray()));
+      part.putMetadata("", Bytes.EMPTY, source.from);
     }
     return part;
   }

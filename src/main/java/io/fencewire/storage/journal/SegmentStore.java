@@ -90,6 +90,7 @@ final class SegmentStore {
     eviction = new EvictionPolicy(index, retention, options);
     rewriter = new SegmentRewriter(this);
     new SegmentSplitter(this).run();
+    new SegmentMerger(this).run();
     Map<PeerId, PeerId> authors = new HashMap<>();
     for (String name : disk.names()) {
       SegmentInfo segment = SegmentInfo.of(name);

@@ -1,6 +1,7 @@
 package io.fencewire.storage.journal;
 
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import java.io.Closeable;
 import java.io.IOException;
@@ -132,6 +133,12 @@ final class SegmentWriter implements Closeable {
     body.accept(piece);
     isWritten = false;
     piece.putInt(at + 8, crc(base + at, piece, at, length));
+  }
+
+  void putMetadata(String name, Bytes value, long time) throws IOException {
+    ByteWriter encoded = new ByteWriter(Long.BYTES + name.length() + value.size());
+    SegmentSummary.encodeMetadata(name, value, encoded);
+    put(METADATA, time, encoded.size(), body -> body.put(encoded.toArray()));
   }
 
   /** Writes the records with which a segment of this kind begins. */
