@@ -132,7 +132,7 @@ final class BatchCache {
         new CachedBatch(log, batch, end, acceptedAt, holders, use, format.items(batch), retention);
     add(entry);
     log.accept(entry, acceptedAt);
-    logs.accepted(log);
+    logs.accepted(log, isSubscribed);
     return entry;
   }
 

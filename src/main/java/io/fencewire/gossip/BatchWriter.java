@@ -29,6 +29,9 @@ final class BatchWriter {
   /** More than a batch takes besides its messages, in the cache or on disk. */
   static final int BATCH_OVERHEAD_MAX = 2_048;
 
+  /** After so many new topics it forgets them all, and continues in new logs as after a restart. */
+  static final int TOPICS_MAX = 65_536;
+
   private static final int OVERHEAD = 64;
 
   private final Bytes network;
@@ -36,7 +39,8 @@ final class BatchWriter {
   private final Batch.Signer signer;
   private final boolean signs;
   private long start;
-  private final long firstTopic;
+  private long nextLog;
+  private int newTopics;
   private final Map<String, LogTail> tails = new HashMap<>();
   private long waitingBytes;
   private int waiting;
@@ -61,13 +65,13 @@ final class BatchWriter {
     this.signs = signer != null;
     this.signer = signer != null ? signer : any -> Bytes.wrap(new byte[64]);
     this.start = start;
-    this.firstTopic = random.nextLong();
+    this.nextLog = random.nextLong();
   }
 
   /** The end of one log, and the publishes queued for it. */
   private static final class LogTail {
     private LogId log;
-    private final ArrayDeque<Draft> drafts = new ArrayDeque<>();
+    private final ArrayDeque<Draft> drafts = new ArrayDeque<>(1);
     private long batches;
     private long messages;
     private long time = Long.MIN_VALUE;
@@ -170,6 +174,8 @@ final class BatchWriter {
 
   private void raiseStart(long number) {
     start = number;
+    newTopics = 0;
+    tails.values().removeIf(tail -> tail.drafts.isEmpty());
     tails.values().forEach(this::followStart);
   }
 
@@ -177,18 +183,25 @@ final class BatchWriter {
   private void followStart(LogTail tail) {
     if (LogRunNumber.of(start, tail.log.run()) != tail.log.run()
         && (tail.drafts.isEmpty() || tail.drafts.element().numbers.isEmpty())) {
-      tail.log =
-          new LogId(self, LogRunNumber.of(start, tail.log.run())); // keeps the bits of the topic
+      tail.log = newLog();
       tail.batches = 0;
       tail.messages = 0;
       tail.time = Long.MIN_VALUE;
     }
   }
 
+  private LogId newLog() {
+    return new LogId(self, LogRunNumber.of(start, nextLog++));
+  }
+
   private LogTail tail(String topic) {
     LogTail known = tails.get(topic);
     if (known == null) {
-      known = new LogTail(new LogId(self, LogRunNumber.of(start, firstTopic + tails.size())));
+      if (newTopics >= TOPICS_MAX) {
+        raiseStart(Math.min(start + 1, LogRunNumber.START_MAX));
+      }
+      newTopics++;
+      known = new LogTail(newLog());
       tails.put(topic, known);
     }
     return known;
@@ -220,7 +233,8 @@ final class BatchWriter {
   /** The next draft of this topic, if it is validated. */
   @Nullable
   Draft peek(String topic) {
-    Draft next = tail(topic).drafts.peek();
+    LogTail tail = tails.get(topic);
+    Draft next = tail == null ? null : tail.drafts.peek();
     return next != null && next.open == 0 ? next : null;
   }
 

@@ -356,7 +356,7 @@ public final class GossipVerticle extends VerticleBase {
 
   private void saveStart(long number) {
     LOG.info(
-        "{}: raised the start number from {} to {}, to match another JVM or run of this node",
+        "{}: raised the start number from {} to {}, to match another JVM or run of this node, or to forget idle topics",
         node,
         start,
         number);

@@ -11,11 +11,14 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -28,6 +31,9 @@ final class LogRegistry {
   /** How many idle logs there may be. */
   static final int IDLE_MAX = 65_536;
 
+  /** The same for the logs that this instance writes, besides those with a subscriber. */
+  static final int OWN_IDLE_MAX = 4_096;
+
   /** By author, and then in the order in which the author wrote them. */
   private static final Comparator<LogState> ORDER = Comparator.<LogState, PeerId>comparing(
           log -> log.id().author())
@@ -37,6 +43,7 @@ final class LogRegistry {
   private final Map<LogId, LogState> all = new HashMap<>();
   private final Map<String, NavigableSet<LogState>> byTopic = new HashMap<>();
   private final IdleLogQueue idle = new IdleLogQueue(IdleLogQueue.LARGEST_FIRST);
+  private final Set<LogState> ownIdle = new LinkedHashSet<>();
   private final List<LogState> emptied = new ArrayList<>();
 
   // When the last of each author's evicted logs was active.
@@ -128,15 +135,26 @@ final class LogRegistry {
   }
 
   /** The cache has got a batch of this log, and may have evicted batches of others for it. */
-  void accepted(LogState log) {
+  void accepted(LogState log, Predicate<String> isSubscribed) {
     becomesActive(log);
     emptied.stream().filter(other -> !other.isHeld()).forEach(this::becomesIdle);
+    // Two for each new one, so that the queue moves past those that stay.
+    for (int left = 2 * emptied.size(); left > 0 && ownIdle.size() > OWN_IDLE_MAX; left--) {
+      LogState oldest = ownIdle.iterator().next();
+      ownIdle.remove(oldest);
+      if (isSubscribed.test(oldest.topic())) { // a slow subscriber is still owed its end, or a gap
+        ownIdle.add(oldest);
+      } else {
+        forget(oldest);
+      }
+    }
     emptied.clear();
   }
 
   private void becomesIdle(LogState log) {
     PeerId introducer = log.introducer();
     if (introducer == null) {
+      ownIdle.add(log);
       return;
     }
     idle.add(introducer, log.id());
@@ -158,6 +176,8 @@ final class LogRegistry {
     PeerId introducer = log.introducer();
     if (introducer != null) {
       idle.remove(introducer, log.id());
+    } else {
+      ownIdle.remove(log);
     }
   }
 }

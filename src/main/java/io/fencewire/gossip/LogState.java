@@ -95,6 +95,11 @@ final class LogState {
     this.begunAt = now - first.age() * 1_000_000;
     this.activeAt = now;
     this.lowest = new Arrival(first, now);
+    if (introducer == null && first.number() > 1) { // it was forgotten while idle
+      this.settled = first.number() - 1;
+      this.dropped = settled;
+      this.behindDropped = first.first();
+    }
   }
 
   /** A log that was here before this start of the node. What is missing in it may still come. */

@@ -15,6 +15,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -42,6 +44,9 @@ final class CopyLedger {
   /** Logs of earlier runs that are remembered only for a loss that no flush has reported. */
   private static final int EVICTED_LOGS_MAX = 1_024;
 
+  /** Beyond so many logs without a stored message, the oldest are only summarized. */
+  static final int EMPTY_LOGS_MAX = 4_096;
+
   private static final int PEERS_MAX = 4_096;
 
   private final TaskScheduler clock;
@@ -52,6 +57,9 @@ final class CopyLedger {
   private final Map<LogId, OwnLogCopies> logs = new LinkedHashMap<>();
   private final Set<OwnLogCopies> uncopied = new LinkedHashSet<>();
   private final Set<OwnLogCopies> evicting = new LinkedHashSet<>();
+  private final Set<OwnLogCopies> empty = new LinkedHashSet<>();
+  private final ForgottenCopies forgotten = new ForgottenCopies();
+  private final Predicate<OwnLogCopies> isAwaited;
   private final Map<PeerId, Long> stores = new BoundedMap<>(PEERS_MAX, true);
   private final Map<PeerId, Map<OwnLogCopies, PeerCopy>> suspended = new HashMap<>();
   private final TaskScheduler.Task evictionCheck;
@@ -66,7 +74,8 @@ final class CopyLedger {
   private long lostCount;
 
   /** {@code onLoss} gets a log of which messages were evicted without a copy. */
-  CopyLedger(CursorContext node, Consumer<OwnLogCopies> onLoss) {
+  CopyLedger(CursorContext node, Consumer<OwnLogCopies> onLoss, Predicate<OwnLogCopies> isAwaited) {
+    this.isAwaited = isAwaited;
     this.clock = node.clock();
     this.store = node.store();
     this.replicas = node.replicas();
@@ -120,7 +129,12 @@ final class CopyLedger {
     OwnLogCopies log = obtain(index);
     log.tracked.add(batch.first(), batch.first() + batch.count() - 1);
     uncopied.add(log);
+    empty.remove(log);
     return log;
+  }
+
+  ForgottenCopies forgotten() {
+    return forgotten;
   }
 
   @Nullable
@@ -211,6 +225,7 @@ final class CopyLedger {
       long before = copy.fsynced.count();
       copy.confirm(reply.logs().get(i));
       if (copy.fsynced.count() < before) {
+        forgotten.doubt(peer);
         changed(log);
         evicted(log.id);
       }
@@ -244,6 +259,9 @@ final class CopyLedger {
       for (OwnLogCopies log : logs.values()) {
         PeerCopy copy = log.copies.get(peer);
         if (copy != null && copy.store != number) {
+          if (!copy.fsynced.isEmpty()) {
+            forgotten.doubt(peer);
+          }
           log.copies.remove(peer);
           changed(log);
         }
@@ -278,7 +296,7 @@ final class CopyLedger {
   }
 
   private void update(OwnLogCopies log) {
-    if (log.uncopied().isEmpty()) {
+    if (log.uncopied().isEmpty() || !log.equals(logs.get(log.id))) {
       uncopied.remove(log);
     } else {
       uncopied.add(log);
@@ -316,14 +334,32 @@ final class CopyLedger {
       log.evicted = evicted;
       if (unsafe.minus(lost).isEmpty()) {
         evicting.remove(log);
+        if (evicted.count() == log.tracked.count() && store.messages(log.id).isEmpty()) {
+          empty.add(log);
+        }
       }
       if (!lost.isEmpty()) {
         recordLoss(log, lost);
         onLoss.accept(log);
       }
     }
+    forgetOldest();
     if (!evicting.isEmpty()) {
       scheduleCheck();
+    }
+  }
+
+  private void forgetOldest() {
+    for (Iterator<OwnLogCopies> all = empty.iterator();
+        all.hasNext() && empty.size() > EMPTY_LOGS_MAX; ) {
+      OwnLogCopies log = all.next();
+      if (!isAwaited.test(log) && !evicting.contains(log)) {
+        all.remove();
+        logs.remove(log.id);
+        suspended.values().forEach(open -> open.remove(log));
+        forgotten.add(log);
+        changed(log);
+      }
     }
   }
 

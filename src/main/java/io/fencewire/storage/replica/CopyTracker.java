@@ -8,10 +8,10 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.WireException;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,16 +26,20 @@ public final class CopyTracker {
   private final CopyWaitQueue waiters;
   private final AckClient client;
   private final TaskScheduler clock;
-  private final Map<OwnLogCopies, PublishTimes> times = new HashMap<>();
+
   private long openedAtMillis;
 
   CopyTracker(PeerId self, CursorContext node) {
     this.self = self;
     this.port = node.port();
     this.clock = node.clock();
-    this.ledger = new CopyLedger(node, this::lost);
+    this.ledger = new CopyLedger(node, this::lost, this::isAwaited);
     this.waiters = new CopyWaitQueue(node, ledger, this::diagnose);
     this.client = new AckClient(node, ledger, waiters);
+  }
+
+  private boolean isAwaited(OwnLogCopies log) {
+    return waiters.awaits(log);
   }
 
   private void lost(OwnLogCopies log) {
@@ -66,9 +70,8 @@ public final class CopyTracker {
 
   void added(LogIndex log, Batch batch) {
     OwnLogCopies own = ledger.add(log, batch);
-    times
-        .computeIfAbsent(own, absent -> new PublishTimes())
-        .add(batch.first(), clock.now(), () -> firstUncopied(own));
+    own.times = Objects.requireNonNullElseGet(own.times, PublishTimes::new);
+    own.times.add(batch.first(), clock.now(), () -> firstUncopied(own));
     client.written(own);
   }
 
@@ -109,8 +112,21 @@ public final class CopyTracker {
         command.replicas().forEach(id -> client.probe(id, command.topic()));
       }
     }
-    waiters.await(command, result);
+    long doubtful = command.messages() == null ? ledger.forgotten().takeDoubtful(command) : 0;
+    waiters.await(
+        command, doubtful == 0 ? result : rest -> result.accept(withDoubtful(rest, doubtful)));
     client.wake();
+  }
+
+  private static CopyResult withDoubtful(CopyResult rest, long count) {
+    String problem =
+        "up to " + count + " messages on idle topics were evicted here, and may lack copies";
+    return new CopyResult(
+        rest.problem().isEmpty() ? problem : rest.problem() + "; " + problem,
+        0,
+        rest.missing() + count,
+        rest.abandoned() + count,
+        List.of());
   }
 
   /** The application has deleted a topic, so it wants no copies of it. */
@@ -166,7 +182,7 @@ public final class CopyTracker {
     for (OwnLogCopies log : ledger.uncopiedLogs()) {
       long number = firstUncopied(log);
       if (number != RangeSet.NONE) {
-        PublishTimes known = times.get(log);
+        PublishTimes known = log.times;
         oldest = Math.min(oldest, known == null ? openedAtMillis : known.timeOf(number));
       }
     }

@@ -215,6 +215,10 @@ final class CopyWaitQueue {
     });
   }
 
+  boolean awaits(OwnLogCopies log) {
+    return demands.containsKey(log);
+  }
+
   private Set<Waiter> waitersOf(OwnLogCopies log) {
     return demands.getOrDefault(log, Map.of()).values().stream()
         .flatMap(demand -> demand.parts.stream())

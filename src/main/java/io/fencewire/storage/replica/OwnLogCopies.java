@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One log of this node, and what other nodes have acknowledged of it. All numbers are messages. */
 final class OwnLogCopies {
@@ -25,6 +26,10 @@ final class OwnLogCopies {
   final LogId id;
   final String topic;
   long lastBatch;
+
+  /** Null for a log of an earlier run. */
+  @Nullable
+  PublishTimes times;
 
   /** Whether a refusing rule keeps it. Once replicas were named, only their copies count then. */
   boolean isInBacklog;

@@ -229,6 +229,35 @@ class CopyTrackerTest {
     assertThat(engine.copies().lostCount()).isEqualTo(lost);
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, 0", "false, 1"})
+  void aForgottenLogFailsAFlushOnlyIfItHadNoCopy(boolean hasCopy, long abandoned) {
+    engine.connected(ADDRESS, true);
+    for (int log = 0; log <= CopyLedger.EMPTY_LOGS_MAX; log++) {
+      publishTo("t" + log, log, 2);
+    }
+    if (hasCopy) {
+      await(null);
+      acknowledgeAll();
+    }
+    for (int log = 0; log <= CopyLedger.EMPTY_LOGS_MAX; log++) {
+      engine.store().evict(new LogId(SELF, log), 2);
+    }
+    pass(6_000);
+    pass(6_000);
+    assertThat(engine.copies().unreceived().size())
+        .isEqualTo(hasCopy ? 0 : CopyLedger.EMPTY_LOGS_MAX);
+
+    results.clear();
+    for (String topic : List.of("unused", "t0", "t0")) {
+      engine
+          .copies()
+          .await(new AwaitCopies(null, topic, 1, List.of(HUB), 20_000, true), results::add);
+    }
+    assertThat(results).extracting(CopyResult::abandoned).containsExactly(0L, abandoned, 0L);
+    assertThat(results.get(1).problem().isEmpty()).isEqualTo(hasCopy);
+  }
+
   private void reconnectWithCopies(int count) {
     engine.connected(ADDRESS, true);
     LongStream.rangeClosed(1, count).forEach(number -> publishTo("orders", 1, number));
