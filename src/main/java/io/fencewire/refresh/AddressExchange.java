@@ -96,7 +96,7 @@ final class AddressExchange {
   /** Addresses at random, of LIVE peers and of those we have reached lately. */
   private List<ListenAddress> addressesFor(Peer asker, long now) {
     Set<ListenAddress> told = new LinkedHashSet<>();
-    peers.live().stream().filter(peer -> !peer.isEdge()).forEach(peer -> told.add(peer.address()));
+    peers.fullNodes().forEach(peer -> told.add(peer.address()));
     told.addAll(book.fresh(now));
     told.removeIf(address -> !rules.mayTell(address, asker));
     return RandomSample.draw(told, ANSWER_MAX, random);

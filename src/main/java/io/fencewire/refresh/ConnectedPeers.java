@@ -35,6 +35,7 @@ final class ConnectedPeers {
   private Map<ConnectionToken, Peer> previous = Map.of();
   private Map<PeerId, Integer> connectionCounts = Map.of();
   private List<Peer> live = List.of();
+  private List<Peer> fullNodes = List.of();
   private Set<ListenAddress> claimed = Set.of();
   private int dialled;
   private boolean isEdge;
@@ -108,6 +109,7 @@ final class ConnectedPeers {
     dialled = dialledIds.size();
     claimed = claims;
     live = List.copyOf(liveById.values());
+    fullNodes = live.stream().filter(peer -> !peer.isEdge()).toList();
   }
 
   /** We dialled this address, and this peer has authenticated there. */
@@ -137,7 +139,12 @@ final class ConnectedPeers {
 
   /** Whether a LIVE peer carries every topic. */
   boolean hasFullNode() {
-    return live.stream().anyMatch(peer -> !peer.isEdge());
+    return !fullNodes.isEmpty();
+  }
+
+  /** The LIVE peers that carry every topic. */
+  List<Peer> fullNodes() {
+    return fullNodes;
   }
 
   /** Whether this is an edge node. */

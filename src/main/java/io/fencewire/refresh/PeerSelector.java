@@ -659,6 +659,10 @@ final class PeerSelector {
     return book;
   }
 
+  int peerCount() {
+    return peers.size();
+  }
+
   /** How many dials are in flight. */
   int dialing() {
     return dials.size();

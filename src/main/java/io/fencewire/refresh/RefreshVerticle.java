@@ -54,6 +54,9 @@ public final class RefreshVerticle extends VerticleBase {
   /** The delay from an event to the next tick, so that events close together share one. */
   private static final long SOON_NANOS = 20_000_000L;
 
+  /** A tick lists all connections. So with many, more events share one. */
+  private static final long SOON_NANOS_PER_PEER = 500_000L;
+
   private static final long DISCOVERY_NANOS = 30_000_000_000L;
   private static final String TICK = "tick";
 
@@ -231,8 +234,9 @@ public final class RefreshVerticle extends VerticleBase {
     long period = Math.min(most, options.interval().toNanos() / 4);
     long jittered = period * 3 / 4 + random.nextLong(period / 2 + 1);
     long now = nanoTime.getAsLong();
+    long soon = Math.max(SOON_NANOS, SOON_NANOS_PER_PEER * selector.peerCount());
     nextTick = next;
-    timers.arm(TICK, now + (next == NextTick.SOON ? SOON_NANOS : jittered), this::tick);
+    timers.arm(TICK, now + (next == NextTick.SOON ? soon : jittered), this::tick);
   }
 
   private void stopTicks() {

@@ -27,6 +27,10 @@ final class ConnectionTable {
   private final Set<ServerConnection> all = new LinkedHashSet<>();
   private final Map<ConnectionToken, ServerConnection> byToken = new HashMap<>();
   private final Map<PeerId, ServerConnection> byPeer = new HashMap<>();
+  // Subsets of all, so that no event of a hub scans its inbound peers.
+  private final Set<ServerConnection> withoutToken = new LinkedHashSet<>();
+  private final Set<ServerConnection> outbound = new LinkedHashSet<>();
+  private int inbound;
   private long sequence;
   private long begun;
 
@@ -69,6 +73,10 @@ final class ConnectionTable {
   /** A connection begins. */
   void add(ServerConnection connection) {
     all.add(connection);
+    withoutToken.add(connection);
+    if (connection.direction() == Direction.OUTBOUND) {
+      outbound.add(connection);
+    }
     connection.begun(++begun);
   }
 
@@ -80,19 +88,27 @@ final class ConnectionTable {
   /** A connection has got its token and takes its peer's slot. */
   void hold(ServerConnection connection) {
     byToken.put(connection.token(), connection);
-    byPeer.put(connection.facts().peer(), connection);
+    withoutToken.remove(connection);
+    inbound +=
+        inboundCount(connection) - inboundCount(byPeer.put(connection.facts().peer(), connection));
+  }
+
+  private static int inboundCount(@Nullable ServerConnection connection) {
+    return connection != null && connection.direction() == Direction.INBOUND ? 1 : 0;
   }
 
   /** A connection gives its peer's slot back; its token is still known while it is CLOSING. */
   void release(ServerConnection connection) {
-    if (connection.hasToken()) {
-      byPeer.remove(connection.facts().peer(), connection);
+    if (connection.hasToken() && byPeer.remove(connection.facts().peer(), connection)) {
+      inbound -= inboundCount(connection);
     }
   }
 
   /** A connection is CLOSED. */
   void remove(ServerConnection connection) {
     all.remove(connection);
+    withoutToken.remove(connection);
+    outbound.remove(connection);
     release(connection);
     if (connection.hasToken()) {
       byToken.remove(connection.token(), connection);
@@ -106,8 +122,7 @@ final class ConnectionTable {
 
   /** How many of those are inbound. */
   int inbound() {
-    return (int)
-        byPeer.values().stream().filter(c -> c.direction() == Direction.INBOUND).count();
+    return inbound;
   }
 
   /** How many of those we have dialled. */
@@ -122,14 +137,14 @@ final class ConnectionTable {
 
   /** The inbound ones that have not proven who they are, or wait for an older one's probe. */
   List<ServerConnection> listPending() {
-    return all.stream()
+    return withoutToken.stream()
         .filter(c -> c.is(ConnectionState.HANDSHAKING) && c.direction() == Direction.INBOUND)
         .toList();
   }
 
   /** How many outbound ones are not yet PREPARING. */
   int dialing() {
-    return (int) all.stream()
+    return (int) withoutToken.stream()
         .filter(c -> c.state().compareTo(ConnectionState.HANDSHAKING) <= 0)
         .filter(c -> c.direction() == Direction.OUTBOUND)
         .count();
@@ -142,8 +157,8 @@ final class ConnectionTable {
    */
   @Nullable
   ServerConnection to(ListenAddress address) {
-    return all.stream()
-        .filter(c -> c.direction() == Direction.OUTBOUND && address.equals(c.remote()))
+    return outbound.stream()
+        .filter(c -> address.equals(c.remote()))
         .filter(c -> c.state().compareTo(ConnectionState.CLOSING) < 0)
         .findFirst()
         .orElse(null);
@@ -152,6 +167,11 @@ final class ConnectionTable {
   /** All that are PREPARING or LIVE. */
   List<ServerConnection> listHeld() {
     return new ArrayList<>(byPeer.values());
+  }
+
+  /** All that have not reached PREPARING. */
+  List<ServerConnection> listWithoutToken() {
+    return new ArrayList<>(withoutToken);
   }
 
   /** All that are LIVE. */

@@ -76,7 +76,7 @@ record DuplicateConnectionResolver(
    * the waiting connection. So that one waits no longer than the peer's probe timeout.
    */
   private @Nullable ServerConnection strongerDial(ServerConnection newer, long now) {
-    return table.list().stream()
+    return table.listWithoutToken().stream()
         .filter(one -> one.is(ConnectionState.HANDSHAKING) && !one.handshake().isComplete())
         .filter(one -> onDemand
             ? isOurDial(one, newer)
@@ -175,7 +175,7 @@ record DuplicateConnectionResolver(
     }
     if (connection.remote().isThrough()) {
       PeerId peer = connection.handshake().proven().peer();
-      table.list().stream()
+      table.listWithoutToken().stream()
           .filter(dial -> peer.equals(dial.expected()) && !dial.isProven())
           .toList()
           .forEach(dial -> cancel(dial, now));

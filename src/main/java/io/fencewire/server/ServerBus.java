@@ -239,7 +239,8 @@ final class ServerBus implements ServerPort {
   @Override
   public void promoted(ServerConnection connection) {
     log.connected(connection);
-    if (versionStats.isOutdated(server.table().listLive())) {
+    if (connection.facts().traits().version() > options.profile().version()
+        && versionStats.isOutdated(server.table().listLive())) {
       log.outdated(options.profile().version());
     }
     flight.note(connection, new FlightEvent.Connected());
