@@ -101,9 +101,13 @@ final class OnDemandServers implements ReachVerticle.Guests, Deployable {
   }
 
   private static RelayCircuit circuit(PeerStream stream) {
-    return new RelayCircuit(stream, stream, () -> {
-      stream.resume(); // discards further data
-      var unused = stream.end(); // fails only if the stream is already closed
-    });
+    return new RelayCircuit(
+        stream,
+        stream,
+        () -> {
+          stream.resume(); // discards further data
+          var unused = stream.end(); // fails only if the stream is already closed
+        },
+        () -> stream.reset(RETRY));
   }
 }

@@ -9,6 +9,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -84,6 +85,11 @@ final class AdmissionControl {
     authenticated.add(remote, now);
   }
 
+  /** An attempt has ended in our queue. That is no fault of its address. */
+  void refund(ServerConnection queued) {
+    attempts.giveBack(queued.remote(), queued.openedAt());
+  }
+
   /** The handshake to close when another one starts, or null if there is capacity. */
   @Nullable
   ServerConnection displaced() {
@@ -91,10 +97,15 @@ final class AdmissionControl {
       return null;
     }
     Map<PeerEvictionPolicy.Slot, ServerConnection> inFlight = new HashMap<>();
-    table
-        .listPending()
-        .forEach(one ->
-            inFlight.put(one.slot(one.isProven() && !one.membership().owesPolicy(), 0), one));
+    List<ServerConnection> pending = table.listPending();
+    boolean hasQueue = pending.stream().anyMatch(one -> one.socket().isQueued());
+    for (ServerConnection one : pending) {
+      // A queued one has cost no CPU time yet.
+      boolean isSpared = hasQueue
+          ? !one.socket().isQueued()
+          : one.isProven() && !one.membership().owesPolicy();
+      inFlight.put(one.slot(isSpared, 0), one);
+    }
     return inFlight.get(PeerEvictionPolicy.forHandshake(inFlight.keySet()));
   }
 

@@ -64,7 +64,7 @@ final class HandshakeDriver {
     boolean dialled = connection.direction() == Direction.OUTBOUND;
     ServerConnection displaced = dialled ? null : admission.displaced();
     if (displaced != null) {
-      closer.close(displaced, CloseReason.PENDING_FULL, "displaced by newer handshakes", now);
+      shed(displaced, "displaced by newer handshakes", now);
     }
     connection.deadlines().clear(TimeoutKind.DIAL);
     connection.become(ConnectionState.HANDSHAKING, "socket open");
@@ -74,6 +74,21 @@ final class HandshakeDriver {
         .present(dialled && admission.hasEnoughPeers() ? modest : settings)
         .begin(dialled, random));
     write(connection, connection.handshake().opening());
+  }
+
+  /** A handshake that has waited for half of its timeout would not end in time, so it is not begun. */
+  boolean dequeued(ServerConnection connection, long now) {
+    if (now - connection.openedAt() > timeoutNanos(connection, connection.openedAt()) / 2) {
+      shed(connection, "the handshake threads are busy", now);
+    }
+    return connection.is(ConnectionState.HANDSHAKING);
+  }
+
+  private void shed(ServerConnection connection, String why, long now) {
+    if (connection.socket().isQueued()) {
+      admission.refund(connection);
+    }
+    closer.close(connection, CloseReason.PENDING_FULL, why, now);
   }
 
   /**

@@ -286,6 +286,11 @@ final class PeerServer {
     turn(now, () -> handshakes.begin(connection, now));
   }
 
+  /** A queued handshake has its turn. Returns whether it goes on. */
+  boolean dequeued(ServerConnection connection, long now) {
+    return turn(now, () -> handshakes.dequeued(connection, now));
+  }
+
   /** Bytes have arrived. */
   void received(ServerConnection connection, byte[] bytes, long now) {
     if (!connection.is(ConnectionState.CLOSED)) {

@@ -282,6 +282,11 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
   }
 
   @Override
+  public boolean dequeued(ServerConnection connection) {
+    return server().dequeued(connection, now());
+  }
+
+  @Override
   public void received(ServerConnection connection, byte[] bytes) {
     server().received(connection, bytes, now());
   }

@@ -4,6 +4,7 @@ import io.fencewire.bus.TimerSet;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.PeerId;
+import io.fencewire.server.net.HandshakeGate;
 import io.fencewire.server.net.PortListener;
 import io.fencewire.server.net.TlsLayer;
 import io.netty.buffer.ByteBuf;
@@ -44,6 +45,7 @@ final class PeerSocket implements SocketPort {
   private final Consumer<PeerSocket> gone;
   private @Nullable NetSocket socket;
   private @Nullable TlsLayer tls;
+  private @Nullable HandshakeGate gate;
   private @Nullable ServerConnection connection;
   private @Nullable Throwable failure;
   private boolean ended;
@@ -68,6 +70,15 @@ final class PeerSocket implements SocketPort {
   /** The socket is there; its bytes go to the connection, if it is given to one in this turn. */
   void carry(NetSocket open) {
     carry(open, tlsFactory == null ? null : tlsFactory.responder());
+    if (tlsFactory != null) {
+      gate =
+          HandshakeGate.addTo(open, tlsFactory.workers(), () -> !ended && events.dequeued(owner()));
+    }
+  }
+
+  @Override
+  public boolean isQueued() {
+    return gate != null && gate.isWaiting();
   }
 
   /** Opens the socket by a dial. */

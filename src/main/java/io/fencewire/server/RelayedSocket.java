@@ -7,6 +7,7 @@ import io.fencewire.server.net.HandshakeWorkers;
 import io.fencewire.server.net.TlsPipe;
 import io.vertx.core.Context;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -24,6 +25,10 @@ final class RelayedSocket implements SocketPort, TlsPipe.Listener {
   private final RelayCircuit circuit;
   private final Consumer<RelayedSocket> onClosed;
   private final TlsPipe tls;
+  private final HandshakeWorkers workers;
+  private final Runnable start = this::dequeued;
+  private final List<Buffer> queued = new ArrayList<>();
+  private boolean hasStarted;
   private @Nullable ServerConnection connection;
   private @Nullable Throwable failure;
   private boolean ended;
@@ -47,6 +52,8 @@ final class RelayedSocket implements SocketPort, TlsPipe.Listener {
     this.context = context;
     this.circuit = circuit;
     this.onClosed = onClosed;
+    this.workers = workers;
+    this.hasStarted = engine.getUseClientMode();
     this.tls = new TlsPipe(engine, workers, this);
   }
 
@@ -54,8 +61,33 @@ final class RelayedSocket implements SocketPort, TlsPipe.Listener {
   void begin() {
     circuit.from().exceptionHandler(problem -> runIfOpen(() -> end(problem)));
     circuit.from().endHandler(end -> runIfOpen(() -> end(null)));
-    circuit.from().handler(bytes -> runIfOpen(() -> tls.received(bytes)));
+    circuit.from().handler(bytes -> runIfOpen(() -> received(bytes)));
     tls.begin();
+  }
+
+  private void received(Buffer bytes) {
+    if (hasStarted || workers.isFree()) {
+      hasStarted = true;
+      tls.received(bytes);
+    } else {
+      queued.add(bytes);
+      pause();
+      workers.whenFree(start);
+    }
+  }
+
+  private void dequeued() {
+    if (events.dequeued(Objects.requireNonNull(connection))) {
+      hasStarted = true;
+      queued.forEach(tls::received);
+      queued.clear();
+      resume();
+    }
+  }
+
+  @Override
+  public boolean isQueued() {
+    return !queued.isEmpty();
   }
 
   /** Reports that a dialled socket is open. */
@@ -75,6 +107,7 @@ final class RelayedSocket implements SocketPort, TlsPipe.Listener {
 
   private void end(@Nullable Throwable problem) {
     ended = true;
+    workers.cancel(start);
     onClosed.accept(this);
     circuit.cut().run();
     if (connection != null) {
@@ -137,8 +170,9 @@ final class RelayedSocket implements SocketPort, TlsPipe.Listener {
   public void close() {
     if (!ended) {
       ended = true;
+      workers.cancel(start);
       onClosed.accept(this);
-      circuit.cut().run();
+      (hasStarted ? circuit.cut() : circuit.refuse()).run();
     }
   }
 

@@ -25,4 +25,9 @@ interface SocketEvents {
 
   /** The connection's timer has fired. */
   void wake(ServerConnection connection);
+
+  /** A queued handshake has its turn. Returns false if it is too late; then it is closed. */
+  default boolean dequeued(ServerConnection connection) {
+    return true;
+  }
 }

@@ -52,6 +52,11 @@ interface SocketPort {
    */
   void arm(long atNanos);
 
+  /** Whether its handshake waits for the handshake threads, and has cost nothing yet. */
+  default boolean isQueued() {
+    return false;
+  }
+
   /** Cancels the connection's timer. */
   void disarm();
 }

@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.RawPeer;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.BusRecord;
-import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.bus.message.ServerAnswer.ServerStats;
 import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.NodeType;
+import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Transport;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.TlsIdentity;
@@ -32,8 +32,11 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.ToLongFunction;
 import javax.net.ssl.SSLEngine;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -60,19 +63,78 @@ class HandshakeQueueTest {
   }
 
   @Test
-  void whoFindsNoRoomForItsTlsIsRefusedAndTheOthersGoOn() throws Exception {
+  void aNewHandshakeDisplacesAQueuedOneAndNoneThatHasBegun() throws Exception {
+    int slots = HandshakeWorkers.BUSY_STEPS + 40;
     byte[] hello = clientHello();
-    crowd(Transport.TLS, hello);
+    start(options(Transport.TLS)
+        .withAdmission(new ServerOptions.AdmissionLimits(slots, 10, Duration.ofSeconds(10))));
+    for (int i = 1; i <= slots; i++) {
+      say(hello);
+      awaitFigure(stats -> stats.gauges().getOrDefault("pending", 0L), i);
+    }
+    say(hello);
+    awaitRefused(1);
+    release.countDown();
 
-    ListenAddress elsewhere = new ListenAddress("127.0.0.2", server.listening().port());
-    long deadline = System.nanoTime() + 5_000_000_000L;
-    ConnectAnswer dialled =
-        await(ask(new ServerCommand.Connect(elsewhere, deadline), ConnectAnswer.class));
-    assertThat(dialled.refusal()).isEqualTo(CloseReason.PENDING_FULL);
-    assertThat(dialled.detail()).isEqualTo("the handshake queue is full; its limit is 128 steps");
-    awaitRefused(2);
+    List<Integer> answers = new ArrayList<>();
+    for (Socket socket : sockets) {
+      answers.add(socket.getInputStream().read());
+    }
+    assertThat(answers.get(0)).as("the oldest").isEqualTo(HANDSHAKE);
+    assertThat(answers).filteredOn(first -> first == HANDSHAKE).hasSize(slots);
+  }
 
-    allButOneAreAnswered(HANDSHAKE, hello);
+  @Test
+  void aHandshakeThatHasWaitedForHalfOfItsTimeoutIsNotBegun() {
+    ToyNetwork network = new ToyNetwork();
+    ToyServer hub = new ToyServer(network, 1);
+    ServerConnection connection = Objects.requireNonNull(hub.server()
+        .accepted(new QueuedSocket(), new ListenAddress("127.0.0.1", 1), network.now()));
+
+    assertThat(hub.server().dequeued(connection, network.now() + 1_400_000_000L))
+        .isTrue();
+    assertThat(hub.server().dequeued(connection, network.now() + 1_600_000_000L))
+        .isFalse();
+    assertThat(connection.ending().reason()).isEqualTo(CloseReason.PENDING_FULL);
+  }
+
+  private static final class QueuedSocket implements SocketPort {
+    @Override
+    public boolean isQueued() {
+      return true;
+    }
+
+    @Override
+    public void ownedBy(ServerConnection connection) {}
+
+    @Override
+    public void write(List<byte[]> frames) {}
+
+    @Override
+    public void pause() {}
+
+    @Override
+    public void resume() {}
+
+    @Override
+    public void close() {}
+
+    @Override
+    public @Nullable PeerId channelPeer() {
+      return null;
+    }
+
+    @Override
+    public void arm(long atNanos) {}
+
+    @Override
+    public void disarm() {}
+  }
+
+  private void start(ServerOptions options) throws InterruptedException {
+    server = new PeerServerVerticle("node", options, RawPeer.identity(1));
+    await(vertx.deployVerticle(server));
+    occupyTheThreads();
   }
 
   @Test
@@ -91,9 +153,7 @@ class HandshakeQueueTest {
 
   /** As many peers as there is room for say something, and one more. */
   private void crowd(Transport transport, byte[] hello) throws Exception {
-    server = new PeerServerVerticle("node", options(transport), RawPeer.identity(1));
-    await(vertx.deployVerticle(server));
-    occupyTheThreads();
+    start(options(transport));
     for (int i = 0; i <= HandshakeWorkers.STEPS_MAX; i++) {
       say(hello);
     }
@@ -142,13 +202,16 @@ class HandshakeQueueTest {
   }
 
   private void awaitRefused(long expected) {
+    awaitFigure(stats -> stats.counters().getOrDefault("closes.pending_full", 0L), expected);
+  }
+
+  private void awaitFigure(ToLongFunction<ServerStats> figure, long expected) {
     long end = System.nanoTime() + 20_000_000_000L;
-    long refused = -1;
-    while (refused != expected && System.nanoTime() - end < 0) {
-      ServerStats stats = await(ask(new ServerCommand.AskStats(), ServerStats.class));
-      refused = stats.counters().getOrDefault("closes.pending_full", 0L);
+    long actual = -1;
+    while (actual != expected && System.nanoTime() - end < 0) {
+      actual = figure.applyAsLong(await(ask(new ServerCommand.AskStats(), ServerStats.class)));
     }
-    assertThat(refused).isEqualTo(expected);
+    assertThat(actual).isEqualTo(expected);
   }
 
   private <T extends BusRecord> Future<T> ask(ServerCommand command, Class<T> type) {

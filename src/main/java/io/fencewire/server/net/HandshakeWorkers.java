@@ -4,7 +4,9 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.WorkerExecutor;
 import java.util.ArrayDeque;
+import java.util.LinkedHashSet;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
@@ -34,12 +36,16 @@ public final class HandshakeWorkers implements Executor {
   /** Few, so that handshakes never take all processors away from connected peers. */
   public static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
+  /** With so many steps, new inbound handshakes wait. So those that have begun end in time. */
+  public static final int BUSY_STEPS = Math.min(STEPS_MAX / 4, 8 * THREADS);
+
   private static final Logger LOG = LoggerFactory.getLogger(HandshakeWorkers.class);
 
   private final Context context;
   private final WorkerExecutor threads;
   private final AtomicInteger steps = new AtomicInteger();
   private final Queue<Runnable> waiting = new ArrayDeque<>();
+  private final Set<Runnable> newcomers = new LinkedHashSet<>();
   private int begun;
 
   /** For the server that runs on this context. */
@@ -78,6 +84,29 @@ public final class HandshakeWorkers implements Executor {
     });
   }
 
+  /** Whether an inbound handshake may start now. */
+  public boolean isFree() {
+    return newcomers.isEmpty() && steps.get() < BUSY_STEPS;
+  }
+
+  /** Queues the start of an inbound handshake, while this is not {@link #isFree}. */
+  public void whenFree(Runnable start) {
+    newcomers.add(start);
+  }
+
+  /** Removes a start from the queue. */
+  public void cancel(Runnable start) {
+    newcomers.remove(start);
+  }
+
+  private void startNewcomers() {
+    while (!newcomers.isEmpty() && steps.get() < BUSY_STEPS) {
+      Runnable next = newcomers.iterator().next();
+      newcomers.remove(next);
+      next.run();
+    }
+  }
+
   private void beginSome() {
     boolean first = begun == 0;
     for (Runnable step = next(); step != null; step = next()) {
@@ -113,7 +142,11 @@ public final class HandshakeWorkers implements Executor {
   }
 
   private <T> Future<T> begin(Callable<T> step) {
-    return threads.executeBlocking(step, false).onComplete(done -> steps.decrementAndGet());
+    return threads.executeBlocking(step, false).onComplete(done -> {
+      if (steps.decrementAndGet() == BUSY_STEPS - 1) {
+        context.runOnContext(turn -> startNewcomers());
+      }
+    });
   }
 
   private static RejectedExecutionException full() {

@@ -96,6 +96,9 @@ public final class ReachVerticle extends VerticleBase {
 
   /** The servers for on-demand connections, which exist only to carry requests. */
   public interface Guests {
+    /** The reset code of a stream that is refused for lack of capacity. */
+    long RETRY = RelayService.FULL;
+
     /** Accepts a relayed connection on this stream. */
     void accept(PeerStream stream);
 

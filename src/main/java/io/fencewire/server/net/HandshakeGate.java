@@ -1,0 +1,82 @@
+package io.fencewire.server.net;
+
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.util.ReferenceCountUtil;
+import io.vertx.core.net.NetSocket;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Holds the first bytes of an inbound socket until the handshake threads have time for it. */
+public final class HandshakeGate extends ChannelInboundHandlerAdapter {
+  private final HandshakeWorkers workers;
+  private final BooleanSupplier mayStart;
+  private final Queue<Object> held = new ArrayDeque<>();
+  private @Nullable Runnable start;
+
+  private HandshakeGate(HandshakeWorkers workers, BooleanSupplier mayStart) {
+    this.workers = workers;
+    this.mayStart = mayStart;
+  }
+
+  /**
+   * Adds a gate just before TLS.
+   *
+   * @param mayStart is asked after a wait. If it says no, it has closed the socket
+   */
+  public static HandshakeGate addTo(
+      NetSocket socket, HandshakeWorkers workers, BooleanSupplier mayStart) {
+    HandshakeGate gate = new HandshakeGate(workers, mayStart);
+    NettyChannels.context(socket).pipeline().addBefore("tls", "gate", gate);
+    return gate;
+  }
+
+  /** Whether it holds bytes. */
+  public boolean isWaiting() {
+    return !held.isEmpty();
+  }
+
+  @Override
+  public void channelRead(ChannelHandlerContext context, Object bytes) {
+    held.add(bytes);
+    if (start != null) {
+      return;
+    }
+    if (workers.isFree()) {
+      open(context);
+    } else {
+      context.channel().config().setAutoRead(false);
+      start = () -> {
+        if (mayStart.getAsBoolean()) {
+          context.channel().config().setAutoRead(true);
+          open(context);
+        }
+      };
+      workers.whenFree(start);
+    }
+  }
+
+  /** TLS would ask for more input. */
+  @Override
+  public void channelReadComplete(ChannelHandlerContext context) {}
+
+  private void open(ChannelHandlerContext context) {
+    while (!held.isEmpty()) {
+      context.fireChannelRead(held.remove());
+    }
+    if (!context.isRemoved()) {
+      context.pipeline().remove(this);
+    }
+  }
+
+  @Override
+  public void handlerRemoved(ChannelHandlerContext context) {
+    if (start != null) {
+      workers.cancel(start);
+    }
+    held.forEach(ReferenceCountUtil::release);
+    held.clear();
+  }
+}
