@@ -93,6 +93,13 @@ final class OnDemandServers implements ReachVerticle.Guests, Deployable {
   }
 
   @Override
+  public Future<Boolean> release(PeerId peer, PeerId relay) {
+    return servers.containsKey(Purpose.RELAYED)
+        ? with(Purpose.RELAYED, server -> server.release(peer, relay))
+        : Future.succeededFuture(false);
+  }
+
+  @Override
   public List<ServerId> servers() {
     return servers.values().stream()
         .filter(Future::succeeded)

@@ -156,7 +156,9 @@ public record NodeOptions(
         new ReachOptions(
             all.get(OptionKeys.DISCOVERY_SCOPE),
             all.get(OptionKeys.RELAY_RATE_LIMIT),
-            all.get(OptionKeys.DISCOVERY_ADVERTISE)),
+            all.get(OptionKeys.DISCOVERY_ADVERTISE),
+            all.get(OptionKeys.RELAY_MAX_CIRCUITS),
+            all.get(OptionKeys.RELAY_MAX_CIRCUITS_PER_PEER)),
         journal(all),
         all.get(OptionKeys.WORK_DRAIN),
         NetworkKeys.member(all));
@@ -196,6 +198,8 @@ public record NodeOptions(
       throw new ConfigurationException("listen.transport = plain is wrong: a member of network "
           + network + " needs tls, which protects its handshake");
     }
+    long heap = Runtime.getRuntime().maxMemory();
+    ReachOptions relay = reach.inPrivateNetwork(server.inboundMax(), heap);
     List<DialTarget> bootstrap = refresh.trustedOnly()
         ? refresh.bootstrap()
         : Stream.concat(refresh.bootstrap().stream(), addresses.stream())
@@ -205,8 +209,9 @@ public record NodeOptions(
         node,
         roles,
         key,
-        server.withProfile(
-            server.profile().renamed(network.name(), network.id()), server.nodeType()),
+        server
+            .withProfile(server.profile().renamed(network.name(), network.id()), server.nodeType())
+            .withCircuits(Math.max(relay.circuitsMax(), reach.connectionsOfMember(heap))),
         heartbeat,
         new GossipOptions(
             gossip.journalBytes(),
@@ -224,7 +229,7 @@ public record NodeOptions(
             refresh.trusted(),
             refresh.book(),
             refresh.trustedOnly()),
-        reach,
+        relay,
         journal,
         drain,
         member);
@@ -259,6 +264,7 @@ public record NodeOptions(
             all.get(OptionKeys.SERVER_MAX_HANDSHAKES),
             all.get(OptionKeys.SERVER_ATTEMPTS),
             all.get(OptionKeys.SERVER_ATTEMPTS_WINDOW)))
+        .withCircuits(all.get(OptionKeys.RELAY_MAX_CIRCUITS))
         .withLoops(all.get(OptionKeys.SERVER_LOOPS))
         .withFlights(FlightKeys.options(all));
     return NetworkKeys.in(all, server);

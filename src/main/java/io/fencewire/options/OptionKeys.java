@@ -209,6 +209,16 @@ final class OptionKeys {
       Math.toIntExact(ReachOptions.DEFAULT.passBytes()),
       "the rate limit, in bytes per second, for relaying between other nodes; 0 "
           + "turns it off, as in Aleo networks");
+  static final OptionKey<Integer> RELAY_MAX_CIRCUITS = key(
+      "relay.maxCircuits",
+      integer(0, 20_000),
+      0,
+      "the limit of connections that the node relays, and of its own relayed ones; 0 for automatic");
+  static final OptionKey<Integer> RELAY_MAX_CIRCUITS_PER_PEER = key(
+      "relay.maxCircuitsPerPeer",
+      integer(0, 20_000),
+      0,
+      "the limit of connections that the node relays for one caller; 0 for automatic");
   static final OptionKey<Tells> DISCOVERY_ADVERTISE = key(
       "discovery.advertise",
       choice(Tells.class),

@@ -7,6 +7,7 @@ import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -116,7 +117,9 @@ final class AdmissionControl {
     if (refusal != null) {
       return refusal;
     }
-    boolean full = isFull(peer, connection) && evicted(peer, connection, now) == null;
+    boolean full = isFull(peer, connection)
+        && released(peer, connection, now) == null
+        && evicted(peer, connection, now) == null;
     return full ? CloseReason.SURPLUS : null;
   }
 
@@ -132,7 +135,18 @@ final class AdmissionControl {
   private boolean isFull(PeerId peer, ServerConnection connection) {
     return connection.direction() == Direction.INBOUND
         ? table.inbound() >= options.inboundMax() && !options.access().isTrusted(peer)
-        : table.dialled() >= ServerOptions.DIALLED_MAX;
+        : table.dialled() >= options.dialledMax();
+  }
+
+  /** The least recently used idle connection, if a full on-demand server has one in this direction. */
+  @Nullable
+  ServerConnection released(PeerId peer, ServerConnection connection, long now) {
+    return !options.areForGuests() || !isFull(peer, connection)
+        ? null
+        : table.listHeld().stream()
+            .filter(held -> held.direction() == connection.direction() && held.isReleasable(now))
+            .max(Comparator.comparingLong(held -> now - held.exchangedAt()))
+            .orElse(null);
   }
 
   /** The peer to evict for an authenticated one; null if there is a free slot, or no candidate. */

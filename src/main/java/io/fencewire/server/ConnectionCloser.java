@@ -96,6 +96,15 @@ final class ConnectionCloser {
     return outcome;
   }
 
+  /** Closes an on-demand connection to make room, if it is idle. Returns whether it was. */
+  boolean release(@Nullable ServerConnection connection, long now) {
+    if (connection == null || !connection.isReleasable(now)) {
+      return false;
+    }
+    close(connection, CloseReason.ROTATION, "idle on-demand connection makes room", now);
+    return true;
+  }
+
   /** Closes the socket and removes the connection. */
   void finish(ServerConnection connection) {
     if (connection.is(ConnectionState.CLOSED)) {

@@ -334,7 +334,7 @@ final class ExchangeRouter {
     if (connection.isOnDemand()
         && ending.reason() == CloseReason.ROTATION
         && ending.origin() == CloseOrigin.PEER) {
-      // A tenth less than the shortest idle timeout, for clocks that differ in rate.
+      // The peer had answered all that it had seen. Older requests stay in doubt.
       connection.requests().endUnseen(now - ConnectionPromoter.INTERNAL_IDLE_NANOS / 10 * 9);
     }
     connection.requests().end(why, connection.queue()::withdraw);

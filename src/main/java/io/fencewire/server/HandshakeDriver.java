@@ -252,6 +252,7 @@ final class HandshakeDriver {
     if (closeIfNoMember(connection, now) || !checkAdmission(proven.peer(), connection, now)) {
       return;
     }
+    closer.release(admission.released(proven.peer(), connection, now), now);
     ServerConnection evicted = admission.evicted(proven.peer(), connection, now);
     if (evicted != null) {
       String why = "its slot went to " + proven.peer();

@@ -363,6 +363,14 @@ final class PeerServer {
     return turn(now, () -> closer.close(permit, reason, now));
   }
 
+  /** Closes a peer's connection through this relay, if it is idle. Returns whether it was. */
+  boolean release(PeerId peer, PeerId relay, long now) {
+    ServerConnection held = table.of(peer);
+    return held != null
+        && held.remote().isThrough(relay)
+        && turn(now, () -> closer.release(held, now));
+  }
+
   /** Whether requests are open, or bytes of streams under way. */
   boolean isExchanging() {
     return exchanges.isUnderWay();

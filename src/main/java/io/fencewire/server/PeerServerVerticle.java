@@ -200,6 +200,12 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
         server().dial(address, peer, server().dialNanos(), now()), promise::tryComplete);
   }
 
+  /** Closes a peer's connection through this relay, if it is idle. Answers whether it was. */
+  public Future<Boolean> release(PeerId peer, PeerId relay) {
+    return Future.future(
+        done -> context.runOnContext(turn -> done.complete(server().release(peer, relay, now()))));
+  }
+
   /** This start of this server. */
   public ServerId serverId() {
     return serverId;

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * event loop touches it, and its state only moves forward.
  */
 final class ServerConnection {
+  private static final long RELEASE_NANOS = 50_000_000L;
   private static final long PEERS_USE_NANOS = 600_000_000_000L;
 
   private final SocketPort socket;
@@ -68,6 +69,7 @@ final class ServerConnection {
   private long openedAt;
   private long exchangedAt;
   private long lingerNanos;
+  private boolean hasServedApplication;
   private long provenAt;
   private long handshakeDueAt;
   private long tokenAt;
@@ -92,7 +94,8 @@ final class ServerConnection {
     this.isOnDemand = options.areForGuests();
     this.remote = remote;
     this.origin = PeerEvictionPolicy.Origin.of(remote);
-    this.streams = new ConnectionStreams(direction == Direction.OUTBOUND);
+    this.streams =
+        new ConnectionStreams(direction == Direction.OUTBOUND, options.entry().circuitsMax());
     this.deadlines = new ConnectionDeadlines(socket, note -> observer.note(this, note));
     this.queue = new SendQueue(options.queues(), budget);
     this.credit = new ReceiveCredit(options.queues());
@@ -382,6 +385,22 @@ final class ServerConnection {
         : ConnectionPromoter.IDLE_NANOS;
     lingerNanos = lingerNanos == 0 ? linger : Math.max(linger, idleAt() - now);
     exchangedAt = now;
+    hasServedApplication |= !isInternal;
+  }
+
+  /** Whether an on-demand connection may make room for another. A new one first gets time for its request. */
+  boolean isReleasable(long now) {
+    return isOnDemand
+        && is(ConnectionState.LIVE)
+        && !isExchanging()
+        && queue.bytes() == 0
+        && now - exchangedAt
+            >= (hasServedApplication ? RELEASE_NANOS : ConnectionPromoter.INTERNAL_IDLE_NANOS);
+  }
+
+  /** When a request or a stream last came or went. */
+  long exchangedAt() {
+    return exchangedAt;
   }
 
   /** Whether it ends when it is idle. */

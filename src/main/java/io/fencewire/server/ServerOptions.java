@@ -61,7 +61,11 @@ public record ServerOptions(
         NetworkParameters.ofPrivate("fencewire"),
         NodeType.CLIENT,
         30,
-        new Entry(new AdmissionLimits(128, 10, Duration.ofSeconds(10)), AccessRules.ANYONE, null),
+        new Entry(
+            new AdmissionLimits(128, 10, Duration.ofSeconds(10)),
+            AccessRules.ANYONE,
+            null,
+            GUESTS_MAX),
         Times.of(Time::usual, time -> false),
         new Queues(256 * 1024, 64 * 1024 * 1024, 4 * 1024, 64, 256 * 1024),
         Transport.PLAIN,
@@ -78,15 +82,15 @@ public record ServerOptions(
     VISITS
   }
 
-  /** The most guests at a time: peers that are reached for a request, and no others. */
+  /** The default limit of guests: peers that are reached for a request, and no others. */
   static final int GUESTS_MAX = 64;
 
   /** These options for a server of the same node whose connections are for something else. */
   public ServerOptions forGuests(Purpose purpose) {
     AdmissionLimits limits = entry.limits;
     // All nodes behind a relay share its address.
-    int attempts = Math.max(limits.attemptsMax, purpose == Purpose.RELAYED ? GUESTS_MAX : 0);
-    return withInbound(GUESTS_MAX)
+    int attempts = Math.max(limits.attemptsMax, purpose == Purpose.RELAYED ? entry.circuitsMax : 0);
+    return withInbound(entry.circuitsMax)
         .withAdmission(new AdmissionLimits(limits.pendingMax, attempts, limits.attemptsWindow))
         .withRun(new Run(1, run.flights, purpose));
   }
@@ -163,7 +167,7 @@ public record ServerOptions(
 
   /** These options with other admission limits. */
   public ServerOptions withAdmission(AdmissionLimits other) {
-    return withEntry(new Entry(other, entry.access, entry.listed));
+    return withEntry(new Entry(other, entry.access, entry.listed, entry.circuitsMax));
   }
 
   /**
@@ -171,7 +175,18 @@ public record ServerOptions(
    * needed.
    */
   public ServerOptions withAccess(AccessRules other, @Nullable Path list) {
-    return withEntry(new Entry(entry.limits, other, list));
+    return withEntry(new Entry(entry.limits, other, list, entry.circuitsMax));
+  }
+
+  /** These options with room for so many circuits, if that is more than the default. */
+  public ServerOptions withCircuits(int max) {
+    return withEntry(
+        new Entry(entry.limits, entry.access, entry.listed, Math.max(GUESTS_MAX, max)));
+  }
+
+  /** The limit of outbound connections. */
+  int dialledMax() {
+    return purpose() == Purpose.RELAYED ? Math.max(DIALLED_MAX, entry.circuitsMax) : DIALLED_MAX;
   }
 
   private ServerOptions withEntry(Entry other) {
@@ -247,9 +262,10 @@ public record ServerOptions(
    * @param limits bounds on handshakes
    * @param access which identities may connect at all
    * @param listed the file of those that may, if only listed ones may; else null
+   * @param circuitsMax the limit of inbound relayed connections, and of circuits on one connection
    */
   public record Entry(
-      AdmissionLimits limits, AccessRules access, @Nullable Path listed) {
+      AdmissionLimits limits, AccessRules access, @Nullable Path listed, int circuitsMax) {
     /** Checks that there is a list exactly if it is needed. */
     public Entry {
       if (access.listedOnly() != (listed != null)) {

@@ -148,6 +148,11 @@ public final class SimServers implements ReachVerticle.Guests {
   }
 
   @Override
+  public Future<Boolean> release(PeerId peer, PeerId relay) {
+    return guest(Purpose.RELAYED).compose(server -> server.release(peer, relay));
+  }
+
+  @Override
   public List<ServerId> servers() {
     return guests.values().stream()
         .filter(Future::succeeded)

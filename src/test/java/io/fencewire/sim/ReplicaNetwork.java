@@ -38,6 +38,8 @@ final class ReplicaNetwork {
   /** Whether nodes relay connections for others. */
   boolean hasRelays = true;
 
+  int inboundMax = 30;
+
   private final Set<Fault> faults = EnumSet.noneOf(Fault.class);
   private boolean isHealed;
   private long settledAt = Long.MAX_VALUE;

@@ -64,7 +64,8 @@ final class ReplicaProcess implements SimServers.Deployer {
             ? DEFAULTS.reach()
             : new ReachOptions(DEFAULTS.reach().ask(), 0, ReachOptions.Tells.ADDRESSES);
     this.main = jvm.newContext("main");
-    ServerOptions options = SimServers.options(SimNet.address(host.address), host.node.isEdge());
+    ServerOptions options = SimServers.options(SimNet.address(host.address), host.node.isEdge())
+        .withInbound(network.inboundMax);
     if (host.member != null) {
       PrivateNetwork joined = host.member.network();
       options = options.withProfile(

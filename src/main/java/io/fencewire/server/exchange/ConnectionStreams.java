@@ -28,9 +28,6 @@ public final class ConnectionStreams {
   /** Streams that a peer may have opened at a time. */
   public static final int OPENED_MAX = 8;
 
-  /** Streams of the peer that run through this node, or come through the peer. */
-  public static final int PASSING_MAX = 64;
-
   /**
    * Streams of ours that the peer has neither taken nor refused. The peer takes few at a time. More
    * of them, opened while it stands still, would break its bound for answers.
@@ -47,6 +44,7 @@ public final class ConnectionStreams {
   private static final int CREDIT_MIN = 4 * 1024;
 
   private final boolean dialled;
+  private final int passingMax;
   private final Map<Long, Stream> streams = new LinkedHashMap<>();
   private final ArrayDeque<WireMessage> words = new ArrayDeque<>();
 
@@ -58,8 +56,11 @@ public final class ConnectionStreams {
 
   /**
    * Streams of a connection that we have dialled, or not: that decides which end has which numbers.
+   *
+   * @param passingMax the limit of the peer's streams on internal topics, such as circuits
    */
-  public ConnectionStreams(boolean dialled) {
+  public ConnectionStreams(boolean dialled, int passingMax) {
+    this.passingMax = passingMax;
     this.dialled = dialled;
     this.last = dialled ? -1 : 0;
   }
@@ -233,7 +234,7 @@ public final class ConnectionStreams {
     long opened = streams.values().stream()
         .filter(stream -> !stream.ours && stream.passes == next.passes)
         .count();
-    if (opened < (next.passes ? PASSING_MAX : OPENED_MAX)) {
+    if (opened < (next.passes ? passingMax : OPENED_MAX)) {
       streams.put(open.id(), next);
       return true;
     }

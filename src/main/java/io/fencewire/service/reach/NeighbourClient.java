@@ -6,6 +6,7 @@ import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.UnresponsivePeers;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Rtt;
 import io.fencewire.protocol.wire.TopicMessage;
@@ -27,6 +28,9 @@ final class NeighbourClient {
   /** The lowest extension version that supports reach requests. */
   private static final int EXTENSION_VERSION = 3;
 
+  /** The lowest one that releases circuits, and knows gateways. */
+  static final int SITES_VERSION = 5;
+
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private static final long ALLOWANCE_MAX_NANOS = 8_000_000_000L;
@@ -39,6 +43,7 @@ final class NeighbourClient {
   private final RuntimeEnvironment environment;
   private final UnresponsivePeers unresponsive = new UnresponsivePeers();
   private Future<List<PeerStatus>> listed = Future.succeededFuture(List.of());
+  private @Nullable ConnectionIndex index;
   private long allowanceNanos;
   private long listedAt = Long.MIN_VALUE;
 
@@ -83,9 +88,60 @@ final class NeighbourClient {
     return listed;
   }
 
-  /** Invalidates the cache after a connection has opened or closed. */
-  void changed() {
+  /** Looks single peers up without a listing. Not for a clustered bus, which may lose events. */
+  void enableIndex() {
+    index = new ConnectionIndex();
+  }
+
+  void connected(PeerConnection connection) {
     listedAt = Long.MIN_VALUE;
+    if (index != null) {
+      index.connected(connection);
+    }
+  }
+
+  void disconnected(PeerConnection connection) {
+    listedAt = Long.MIN_VALUE;
+    unresponsive.remove(connection);
+    if (index != null) {
+      index.disconnected(connection);
+    }
+  }
+
+  /** The LIVE connections of one peer. */
+  Future<List<PeerConnection>> connectionsOf(PeerId peer) {
+    ConnectionIndex known = index;
+    if (known == null) {
+      return peers()
+          .map(all -> live(all).stream().filter(one -> one.peer().equals(peer)).toList());
+    }
+    if (known.isComplete()) {
+      return Future.succeededFuture(known.of(peer));
+    }
+    known.listingStarted();
+    return peers()
+        .map(all -> {
+          known.listed(live(all));
+          return known.of(peer);
+        })
+        .andThen(end -> known.listingEnded());
+  }
+
+  private static List<PeerConnection> live(List<PeerStatus> all) {
+    return all.stream()
+        .filter(one -> one.state() == ConnectionState.LIVE)
+        .map(PeerStatus::connection)
+        .toList();
+  }
+
+  /** Asks a neighbour to close its idle circuit to a peer. Fails if its version does not know that. */
+  Future<Boolean> release(PeerId neighbour, PeerId peer) {
+    return connectionsOf(neighbour)
+        .compose(all -> all.stream().anyMatch(one -> one.traits().extensions() >= SITES_VERSION)
+            ? ask(neighbour, ReachRequestCodec.RELEASE.of(peer))
+                .map(ReachRequestCodec::isYes)
+                .otherwise(false)
+            : Future.failedFuture("the peer can't release circuits"));
   }
 
   /** Whether a peer has a responsive connection. The servers confirm a cached one: it may be closing. */
@@ -106,15 +162,17 @@ final class NeighbourClient {
   }
 
   boolean isResponsive(PeerStatus peer) {
-    return !unresponsive.contains(peer.connection(), environment.nanoTime().getAsLong());
+    return isResponsive(peer.connection());
+  }
+
+  boolean isResponsive(PeerConnection connection) {
+    return !unresponsive.contains(connection, environment.nanoTime().getAsLong());
   }
 
   /** Whether a peer is a responsive neighbour. */
-  Future<Boolean> mayRelayTo(@Nullable PeerId peer) {
-    return peers()
-        .map(all -> all.stream()
-            .anyMatch(one ->
-                isNeighbour(one) && isResponsive(one) && one.connection().peer().equals(peer)));
+  Future<Boolean> mayRelayTo(PeerId peer) {
+    return connectionsOf(peer)
+        .map(all -> all.stream().anyMatch(one -> isNeighbour(one) && isResponsive(one)));
   }
 
   /** The responsive neighbours, shuffled. Without any, all: a query must fail, and not find nothing. */
@@ -132,20 +190,21 @@ final class NeighbourClient {
     });
   }
 
-  /** A relayed peer is no neighbour, because a route has at most one relay. */
+  /** A relayed peer is no neighbour: no circuit runs inside another. */
   static boolean isNeighbour(PeerStatus peer) {
-    return peer.state() == ConnectionState.LIVE
-        && !peer.connection().address().isThrough()
-        && peer.connection().traits().extensions() >= EXTENSION_VERSION;
+    return peer.state() == ConnectionState.LIVE && isNeighbour(peer.connection());
+  }
+
+  static boolean isNeighbour(PeerConnection live) {
+    return !live.address().isThrough() && live.traits().extensions() >= EXTENSION_VERSION;
   }
 
   /** A peer's listen address, as known from its direct connection. */
   Future<@Nullable ListenAddress> addressOf(PeerId peer) {
-    return peers()
+    return connectionsOf(peer)
         .map(all -> all.stream()
-            .map(PeerStatus::connection)
-            .filter(one -> one.peer().equals(peer) && !one.address().isThrough())
-            .map(one -> one.address())
+            .map(PeerConnection::address)
+            .filter(address -> !address.isThrough())
             .findFirst()
             .orElse(null));
   }

@@ -28,7 +28,9 @@ enum ReachRequestCodec {
   /** Do you provide this service? */
   DO_YOU,
   /** Publish a query for the providers of this service. */
-  ASK_NETWORK_WHO_DOES;
+  ASK_NETWORK_WHO_DOES,
+  /** Close your circuit through me to this peer, if it is idle. */
+  RELEASE;
 
   private static final ReachRequestCodec[] ALL = values();
 
@@ -65,7 +67,7 @@ enum ReachRequestCodec {
     }
     ReachRequestCodec request = ALL[kind - 1];
     return switch (request) {
-      case WHERE, ASK_NETWORK, WHO_IS ->
+      case WHERE, ASK_NETWORK, WHO_IS, RELEASE ->
         new Request(request, PeerId.of(in.array(PeerId.SIZE, "identity")), null);
       case WHERE_ARE_YOU, DIAL_ME -> new Request(request, null, null);
       case DO_YOU, ASK_NETWORK_WHO_DOES -> new Request(request, null, ProviderQuery.read(in));

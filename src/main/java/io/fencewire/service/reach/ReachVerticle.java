@@ -6,6 +6,7 @@ import io.fencewire.api.PeerRequest;
 import io.fencewire.api.PeerStream;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.DirectMessage.AnnounceService;
 import io.fencewire.bus.message.DirectMessage.BypassRelay;
@@ -30,6 +31,7 @@ import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.service.reach.ReachOptions.Tells;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.MessageConsumer;
@@ -108,6 +110,9 @@ public final class ReachVerticle extends VerticleBase {
     /** Dials a peer; completes when the connection is LIVE or has failed. */
     Future<ConnectAnswer> visit(ListenAddress address, PeerId peer);
 
+    /** Closes a peer's connection through this relay, if it is idle. Completes with whether it was. */
+    Future<Boolean> release(PeerId peer, PeerId relay);
+
     /** The running servers. */
     List<ServerId> servers();
   }
@@ -116,10 +121,13 @@ public final class ReachVerticle extends VerticleBase {
   public Future<?> start() {
     network = PeerNetwork.of(vertx, node);
     neighbours = new NeighbourClient(network, self, RuntimeEnvironment.of(vertx));
+    if (!vertx.isClustered()) {
+      neighbours.enableIndex();
+    }
     routes =
         new RouteFinder(context, network, neighbours, self, options.ask(), onDemand, this::publish);
     relay = new RelayService(
-        vertx, options.passBytes(), this::onward, RuntimeEnvironment.of(vertx).nanoTime());
+        vertx, options, new RelayPort(), RuntimeEnvironment.of(vertx).nanoTime());
     NodeBus bus = new NodeBus(vertx, node);
     providers = new ProviderDiscovery(context, bus, neighbours, self, options.ask(), this::publish);
     MessageConsumer<DirectMessage> wanted =
@@ -135,12 +143,11 @@ public final class ReachVerticle extends VerticleBase {
     network.subscribe(RECORDS).exceptionHandler(this::failed).handler(this::received);
     network.onEvent(event -> {
       if (event instanceof PeerEvent.Connected now) {
-        neighbours.changed();
+        neighbours.connected(now.connection());
         routes.connected(now.connection());
         providers.connected();
       } else if (event instanceof PeerEvent.Disconnected ended) {
-        neighbours.unresponsive().remove(ended.connection());
-        neighbours.changed();
+        neighbours.disconnected(ended.connection());
       }
     });
     return Future.all(
@@ -152,7 +159,7 @@ public final class ReachVerticle extends VerticleBase {
                 report -> update(report.body()))
             .completion(),
         network.handle(NeighbourClient.TOPIC, this::answer),
-        network.onStream(PASS, this::relay),
+        network.onStream(PASS, relay::open),
         network.onStream(COME, onDemand::accept));
   }
 
@@ -189,15 +196,31 @@ public final class ReachVerticle extends VerticleBase {
     }
   }
 
-  private void relay(PeerStream stream) {
-    relay.open(stream);
-    if (relay.streams() >= RelayService.STREAMS_MAX && !fullWarnings.isOver(now())) {
-      fullWarnings.take(600, now()); // once in ten minutes
-      LOG.warn(
-          "{}: relays {} connections, which is the limit; further ones wait. Add a relay, or make"
-              + " the nodes that many others call dialable",
-          node,
-          RelayService.STREAMS_MAX);
+  private final class RelayPort implements RelayService.Port {
+    @Override
+    public Future<PeerStream> onward(PeerId caller, PeerId target) {
+      return neighbours
+          .mayRelayTo(target)
+          .compose(may -> may
+              ? network.openStream(target, COME)
+              : Future.failedFuture("the relay target is not connected"));
+    }
+
+    @Override
+    public Future<Boolean> release(PeerId neighbour, PeerId peer) {
+      return neighbours.release(neighbour, peer);
+    }
+
+    @Override
+    public void full() {
+      if (!fullWarnings.isOver(now())) {
+        fullWarnings.take(600, now()); // once in ten minutes
+        LOG.warn(
+            "{}: relays {} connections, which is the limit; further ones wait. Raise"
+                + " relay.maxCircuits, or make the nodes that many others call dialable",
+            node,
+            options.circuitsMax());
+      }
     }
   }
 
@@ -226,11 +249,15 @@ public final class ReachVerticle extends VerticleBase {
     }
     return switch (asked.kind()) {
       case WHERE ->
-        neighbours.mayRelayTo(asked.peer()).map(may -> yes(options.passBytes() > 0 && may));
+        neighbours
+            .mayRelayTo(Objects.requireNonNull(asked.peer()))
+            .map(may -> yes(options.passBytes() > 0 && may));
       case ASK_NETWORK ->
         askNetwork(request.from(), PeerRouteRecord.query(Objects.requireNonNull(asked.peer())));
       case WHO_IS -> whoIs(request.from(), Objects.requireNonNull(asked.peer()));
       case WHERE_ARE_YOU -> neighbours.ownAddress().map(ReachRequestCodec::answer);
+      case RELEASE ->
+        release(request.from(), Objects.requireNonNull(asked.peer())).map(ReachVerticle::yes);
       case DIAL_ME -> dialBack(request.from());
       case DO_YOU ->
         providers.isHere(Objects.requireNonNull(asked.wanted()).service()).map(ReachVerticle::yes);
@@ -239,12 +266,12 @@ public final class ReachVerticle extends VerticleBase {
     };
   }
 
-  private Future<PeerStream> onward(PeerId peer) {
-    return neighbours
-        .mayRelayTo(peer)
-        .compose(may -> may
-            ? network.openStream(peer, COME)
-            : Future.failedFuture("the relay target is not connected"));
+  /** The circuit ends here, or passes through this node too. */
+  private Future<Boolean> release(PeerId asker, PeerId peer) {
+    Promise<Boolean> own = VertxInternals.promise(context);
+    onDemand.release(peer, asker).onComplete(own);
+    return own.future()
+        .compose(isClosed -> isClosed ? Future.succeededFuture(true) : relay.release(asker, peer));
   }
 
   private Future<Buffer> whoIs(PeerId asker, PeerId peer) {
@@ -264,13 +291,10 @@ public final class ReachVerticle extends VerticleBase {
     }
     dialBackLimit.take(1, now());
     return neighbours
-        .peers()
+        .connectionsOf(peer)
         .compose(all -> all.stream()
-            .filter(NeighbourClient::isNeighbour)
-            .map(one -> one.connection().peer())
-            .filter(relay -> all.stream()
-                .anyMatch(one -> one.connection().peer().equals(peer)
-                    && one.connection().address().isThrough(relay)))
+            .map(one -> one.address().relay())
+            .filter(Objects::nonNull)
             .findFirst()
             .map(relay -> neighbours
                 .ask(relay, ReachRequestCodec.WHO_IS.of(peer))

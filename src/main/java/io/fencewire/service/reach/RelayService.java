@@ -1,30 +1,36 @@
 package io.fencewire.service.reach;
 
+import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerStream;
 import io.fencewire.bus.SingleTimer;
+import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Relays circuits between two peers. It sees only bytes that are encrypted end to end. All circuits
- * share one rate limit, and none is closed because of its length.
+ * share one rate limit, and none is closed because of its length. At a limit, a new circuit replaces the least
+ * recently used one. Only its ends know whether a reply is due, so one of them closes it.
  */
 final class RelayService {
-  /** The limit of concurrent circuits. */
+  /** The default limit of concurrent circuits in an open network. */
   static final int STREAMS_MAX = 64;
 
-  /** The limit of concurrent circuits from one peer. */
+  /** The same for one peer. */
   static final int STREAMS_PER_PEER_MAX = 8;
 
   /** The reset code of a circuit that a limit has refused. */
@@ -39,50 +45,104 @@ final class RelayService {
   /** The timeout for a circuit's header, which comes a round trip after the stream was accepted. */
   private static final long HEADER_MILLIS = 10_000;
 
+  /** A circuit that has carried bytes within this time is not asked to close. */
+  private static final long QUIET_NANOS = 100_000_000L;
+
   private final Vertx vertx;
-  private final long rate;
+  private final ReachOptions options;
   private final FairRateLimiter limiter;
-  private final Function<PeerId, Future<PeerStream>> onward;
+  private final Port port;
   private final LongSupplier nanoTime;
-  private final Set<Circuit> circuits = new HashSet<>();
+  // Both have the least recently used first.
+  private final Set<Circuit> circuits = new LinkedHashSet<>();
+  private final Map<PeerId, Set<Circuit>> byCaller = new HashMap<>();
   private long begun;
   private long refused;
   private long relayedBytes;
   private boolean isDraining;
 
-  /**
-   * Creates a relay without circuits.
-   *
-   * @param rate bytes per second; 0 disables relaying
-   * @param onward opens a stream to a peer
-   */
-  RelayService(
-      Vertx vertx, long rate, Function<PeerId, Future<PeerStream>> onward, LongSupplier nanoTime) {
+  /** The relay's access to its peers. */
+  interface Port {
+    /** Opens the next stream of a caller's circuit to a target. */
+    Future<PeerStream> onward(PeerId caller, PeerId target);
+
+    /** See {@link NeighbourClient#release}. */
+    Future<Boolean> release(PeerId neighbour, PeerId peer);
+
+    /** A circuit was refused, because all others are in use. */
+    void full();
+  }
+
+  RelayService(Vertx vertx, ReachOptions options, Port port, LongSupplier nanoTime) {
     this.vertx = vertx;
-    this.rate = rate;
-    this.limiter = new FairRateLimiter(Math.max(1, rate));
-    this.onward = onward;
+    this.options = options;
+    this.limiter = new FairRateLimiter(Math.max(1, options.passBytes()));
+    this.port = port;
     this.nanoTime = nanoTime;
+  }
+
+  /** Whether a stream has failed at a limit, so that a retry may succeed. */
+  static boolean isFull(@Nullable Throwable problem) {
+    return problem instanceof PeerException refusal
+        && (refusal.failure() == Failure.BUSY || refusal.code() == FULL);
   }
 
   /** Opens a circuit for this stream, which begins with the target's peer id. */
   void open(PeerStream from) {
-    long ofThisPeer =
-        circuits.stream().filter(one -> one.from.peer().equals(from.peer())).count();
-    if (rate == 0 || circuits.size() >= STREAMS_MAX || ofThisPeer >= STREAMS_PER_PEER_MAX) {
+    Set<Circuit> own = openedBy(from.peer());
+    boolean isAtOwnLimit = own.size() >= options.circuitsPerPeerMax();
+    if (options.passBytes() == 0) {
       refused++;
-      from.reset(rate == 0 ? 0 : FULL);
+      from.reset(0);
+    } else if (isAtOwnLimit || circuits.size() >= options.circuitsMax()) {
+      Circuit idle = leastRecent(isAtOwnLimit ? own : circuits, any -> true);
+      if (idle == null) {
+        refuse(from);
+      } else {
+        idle.successor = from;
+        var unused = idle.release();
+      }
     } else {
       begun++;
       Circuit circuit = new Circuit(from);
       circuits.add(circuit);
+      byCaller.computeIfAbsent(from.peer(), none -> new LinkedHashSet<>()).add(circuit);
       circuit.begin();
     }
   }
 
+  private void refuse(PeerStream from) {
+    refused++;
+    from.reset(FULL);
+    if (circuits.size() >= options.circuitsMax()) {
+      port.full();
+    }
+  }
+
+  private Set<Circuit> openedBy(PeerId caller) {
+    return byCaller.getOrDefault(caller, Set.of());
+  }
+
+  private @Nullable Circuit leastRecent(Collection<Circuit> among, Predicate<Circuit> fits) {
+    long now = nanoTime.getAsLong();
+    return among.stream()
+        .takeWhile(one -> now - one.usedAt >= QUIET_NANOS)
+        .filter(one -> one.to != null && !one.isReleasing && fits.test(one))
+        .findFirst()
+        .orElse(null);
+  }
+
+  /** Has an idle circuit closed that leads through this neighbour to the target. */
+  Future<Boolean> release(PeerId next, PeerId target) {
+    Circuit idle =
+        leastRecent(circuits, one -> one.leadsTo(next) && one.target().equals(target));
+    return idle == null ? Future.succeededFuture(false) : idle.release();
+  }
+
   /** Whether a circuit connects these two peers. */
   boolean joins(PeerId one, PeerId other) {
-    return circuits.stream().anyMatch(circuit -> circuit.joins(one, other));
+    return openedBy(one).stream().anyMatch(circuit -> circuit.leadsTo(other))
+        || openedBy(other).stream().anyMatch(circuit -> circuit.leadsTo(one));
   }
 
   /** The number of open circuits. */
@@ -119,28 +179,89 @@ final class RelayService {
     private final List<Direction> directions = new ArrayList<>();
     private boolean isEnding;
     private @Nullable PeerStream to;
+    private long usedAt = nanoTime.getAsLong();
+    private boolean isReleasing;
+
+    /** The stream that waits for its slot. */
+    private @Nullable PeerStream successor;
 
     private Circuit(PeerStream from) {
       this.from = from;
     }
 
-    private boolean joins(PeerId one, PeerId other) {
-      return to != null && Set.of(one, other).equals(Set.of(from.peer(), to.peer()));
+    private boolean leadsTo(PeerId next) {
+      return to != null && to.peer().equals(next);
+    }
+
+    private PeerId target() {
+      return PeerId.of(header.getBytes(0, PeerId.SIZE));
+    }
+
+    private void used() {
+      if (circuits.remove(this)) {
+        usedAt = nanoTime.getAsLong();
+        circuits.add(this);
+        openedBy(from.peer()).remove(this);
+        openedBy(from.peer()).add(this);
+      }
+    }
+
+    /** Asks the caller to close it, or else the target if the caller is of an earlier release. */
+    private Future<Boolean> release() {
+      isReleasing = true;
+      return port.release(from.peer(), target())
+          .recover(unsupported -> port.release(Objects.requireNonNull(to).peer(), from.peer()))
+          .otherwise(false)
+          .andThen(closes -> {
+            if (!closes.result()) {
+              keep();
+            } else if (circuits.contains(this) && !isEnding) {
+              timer.arm(TIMEOUT_MILLIS, this::keep);
+            }
+          });
+    }
+
+    private void keep() {
+      isReleasing = false;
+      used();
+      if (successor != null) {
+        refuse(successor);
+        successor = null;
+      }
+    }
+
+    private boolean remove() {
+      if (!circuits.remove(this)) {
+        return false;
+      }
+      timer.disarm();
+      byCaller.computeIfPresent(
+          from.peer(), (peer, own) -> own.remove(this) && own.isEmpty() ? null : own);
+      PeerStream next = successor;
+      successor = null;
+      if (next != null) {
+        open(next);
+      }
+      return true;
+    }
+
+    private void notOpened(Throwable problem) {
+      if (isFull(problem)) { // the target has too many streams
+        var unused = RelayService.this.release(target(), target());
+      }
+      abort(problem);
     }
 
     private void begin() {
       timer.arm(HEADER_MILLIS, this::abort);
-      from.exceptionHandler(problem -> abort());
+      from.exceptionHandler(problem -> abort(problem));
       from.endHandler(end -> abort());
       from.handler(bytes -> {
         header.appendBuffer(bytes);
         if (header.length() >= PeerId.SIZE) {
           from.pause();
           timer.disarm();
-          onward
-              .apply(PeerId.of(header.getBytes(0, PeerId.SIZE)))
-              .onFailure(problem -> abort())
-              .onSuccess(this::join);
+          port.onward(from.peer(), target()).onFailure(this::notOpened).onSuccess(this::join);
         }
       });
     }
@@ -152,7 +273,9 @@ final class RelayService {
       }
       to = opened;
       if (header.length() > PeerId.SIZE) {
-        opened.write(header.getBuffer(PeerId.SIZE, header.length())).onFailure(problem -> abort());
+        opened
+            .write(header.getBuffer(PeerId.SIZE, header.length()))
+            .onFailure(problem -> abort(problem));
       }
       directions.add(new Direction(from, opened));
       directions.add(new Direction(opened, from));
@@ -172,7 +295,7 @@ final class RelayService {
       }
 
       private void begin() {
-        source.exceptionHandler(problem -> abort());
+        source.exceptionHandler(problem -> abort(problem));
         source.endHandler(end -> add(0, () -> written.onSuccess(all -> Circuit.this.end(target))));
         source.pause();
         source.handler(bytes -> add(bytes.length(), () -> write(bytes)));
@@ -186,8 +309,9 @@ final class RelayService {
 
       private void write(Buffer bytes) {
         relayedBytes += bytes.length();
+        used();
         written = target.write(bytes);
-        written.onSuccess(left -> source.fetch(1)).onFailure(problem -> abort());
+        written.onSuccess(left -> source.fetch(1)).onFailure(problem -> abort(problem));
       }
     }
 
@@ -195,8 +319,7 @@ final class RelayService {
     private void end(PeerStream target) {
       var unused = target.end(); // a failure also reaches its exception handler
       if (isEnding) {
-        circuits.remove(this);
-        timer.disarm();
+        remove();
       } else {
         isEnding = true;
         timer.arm(TIMEOUT_MILLIS, this::abort);
@@ -204,10 +327,13 @@ final class RelayService {
     }
 
     private void abort() {
-      if (circuits.remove(this)) {
-        timer.disarm();
+      abort(null);
+    }
+
+    private void abort(@Nullable Throwable problem) {
+      if (remove()) {
         directions.forEach(one -> one.flow.clear());
-        from.reset(0);
+        from.reset(isFull(problem) ? FULL : 0);
         if (to != null) {
           to.reset(0);
         }

@@ -1,6 +1,5 @@
 package io.fencewire.service.reach;
 
-import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
 import io.fencewire.api.PeerStream;
@@ -13,7 +12,6 @@ import io.fencewire.peer.AddressKind;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Direction;
-import io.fencewire.peer.Failure;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
@@ -36,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 /** Runs the {@link RouteLookup}s of this node, and opens the connections that they choose. */
 final class RouteFinder {
   /** The limit of concurrent lookups. */
-  static final int LOOKUPS_MAX = 256;
+  static final int LOOKUPS_MAX = 1_024;
 
   /** After this many consecutive failed routes, a neighbour is tried last as a relay. */
   private static final int RELAY_FAILURES_MAX = 3;
@@ -139,6 +137,7 @@ final class RouteFinder {
     private final Promise<Reached> end = Promise.promise();
     private @Nullable RouteLookup lookup;
     private boolean wasRefused;
+    private int retries;
     private long retryNanos = Long.MAX_VALUE;
     private long retryUntil = now();
     private final SingleTimer timer = new SingleTimer(context.owner());
@@ -228,8 +227,9 @@ final class RouteFinder {
         CloseReason refusal = answer.succeeded() ? answer.result().refusal() : null;
         if (answer.succeeded() && refusal == null) {
           one.found();
-        } else if (isRelayFull(answer.cause())) {
-          one.relayFull(route, now(), retryNanos, retryUntil);
+        } else if (RelayService.isFull(answer.cause())
+            || (refusal == CloseReason.SURPLUS && route.address() == null)) {
+          one.relayFull(route, now(), retryPause(), retryUntil);
         } else if (refusal != null && refusal.isLostToAnother()) { // the peer is dialling us too
           context
               .owner()
@@ -239,6 +239,12 @@ final class RouteFinder {
           one.routeFailed(route, now());
         }
       })));
+    }
+
+    /** It grows, and has jitter, because a whole fleet may wait for one relay. */
+    private long retryPause() {
+      long pause = Math.max(retryNanos, Math.min(1_000, 100L * ++retries) * 1_000_000);
+      return pause * 3 / 4 + RuntimeEnvironment.of(context.owner()).random().nextLong(pause / 2);
     }
 
     private void connected() {
@@ -255,11 +261,6 @@ final class RouteFinder {
       String hint = wasRefused && !connected ? "; a peer did not forward the lookup, so retry" : "";
       end.tryComplete(new Reached(connected, why + hint)); // a route may have succeeded meanwhile
     }
-  }
-
-  private static boolean isRelayFull(@Nullable Throwable problem) {
-    return problem instanceof PeerException refusal
-        && (refusal.failure() == Failure.BUSY || refusal.code() == RelayService.FULL);
   }
 
   /** Whether the handshake timed out. If it did so at the peer, this end sees a closed socket. */
@@ -369,7 +370,7 @@ final class RouteFinder {
         ? Future.succeededFuture(answer)
         : stream
             .write(Buffer.buffer())
-            .transform(written -> isRelayFull(written.cause())
+            .transform(written -> RelayService.isFull(written.cause())
                 ? Future.failedFuture(written.cause())
                 : Future.succeededFuture(answer));
   }

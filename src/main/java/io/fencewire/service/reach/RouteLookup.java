@@ -177,8 +177,7 @@ final class RouteLookup {
       } else if (!full.isEmpty() && tried.isEmpty()) {
         end(
             false,
-            "the relay is full (limit " + RelayService.STREAMS_MAX + " relayed connections, "
-                + RelayService.STREAMS_PER_PEER_MAX + " for one node)");
+            "the relay is full, or the peer is; see relay.maxCircuits and relay.maxCircuitsPerPeer");
       } else if (full.isEmpty() && !publishers.isEmpty()) {
         PeerId next = publishers.remove();
         awaitsRecord = true;

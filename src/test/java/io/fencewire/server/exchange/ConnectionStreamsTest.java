@@ -22,7 +22,7 @@ class ConnectionStreamsTest {
   private static final int PIECE = StreamData.BODY_MAX;
   private static final Bytes BODY = Bytes.wrap(new byte[PIECE]);
 
-  private final ConnectionStreams streams = new ConnectionStreams(true);
+  private final ConnectionStreams streams = new ConnectionStreams(true, 64);
 
   @Test
   void tenStreamsShareEveryWriteInTurn() throws WireException {

@@ -194,6 +194,6 @@ class RouteLookupTest {
             "ask 1",
             "through 1",
             "through 1",
-            "the relay is full (limit 64 relayed connections, 8 for one node)");
+            "the relay is full, or the peer is; see relay.maxCircuits and relay.maxCircuitsPerPeer");
   }
 }

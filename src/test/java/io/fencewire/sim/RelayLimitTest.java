@@ -1,0 +1,84 @@
+package io.fencewire.sim;
+
+import static io.fencewire.sim.FleetSchedule.app;
+import static io.fencewire.sim.ReplicaNetwork.MILLI;
+import static io.fencewire.sim.ReplicaNetwork.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.storage.journal.JournalOptions;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** More nodes talk through a hub than it has circuits: 64, and 8 for one caller. */
+@Tag("slow")
+class RelayLimitTest {
+  private static final int DEVICES_MAX = 72;
+
+  private final World world = new World(new SeededChoices(1), Trace.silent());
+  private final ReplicaNetwork network = new ReplicaNetwork(world, 2 + DEVICES_MAX, Set.of());
+  private final List<Future<Buffer>> replies = new ArrayList<>();
+
+  @Test
+  void aBackendPollsAllDevicesAndASlowRequestKeepsItsCircuit() {
+    List<ReplicaHost> devices = start(20);
+    ReplicaHost backend = network.hosts.get(1);
+
+    request(0, backend, devices.get(0), "slow");
+    for (int i = 1; i < 40; i++) {
+      request(i * 250 * MILLI, backend, devices.get(1 + i % 19), "quick");
+    }
+
+    assertAnswered(40);
+  }
+
+  @Test
+  void allDevicesCallOneBackend() {
+    List<ReplicaHost> devices = start(DEVICES_MAX);
+
+    devices.forEach(device -> request(0, device, network.hosts.get(1), "quick"));
+
+    assertAnswered(DEVICES_MAX);
+  }
+
+  private List<ReplicaHost> start(int devices) {
+    network.net.hideFrom(1);
+    network.inboundMax = 100;
+    for (int i = 0; i < 2 + devices; i++) {
+      ReplicaHost host = FleetSchedule.add(network, i > 0, JournalOptions.NONE);
+      host.plan = new ReplicaApp.Plan(List.of(), List.of(), List.of());
+      host.onStart = app -> {
+        var unused = Future.all(
+            app.peers().handle("quick", request -> Future.succeededFuture(request.body())),
+            app.peers().handle("slow", request -> app.vertx().timer(10_000).map(request.body())));
+      };
+      host.start();
+    }
+    world.runUntil(10 * SECOND);
+    return network.hosts.subList(2, 2 + devices);
+  }
+
+  private void request(long delay, ReplicaHost from, ReplicaHost to, String topic) {
+    app(from)
+        .after(
+            delay,
+            () -> replies.add(app(from)
+                .peers()
+                .request(
+                    to.node.identity().peerId(),
+                    topic,
+                    Buffer.buffer("?"),
+                    Duration.ofSeconds(15))));
+  }
+
+  private void assertAnswered(int count) {
+    world.runUntil(world.now() + 25 * SECOND);
+    assertThat(world.violation()).isNull();
+    assertThat(replies).hasSize(count).allMatch(Future::succeeded);
+  }
+}
