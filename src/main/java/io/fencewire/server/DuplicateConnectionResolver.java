@@ -118,6 +118,9 @@ record DuplicateConnectionResolver(
       return false;
     }
     boolean isAccepted = isAccepted(newer);
+    if (isAccepted && isAccepted(older) && newer.remote().isThrough()) {
+      return false; // the peer has replaced one of them, and their verdicts may come in any order
+    }
     boolean isStronger = isStronger(newer, older);
     long window = isAccepted ? yieldNanos() : times.handshake().toNanos();
     return (isAccepted && isStronger)

@@ -147,7 +147,7 @@ class HedgedRouteTest {
     }
     run(SECOND);
     assertThat(world.violation()).isNull();
-    assertThat(sessions).as("seed %d", seed).hasSize(2).containsOnly(sessions.get(0));
+    assertThat(sessions).as("seed %d: %s", seed, closes).hasSize(2).containsOnly(sessions.get(0));
   }
 
   private static int relayOf(PeerEvent.Connected event) {
