@@ -27,9 +27,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -138,6 +140,7 @@ final class DurableReader<T> {
         new DeadLetterRetrier(context, bookmark, handler, runner, this::isBusy, this::resume);
     this.late = new LateMessageWatcher(
         context, bus, bookmark, position.generation(), handler, retrier::poll);
+    Set<LogId> begun = position.offsets().stream().map(Position::log).collect(Collectors.toSet());
     stream.goTo(position.offsets());
     stream.startAt(position.start(), bookmark::moveStart, bookmark::foundStart);
     stream.gapHandler(gap -> {
@@ -150,6 +153,14 @@ final class DurableReader<T> {
       Item item =
           new Item(message, new Position(message.id().log(), stream.batch(), message.number() + 1));
       item.source = stream.source();
+      if (stream.archive().isBehindHorizon(message.id().log(), message.time().toEpochMilli())
+          && !begun.contains(message.id().log())) {
+        item.deadLetter = new Letter.Status(
+            Letter.Reason.LATE,
+            "its run is behind the compaction horizon, and may have been handled",
+            0,
+            handler.policy().retriesLate());
+      }
       enqueue(message.id().log(), item);
     });
     late.refresh();
@@ -306,6 +317,13 @@ final class DurableReader<T> {
       item.isDeadLetter = true;
       item.attempts = 0;
       item.gap = new Gap(id.log(), id.number(), id.number(), Gap.Reason.UNREADABLE);
+    } else if (status.reason() == Letter.Reason.LATE) {
+      finished(author, item);
+      if (status.isRetrying()) {
+        pollRetries();
+      } else {
+        bookmark.logSkip("late messages of " + id.log() + ", and keeps them as dead letters");
+      }
     } else {
       bookmark.logSkip("message " + id + " after " + status.attempts()
           + " failed attempts, and keeps it as a dead letter");

@@ -11,6 +11,7 @@ import io.fencewire.bus.message.CursorEvent.StatusChanged;
 import io.fencewire.bus.message.CursorOptions;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.FinishedRuns;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.Gap;
@@ -23,6 +24,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.storage.journal.OffsetArchive;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -96,6 +98,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private Consumer<Position> startListener = start -> {};
   private Runnable syncListener = () -> {};
   private CursorOptions cursor = CursorOptions.NONE;
+  private OffsetArchive archive = new OffsetArchive(FinishedRuns.NONE);
   private @Nullable Long credit;
   private BiConsumer<PeerId, Throwable> unreadable = (author, problem) -> {};
   private long demand = Long.MAX_VALUE;
@@ -278,6 +281,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
 
   private void take(Gap gap, @Nullable LogRange batches) {
     LogId log = gap.log();
+    positions.computeIfAbsent(log, archive::get);
     Position before = positions.getOrDefault(log, starts.get(log));
     if (from == null) {
       long start = firsts.getOrDefault(log, 0L);
@@ -321,7 +325,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   }
 
   private void take(Batch batch, long publishTime) {
-    Position before = positions.get(batch.log());
+    Position before = positions.computeIfAbsent(batch.log(), archive::get);
     if (before != null && batch.number() < before.batch()) {
       feed.took(batch.size());
       return; // a duplicate from another instance
@@ -392,8 +396,14 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   void startAt(CursorOptions start, Consumer<Position> listener, Runnable inSync) {
     syncListener = inSync;
     cursor = start;
+    archive = new OffsetArchive(start.finished());
     start.starts().forEach(one -> starts.put(one.log(), one));
     startListener = listener;
+  }
+
+  /** A reader's offsets in finished runs, when it began. */
+  OffsetArchive archive() {
+    return archive;
   }
 
   /** Limits the bytes that are queued while it is paused. Must be called before the stream starts. */

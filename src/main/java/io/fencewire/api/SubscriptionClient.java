@@ -4,6 +4,7 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.CursorEvent.SummaryDue;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Deduplicated;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
@@ -14,6 +15,7 @@ import io.fencewire.bus.message.RoleAnswer.Taken;
 import io.fencewire.bus.message.RoleQuestion.AskInstance;
 import io.fencewire.bus.message.ServerCommand.Bye;
 import io.fencewire.bus.message.ServerCommand.Hello;
+import io.fencewire.bus.message.TableSummary;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.SyncStatus;
@@ -254,6 +256,13 @@ final class SubscriptionClient {
       reportedAt = nanoTime.getAsLong();
       reported = consumed;
       bus.tell(source, new Took(id, attempt, consumed));
+    }
+  }
+
+  /** Answers the cursor of a table, unless that was replaced. */
+  void answer(SummaryDue due, TableSummary summary) {
+    if (source != null && due.attempt() == attempt) {
+      bus.tell(source, new Took(id, attempt, consumed, summary));
     }
   }
 

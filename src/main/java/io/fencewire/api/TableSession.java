@@ -8,6 +8,7 @@ import io.fencewire.bus.TableService.Saved;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.CursorEvent.RangesCovered;
 import io.fencewire.bus.message.CursorEvent.StatusChanged;
+import io.fencewire.bus.message.CursorEvent.SummaryDue;
 import io.fencewire.bus.message.CursorOptions.TableState;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.MemberMessage.Invalidated;
@@ -398,6 +399,12 @@ final class TableSession<T> {
     attached.tryComplete();
     if (isOutdated(part)) {
       return;
+    }
+    TableSubscription running = feed;
+    if (part.event() instanceof SummaryDue due && running != null) {
+      synchronized (lock) {
+        running.answer(due, replica.summarize(due.tick()));
+      }
     }
     List<Version> versions = decoder.versions(part.batch());
     missing.compareKeys(part, versions);

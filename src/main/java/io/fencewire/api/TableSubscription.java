@@ -4,9 +4,11 @@ import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
+import io.fencewire.bus.message.CursorEvent.SummaryDue;
 import io.fencewire.bus.message.CursorOptions.TableState;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
+import io.fencewire.bus.message.TableSummary;
 import io.vertx.core.Context;
 import java.util.List;
 import java.util.function.Consumer;
@@ -62,6 +64,10 @@ final class TableSubscription {
   private void dispatch(Delivery.Part part) {
     feed.took(part.batch() == null ? 0 : part.batch().size());
     handler.accept(part);
+  }
+
+  void answer(SummaryDue due, TableSummary summary) {
+    feed.answer(due, summary);
   }
 
   /** Subscribes again, with the present state. */

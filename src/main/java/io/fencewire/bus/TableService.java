@@ -4,11 +4,14 @@ import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.PackedLogMap;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -78,6 +81,7 @@ public interface TableService extends Shareable {
    * @param staleKeys keys that a dropped tombstone may have removed
    * @param lacking covered batches whose values it may lack
    * @param dismissed batches whose missing values the application has dismissed
+   * @param finished further applied and covered logs, as in {@code TableSummary}
    */
   record Coverage(
       List<LogRange> applied,
@@ -90,12 +94,22 @@ public interface TableService extends Shareable {
       long coveredAt,
       List<String> staleKeys,
       List<LogRange> lacking,
-      List<LogRange> dismissed) {
+      List<LogRange> dismissed,
+      Bytes finished) {
+    /** All that is applied or covered. */
+    public List<LogRange> known() {
+      List<LogRange> all = new ArrayList<>(applied);
+      all.addAll(covered);
+      PackedLogMap.decode(finished)
+          .forEach(log -> all.add(new LogRange(log.log(), 1, log.first())));
+      return all;
+    }
+
     /** The same for another key function, which has to see each batch that a log still has. */
     public Coverage inherited(long wallMillis) {
       return new Coverage(
           List.of(),
-          Stream.concat(applied.stream(), covered.stream()).toList(),
+          known(),
           refused,
           forgotten,
           dropped,
@@ -104,7 +118,8 @@ public interface TableService extends Shareable {
           wallMillis,
           staleKeys,
           lacking,
-          dismissed);
+          dismissed,
+          Bytes.EMPTY);
     }
 
     /** The same with further stale keys and lacking batches. */
@@ -120,7 +135,8 @@ public interface TableService extends Shareable {
           coveredAt,
           Stream.concat(staleKeys.stream(), keys.stream()).toList(),
           Stream.concat(lacking.stream(), batches.stream()).toList(),
-          dismissed);
+          dismissed,
+          finished);
     }
   }
 

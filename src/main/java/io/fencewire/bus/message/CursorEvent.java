@@ -45,6 +45,9 @@ public sealed interface CursorEvent {
     }
   }
 
+  /** To a table: it is to answer with a {@link TableSummary} of all earlier parts. */
+  record SummaryDue(long attempt, long tick) implements CursorEvent {}
+
   /** The first status, and each change of state, of replicas, or of whether batches are missing. */
   record StatusChanged(SyncStatus status) implements CursorEvent {}
 }

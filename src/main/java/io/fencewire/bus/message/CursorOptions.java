@@ -14,13 +14,15 @@ import org.jspecify.annotations.Nullable;
  * @param table null unless the subscriber is a table
  * @param late if not empty, the subscriber wants only these batches, whenever they turn up
  * @param startTime null unless the subscriber is a reader
+ * @param finished a reader's further offsets
  */
 public record CursorOptions(
     long ageMax,
     List<Position> starts,
     @Nullable TableState table,
     List<LogRange> late,
-    @Nullable StartTime startTime) {
+    @Nullable StartTime startTime,
+    FinishedRuns finished) {
   /** A plain replay. */
   public static final CursorOptions NONE = new CursorOptions(-1, List.of(), null);
 
@@ -39,7 +41,7 @@ public record CursorOptions(
   /** Options without a start time. */
   public CursorOptions(
       long ageMax, List<Position> starts, @Nullable TableState table, List<LogRange> late) {
-    this(ageMax, starts, table, late, null);
+    this(ageMax, starts, table, late, null, FinishedRuns.NONE);
   }
 
   /** Options without late batches. */
@@ -66,7 +68,8 @@ public record CursorOptions(
       List<LogRange> suspects,
       boolean isListed,
       boolean isStale,
-      long traits) {
+      long traits,
+      TableSummary summary) {
     /** Of a table with a key function that lacks nothing. */
     public TableState(
         String name,
@@ -76,12 +79,12 @@ public record CursorOptions(
         List<LogRange> suspects,
         boolean isListed,
         boolean isStale) {
-      this(name, applied, covered, ignored, suspects, isListed, isStale, 0);
+      this(name, applied, covered, ignored, suspects, isListed, isStale, 0, TableSummary.NONE);
     }
   }
 
   /** The same with another start. */
   public CursorOptions startingAt(long otherAgeMax, List<Position> otherStarts) {
-    return new CursorOptions(otherAgeMax, otherStarts, table, late, startTime);
+    return new CursorOptions(otherAgeMax, otherStarts, table, late, startTime, finished);
   }
 }

@@ -145,7 +145,13 @@ public sealed interface GossipCommand extends BusRecord {
   }
 
   /** The total bytes of batches that a subscriber has consumed. Also sent every few seconds. */
-  record Took(long id, long attempt, long bytes) implements GossipCommand {}
+  record Took(long id, long attempt, long bytes, @Nullable TableSummary summary)
+      implements GossipCommand {
+    /** Without a table's answer to {@link CursorEvent.SummaryDue}. */
+    public Took(long id, long attempt, long bytes) {
+      this(id, attempt, bytes, null);
+    }
+  }
 
   /** Cancels a subscription. */
   record Unsubscribe(long id) implements GossipCommand {}

@@ -55,16 +55,44 @@ public sealed interface SyncMessage extends BusRecord {
    * Asks for the entries that changed after a sequence number. With another epoch than the store's,
    * it gets the first page of all entries.
    *
-   * @param after the {@code next} of the previous page; 0 for the first
+   * @param after the {@code next} of the previous page; 0 or {@link #DIGESTS} for the first
    * @param topics of an edge node, which gets only these and its own logs; else null
+   * @param skips only for a store that has sent digests
    */
   record CatalogRequest(
-      long epoch, long sequence, long after, @Nullable TopicFilter topics) implements SyncRequest {
+      long epoch, long sequence, long after, @Nullable TopicFilter topics, List<SectionSkip> skips)
+      implements SyncRequest {
+    /** Digests may come in place of the first page. The third release takes this for 0. */
+    public static final long DIGESTS = -1;
+
+    /** Skips nothing. */
+    public CatalogRequest(long epoch, long sequence, long after, @Nullable TopicFilter topics) {
+      this(epoch, sequence, after, topics, List.of());
+    }
+
     /** For all topics. */
     public CatalogRequest(long epoch, long sequence, long after) {
       this(epoch, sequence, after, null);
     }
   }
+
+  /** The catalog entries of one table of a topic; with null, those of its logs. */
+  record CatalogSection(String topic, @Nullable String table) {}
+
+  /**
+   * The hashes of a section's entries, summed up in buckets.
+   *
+   * @param traits see {@link TableRevision#traits}
+   */
+  record SectionDigest(CatalogSection section, long salt, long traits, List<Long> sums) {
+    public static final int BUCKETS = Long.SIZE;
+
+    /** The most digests in a page. */
+    public static final int SECTIONS_MAX = 16;
+  }
+
+  /** A bit for each bucket of a section that is not to be listed. */
+  record SectionSkip(CatalogSection section, long buckets) {}
 
   /** Asks the history verticle for {@link StoredTopics}. */
   record AskStoredTopics() implements SyncMessage {}
@@ -81,6 +109,7 @@ public sealed interface SyncMessage extends BusRecord {
    * @param next where the next page starts; 0 if this is the last
    * @param siblings the stores of the node's other JVMs
    * @param isMirrored whether it is an edge node with a peer that stores every topic
+   * @param digests if not empty, the first page of entries is still to be asked for
    */
   record CatalogPage(
       long store,
@@ -90,7 +119,8 @@ public sealed interface SyncMessage extends BusRecord {
       StoreKind kind,
       List<CatalogEntry> entries,
       List<Long> siblings,
-      boolean isMirrored)
+      boolean isMirrored,
+      List<SectionDigest> digests)
       implements SyncReply {
     /** The most siblings in a page. */
     public static final int SIBLINGS_MAX = 7;
@@ -103,17 +133,18 @@ public sealed interface SyncMessage extends BusRecord {
         long next,
         StoreKind kind,
         List<CatalogEntry> entries) {
-      this(store, epoch, sequence, next, kind, entries, List.of(), false);
+      this(store, epoch, sequence, next, kind, entries, List.of(), false, List.of());
     }
 
     /** The same page, which names these siblings. */
     public CatalogPage withSiblings(List<Long> stores) {
-      return new CatalogPage(store, epoch, sequence, next, kind, entries, stores, isMirrored);
+      return new CatalogPage(
+          store, epoch, sequence, next, kind, entries, stores, isMirrored, digests);
     }
 
     /** The same page with that flag. */
     public CatalogPage withMirrored(boolean value) {
-      return new CatalogPage(store, epoch, sequence, next, kind, entries, siblings, value);
+      return new CatalogPage(store, epoch, sequence, next, kind, entries, siblings, value, digests);
     }
   }
 
@@ -150,6 +181,10 @@ public sealed interface SyncMessage extends BusRecord {
       List<LogRange> ranges) {
     /** The revision of a table that has stale keys, and can't be pulled. */
     public static final long NOT_SERVED = -1;
+
+    public CatalogSection section() {
+      return new CatalogSection(topic, table);
+    }
   }
 
   /** The sender's catalog has changed since the receiver asked for it. */

@@ -33,6 +33,10 @@ public final class TableRevision {
     return traits | (counter & ((1L << COUNTER_BITS) - 1));
   }
 
+  public static long traitsOf(long revision) {
+    return revision >>> COUNTER_BITS << COUNTER_BITS;
+  }
+
   public static int keyTag(long revision) {
     return (int) (revision >>> COUNTER_BITS) & KEY_TAG_MAX;
   }

@@ -10,6 +10,7 @@ import io.fencewire.bus.message.SyncMessage.AgedBatch;
 import io.fencewire.bus.message.SyncMessage.CatalogEntry;
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.CatalogRequest;
+import io.fencewire.bus.message.SyncMessage.CatalogSection;
 import io.fencewire.bus.message.SyncMessage.ChangeNotice;
 import io.fencewire.bus.message.SyncMessage.Compaction;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
@@ -21,6 +22,8 @@ import io.fencewire.bus.message.SyncMessage.OffsetReport;
 import io.fencewire.bus.message.SyncMessage.OffsetRequest;
 import io.fencewire.bus.message.SyncMessage.PullReply;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
+import io.fencewire.bus.message.SyncMessage.SectionDigest;
+import io.fencewire.bus.message.SyncMessage.SectionSkip;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
@@ -88,6 +91,7 @@ final class SyncCodec {
       if (topics != null) {
         topics.encode(out.bytes);
       }
+      list.skips().forEach(skip -> out.section(skip.section()).fixed(skip.buckets()));
       return out.finish();
     }
     if (to.request instanceof PullRequest pull) {
@@ -129,7 +133,8 @@ final class SyncCodec {
                     in.bytes.u64("epoch"),
                     in.number("sequence"),
                     in.number("page"),
-                    in.bytes.flag("filter") ? TopicFilter.decode(in.bytes) : null));
+                    in.bytes.flag("filter") ? TopicFilter.decode(in.bytes) : null,
+                    skips(in)));
           case OFFSETS -> new StoreCall(target, offsetRequest(in));
           case NOTICE -> new StoreCall(target, new ChangeNotice());
           case ACK -> new StoreCall(target, ackRequest(in));
@@ -239,7 +244,12 @@ final class SyncCodec {
       }
       out.number(page.siblings().size());
       page.siblings().forEach(out::fixed);
-      return out.flag(page.isMirrored()).finish();
+      out.flag(page.isMirrored());
+      for (SectionDigest digest : page.digests()) {
+        out.section(digest.section()).fixed(digest.salt()).number(digest.traits());
+        digest.sums().forEach(out::fixed);
+      }
+      return out.finish();
     }
     if (reply instanceof PullReply pull) {
       Encoder out = new Encoder(PULL).number(pull.batches().size());
@@ -334,7 +344,35 @@ final class SyncCodec {
       siblings.add(in.bytes.u64("other store"));
     }
     return new CatalogPage(
-        store, epoch, sequence, next, kind, entries, siblings, in.bytes.flag("mirrored"));
+        store,
+        epoch,
+        sequence,
+        next,
+        kind,
+        entries,
+        siblings,
+        in.bytes.flag("mirrored"),
+        digests(in));
+  }
+
+  private static List<SectionSkip> skips(Decoder in) throws WireException {
+    List<SectionSkip> skips = new ArrayList<>();
+    while (in.bytes.remaining() > 0 && skips.size() < SectionDigest.SECTIONS_MAX) {
+      skips.add(new SectionSkip(in.section(), in.bytes.u64("buckets")));
+    }
+    return skips;
+  }
+
+  private static List<SectionDigest> digests(Decoder in) throws WireException {
+    List<SectionDigest> digests = new ArrayList<>();
+    while (in.bytes.remaining() > 0 && digests.size() < SectionDigest.SECTIONS_MAX) {
+      List<Long> sums = new ArrayList<>();
+      digests.add(new SectionDigest(in.section(), in.bytes.u64("salt"), in.number("traits"), sums));
+      while (sums.size() < SectionDigest.BUCKETS) {
+        sums.add(in.bytes.u64("sum"));
+      }
+    }
+    return digests;
   }
 
   private static List<AgedBatch> batches(Decoder in) throws WireException {
@@ -430,6 +468,12 @@ final class SyncCodec {
       return this;
     }
 
+    Encoder section(CatalogSection section) {
+      String table = section.table();
+      topic(section.topic()).flag(table != null);
+      return table == null ? this : text(table);
+    }
+
     Encoder log(LogId log) {
       Integer known = authors.putIfAbsent(log.author(), authors.size() + 1);
       if (known == null) {
@@ -522,6 +566,10 @@ final class SyncCodec {
         throw new WireException("a string is not UTF-8");
       }
       return text;
+    }
+
+    CatalogSection section() throws WireException {
+      return new CatalogSection(TopicMessage.decode(bytes), bytes.flag("table") ? text() : null);
     }
 
     LogId log() throws WireException {

@@ -527,6 +527,7 @@ public final class ReaderRegistry implements ReaderOffsets {
     seconds = second + 1;
     remoteUntil.values().removeIf(until -> until < second);
     if (second % LAG_SECONDS == 0) {
+      all.values().stream().filter(ReaderStore::isArchiveFull).forEach(this::trim);
       list(this::isRunning)
           .onSuccess(known -> lag = known.stream().mapToLong(KnownReader::lag).sum())
           .onFailure(problem -> failures.report("count the lag of readers", problem));
@@ -538,6 +539,18 @@ public final class ReaderRegistry implements ReaderOffsets {
     }
     sync.everySecond(second);
     all.values().forEach(this::save);
+  }
+
+  /** A log that the node still knows keeps its offset. Else each start would repeat it. */
+  private void trim(ReaderStore store) {
+    ends.apply(store.topic())
+        .compose(known -> diskThreads.executeBlocking(
+            () -> {
+              store.trim(known, steadyMillis.getAsLong());
+              return store;
+            },
+            false))
+        .onFailure(problem -> failures.report("compact a reader's offsets", problem));
   }
 
   /** Completes, on any thread, when a reader's queued offsets would survive a crash of the process. */

@@ -3,6 +3,7 @@ package io.fencewire.service.reader;
 import io.fencewire.bus.message.Attempts;
 import io.fencewire.bus.message.CursorOptions;
 import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.FinishedRuns;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderMessage.GapList;
 import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
@@ -16,8 +17,10 @@ import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.PackedLogMap;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.journal.OffsetArchive;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,6 +49,9 @@ final class ReaderState {
   private final RangeMap<LogId> missed = RangeMap.bounded(SkippedRanges.MAX);
   private final RangeMap<LogId> recovered = RangeMap.bounded(SkippedRanges.MAX);
   private final long generation;
+  // An entry of the offsets overrides it.
+  private OffsetArchive archive = new OffsetArchive(FinishedRuns.NONE);
+  private int offsetsMax = OffsetArchive.RUNS_MIN;
   private long startId = FROM_BEGINNING;
   private long startMillis;
   private StartAge startAge = StartAge.OF_THIS_RUN;
@@ -121,8 +127,22 @@ final class ReaderState {
     return isLater;
   }
 
+  void restore(OffsetArchive saved) {
+    archive = saved;
+  }
+
+  private @Nullable Position offset(LogId log) {
+    Position offset = offsets.get(log);
+    return offset != null ? offset : archive.get(log);
+  }
+
   boolean advance(Position offset) {
-    Position before = offsets.get(offset.log());
+    if (offsets.size() > offsetsMax) {
+      PackedLogMap.allButLastRuns(offsets.keySet())
+          .forEach(log -> archive.put(Objects.requireNonNull(offsets.remove(log))));
+      offsetsMax = 2 * offsets.size() + OffsetArchive.RUNS_MIN;
+    }
+    Position before = offset(offset.log());
     boolean isLater = before == null || before.message() < offset.message();
     if (isLater) {
       offsets.put(offset.log(), offset);
@@ -147,7 +167,7 @@ final class ReaderState {
   void dropPassedAttempts(Predicate<MessageId> isRetried) {
     List<Attempts.Count> counts = attempts.counts().stream()
         .filter(count -> {
-          Position at = offsets.get(count.id().log());
+          Position at = offset(count.id().log());
           return at == null || at.message() <= count.id().number() || isRetried.test(count.id());
         })
         .toList();
@@ -157,12 +177,15 @@ final class ReaderState {
   /** The offset from which this message is the next; null if it is passed. */
   @Nullable
   Position before(MessageId id) {
-    Position now = offsets.getOrDefault(id.log(), new Position(id.log(), 1, 1));
+    Position now = Objects.requireNonNullElse(offset(id.log()), new Position(id.log(), 1, 1));
     return now.message() > id.number() ? null : new Position(id.log(), now.batch(), id.number());
   }
 
   void rewind(Position to) {
-    offsets.computeIfPresent(to.log(), (log, now) -> to.message() < now.message() ? to : now);
+    Position now = offset(to.log());
+    if (now != null && to.message() < now.message()) {
+      offsets.put(to.log(), to);
+    }
   }
 
   SkippedRanges skipped() {
@@ -203,13 +226,17 @@ final class ReaderState {
   }
 
   List<Position> offsets() {
-    return List.copyOf(offsets.values());
+    Map<LogId, Position> all = new LinkedHashMap<>();
+    archive.forEach(offset -> all.put(offset.log(), offset));
+    all.putAll(offsets);
+    return List.copyOf(all.values());
   }
 
   /** Where it continues in a log; null at its beginning. */
   @Nullable
   Position offsetOrStart(LogId log) {
-    return offsets.getOrDefault(log, starts.get(log));
+    Position offset = offset(log);
+    return offset != null ? offset : starts.get(log);
   }
 
   private boolean isFromNow() {
@@ -225,8 +252,9 @@ final class ReaderState {
             List.copyOf(starts.values()),
             null,
             List.of(),
-            new CursorOptions.StartTime(startId, generation > 0, startAge == StartAge.RESTORED)),
-        offsets(),
+            new CursorOptions.StartTime(startId, generation > 0, startAge == StartAge.RESTORED),
+            archive.encode()),
+        List.copyOf(offsets.values()),
         attempts);
   }
 
@@ -249,7 +277,9 @@ final class ReaderState {
             ? new ReaderStart(startId, startAge == StartAge.RESTORED ? -1 : age(wallMillis))
             : null,
         select(starts, logs),
-        select(offsets, logs),
+        logs == null
+            ? offsets()
+            : logs.stream().map(this::offset).filter(Objects::nonNull).toList(),
         skipped.all().stream()
             .filter(gap -> logs == null || logs.contains(gap.log()))
             .toList(),
@@ -269,7 +299,7 @@ final class ReaderState {
   long lag(List<Position> ends) {
     long lag = 0;
     for (Position end : ends) {
-      Position at = offsets.getOrDefault(end.log(), starts.get(end.log()));
+      Position at = offsetOrStart(end.log());
       if (at == null || at.batch() < end.batch()) {
         // Where the message is unknown, each earlier batch had at least one.
         lag += Math.max(0, end.message() - (at == null ? 1 : Math.max(at.message(), at.batch())));

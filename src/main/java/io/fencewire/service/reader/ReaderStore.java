@@ -34,6 +34,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -161,6 +162,7 @@ final class ReaderStore {
         .map(LetterMarker::before)
         .toList();
     if (missing.size() < LetterMarker.COUNT_MAX) { // else earlier ones may be missing in any log
+      state.restore(from.archive());
       from.offsets().forEach(state::advance);
     }
     if (!missing.isEmpty()) {
@@ -439,6 +441,20 @@ final class ReaderStore {
     }
   }
 
+  synchronized boolean isArchiveFull() {
+    return file != null && file.isArchiveFull();
+  }
+
+  /** Drops the offsets of the oldest finished runs, except in these logs. Blocks. */
+  void trim(List<Position> known, long wallMillis) throws IOException {
+    Set<LogId> kept = known.stream().map(Position::log).collect(Collectors.toSet());
+    synchronized (saveLock) {
+      if (file != null && file.isArchiveFull()) {
+        file.trim(kept, wallMillis);
+      }
+    }
+  }
+
   String letterFileName() {
     return stem(topic, name) + DeadLetterFile.ENDING;
   }
@@ -554,9 +570,12 @@ final class ReaderStore {
   private void replaceOffsetFile(StorageDirectory folder, long generation, List<Position> offsets)
       throws IOException {
     Set<Position> written = new HashSet<>(offsets);
+    if (file != null) {
+      file.abandon();
+    }
     OffsetFile next = new OffsetFile(
         folder, stem(topic, name) + OffsetFile.ENDING, topic, name, generation, offsets);
-    OffsetFile old = file;
+
     synchronized (this) {
       file = next;
       for (Position offset : state.offsets()) { // those that were put meanwhile
@@ -564,9 +583,6 @@ final class ReaderStore {
           deferred.put(offset.log(), offset);
         }
       }
-    }
-    if (old != null) {
-      old.close();
     }
   }
 

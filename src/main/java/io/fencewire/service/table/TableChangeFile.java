@@ -9,6 +9,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.BatchId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
@@ -171,12 +172,14 @@ final class TableChangeFile {
     private final List<RangeMap<LogId>> ranges;
     private final Map<LogId, Long> dropTimes;
     private final Set<String> staleKeys;
+    private final Bytes finished;
     private long horizon;
     private long coveredAt;
 
     private Fold(List<Kept> snapshot, Coverage coverage) {
       snapshot.forEach(kept -> batches.put(BatchId.of(kept.batch()), kept));
       ranges = ranges(coverage);
+      finished = coverage.finished();
       dropTimes = new LinkedHashMap<>(coverage.dropTimes());
       staleKeys = new LinkedHashSet<>(coverage.staleKeys());
     }
@@ -217,7 +220,8 @@ final class TableChangeFile {
               coveredAt,
               List.copyOf(staleKeys),
               list(5),
-              list(6)));
+              list(6),
+              finished));
     }
 
     private List<LogRange> list(int index) {

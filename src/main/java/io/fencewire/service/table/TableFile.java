@@ -100,13 +100,18 @@ final class TableFile {
     writeKeys(out, coverage.staleKeys());
     boolean hasName =
         !name.isEmpty() && name.getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES_MAX;
-    boolean hasMissing = !coverage.lacking().isEmpty() || !coverage.dismissed().isEmpty();
+    boolean hasMissing = !coverage.lacking().isEmpty()
+        || !coverage.dismissed().isEmpty()
+        || coverage.finished().size() > 0;
     if (hasName || hasMissing) {
       writeKey(out, hasName ? name : "");
     }
     if (hasMissing) {
       writeRanges(out, coverage.lacking());
       writeRanges(out, coverage.dismissed());
+    }
+    if (coverage.finished().size() > 0) {
+      out.data(coverage.finished());
     }
     return out.toArray();
   }
@@ -164,8 +169,18 @@ final class TableFile {
     List<LogRange> lacking = in.remaining() == 0 ? List.of() : readRanges(in);
     List<LogRange> dismissed = in.remaining() == 0 ? List.of() : readRanges(in);
     Coverage coverage = new Coverage(
-        applied, covered, refused, forgotten, dropped, dropTimes, horizon, coveredAt, staleKeys,
-        lacking, dismissed);
+        applied,
+        covered,
+        refused,
+        forgotten,
+        dropped,
+        dropTimes,
+        horizon,
+        coveredAt,
+        staleKeys,
+        lacking,
+        dismissed,
+        in.remaining() == 0 ? Bytes.EMPTY : in.data("finished logs"));
     return new Content(
         new Saved(batches, coverage),
         network.size() == 0 ? null : network,

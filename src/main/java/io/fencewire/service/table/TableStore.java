@@ -195,6 +195,7 @@ public final class TableStore {
       throws IOException {
     long addedBytes = TableFile.size(TableChangeFile.added(last.digest, digest, table));
     if (last.snapshotBytes <= BLOCK_BYTES
+        || !last.digest.coverage().finished().equals(digest.coverage().finished())
         || last.changeBytes + addedBytes > last.snapshotBytes / 4) {
       return null;
     }

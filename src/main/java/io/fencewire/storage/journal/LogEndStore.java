@@ -1,11 +1,14 @@
 package io.fencewire.storage.journal;
 
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -24,6 +27,9 @@ final class LogEndStore {
   /** What an end counts beside its batch, for its objects on the heap. */
   private static final long OVERHEAD = 256;
 
+  /** Ends that are kept beside the last of each author and topic. */
+  private static final int EARLIER_RUNS_MAX = 2_048;
+
   private final SegmentStore store;
   private final BatchIndex index;
   private final LogEndFile file;
@@ -31,8 +37,9 @@ final class LogEndStore {
 
   // Guarded by the index. A record has the time of its publishing.
   private final Map<LogId, JournalRecord> ends = new LinkedHashMap<>();
-  private final Set<LogId> changed = new LinkedHashSet<>();
+  private Set<LogId> changed = new LinkedHashSet<>();
   private long bytes;
+  private int sizeMax = EARLIER_RUNS_MAX;
 
   // Guarded by this, which is taken before all locks of the store.
   private final List<JournalRecord> unsaved = new ArrayList<>();
@@ -63,7 +70,7 @@ final class LogEndStore {
   List<LogId> takeChanged() {
     synchronized (index) {
       List<LogId> all = changed.isEmpty() ? List.of() : List.copyOf(changed);
-      changed.clear();
+      changed = all.isEmpty() ? changed : new LinkedHashSet<>();
       return all;
     }
   }
@@ -85,6 +92,9 @@ final class LogEndStore {
       remove(log);
       ends.put(log, end);
       bytes += cost(end);
+      if (ends.size() > sizeMax) {
+        dropEarlierRuns();
+      }
       if (bytes > bytesMax) { // it frees an eighth, so that few calls scan
         long goal = Math.max(cost(end), bytesMax - bytesMax / 8);
         removeIf(one -> index.locate(one.log(), one.number() + 1) != null);
@@ -93,6 +103,26 @@ final class LogEndStore {
       }
       return ends.containsKey(log);
     }
+  }
+
+  /** Keeps the newest, and of those first the topics in use. */
+  private void dropEarlierRuns() {
+    Set<Map.Entry<PeerId, String>> seen = new HashSet<>();
+    List<Batch> earlier = new ArrayList<>();
+    for (JournalRecord end : all().stream()
+        .sorted(Comparator.comparingLong(JournalRecord::time)
+            .thenComparing(one -> one.batch().log())
+            .reversed())
+        .toList()) {
+      if (!seen.add(Map.entry(end.batch().log().author(), end.batch().topic()))) {
+        earlier.add(end.batch());
+      }
+    }
+    earlier.stream()
+        .sorted(Comparator.comparing(end -> !isReserved(end.topic())))
+        .skip(EARLIER_RUNS_MAX)
+        .forEach(end -> remove(end.log()));
+    sizeMax = ends.size() + ends.size() / 8;
   }
 
   private boolean isReserved(String topic) {

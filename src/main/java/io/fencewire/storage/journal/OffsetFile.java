@@ -1,10 +1,13 @@
 package io.fencewire.storage.journal;
 
 import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.FinishedRuns;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.PackedLogMap;
+import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
 import java.io.Closeable;
 import java.io.IOException;
@@ -15,21 +18,28 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Stream;
 import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The offsets of a named reader (a durable consumer), in a file. Each log has two slots, which are
- * written alternately. docs/FORMATS.md has the format. A saved offset survives a process crash
+ * written alternately. Finished runs move to an {@link OffsetArchive}.
+ * docs/FORMATS.md has the format. A saved offset survives a process crash
  * immediately, and a power cut after {@link #fsync}.
  */
 public final class OffsetFile implements Closeable {
   /** The suffix of the file names. */
   public static final String ENDING = ".reader";
 
+  private static final Logger LOG = LoggerFactory.getLogger(OffsetFile.class);
   private static final String MAGIC = "fwreader";
   private static final int FORMAT = 1;
   private static final int HEADER_SIZE = 1024;
@@ -39,16 +49,20 @@ public final class OffsetFile implements Closeable {
   /** The initial capacity, in logs. */
   private static final int LOGS_MIN = 24;
 
+  /** After so many writes the file stays open until the next fsync. Other readers hold no descriptor. */
+  private static final int BUSY_WRITES = 64;
+
+  private static final String ARCHIVE = "fwfinish";
+
   private final StorageDirectory disk;
   private final String fileName;
-  private final StorageDirectory.Output file;
 
   // Held during an fsync, which must not block writeQueued.
   private final Object forcing = new Object();
-  private final Map<LogId, Position> offsets = new LinkedHashMap<>();
+
   // It has its own lock, which is never held during I/O.
   private final Map<LogId, Position> queued = new LinkedHashMap<>();
-  private final Map<LogId, Integer> slots = new HashMap<>();
+  private final Map<LogId, Integer> slots = new LinkedHashMap<>();
   private final ByteBuffer slotBuffer =
       ByteBuffer.allocate(SLOT_SIZE).order(ByteOrder.LITTLE_ENDIAN);
   private final CRC32C checksum = new CRC32C();
@@ -60,6 +74,12 @@ public final class OffsetFile implements Closeable {
   private byte[] content;
   private final BitSet usedPairs = new BitSet();
   private volatile boolean isFsynced = true;
+  private StorageDirectory.@Nullable Output file;
+  private int writes;
+  private int archiveBytes;
+  private volatile int archivedRuns;
+  private int slotsMax = OffsetArchive.RUNS_MIN;
+  private boolean isReplaced;
   private boolean hasFailed;
   private volatile boolean isClosed;
 
@@ -77,22 +97,9 @@ public final class OffsetFile implements Closeable {
     this.topic = topic;
     this.name = name;
     this.generation = generation;
-    byte[] about = topic.getBytes(StandardCharsets.UTF_8);
-    byte[] called = name.getBytes(StandardCharsets.UTF_8);
-    byte[] header = new ByteWriter(HEADER_SIZE)
-        .bytes(MAGIC.getBytes(StandardCharsets.US_ASCII))
-        .u32(FORMAT)
-        .u16(about.length)
-        .bytes(about)
-        .u16(called.length)
-        .bytes(called)
-        .u64(generation)
-        .toArray();
-    this.content = Arrays.copyOf(header, position(2 * LOGS_MIN));
-    start.forEach(offset -> offsets.put(offset.log(), offset));
+    this.content = Arrays.copyOf(header(), position(2 * LOGS_MIN));
     start.forEach(this::encode);
     disk.replace(fileName, content);
-    this.file = disk.update(fileName);
   }
 
   /**
@@ -112,8 +119,25 @@ public final class OffsetFile implements Closeable {
     this.topic = text(in);
     this.name = text(in);
     this.generation = in.u64("generation");
+    this.archiveBytes = (int) Math.min(in.u32("archive"), content.length - HEADER_SIZE);
     readOffsets();
-    this.file = disk.update(fileName);
+    this.archivedRuns = archive().size();
+    disk.update(fileName).close(); // a file that can't be written fails the start
+  }
+
+  private byte[] header() {
+    byte[] about = topic.getBytes(StandardCharsets.UTF_8);
+    byte[] called = name.getBytes(StandardCharsets.UTF_8);
+    return new ByteWriter(HEADER_SIZE)
+        .bytes(MAGIC.getBytes(StandardCharsets.US_ASCII))
+        .u32(FORMAT)
+        .u16(about.length)
+        .bytes(about)
+        .u16(called.length)
+        .bytes(called)
+        .u64(generation)
+        .u32(archiveBytes)
+        .toArray();
   }
 
   private static String text(ByteReader in) throws WireException {
@@ -137,12 +161,93 @@ public final class OffsetFile implements Closeable {
     return generation;
   }
 
-  /**
-   * The offsets when the file was opened. A log whose slots are both damaged is missing, so it is
-   * read from its start.
-   */
-  public List<Position> offsets() {
-    return List.copyOf(offsets.values());
+  /** The offsets in slots. A log whose slots are both damaged is missing, so it is read again. */
+  public synchronized List<Position> offsets() {
+    return slots.values().stream().map(this::offsetAt).toList();
+  }
+
+  /** A copy of the archive. If that is damaged, its logs are read again. */
+  public synchronized OffsetArchive archive() {
+    try {
+      if (archiveBytes > 0) {
+        ByteReader in = StateFileCodec.open(
+            Arrays.copyOfRange(content, HEADER_SIZE, HEADER_SIZE + archiveBytes), ARCHIVE);
+        return new OffsetArchive(new FinishedRuns(in.data("offsets"), in.data("horizons")));
+      }
+    } catch (WireException | IllegalArgumentException damaged) {
+      archiveBytes = 0;
+      LOG.warn(
+          "{}: {} is damaged, so its reader repeats finished runs: {}",
+          disk,
+          fileName,
+          damaged.getMessage());
+    }
+    return new OffsetArchive(FinishedRuns.NONE);
+  }
+
+  /** Whether {@link #trim} is due. It does not block. */
+  public boolean isArchiveFull() {
+    return archivedRuns > OffsetArchive.RUNS_MAX;
+  }
+
+  /** See {@link OffsetArchive#trim}. */
+  public void trim(Set<LogId> kept, long wallMillis) throws IOException {
+    synchronized (forcing) {
+      OffsetArchive archive = archive();
+      if (archive.trim(kept, wallMillis)) {
+        rewrite(archive);
+      }
+    }
+  }
+
+  private synchronized void compactIfDue() throws IOException {
+    if (slots.size() >= slotsMax) {
+      int missing =
+          OffsetArchive.RUNS_MIN - PackedLogMap.allButLastRuns(slots.keySet()).size();
+      slotsMax = slots.size() + (missing > 0 ? missing : OffsetArchive.RUNS_MIN);
+      if (missing <= 0) {
+        rewrite(archive());
+      }
+    }
+  }
+
+  /** Moves all but each author's last run to the archive. After a failure the old layout goes on. */
+  private synchronized void rewrite(OffsetArchive archive) throws IOException {
+    if (isClosed) {
+      return;
+    }
+    closeDescriptor();
+    Map<LogId, Integer> staying = new LinkedHashMap<>(slots);
+    for (LogId log : PackedLogMap.allButLastRuns(slots.keySet())) {
+      archive.put(offsetAt(Objects.requireNonNull(staying.remove(log))));
+    }
+    FinishedRuns runs = archive.encode();
+    byte[] packed = StateFileCodec.finish(
+        StateFileCodec.begin(ARCHIVE).data(runs.offsets()).data(runs.horizons()));
+    ByteWriter out = new ByteWriter(content.length).bytes(Arrays.copyOf(content, HEADER_SIZE));
+    out.u32At(header().length - Integer.BYTES, packed.length);
+    out.bytes(Arrays.copyOf(packed, 2 * SLOT_SIZE * pairs(packed.length)));
+    Stream.concat(staying.values().stream(), markerSlots.stream())
+        .map(slot -> slot & ~1)
+        .forEach(
+            slot -> out.bytes(Arrays.copyOfRange(content, position(slot), position(slot + 2))));
+    byte[] next = Arrays.copyOf(out.toArray(), out.size() + 2 * SLOT_SIZE * LOGS_MIN);
+    try {
+      disk.replace(fileName, next);
+    } catch (IOException problem) { // perhaps after the rename
+      hasFailed = true;
+      isFsynced = false;
+      throw problem;
+    }
+    content = next;
+    archiveBytes = packed.length;
+    archivedRuns = archive.size();
+    readOffsets();
+    slotsMax = slots.size() + OffsetArchive.RUNS_MIN;
+  }
+
+  private static int pairs(int bytes) {
+    return (bytes + 2 * SLOT_SIZE - 1) / (2 * SLOT_SIZE);
   }
 
   /** The markers when the file was opened. */
@@ -195,21 +300,27 @@ public final class OffsetFile implements Closeable {
     }
   }
 
+  private Position offsetAt(int slot) {
+    ByteBuffer in =
+        ByteBuffer.wrap(content, position(slot), SLOT_SIZE).order(ByteOrder.LITTLE_ENDIAN);
+    byte[] author = new byte[PeerId.SIZE];
+    in.get(author);
+    return new Position(new LogId(PeerId.of(author), in.getLong()), in.getLong(), in.getLong());
+  }
+
   private void readOffsets() {
+    slots.clear();
+    markers.clear();
+    markerSlots.clear();
+    usedPairs.clear();
+    usedPairs.set(0, pairs(archiveBytes));
     for (int slot = 0; position(slot + 1) <= content.length; slot++) {
       slotBuffer.put(0, content, position(slot), SLOT_SIZE);
       if (slotBuffer.getInt(CHECKSUM_AT) == checksum()) {
-        byte[] author = new byte[PeerId.SIZE];
-        slotBuffer.get(0, author);
-        LogId log = new LogId(PeerId.of(author), slotBuffer.getLong(PeerId.SIZE));
-        Position here = new Position(
-            log,
-            slotBuffer.getLong(PeerId.SIZE + Long.BYTES),
-            slotBuffer.getLong(PeerId.SIZE + 2 * Long.BYTES));
-        Position other = offsets.get(log);
-        if (other == null || other.message() < here.message()) {
-          offsets.put(log, here);
-          slots.put(log, slot);
+        Position here = offsetAt(slot);
+        Integer other = slots.get(here.log());
+        if (other == null || offsetAt(other).message() < here.message()) {
+          slots.put(here.log(), slot);
         }
         usedPairs.set(slot / 2);
       } else if (slot % 2 == 0 && content[position(slot)] != 0) {
@@ -247,18 +358,33 @@ public final class OffsetFile implements Closeable {
   }
 
   private void writeSlot(int at) throws IOException {
-    ByteBuffer bytes = ByteBuffer.wrap(content, at, SLOT_SIZE);
+    if (isReplaced) {
+      return;
+    }
     try {
-      if (isClosed) { // a handler may finish after its node has closed
-        try (StorageDirectory.Output late = disk.update(fileName)) {
-          late.write(bytes, at);
-        }
-      } else {
-        file.write(bytes, at);
-      }
+      descriptor().write(ByteBuffer.wrap(content, at, SLOT_SIZE), at);
     } catch (IOException problem) {
       hasFailed = true;
       throw problem;
+    } finally {
+      if (++writes < BUSY_WRITES || isClosed) { // a handler may finish after its node has closed
+        closeDescriptor();
+      }
+    }
+  }
+
+  private StorageDirectory.Output descriptor() throws IOException {
+    if (file == null) {
+      file = disk.update(fileName);
+    }
+    return file;
+  }
+
+  private void closeDescriptor() throws IOException {
+    StorageDirectory.Output open = file;
+    file = null;
+    if (open != null) {
+      open.close();
     }
   }
 
@@ -292,18 +418,12 @@ public final class OffsetFile implements Closeable {
   public void fsync() throws IOException {
     synchronized (forcing) {
       try {
-        synchronized (this) {
-          if (!isDirty()) {
-            return;
-          }
-          writeQueued();
-          if (hasFailed) {
-            file.write(ByteBuffer.wrap(content), 0);
-          }
-          hasFailed = false;
-          isFsynced = true;
+        if (!isDirty()) {
+          return;
         }
-        file.fsync();
+        try (StorageDirectory.Output written = writeAll()) {
+          written.fsync();
+        }
       } catch (IOException problem) {
         synchronized (this) {
           hasFailed = true;
@@ -311,7 +431,32 @@ public final class OffsetFile implements Closeable {
         }
         throw problem;
       }
+      compactIfDue();
     }
+  }
+
+  /** Writes what the file lacks, and hands its descriptor over. */
+  private synchronized StorageDirectory.Output writeAll() throws IOException {
+    if (hasFailed && !disk.has(fileName)) {
+      disk.replace(fileName, content);
+    }
+    writeQueued();
+    StorageDirectory.Output written = descriptor();
+    if (hasFailed) {
+      written.write(ByteBuffer.wrap(content), 0);
+    }
+    hasFailed = false;
+    isFsynced = true;
+    file = null;
+    writes = 0;
+    return written;
+  }
+
+  /** Another file is about to take its name, so it writes no more. */
+  public synchronized void abandon() throws IOException {
+    isReplaced = true;
+    isClosed = true;
+    closeDescriptor();
   }
 
   @Override
@@ -322,7 +467,7 @@ public final class OffsetFile implements Closeable {
       } finally {
         synchronized (this) {
           isClosed = true;
-          file.close();
+          closeDescriptor();
         }
       }
     }

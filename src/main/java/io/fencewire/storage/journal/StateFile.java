@@ -5,6 +5,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.BatchId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.PackedLogMap;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.VerdictMask;
 import io.fencewire.protocol.wire.WireException;
@@ -13,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.NoSuchFileException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -38,10 +40,14 @@ final class StateFile {
   private static final int FLOOR = 2;
   private static final int REFUSED = 3;
   private static final int VERDICTS = 8;
+  private static final int FLOORS = 9;
+
+  /** Fewer floors get a record each, which the third release can read. */
+  private static final int PACKED_MIN = 1_024;
 
   private final StorageDirectory disk;
   private final Object saving = new Object();
-  private final Map<LogId, LogFloor> floors = new BoundedMap<>(FLOORS_MAX);
+  private final PackedLogMap floors = new PackedLogMap();
   private final Map<BatchId, RefusedBatch> refused = new BoundedMap<>(REFUSED_MAX);
   private final Map<BatchId, RefusedBatch> mixed = new LinkedHashMap<>(); // the caller limits them
   private ByteWriter unsaved = new ByteWriter(64);
@@ -89,6 +95,11 @@ final class StateFile {
       int kind = in.u8("kind");
       if (kind == ID) {
         id = in.u64("store");
+      } else if (kind == FLOORS) {
+        PackedLogMap.decode(in.bytes(in.remaining(), "floors"))
+            .forEach(one -> putFloor(
+                one.log(),
+                new LogFloor(Math.min(one.first(), LogLocations.NUMBER_MAX), one.second())));
       } else if (kind == FLOOR || kind == REFUSED || kind == VERDICTS) {
         LogId log = in.log();
         long number = in.u64("batch");
@@ -108,7 +119,7 @@ final class StateFile {
         }
       }
       return true;
-    } catch (WireException damaged) {
+    } catch (WireException | IllegalArgumentException damaged) {
       return false;
     }
   }
@@ -122,7 +133,8 @@ final class StateFile {
   }
 
   synchronized LogFloor floorOf(LogId log) {
-    return floors.getOrDefault(log, LogFloor.NONE);
+    PackedLogMap.Entry floor = floors.get(log);
+    return floor == null ? LogFloor.NONE : new LogFloor(floor.first(), floor.second());
   }
 
   private boolean putFloor(LogId log, LogFloor floor) {
@@ -130,8 +142,8 @@ final class StateFile {
     if (raised.equals(floorOf(log))) {
       return false;
     }
-    floors.remove(log); // the floor that was raised longest ago is forgotten first
-    floors.put(log, raised);
+    floors.put(log, raised.batch(), raised.message());
+    floors.trim(FLOORS_MAX, any -> false);
     return true;
   }
 
@@ -185,7 +197,10 @@ final class StateFile {
 
   private void append(ByteWriter body) {
     records++;
-    mustRewrite |= records > 2L * (floors.size() + refused.size() + mixed.size()) + OUTDATED_MIN;
+    mustRewrite |= records
+        > 2L * (floors.chunkCount() + refused.size() + mixed.size())
+            + floors.size() / 8
+            + OUTDATED_MIN;
     if (!mustRewrite) {
       frame(body, unsaved);
     }
@@ -256,18 +271,26 @@ final class StateFile {
   }
 
   private void rewrite() throws IOException {
-    Map<LogId, LogFloor> allFloors;
+    List<ByteWriter> allFloors = new ArrayList<>();
     List<RefusedBatch> allRefused;
     synchronized (this) {
-      allFloors = new LinkedHashMap<>(floors);
+      if (floors.size() < PACKED_MIN) {
+        floors.forEach(
+            one -> allFloors.add(body(one.log(), new LogFloor(one.first(), one.second()))));
+      } else {
+        floors
+            .encodeChunks()
+            .forEach(chunk ->
+                allFloors.add(new ByteWriter(1 + chunk.size()).u8(FLOORS).bytes(chunk)));
+      }
       allRefused = refused();
-      records = (long) floors.size() + refused.size() + mixed.size();
+      records = (long) allFloors.size() + refused.size() + mixed.size();
       unsaved = new ByteWriter(64);
       mustRewrite = false;
     }
     ByteWriter out = new ByteWriter(64).u64(MAGIC).u32(FORMAT);
     frame(new ByteWriter(16).u8(ID).u64(id), out);
-    allFloors.forEach((log, floor) -> frame(body(log, floor), out));
+    allFloors.forEach(body -> frame(body, out));
     allRefused.forEach(batch -> frame(body(batch), out));
     disk.replace(NAME, out.toArray());
     size = out.size();

@@ -1,9 +1,13 @@
 package io.fencewire.storage.replica;
 
+import io.fencewire.bus.message.SyncMessage.CatalogSection;
+import io.fencewire.common.BoundedMap;
+
 /** How far one replica's catalog was read, and when it is read next. Only events change it. */
 final class CatalogProgress {
   private static final long NOW = 0;
   private static final long NOT_DUE = Long.MAX_VALUE;
+  private static final int SKIPPED_MAX = 1_024;
 
   /** What the index has of the catalog. */
   enum State {
@@ -16,6 +20,7 @@ final class CatalogProgress {
   }
 
   private final TaskScheduler clock;
+  private final BoundedMap<CatalogSection, Boolean> skipped = new BoundedMap<>(SKIPPED_MAX);
   private State state = State.UNKNOWN;
   private boolean isStale;
   private boolean isTruncated;
@@ -61,6 +66,20 @@ final class CatalogProgress {
   void widened() {
     state = State.INSUFFICIENT;
     invalidated();
+  }
+
+  /** The index lacks entries that no open cursor needs. */
+  void sectionSkipped(CatalogSection section) {
+    skipped.put(section, true);
+  }
+
+  /** A cursor has opened. Returns whether the catalog is read again for it. */
+  boolean sectionNeeded(CatalogSection section) {
+    boolean isLacking = skipped.remove(section) != null || skipped.forgotten() > 0;
+    if (isLacking) {
+      widened();
+    }
+    return isLacking;
   }
 
   /** Returns the sequence number after which to ask for changes. */

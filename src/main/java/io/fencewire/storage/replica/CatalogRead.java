@@ -3,13 +3,17 @@ package io.fencewire.storage.replica;
 import io.fencewire.bus.message.SyncMessage.CatalogEntry;
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.CatalogRequest;
+import io.fencewire.bus.message.SyncMessage.CatalogSection;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.SectionDigest;
+import io.fencewire.bus.message.SyncMessage.SectionSkip;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.common.RangeSet;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.journal.BatchStore;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -44,6 +48,7 @@ final class CatalogRead {
   private long firstSequence = -1;
   private long rangesMax;
   private int pages;
+  private List<SectionSkip> skips = List.of();
 
   CatalogRead(Context node, ReplicaState replica) {
     this.node = node;
@@ -64,12 +69,12 @@ final class CatalogRead {
   }
 
   void start() {
-    ask(0);
+    ask(CatalogRequest.DIGESTS);
   }
 
   private void ask(long after) {
     long sentAt = node.clock.now();
-    CatalogRequest request = new CatalogRequest(epoch, since, after, filter);
+    CatalogRequest request = new CatalogRequest(epoch, since, after, filter, skips);
     node.port.send(
         new SendRequest(
             replica.address(), replica.store(), request, poll.topics(), poll.tableTopics()),
@@ -105,6 +110,7 @@ final class CatalogRead {
       since = page.epoch() == epoch ? since : 0;
       epoch = page.epoch();
       firstSequence = page.sequence();
+      skips = List.of();
       replica.catalog().pagesBegan(since);
     }
     if (hasRestarted && !replica.isConnected()) {
@@ -112,8 +118,11 @@ final class CatalogRead {
     }
     replica.pageArrived(page);
     rangesMax = node.replicas.rangesMax(replica);
-    page.entries().forEach(this::take);
-    if (page.next() == 0) {
+    page.entries().forEach(entry -> take(entry, false));
+    if (pages == 1 && !page.digests().isEmpty()) {
+      skips = page.digests().stream().map(this::compare).toList();
+      ask(0);
+    } else if (page.next() == 0) {
       finish(page);
     } else {
       // A page must be worth its time, or an endless catalog would hold every round.
@@ -126,7 +135,53 @@ final class CatalogRead {
     node.replicas.changed();
   }
 
-  private void take(CatalogEntry entry) {
+  /** Takes this store's own entries in place of the equal ones. */
+  private SectionSkip compare(SectionDigest digest) {
+    CatalogSection section = digest.section();
+    if (!isNeeded(section)) {
+      replica.catalog().sectionSkipped(section);
+      return new SectionSkip(section, -1);
+    }
+    CatalogDigests own = new CatalogDigests(digest.salt());
+    boolean isWanted = filter == null || filter.matches(section.topic());
+    store.logs(section.topic()).stream()
+        .filter(log -> isWanted || store.isOwn(log))
+        .forEach(log -> own.add(log, replica.isOwnJvm()));
+    long equal = own.equalBuckets(digest);
+    for (CatalogEntry entry : own.entries(section, equal)) {
+      take(
+          new CatalogEntry(
+              entry.topic(),
+              entry.log(),
+              entry.time(),
+              entry.table(),
+              digest.traits(),
+              entry.ranges()),
+          true);
+    }
+    return new SectionSkip(section, equal);
+  }
+
+  private boolean isNeeded(CatalogSection section) {
+    TopicIndex topic = store.findTopic(section.topic());
+    return section.table() == null
+        || store.backlogs().refuses(section.topic())
+        || (topic != null
+            && topic.cursors.stream().anyMatch(cursor -> cursor.section().equals(section.table())));
+  }
+
+  /** A hub would otherwise hold a listing for each edge node and each log of a table. */
+  private boolean isRedundant(LogIndex log, LogIndex.Listing listing) {
+    return listing.table() != null
+        && node.gossip.filterOf(replica.peer()) != null
+        && log.topic.logs.size() >= SectionDigest.BUCKETS
+        && !LogEndFetcher.TABLE.equals(listing.table())
+        && log.topic.tables().stream()
+            .allMatch(table -> !table.name().equals(listing.table())
+                || table.hasApplied(log.id, listing.ranges()));
+  }
+
+  private void take(CatalogEntry entry, boolean isEqual) {
     TopicIndex topic = store.findTopic(entry.topic());
     boolean isKnown = topic != null && topic.logs.containsKey(entry.log());
     if (entry.topic().startsWith(TopicMessage.OF_NODES)
@@ -139,7 +194,21 @@ final class CatalogRead {
     if (entry.table() == null) {
       replica.logListed(log.id, ranges);
     }
-    log.list(new LogIndex.Listing(replica, epoch, entry.table(), entry.revision(), ranges, 0));
+    LogIndex.Listing listing =
+        new LogIndex.Listing(replica, epoch, entry.table(), entry.revision(), ranges, 0);
+    if (isRedundant(log, listing)) {
+      log.skip(listing);
+    } else {
+      log.list(listing);
+    }
+    for (TableCursor table : entry.table() == null ? List.<TableCursor>of() : log.topic.tables()) {
+      if (table.name().equals(entry.table())) {
+        table.fillHole(log, ranges);
+        if (isEqual && table.fingerprint(log.id) == CatalogDigests.fingerprint(log, entry)) {
+          table.markEqual(log, listing);
+        }
+      }
+    }
     log.holeTick = node.clock.tick();
     BatchStore disk = store.disk();
     if (disk != null

@@ -57,6 +57,7 @@ public final class LocalStore {
   private final VerdictIndex verdicts;
   private final BacklogRegistry backlogs;
   private final ResumeFile resumes;
+  private final FinishedLogSweeper sweeper;
   private final Map<String, TopicIndex> topics = new LinkedHashMap<>();
 
   // A listing may name a wrong topic. Only a signed batch binds a log to one.
@@ -97,6 +98,7 @@ public final class LocalStore {
     this.cache = new ReadCache(clock, this);
     this.verdicts = new VerdictIndex(clock, this);
     this.backlogs = new BacklogRegistry(self, clock, this, port);
+    this.sweeper = new FinishedLogSweeper(clock, this);
     this.resumes = new ResumeFile(clock, this, gossip, port);
   }
 
@@ -126,6 +128,7 @@ public final class LocalStore {
       long number = end == null ? 0 : end.batch().number();
       if (log != null && log.keptEnd != number) {
         log.keptEnd = number;
+        sweeper.changed(log);
         observer.changed(log, false);
       }
     }
@@ -801,6 +804,7 @@ public final class LocalStore {
     if (log.topic.logs.get(log.id) != log) {
       return; // it was forgotten while a pull was in flight
     }
+    sweeper.changed(log);
     for (StoreCursor cursor : log.topic.cursors) {
       cursor.changed(log);
     }
@@ -813,9 +817,10 @@ public final class LocalStore {
     }
   }
 
-  private void forget(LogIndex log) {
+  /** Drops a log without batches and listings, unless a table lists it. */
+  void forget(LogIndex log) {
     empty.remove(log);
-    if (log.topic.tables().stream().anyMatch(table -> !table.coverage(log.id).isEmpty())) {
+    if (log.topic.tables().stream().anyMatch(table -> !table.listed(log.id).isEmpty())) {
       return;
     }
     signed.remove(log.id, log);

@@ -143,6 +143,11 @@ final class LogEndFetcher {
       } else if (gossip.authorizer().judge(batch) == Authorizer.Verdict.VALID) {
         hasProof = true;
         store.proveEnd(batch, end.age());
+        if (log.highest >= log.lastKnown()) {
+          finishOne();
+          return; // the listing stays, so that the proof can be found again once the log is
+          // forgotten
+        }
       } else {
         replica.batchDenied(log.id, batch.number()); // the next policy has it listed again
       }

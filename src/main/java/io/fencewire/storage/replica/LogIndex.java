@@ -1,6 +1,7 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.SyncMessage.CatalogSection;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
@@ -108,6 +109,14 @@ final class LogIndex {
 
   /** The catalog's sequence number of its last change; 0 if it was never in the catalog. */
   long sequence;
+
+  /** Whether a peer may have an entry of its batches, and of a table. Only those need a retraction. */
+  boolean wasListed;
+
+  boolean wasTableListed;
+
+  /** Whether nothing has needed it since the last sweep. */
+  boolean isIdle;
 
   /**
    * What one replica lists of a log. The ranges may be shared, and are never changed.
@@ -300,6 +309,12 @@ final class LogIndex {
       listings.add(new Listing(
           listing.replica, listing.epoch, listing.table, listing.revision, shared, tooOld));
     }
+  }
+
+  /** Drops a table's listing that no open cursor needs. The next cursor has it listed again. */
+  void skip(Listing listing) {
+    list(listing.with(new RangeSet()));
+    listing.replica.catalog().sectionSkipped(new CatalogSection(topic.name, listing.table));
   }
 
   /** Ages have no signature, so one replica's claim raises no floor. */

@@ -18,6 +18,7 @@ import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.storage.journal.BatchStore.RefusedBatch;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import io.fencewire.storage.journal.OffsetArchive;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -34,6 +35,7 @@ final class ReplayCursor extends StoreCursor {
   /** In a log that has not begun, what was published before this time is skipped. */
   private long since = TaskScheduler.NEVER;
 
+  private final OffsetArchive archive;
   private final boolean isDurable;
   private boolean isPositioned;
   private boolean isPositioning;
@@ -45,7 +47,10 @@ final class ReplayCursor extends StoreCursor {
     super(node, asked);
     CursorOptions options = Objects.requireNonNullElse(asked.cursor(), CursorOptions.NONE);
     isDurable = options.startTime() != null;
-    options.starts().forEach(start -> offset(start.log()).moveTo(start));
+    archive = new OffsetArchive(options.finished());
+    options.starts().stream()
+        .filter(start -> archive.get(start.log()) == null)
+        .forEach(start -> offset(start.log()).moveTo(start));
     for (Position position : asked.positions()) {
       offset(position.log()).moveTo(position);
       offset(position.log()).hasBegun = true;
@@ -61,7 +66,17 @@ final class ReplayCursor extends StoreCursor {
 
   private LogOffset offset(LogId id) {
     return offsets.computeIfAbsent(
-        id, none -> Objects.requireNonNullElseGet(forgotten.remove(id), LogOffset::new));
+        id, none -> Objects.requireNonNullElseGet(forgotten.remove(id), () -> archived(id)));
+  }
+
+  private LogOffset archived(LogId id) {
+    LogOffset offset = new LogOffset();
+    Position saved = archive.get(id);
+    if (saved != null) {
+      offset.moveTo(saved);
+      offset.hasBegun = true;
+    }
+    return offset;
   }
 
   @Override
@@ -72,7 +87,9 @@ final class ReplayCursor extends StoreCursor {
       offset.pass(log.highest, log.nextMessage);
     }
     offsets.remove(log.id);
-    if (offset.batch > 1 || offset.message > 1) {
+    if (offset.hasBegun && archive.size() < OffsetArchive.RUNS_MAX) {
+      archive.put(new Position(log.id, offset.batch, offset.message));
+    } else if (offset.batch > 1 || offset.message > 1) {
       forgotten.put(log.id, offset);
     }
     super.forgotten(log);

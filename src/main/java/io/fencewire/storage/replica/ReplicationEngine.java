@@ -392,7 +392,7 @@ public final class ReplicationEngine {
     if (cursor == null || cursor.asked.attempt() != took.attempt()) {
       return false;
     }
-    cursor.taken(took.bytes());
+    cursor.taken(took);
     return true;
   }
 

@@ -4,15 +4,18 @@ import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.CatalogEntry;
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.CatalogRequest;
+import io.fencewire.bus.message.SyncMessage.CatalogSection;
+import io.fencewire.bus.message.SyncMessage.SectionDigest;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.common.RangeSet;
 import io.fencewire.protocol.wire.LogRange;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -25,14 +28,13 @@ final class StoreCatalog {
   /** Each batch that a validator refuses may split a range. */
   private static final int LOG_RANGES_MAX = 65_536;
 
-  private static final int TABLES_MAX = 64;
-
   private final long epoch;
   private final TreeMap<Long, LogIndex> byCreation = new TreeMap<>();
   private final TreeMap<Long, LogIndex> byChange = new TreeMap<>();
   private long store;
   private long sequence;
   private long listedSequence;
+  private long salt;
   private StoreKind kind = StoreKind.MEMORY;
 
   StoreCatalog(long epoch) {
@@ -56,6 +58,7 @@ final class StoreCatalog {
 
   /** The entry of a log has changed. Returns false if that is no news since the last page. */
   boolean changed(LogIndex log) {
+    log.wasListed |= !log.stored.isEmpty();
     if (log.sequence > listedSequence) {
       return false;
     }
@@ -81,12 +84,35 @@ final class StoreCatalog {
     long since = request.epoch() == epoch ? request.sequence() : 0;
     long after = request.epoch() == epoch ? request.after() : 0;
     markListed();
+    Collection<LogIndex> candidates = candidates(since, after);
+    if (request.after() == CatalogRequest.DIGESTS && candidates.size() >= SectionDigest.BUCKETS) {
+      List<SectionDigest> digests = digests(since, isWanted, isToOwnJvm);
+      if (!digests.isEmpty()) {
+        return new CatalogPage(
+            store,
+            epoch,
+            sequence,
+            CatalogRequest.DIGESTS,
+            kind,
+            List.of(),
+            List.of(),
+            false,
+            digests);
+      }
+    }
+    Map<CatalogSection, Long> skips = new HashMap<>();
+    if (request.epoch() == epoch) {
+      request.skips().forEach(skip -> skips.put(skip.section(), skip.buckets()));
+    }
     List<CatalogEntry> entries = new ArrayList<>();
     int ranges = 0;
     long last = 0;
-    for (LogIndex log : candidates(since, after)) {
+    for (LogIndex log : candidates) {
       if (log.sequence > since && log.createdTick > after && isWanted.test(log)) {
-        List<CatalogEntry> next = entries(log, log.served(isToOwnJvm), since > 0);
+        List<CatalogEntry> next = entries(log, isToOwnJvm, since > 0);
+        next.removeIf(entry -> !skips.isEmpty()
+            && CatalogDigests.isIn(entry, skips.getOrDefault(entry.section(), 0L))
+            && CatalogDigests.includes(log, entry));
         if (entries.size() + next.size() > SyncMessage.PAGE_ENTRIES || ranges > PAGE_RANGES) {
           return page(last, entries);
         }
@@ -96,6 +122,28 @@ final class StoreCatalog {
       }
     }
     return page(0, entries);
+  }
+
+  /** Those of the large topics in which most logs are to be listed. */
+  private List<SectionDigest> digests(
+      long since, Predicate<LogIndex> isWanted, boolean isToOwnJvm) {
+    Map<TopicIndex, Integer> changes = new LinkedHashMap<>();
+    byChange.tailMap(since, false).values().stream()
+        .filter(isWanted)
+        .forEach(log -> changes.merge(log.topic, 1, Integer::sum));
+    salt = 31 * salt + epoch + sequence;
+    CatalogDigests digests = new CatalogDigests(salt);
+    changes.forEach((topic, count) -> {
+      if (count >= SectionDigest.BUCKETS
+          && (since == 0
+              || 2L * count
+                  > topic.logs.values().stream()
+                      .filter(log -> log.sequence != 0)
+                      .count())) {
+        topic.logs.values().stream().filter(isWanted).forEach(log -> digests.add(log, isToOwnJvm));
+      }
+    });
+    return digests.list();
   }
 
   private CatalogPage page(long next, List<CatalogEntry> entries) {
@@ -125,9 +173,10 @@ final class StoreCatalog {
             .toList());
   }
 
-  private static List<CatalogEntry> entries(LogIndex log, RangeSet served, boolean withEmpty) {
+  static List<CatalogEntry> entries(LogIndex log, boolean isToOwnJvm, boolean withEmpty) {
+    RangeSet served = log.served(isToOwnJvm);
     List<CatalogEntry> entries = new ArrayList<>(1);
-    if (withEmpty || !served.isEmpty()) {
+    if ((withEmpty && log.wasListed) || !served.isEmpty()) {
       entries.add(entry(log, null, 0, served, LOG_RANGES_MAX));
     }
     if (log.keptEnd > log.stored.last()) {
@@ -139,18 +188,15 @@ final class StoreCatalog {
           0,
           List.of(new LogRange(log.id, log.keptEnd, log.keptEnd))));
     }
-    Set<String> names = new HashSet<>();
-    List<TableCursor> tables = new ArrayList<>(log.topic.tables());
-    // Of one name, a served one is listed. Any may answer pulls, so a key tag must show.
-    tables.sort(
-        Comparator.comparing(TableCursor::isStale).thenComparing(TableCursor::hasKeyFunction));
-    for (TableCursor table : tables) {
-      if (table.isListed() && names.size() < TABLES_MAX && names.add(table.name())) {
+    for (TableCursor table : log.topic.listedTables()) {
+      RangeSet covered = table.listed(log.id);
+      log.wasTableListed |= !covered.isEmpty();
+      if (!covered.isEmpty() || (withEmpty && log.wasTableListed)) {
         entries.add(entry(
             log,
             table.name(),
             table.isStale() ? CatalogEntry.NOT_SERVED : table.revision(log.id),
-            table.coverage(log.id),
+            covered,
             SyncMessage.RANGES_MAX));
       }
     }

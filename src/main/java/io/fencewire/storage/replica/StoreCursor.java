@@ -4,6 +4,8 @@ import io.fencewire.bus.message.CursorEvent;
 import io.fencewire.bus.message.CursorEvent.StatusChanged;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
+import io.fencewire.bus.message.GossipCommand.Took;
+import io.fencewire.bus.message.SyncMessage.CatalogSection;
 import io.fencewire.bus.message.WaitReason;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
@@ -128,9 +130,25 @@ abstract class StoreCursor {
   /** Marks the batches that it has yet to deliver, although it has delivered later arrivals. */
   void markOvertaken() {}
 
+  /** The table whose catalog entries it needs, beside those of the logs. */
+  String section() {
+    return LogEndFetcher.TABLE;
+  }
+
+  /** Whether a log has to stay in the index. */
+  boolean isUsing(LogIndex log) {
+    return tracks.containsKey(log.id);
+  }
+
   // Events.
 
   void open() {
+    CatalogSection needed = new CatalogSection(topic.name, section());
+    for (ReplicaState replica : node.replicas().all()) {
+      if (replica.catalog().sectionNeeded(needed)) {
+        node.replicas().changed();
+      }
+    }
     startRound = node.rounds().after(node.clock().tick(), purpose(), topic.name);
     topic.logs.values().forEach(this::changed);
     task.soon();
@@ -143,8 +161,8 @@ abstract class StoreCursor {
     recheck.cancel();
   }
 
-  void taken(long bytes) {
-    out.taken(bytes);
+  void taken(Took took) {
+    out.taken(took.bytes());
     task.soon();
   }
 

@@ -2,16 +2,20 @@ package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.CursorEvent.FromSnapshot;
 import io.fencewire.bus.message.CursorEvent.RangeRefused;
+import io.fencewire.bus.message.CursorEvent.SummaryDue;
 import io.fencewire.bus.message.CursorOptions.TableState;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
+import io.fencewire.bus.message.GossipCommand.Took;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.TableRevision;
+import io.fencewire.bus.message.TableSummary;
 import io.fencewire.bus.message.WaitReason;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.PackedLogMap;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -30,6 +34,13 @@ import org.jspecify.annotations.Nullable;
  * more, it takes from the tables of the same name at all replicas.
  */
 final class TableCursor extends StoreCursor {
+  /** The fingerprint of a log that has changed since the table's last summary. */
+  static final long UNKNOWN = -1;
+
+  private static final long FINISHED = -2;
+  private static final long SUMMARY_MILLIS = 1_000;
+  private static final long RELIST_MILLIS = 120_000;
+
   private final String name;
   private final boolean isListed;
   private final boolean isStale;
@@ -41,6 +52,8 @@ final class TableCursor extends StoreCursor {
   /** For each log, how many batches it lacks that only tables with stale keys cover. */
   private final Map<LogId, Long> unserved = new HashMap<>();
 
+  private final TaskScheduler.Task askSummary;
+  private PackedLogMap finished;
   private boolean hasDenied;
 
   /** What the table has of one log. */
@@ -66,6 +79,9 @@ final class TableCursor extends StoreCursor {
     private final Map<ReplicaState, LogIndex.Listing> merged = new HashMap<>();
 
     private long revision;
+    private long changedTick;
+    private long relistedUntil;
+    private long fingerprint = UNKNOWN;
 
     /** Whether it ever had more ranges than a catalog entry names. */
     private boolean wasFragmented;
@@ -79,6 +95,9 @@ final class TableCursor extends StoreCursor {
     this.isStale = state.isStale();
     this.traits = state.traits();
     this.catalog = isListed ? catalog : log -> {};
+    this.finished = PackedLogMap.decode(state.summary().finished());
+    this.askSummary = node.clock()
+        .task(() -> send(new SummaryDue(asked.attempt(), node.clock().tick())));
     state.ignored().forEach(range -> of(range.log()).ignored.add(range.from(), range.to()));
     state.suspects().forEach(range -> of(range.log()).suspects.add(range.from(), range.to()));
     state.covered().forEach(range -> of(range.log()).covered.add(range.from(), range.to()));
@@ -86,10 +105,98 @@ final class TableCursor extends StoreCursor {
       of(range.log()).applied.add(range.from(), range.to());
       of(range.log()).covered.add(range.from(), range.to());
     });
+    logs.forEach(
+        (id, has) -> has.fingerprint = state.summary().fingerprints().getOrDefault(id, UNKNOWN));
   }
 
   private LogCoverage of(LogId id) {
-    return logs.computeIfAbsent(id, none -> new LogCoverage());
+    return logs.computeIfAbsent(id, this::unpack);
+  }
+
+  private LogCoverage unpack(LogId id) {
+    LogCoverage has = new LogCoverage();
+    PackedLogMap.Entry packed = finished.get(id);
+    if (packed != null) {
+      has.covered.add(1, packed.first());
+      has.applied.add(1, packed.first());
+      has.applied.remove(0, packed.second());
+      has.revision = node.clock().tick();
+      has.fingerprint = FINISHED;
+    }
+    return has;
+  }
+
+  @Override
+  void taken(Took took) {
+    super.taken(took);
+    if (took.summary() != null) {
+      take(took.summary());
+    }
+  }
+
+  /** Retracts the logs that the table has finished, and lists those that it has taken back. */
+  private void take(TableSummary summary) {
+    PackedLogMap next = PackedLogMap.decode(summary.finished());
+    if (next.isEmpty()) {
+      finished.forEach(packed -> of(packed.log()));
+    }
+    summary.fingerprints().keySet().forEach(this::of);
+    finished = next;
+    for (LogId id : List.copyOf(logs.keySet())) {
+      LogCoverage has = of(id);
+      boolean wasFinished = has.fingerprint == FINISHED;
+      if (has.changedTick < summary.tick()) {
+        boolean isFinished = !next.isEmpty() && (wasFinished || next.get(id) != null);
+        has.fingerprint = summary.fingerprints().getOrDefault(id, isFinished ? FINISHED : UNKNOWN);
+      }
+      if (wasFinished != (has.fingerprint == FINISHED)) {
+        LogIndex log = node.store().log(topic.name, id, 0);
+        catalog.accept(log);
+        node.store().touch(log);
+      }
+    }
+  }
+
+  @Override
+  String section() {
+    return name;
+  }
+
+  @Override
+  boolean isUsing(LogIndex log) {
+    return super.isUsing(log) || unreachable.contains(log.id) || !listed(log.id).isEmpty();
+  }
+
+  /** See {@link TableSummary#fingerprints}. */
+  long fingerprint(LogId id) {
+    long fingerprint = of(id).fingerprint;
+    return fingerprint == FINISHED ? 0 : fingerprint;
+  }
+
+  /** A replica's table lists these batches. If they have a hole, a finished log is listed for a while. */
+  void fillHole(LogIndex log, RangeSet other) {
+    LogCoverage has = of(log.id);
+    long hole = other.nextAbsent(1);
+    if (has.fingerprint == FINISHED && hole < other.last() && has.covered.has(hole)) {
+      has.relistedUntil = node.clock().now() + RELIST_MILLIS;
+      catalog.accept(log);
+    }
+  }
+
+  /** Whether another table has nothing to add in these batches. */
+  boolean hasApplied(LogId id, RangeSet batches) {
+    LogCoverage has = of(id);
+    return has.suspects.isEmpty()
+        && has.unjudged.isEmpty()
+        && batches.minus(has.applied).isEmpty();
+  }
+
+  /** A replica's table holds the same batches of a log, so it is not asked for them. */
+  void markEqual(LogIndex log, LogIndex.Listing listing) {
+    if (!hasApplied(log.id, listing.ranges())
+        && listing.ranges().minus(of(log.id).covered).isEmpty()) {
+      merged(log, listing).addAll(listing.ranges());
+    }
   }
 
   @Override
@@ -136,10 +243,17 @@ final class TableCursor extends StoreCursor {
     return TableRevision.keyTag(traits) == TableRevision.NO_KEY_TAG;
   }
 
+  /** What it covers of a log, unless all its values are replaced. */
   RangeSet coverage(LogId id) {
-    RangeSet listed = of(id).covered.copy();
-    listed.removeAll(of(id).ignored);
-    return listed;
+    return fingerprint(id) == 0 ? new RangeSet() : listed(id);
+  }
+
+  /** The ranges of a log's catalog entry. */
+  RangeSet listed(LogId id) {
+    LogCoverage has = of(id);
+    return has.fingerprint == FINISHED && node.clock().now() >= has.relistedUntil
+        ? new RangeSet()
+        : has.covered.minus(has.ignored);
   }
 
   long revision(LogId id) {
@@ -350,11 +464,23 @@ final class TableCursor extends StoreCursor {
       has.revision = node.clock().tick();
     }
     has.applied.add(number);
+    markChanged(has);
     markCovered(log, number, number);
+  }
+
+  private void markChanged(LogCoverage has) {
+    has.fingerprint = UNKNOWN;
+    has.changedTick = node.clock().tick();
+    if (logs.size() + finished.size() > TableSummary.LOGS_MIN) {
+      askSummary.after(SUMMARY_MILLIS + logs.size() / 2 + finished.size() / 20);
+    }
   }
 
   private void markCovered(LogIndex log, long from, long to) {
     LogCoverage has = of(log.id);
+    if (has.covered.nextAbsent(from) <= to) {
+      markChanged(has);
+    }
     has.wasFragmented |= has.covered.all().size() >= SyncMessage.RANGES_MAX;
     if (has.wasFragmented && has.covered.nextAbsent(from) <= Math.min(to, has.covered.last())) {
       has.revision = node.clock().tick(); // replicas may remember this hole

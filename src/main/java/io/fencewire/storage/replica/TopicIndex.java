@@ -3,12 +3,17 @@ package io.fencewire.storage.replica;
 import io.fencewire.peer.LogId;
 import io.fencewire.storage.journal.BatchStore;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The logs and cursors of one topic, and its arrival order. */
 final class TopicIndex {
+  private static final int LISTED_TABLES_MAX = 64;
+
   final String name;
   final Map<LogId, LogIndex> logs = new LinkedHashMap<>(2);
   final List<StoreCursor> cursors = new ArrayList<>(0);
@@ -50,6 +55,23 @@ final class TopicIndex {
         .filter(TableCursor.class::isInstance)
         .map(TableCursor.class::cast)
         .toList();
+  }
+
+  /** Of one name, a served one is listed. Any may answer pulls, so a key tag must show. */
+  List<TableCursor> listedTables() {
+    List<TableCursor> tables = new ArrayList<>(1);
+    for (StoreCursor cursor : cursors) {
+      if (cursor instanceof TableCursor table && table.isListed()) {
+        tables.add(table);
+      }
+    }
+    if (tables.size() > 1) {
+      Set<String> names = new HashSet<>();
+      tables.sort(
+          Comparator.comparing(TableCursor::isStale).thenComparing(TableCursor::hasKeyFunction));
+      tables.removeIf(table -> names.size() == LISTED_TABLES_MAX || !names.add(table.name()));
+    }
+    return tables;
   }
 
   /** Tells the cursors of a failure that is retried. */

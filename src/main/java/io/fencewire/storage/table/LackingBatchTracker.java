@@ -125,6 +125,11 @@ public final class LackingBatchTracker {
     return lacking.isEmpty();
   }
 
+  /** Whether no batch is lacking, and none awaits a verdict. */
+  boolean isSettled() {
+    return lacking.isEmpty() && undecided.values().stream().allMatch(RangeMap::isEmpty);
+  }
+
   public boolean hasSkipped() {
     return !skipped.isEmpty();
   }

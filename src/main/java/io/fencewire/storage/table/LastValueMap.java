@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -77,6 +79,7 @@ public final class LastValueMap {
   private final Map<PeerId, Long> clocks = new BoundedMap<>(CLOCKS_MAX);
   private final Set<Version> deferred = new LinkedHashSet<>(); // without the dismissed ones
   private final Set<Version> undecodable = new LinkedHashSet<>();
+  private final Map<LogId, Long> fingerprints = new HashMap<>();
   private long undecodableBytes;
   private long bytes;
   private long valueBytes;
@@ -370,6 +373,9 @@ public final class LastValueMap {
     PinnedBatch held =
         batches.computeIfAbsent(BatchId.of(version.batch), none -> new PinnedBatch(version.batch));
     heapBytes += heapOf(version) + (held.uses + held.undecodable == 0 ? heapOf(held.batch) : 0);
+    if (held.uses + held.undecodable == 0) {
+      addFingerprint(held.batch, 1);
+    }
     held.messages.set(version.index);
     return held;
   }
@@ -380,6 +386,7 @@ public final class LastValueMap {
     if (held.uses + held.undecodable == 0) {
       heapBytes -= heapOf(held.batch);
       batches.remove(BatchId.of(held.batch));
+      addFingerprint(held.batch, -1);
     }
   }
 
@@ -580,5 +587,17 @@ public final class LastValueMap {
   Bytes mask(Batch batch) {
     PinnedBatch held = batches.get(BatchId.of(batch));
     return held == null ? Bytes.EMPTY : Bytes.wrap(held.messages.toByteArray());
+  }
+
+  /** A positive hash of the batches that it holds of a log; 0 if there are none. */
+  long fingerprint(LogId log) {
+    return fingerprints.getOrDefault(log, 0L);
+  }
+
+  private void addFingerprint(Batch batch, int sign) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(batch.signature().unwrap());
+    long sum = fingerprint(batch.log()) + sign * (1 + checksum.getValue());
+    fingerprints.compute(batch.log(), (same, old) -> sum == 0 ? null : sum);
   }
 }

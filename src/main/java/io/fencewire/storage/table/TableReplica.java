@@ -13,10 +13,12 @@ import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.bus.message.TableSummary;
 import io.fencewire.common.RangeMap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.table.LastValueMap.Version;
 import java.util.ArrayList;
@@ -133,6 +135,7 @@ public final class TableReplica {
   private List<String> apply(
       Batch batch, List<Version> versions, @Nullable FromSnapshot source, long wall) {
     LogRange range = LogRange.of(batch);
+    progress.unpack(batch.log());
     if (!progress.wants(range)) {
       return List.of();
     }
@@ -214,14 +217,16 @@ public final class TableReplica {
   /** Another table has sent all that it holds of these ranges. */
   private void cover(RangesCovered covered, long wall) {
     for (LogRange range : covered.ranges()) {
-      if (progress.canCover()) {
+      if (progress.canCover() && range.to() > progress.finishedAt(range.log())) {
+        progress.unpack(range.log());
         lacking.covered(range, covered.keyTag(), progress.known());
         importHorizon(covered.horizon(), range, wall);
         cover(range, wall);
       }
     }
     for (LogRange range : covered.lacking()) {
-      if (progress.canCover()) {
+      if (progress.canCover() && range.to() > progress.finishedAt(range.log())) {
+        progress.unpack(range.log());
         lacking.lack(range, progress.known());
         importHorizon(covered.horizon(), range, wall);
         cover(range, wall);
@@ -318,8 +323,37 @@ public final class TableReplica {
   public SyncReply read(PullRequest request) {
     return isStale()
         ? new SyncFailure(FailureKind.NOT_SERVED, "the table has stale keys")
-        : TableReplyBuilder.read(
-            table, lacking.served(progress.known(), table), horizon.time(), request);
+        : TableReplyBuilder.read(table, served(request), horizon.time(), request);
+  }
+
+  private RangeMap<LogId> served(PullRequest request) {
+    RangeMap<LogId> known = new RangeMap<>();
+    request.ranges().stream().map(LogRange::log).distinct().forEach(log -> {
+      known.addAll(log, progress.known().get(log));
+      known.add(log, 1, progress.finishedAt(log));
+    });
+    return lacking.served(known, table);
+  }
+
+  /** Packs the finished logs, and says what it holds of the others. */
+  public TableSummary summarize(long tick) {
+    return compact()
+        ? progress.summary(tick, table)
+        : new TableSummary(tick, Map.of(), Bytes.EMPTY);
+  }
+
+  /** Returns false if it has dropped a tombstone or lacks values. Other tables then need all its ranges. */
+  private boolean compact() {
+    boolean isWhole = horizon.time() == Compaction.NO_HORIZON
+        && !isStale()
+        && lacking.isSettled()
+        && !progress.hasRefused();
+    if (isWhole) {
+      progress.pack(table);
+    } else {
+      progress.unpackAll();
+    }
+    return isWhole;
   }
 
   /** For a released node, which knows no masks: an old value in a batch could bring a key back. */
@@ -335,6 +369,7 @@ public final class TableReplica {
   }
 
   Saved save() {
+    compact();
     return new Saved(held(), progress.save(horizon, coveredAt, List.copyOf(stale), lacking));
   }
 
@@ -422,7 +457,7 @@ public final class TableReplica {
     Coverage coverage = saved.coverage();
     RangeMap<LogId> settled = progress.settled();
     boolean isNews = coverage != null
-        && !Stream.of(coverage.applied(), coverage.covered(), coverage.refused())
+        && !Stream.of(coverage.known(), coverage.refused())
             .flatMap(List::stream)
             .allMatch(settled::has);
     if (coverage != null && isNews) {

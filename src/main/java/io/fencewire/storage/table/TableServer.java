@@ -6,6 +6,7 @@ import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.TableRevision;
+import io.fencewire.bus.message.TableSummary;
 import io.fencewire.protocol.wire.Batch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +51,8 @@ public final class TableServer {
   public TableState cursor(boolean isBound) {
     isServed = mayServe(isBound);
     listedTraits = traits();
-    return replica.progress().cursor(name, mayList(isBound), isWithheld(), listedTraits);
+    TableSummary summary = replica.summarize(0);
+    return replica.progress().cursor(name, mayList(isBound), isWithheld(), listedTraits, summary);
   }
 
   /** Whether the node must list the table again. Each change is reported once. */

@@ -15,6 +15,7 @@ import io.fencewire.bus.TableService;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.service.table.TableStore;
 import io.fencewire.storage.journal.NetworkBatchFilter;
@@ -148,7 +149,8 @@ class LatestTest {
         0,
         List.of(),
         none,
-        none);
+        none,
+        Bytes.EMPTY);
     try (StorageDirectory disk = StorageDirectory.folder(folder.resolve("shop"))) {
       new TableStore(disk, NetworkBatchFilter.any())
           .save("prices", "", () -> new TableService.Saved(List.of(), coverage));

@@ -9,6 +9,7 @@ import io.fencewire.bus.TableService.Coverage;
 import io.fencewire.bus.TableService.Kept;
 import io.fencewire.bus.TableService.Mark;
 import io.fencewire.bus.TableService.Saved;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.ForgetfulDisk;
 import io.fencewire.storage.journal.NetworkBatchFilter;
@@ -58,7 +59,8 @@ class TableChangeFileTest {
             step + 1L,
             List.of("k" + step),
             lists.get(5),
-            lists.get(6)));
+            lists.get(6),
+            Bytes.EMPTY));
   }
 
   private void save(int... steps) throws IOException {

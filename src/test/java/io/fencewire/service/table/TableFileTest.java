@@ -12,6 +12,7 @@ import io.fencewire.bus.TableService.Mark;
 import io.fencewire.bus.TableService.Saved;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.PackedLogMap;
 import io.fencewire.storage.journal.ForgetfulDisk;
 import io.fencewire.storage.journal.NetworkBatchFilter;
 import java.io.IOException;
@@ -45,7 +46,8 @@ class TableFileTest {
           1_800_000_000_003L,
           List.of("café"),
           List.of(),
-          List.of()));
+          List.of(),
+          Bytes.EMPTY));
 
   @Test
   void theSampleOpensWithItsValuesItsNetworkAndItsCoverage() throws IOException {
@@ -97,5 +99,29 @@ class TableFileTest {
         .hasSameSizeAs(TableFile.encode(CONTENT, NETWORK, ""));
     assertThat(TableFile.decode(TableFile.encode(CONTENT, NETWORK, longest)))
         .isEqualTo(new TableFile.Content(CONTENT, NETWORK, longest));
+  }
+
+  @Test
+  void finishedLogsAreSaved() {
+    PackedLogMap finished = new PackedLogMap();
+    finished.put(log(3, 1), 9, 4);
+    List<LogRange> none = List.of();
+    Saved table = new Saved(
+        CONTENT.batches(),
+        new Coverage(
+            none,
+            none,
+            none,
+            none,
+            none,
+            Map.of(),
+            0,
+            0,
+            List.of(),
+            none,
+            none,
+            finished.encode()));
+    assertThat(TableFile.decode(TableFile.encode(table, NETWORK, "")))
+        .isEqualTo(new TableFile.Content(table, NETWORK, null));
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.TableService;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.FailureLog;
 import io.fencewire.storage.journal.ForgetfulDisk;
@@ -33,7 +34,8 @@ class TableRegistryTest {
     List<String> keys = Collections.nCopies(128, "k".repeat(32 * 1024));
     TableService.Saved content = new TableService.Saved(
         List.of(),
-        new TableService.Coverage(none, none, none, none, none, Map.of(), 0, 0, keys, none, none));
+        new TableService.Coverage(
+            none, none, none, none, none, Map.of(), 0, 0, keys, none, none, Bytes.EMPTY));
     List<Integer> saves = new ArrayList<>();
     Vertx inline = fake(
         SimulatedVertx.class,

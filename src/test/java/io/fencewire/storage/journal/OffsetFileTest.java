@@ -5,12 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.LogRunNumber;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Where a reader is, is known after every end, and at most one place is lost to damage. */
@@ -73,6 +79,74 @@ class OffsetFileTest {
     try (StorageDirectory disk = StorageDirectory.folder(folder);
         OffsetFile file = new OffsetFile(disk, "one.reader")) {
       assertThat(file.offsets()).containsExactlyInAnyOrderElementsOf(expected);
+    }
+  }
+
+  @Test
+  void finishedRunsTakeAFewBytesAndLeaveMarkersAlone() throws Exception {
+    ForgetfulDisk disk = new ForgetfulDisk();
+    List<Position> all = LongStream.range(0, 1_000)
+        .mapToObj(
+            start -> new Position(new LogId(log(1).author(), LogRunNumber.of(start, 7)), 5, 9))
+        .toList();
+    LetterMarker marker = new LetterMarker(all.get(3), 1, 2);
+    Position late = new Position(all.get(5).log(), 6, 10);
+    try (OffsetFile file = new OffsetFile(disk, "one.reader", "orders", "billing", 0, all)) {
+      file.mark(marker);
+      file.fsync();
+      put(file, late);
+    }
+    assertThat(disk.readAll("one.reader").length).isLessThan(12_000);
+    try (OffsetFile file = new OffsetFile(disk, "one.reader")) {
+      List<Position> archived = new ArrayList<>();
+      file.archive().forEach(archived::add);
+      assertThat(archived).isEqualTo(all.subList(0, 999));
+      assertThat(file.offsets()).containsExactly(all.get(999), late);
+      assertThat(file.markers()).containsExactly(marker);
+    }
+    disk.damage("one.reader", 2_000);
+    try (OffsetFile file = new OffsetFile(disk, "one.reader")) {
+      assertThat(file.archive().size()).isZero();
+      assertThat(file.offsets()).containsExactly(all.get(999), late);
+    }
+  }
+
+  @Test
+  @EnabledOnOs(OS.LINUX)
+  void onlyABusyReaderHoldsADescriptor() throws Exception {
+    Path path = written().toRealPath();
+    try (StorageDirectory disk = StorageDirectory.folder(folder);
+        OffsetFile file = new OffsetFile(disk, "one.reader")) {
+      put(file, new Position(log(0), 4, 4));
+      assertThat(isOpen(path)).isFalse();
+      for (int number = 0; number < LOGS; number++) {
+        put(file, new Position(log(number), 5, 5));
+      }
+      assertThat(isOpen(path)).isTrue();
+      file.fsync();
+      assertThat(isOpen(path)).isFalse();
+    }
+  }
+
+  private static boolean isOpen(Path path) throws IOException {
+    for (File descriptor : Objects.requireNonNull(new File("/proc/self/fd").listFiles())) {
+      if (descriptor.getCanonicalFile().toPath().equals(path)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  @Test
+  void anAbandonedFileDoesNotWriteIntoItsSuccessor() throws Exception {
+    ForgetfulDisk disk = new ForgetfulDisk();
+    try (OffsetFile old = new OffsetFile(disk, "one.reader", "orders", "billing", 0, List.of())) {
+      old.abandon();
+      new OffsetFile(disk, "one.reader", "orders", "billing", 1, List.of()).close();
+      put(old, new Position(log(0), 4, 4));
+    }
+    try (OffsetFile file = new OffsetFile(disk, "one.reader")) {
+      assertThat(file.offsets()).isEmpty();
     }
   }
 
