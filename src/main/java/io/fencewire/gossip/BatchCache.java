@@ -17,6 +17,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +37,7 @@ final class BatchCache {
   private final GossipPort port;
   private final LocalStore store;
   private final Predicate<String> isSubscribed;
+  private final Consumer<CachedBatch> onAccept;
   private final GossipCounters counters;
   private final Set<LogState> advanced = new LinkedHashSet<>();
 
@@ -66,7 +68,9 @@ final class BatchCache {
       GossipPort port,
       LocalStore store,
       Predicate<String> isSubscribed,
+      Consumer<CachedBatch> onAccept,
       GossipCounters counters) {
+    this.onAccept = onAccept;
     this.store = store;
     this.isSubscribed = isSubscribed;
     this.bytesMax = bytesMax;
@@ -89,6 +93,7 @@ final class BatchCache {
   CachedBatch accept(
       LogState log, Batch batch, List<GossipLink> holders, CachedBatch.Use use, long now) {
     CachedBatch entry = hold(log, batch, holders, use, now, now);
+    onAccept.accept(entry);
     joinTracker.accepted(entry);
     advanced(log);
     counters.accepted(batch, use);

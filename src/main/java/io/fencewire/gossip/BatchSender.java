@@ -35,6 +35,8 @@ final class BatchSender {
   // The first and the current read position in the cache.
   private long begunAt;
   private long cursor;
+  // Whether it has read all, and the batches since then are not for it.
+  private boolean isPaused;
 
   // How far the cache was searched for light logs, beyond the cursor; and what was sent of it.
   private long ahead;
@@ -180,6 +182,7 @@ final class BatchSender {
     if (!link.isLive()) {
       return false;
     }
+    link.wake();
     PeerLogState known = link.stateOf(entry.log().id());
     known.release(entry.number());
     control.announceLater(entry.log(), now);
@@ -214,7 +217,20 @@ final class BatchSender {
 
   /** Whether it has not read the cache up to this position. */
   boolean isBehind(long position) {
-    return cursor < position;
+    return !isPaused && cursor < position;
+  }
+
+  /** Returns whether it needs no turn before its next event. */
+  boolean tryPause() {
+    boolean isDone = deferred.isEmpty() || window.isFull();
+    isPaused = isDone && cursor >= cache.end();
+    return isDone;
+  }
+
+  /** Ends a pause. No batch before this position was for it. */
+  void resume(long position) {
+    cursor = isPaused ? Math.min(position, cache.end()) : cursor;
+    isPaused = false;
   }
 
   /** Resets the limit of lookups in one turn. */

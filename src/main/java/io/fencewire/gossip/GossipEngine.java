@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -57,7 +56,8 @@ final class GossipEngine {
   private final JoinBacklogDetector joinTracker = new JoinBacklogDetector();
   private final TopicUsageTracker usage;
   private final BatchCache cache;
-  private final Set<GossipLink> links = new LinkedHashSet<>();
+  private final LinkScheduler scheduler = new LinkScheduler();
+  private final Set<GossipLink> links = scheduler.all();
   private final ItemDeduplicator items;
   private final ValidationPipeline validation;
   private final SourceSelector sources;
@@ -112,6 +112,7 @@ final class GossipEngine {
         port,
         replication.store(),
         this::isSubscribed,
+        scheduler::accepted,
         counters);
     this.items = new ItemDeduplicator(options, port, counters);
     this.validation =
@@ -120,7 +121,7 @@ final class GossipEngine {
     MissingBatchIndex missing =
         new MissingBatchIndex(logs, cache, validation, wanted, this::neededFrom);
     this.repair = new RepairScheduler(missing, links, counters);
-    this.singleCopies = new SingleCopyScheduler(links, cache);
+    this.singleCopies = new SingleCopyScheduler(scheduler.unfiltered(), cache);
     this.publishing = new PublishPipeline(
         format,
         writer,
@@ -130,7 +131,7 @@ final class GossipEngine {
         cache,
         replication.store(),
         items,
-        links,
+        scheduler,
         singleCopies,
         usage,
         counters);
@@ -154,7 +155,7 @@ final class GossipEngine {
         policy,
         counters);
     this.registry = new LinkRegistry(
-        links,
+        scheduler,
         port,
         writer,
         logs,
@@ -285,7 +286,7 @@ final class GossipEngine {
     singleCopies.turn(now);
     publishing.turn(registry.instanceCount(), now);
     sources.turn(now);
-    links.forEach(link -> link.turn(now));
+    scheduler.turn(now);
     subscriptions.turn(cache.takeAdvanced(), now);
     replication.run();
     policy.flush();
@@ -392,10 +393,7 @@ final class GossipEngine {
     next = earlier(next, filters.deadline());
     next = earlier(next, subscriptions.deadline());
     next = earlier(next, replication.deadline());
-    for (GossipLink link : links) {
-      next = earlier(next, link.deadline());
-    }
-    return next;
+    return earlier(next, scheduler.deadline());
   }
 
   private static OptionalLong earlier(OptionalLong one, @Nullable Long other) {

@@ -54,7 +54,7 @@ final class GossipLink {
   private final GossipControlQueue control = new GossipControlQueue();
   private Lease lease = Lease.NONE;
   private @Nullable TopicFilter filter;
-  private boolean live;
+  private @Nullable LinkScheduler scheduler;
 
   // Bytes received from the other end.
   private long brought;
@@ -153,6 +153,9 @@ final class GossipLink {
 
   void setFilter(TopicFilter wanted) {
     filter = wanted;
+    if (scheduler != null) {
+      scheduler.put(this);
+    }
   }
 
   boolean wants(String topic) {
@@ -178,22 +181,30 @@ final class GossipLink {
   }
 
   boolean isLive() {
-    return live;
+    return scheduler != null;
+  }
+
+  /** It may have work in this turn. */
+  void wake() {
+    if (scheduler != null) {
+      scheduler.wake(this);
+    }
   }
 
   /** Makes the link live; it reads the cache from this position. */
-  void begin(long position, long now) {
+  void begin(LinkScheduler turns, long position, long now) {
     heardAt = now;
     receivingAt = now;
     liveAt = now;
     repairedAt = now;
     window.begin(now);
-    live = true;
+    scheduler = turns;
     sender.begin(position);
+    turns.put(this);
   }
 
   void end() {
-    live = false;
+    scheduler = null;
     sender.end(); // an entry remembers the links that have sent it, and must not keep all this
     logStates.clear();
   }
@@ -279,6 +290,7 @@ final class GossipLink {
   /** Adjusts the number of its bytes that are being validated. */
   void addValidating(long bytes) {
     validatingBytes += bytes;
+    wake();
   }
 
   /** It has sent a message. */
@@ -405,6 +417,7 @@ final class GossipLink {
   /** Announces these logs immediately. */
   void announce(Stream<LogState> logs, long now) {
     logs.filter(log -> wants(log.topic())).forEach(log -> control.announce(log, now));
+    wake();
   }
 
   /** Announces this log again: control messages may have been lost. */
@@ -412,6 +425,7 @@ final class GossipLink {
     if (!isPlain() && wants(log.topic())) {
       stateOf(log.id()).resumed();
       control.announceLater(log, now);
+      wake();
     }
   }
 
@@ -443,7 +457,7 @@ final class GossipLink {
 
   /** Whether the peer wrote this log, and may withhold from us what it has not announced. */
   boolean mayWithhold(LogId log) {
-    return live && takesFilters() && log.author().equals(peer()) && mayHaveTo(log) > 0;
+    return isLive() && takesFilters() && log.author().equals(peer()) && mayHaveTo(log) > 0;
   }
 
   /** Reports consumed bytes, and sends the batches and control messages that are due. */
@@ -453,7 +467,7 @@ final class GossipLink {
       told = brought;
       port.taken(this, brought); // beyond its validation quota, it gets backpressure
     }
-    if (!live || !window.isOpen(now)) {
+    if (!isLive() || !window.isOpen(now)) {
       return;
     }
     sender.turn(now);

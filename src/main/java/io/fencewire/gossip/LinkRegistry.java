@@ -15,6 +15,8 @@ import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.storage.replica.ReplicationEngine;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -38,9 +40,10 @@ final class LinkRegistry {
   private static final int SERVERS_MAX = 64;
 
   private final Map<ConnectionToken, GossipLink> peers = new LinkedHashMap<>();
+  private final Map<PeerId, List<GossipLink>> byPeer = new HashMap<>();
   private final Map<RoleInstance, GossipLink> instances = new LinkedHashMap<>();
   private final Map<ServerId, Long> listedAt = new BoundedMap<>(SERVERS_MAX, true);
-  private final Set<GossipLink> links;
+  private final LinkScheduler links;
   private final GossipPort port;
   private final BatchWriter writer;
   private final LogRegistry logs;
@@ -59,7 +62,7 @@ final class LinkRegistry {
 
   /** Keeps the live links in {@code links}, which the stages read. */
   LinkRegistry(
-      Set<GossipLink> links,
+      LinkScheduler links,
       GossipPort port,
       BatchWriter writer,
       LogRegistry logs,
@@ -94,15 +97,27 @@ final class LinkRegistry {
   /** A connection is being prepared, or another lease is given on one that is known. */
   void prepared(PeerConnection connection, Lease lease) {
     parting = false;
-    peers
-        .computeIfAbsent(
-            connection.token(), token -> new GossipLink(connection, port, cache, counters))
-        .renew(lease);
+    GossipLink link = wake(connection.token());
+    if (link == null) {
+      link = new GossipLink(connection, port, cache, counters);
+      peers.put(connection.token(), link);
+      byPeer.computeIfAbsent(connection.peer(), none -> new ArrayList<>(1)).add(link);
+    }
+    link.renew(lease);
+  }
+
+  /** The link that an event is for. It takes part in this turn. */
+  private @Nullable GossipLink wake(ConnectionToken token) {
+    GossipLink link = peers.get(token);
+    if (link != null) {
+      link.wake();
+    }
+    return link;
   }
 
   /** The peer of a connection that is being prepared is an edge node. */
   void preparedEdge(ConnectionToken token) {
-    GossipLink link = peers.get(token);
+    GossipLink link = wake(token);
     if (link != null && link.filter() == null) {
       link.setFilter(TopicFilter.NONE);
     }
@@ -110,7 +125,7 @@ final class LinkRegistry {
 
   /** A connection is LIVE. */
   void promoted(ConnectionToken token, long now) {
-    GossipLink link = peers.get(token);
+    GossipLink link = wake(token);
     if (link != null && !link.isLive()) {
       begin(link, now);
     }
@@ -120,10 +135,9 @@ final class LinkRegistry {
     if (link.isOurs()) {
       writer.sawSibling();
     }
-    links.add(link);
     publishing.met(link, now);
     joinTracker.met(now);
-    link.begin(link.isPlain() ? cache.since(now - RECENT_NANOS) : cache.end(), now);
+    link.begin(links, link.isPlain() ? cache.since(now - RECENT_NANOS) : cache.end(), now);
     filters.send(link);
     if (link.isPlain()) {
       link.sender().wantsUnheard(); // it can't ask
@@ -135,7 +149,7 @@ final class LinkRegistry {
 
   /** A peer has become unresponsive, or responds again. */
   void setResponsive(ConnectionToken token, boolean isResponsive) {
-    GossipLink link = peers.get(token);
+    GossipLink link = wake(token);
     if (link != null && link.isLive() && link.isResponsive() != isResponsive) {
       link.setResponsive(isResponsive);
       replication.setResponsive(link.replica(writer.self()), isResponsive);
@@ -147,6 +161,8 @@ final class LinkRegistry {
     setResponsive(token, true); // replication counts the unresponsive links
     GossipLink link = peers.remove(token);
     if (link != null) {
+      byPeer.computeIfPresent(
+          link.peer(), (peer, all) -> all.remove(link) && all.isEmpty() ? null : all);
       end(link, now);
     }
   }
@@ -167,17 +183,14 @@ final class LinkRegistry {
   void reconciled(ServerId server, List<Holding> holdings, long now) {
     Set<ConnectionToken> listed = new LinkedHashSet<>();
     long before = Objects.requireNonNullElse(listedAt.put(server, now), now);
-    List<LogState> announcedAgain = logs.held()
-        .filter(log -> isAnnouncedAgain(before - log.activeAt(), now - log.activeAt()))
-        .toList();
     for (Holding holding : holdings) {
       if (!holding.lease().equals(Lease.NONE)) {
         listed.add(holding.connection().token());
         prepared(holding.connection(), holding.lease());
-        GossipLink link = Objects.requireNonNull(peers.get(holding.connection().token()));
+        GossipLink link = Objects.requireNonNull(wake(holding.connection().token()));
         link.align(holding.traffic(), now);
         filters.reconcile(link, holding);
-        announcedAgain.forEach(log -> link.announceAgain(log, now));
+
         if (holding.isLive()) {
           promoted(holding.connection().token(), now);
           setResponsive(holding.connection().token(), holding.isResponsive());
@@ -187,6 +200,12 @@ final class LinkRegistry {
     List.copyOf(peers.keySet()).stream()
         .filter(token -> token.serverId().equals(server) && !listed.contains(token))
         .forEach(token -> ended(token, now));
+    logs.held()
+        .filter(log -> isAnnouncedAgain(before - log.activeAt(), now - log.activeAt()))
+        .forEach(log -> links
+            .wanting(log.topic())
+            .filter(link -> listed.contains(link.token()))
+            .forEach(link -> link.announceAgain(log, now)));
   }
 
   /** The last batch of a log, or its announcement, may be lost: no later batch reveals that. */
@@ -222,7 +241,7 @@ final class LinkRegistry {
 
   /** Updates the total bytes written to this peer. */
   void arrived(ConnectionToken token, long bytes) {
-    GossipLink link = peers.get(token);
+    GossipLink link = wake(token);
     if (link != null) {
       link.arrived(bytes);
     }
@@ -230,7 +249,7 @@ final class LinkRegistry {
 
   /** Takes what the server has measured of this connection. */
   void measured(ConnectionToken token, LinkStatus status, long now) {
-    GossipLink link = peers.get(token);
+    GossipLink link = wake(token);
     if (link != null) {
       link.measured(status, now);
     }
@@ -246,7 +265,7 @@ final class LinkRegistry {
 
   /** The server could not write something to a peer. */
   void refused(Refused what, long now) {
-    GossipLink link = peers.get(what.token());
+    GossipLink link = wake(what.token());
     if (link != null) {
       counters.add(GossipCounter.REFUSED);
       long position = what.position();
@@ -266,7 +285,7 @@ final class LinkRegistry {
    * @param total the total bytes received from the peer
    */
   void received(ConnectionToken token, WireMessage message, long total, long now) {
-    GossipLink link = peers.get(token);
+    GossipLink link = wake(token);
     if (link == null) {
       counters.add(
           GossipCounter.STRANGERS); // the next snapshot names it, and Have tells what was missed
@@ -303,15 +322,11 @@ final class LinkRegistry {
     return parting && instances.isEmpty();
   }
 
-  /** The topics that a peer wants; null unless it is a connected edge node. */
+  /** The link to a peer, or null. */
   @Nullable
-  TopicFilter filterOf(PeerId peer) {
-    for (GossipLink link : peers.values()) {
-      if (peer.equals(link.peer())) {
-        return link.filter();
-      }
-    }
-    return null;
+  GossipLink of(PeerId peer) {
+    List<GossipLink> all = byPeer.get(peer);
+    return all == null ? null : all.get(0);
   }
 
   int peerCount() {

@@ -121,7 +121,8 @@ final class LiveStateView implements GossipView {
 
   @Override
   public @Nullable TopicFilter filterOf(PeerId peer) {
-    return engine.links().filterOf(peer);
+    GossipLink link = engine.links().of(peer);
+    return link == null ? null : link.filter();
   }
 
   @Override

@@ -10,13 +10,12 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.replica.BacklogRegistry;
 import io.fencewire.storage.replica.LocalStore;
-import java.util.Collection;
 import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +37,7 @@ final class PublishPipeline {
   private final LogRegistry logs;
   private final BatchCache cache;
   private final ItemDeduplicator items;
-  private final Collection<GossipLink> links;
+  private final LinkScheduler links;
   private final SingleCopyScheduler singleCopies;
   private final TopicUsageTracker usage;
   private final GossipCounters counters;
@@ -71,7 +70,7 @@ final class PublishPipeline {
       BatchCache cache,
       LocalStore store,
       ItemDeduplicator items,
-      Collection<GossipLink> links,
+      LinkScheduler links,
       SingleCopyScheduler singleCopies,
       TopicUsageTracker usage,
       GossipCounters counters) {
@@ -88,7 +87,7 @@ final class PublishPipeline {
     this.counters = counters;
     this.backlogs = store.backlogs();
     this.signing = new SigningQueue(writer, port, this::accept);
-    this.guard = new UnsentBatchGuard(cache, store, links, this::isUnheard);
+    this.guard = new UnsentBatchGuard(cache, store, links.all(), this::isUnheard);
   }
 
   /** An author's rate limit: a little below what peers treat as a flood. */
@@ -156,7 +155,7 @@ final class PublishPipeline {
   /** A link has begun. What was published without a peer holds back a publish only briefly. */
   void met(GossipLink link, long now) {
     givenAt = now;
-    if (links.stream().allMatch(other -> other == link || other.isOurs())) {
+    if (links.all().stream().allMatch(other -> other == link || other.isOurs())) {
       backlogEnd = cache.end();
       backlogUntil = now + UNWANTED_NANOS;
     }
@@ -259,7 +258,7 @@ final class PublishPipeline {
     singleCopies.published(
         cache.accept(logs.ours(batch, now), batch, senders, items.use(batch), now), now);
     singleCopies.turn(now);
-    links.forEach(link -> link.turn(now));
+    links.turn(now);
   }
 
   /** Signs and caches all that has a number already. */
@@ -275,7 +274,9 @@ final class PublishPipeline {
 
   /** While a released node is a peer, we publish no faster than it may be sent our messages. */
   private long cost(Batch batch) {
-    return links.stream().anyMatch(GossipLink::countsMessages) ? batch.legacyCost() : batch.cost();
+    return links.unfiltered().stream().anyMatch(GossipLink::countsMessages)
+        ? batch.legacyCost()
+        : batch.cost();
   }
 
   /** When something more can be written; null if nothing waits for a time. */
@@ -287,12 +288,11 @@ final class PublishPipeline {
   /** Whether the cache can take more of ours without evicting what no peer has got yet. */
   private boolean hasCapacity(String topic, long now) {
     long half = cache.halfway();
-    Predicate<GossipLink> receives = link -> !link.isOurs() && link.wants(topic);
-    boolean toPeers = links.stream().anyMatch(receives); // instances can't lose it
-    return links.isEmpty()
-        || (links.stream()
-                .anyMatch(
-                    link -> (!toPeers || receives.test(link)) && !link.sender().isBehind(half))
+    Stream<GossipLink> receivers = isWanted(topic) // instances can't lose it
+        ? links.wanting(topic).filter(link -> !link.isOurs())
+        : links.all().stream();
+    return links.all().isEmpty()
+        || (receivers.anyMatch(link -> !link.sender().isBehind(half))
             && !singleCopies.hasUnsentBefore(half)
             && isGiven(half, now));
   }
@@ -307,7 +307,9 @@ final class PublishPipeline {
       given = Math.max(given, backlogEnd);
     }
     CachedBatch next = cache.from(given);
-    while (next != null && next.position() < position && !(isUnheard(next) && isWanted(next))) {
+    while (next != null
+        && next.position() < position
+        && !(isUnheard(next) && isWanted(next.log().topic()))) {
       next = cache.from(next.position() + 1);
     }
     given = next == null ? Math.max(given, position) : next.position();
@@ -317,12 +319,12 @@ final class PublishPipeline {
       given = cache.end();
       givenAt = now;
     }
-    return given >= position || links.stream().allMatch(link -> link.isOurs() || link.isPlain());
+    return given >= position
+        || links.all().stream().allMatch(link -> link.isOurs() || link.isPlain());
   }
 
-  private boolean isWanted(CachedBatch entry) {
-    return links.stream()
-        .anyMatch(link -> !link.isOurs() && link.wants(entry.log().topic()));
+  private boolean isWanted(String topic) {
+    return links.wanting(topic).anyMatch(link -> !link.isOurs());
   }
 
   private boolean isUnheard(CachedBatch entry) {

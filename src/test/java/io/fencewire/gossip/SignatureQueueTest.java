@@ -71,6 +71,7 @@ class SignatureQueueTest {
             null,
             null,
             topic -> false,
+            entry -> {},
             new GossipCounters()),
         tally);
   }
