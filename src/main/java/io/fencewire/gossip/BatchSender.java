@@ -220,6 +220,10 @@ final class BatchSender {
     return !isPaused && cursor < position;
   }
 
+  boolean hasBacklog() {
+    return isBehind(cache.end()) || !wanted.isEmpty();
+  }
+
   /** Returns whether it needs no turn before its next event. */
   boolean tryPause() {
     boolean isDone = deferred.isEmpty() || window.isFull();

@@ -145,6 +145,16 @@ final class GossipLink {
     return features.takesFilters();
   }
 
+  /** Whether it is a peer that knows the rules between hubs and edge nodes. */
+  boolean knowsHubs() {
+    return !isOurs() && features.knowsHubs();
+  }
+
+  /** The same, if either end is an edge node. */
+  boolean isEdgeLink(boolean isEdgeHere) {
+    return knowsHubs() && (isEdgeHere || filter != null);
+  }
+
   /** The topics that the peer wants; null unless it is an edge node. */
   @Nullable
   TopicFilter filter() {
@@ -253,6 +263,12 @@ final class GossipLink {
   long mayHaveTo(LogId log) {
     PeerLogState known = logStates.get(log);
     return known == null ? 0 : known.mayHaveTo();
+  }
+
+  /** The last batch of a log that either end has named; 0 if there is none. */
+  long lastTold(LogId log) {
+    PeerLogState known = logStates.get(log);
+    return known == null ? 0 : known.lastTold();
   }
 
   /** The first batches from this one on that are missing here and that it may have; or null. */

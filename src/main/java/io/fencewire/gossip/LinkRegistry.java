@@ -12,7 +12,10 @@ import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.HaveBatchesMessage;
+import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.storage.replica.ReplicationEngine;
 import java.util.ArrayList;
@@ -292,6 +295,22 @@ final class LinkRegistry {
     } else {
       link.brought(total);
       receiver.received(link, message, now);
+      if (link.isEdgeLink(filters.isEdge())) {
+        reportNamed(link, message);
+      }
+    }
+  }
+
+  private void reportNamed(GossipLink link, WireMessage message) {
+    if (message instanceof Batch batch && !TopicMessage.isInternal(batch.topic())) {
+      replication.named(link.replica(writer.self()), batch.log(), batch.number());
+    } else if (message instanceof HaveBatchesMessage have) {
+      for (LogRange range : have.ranges()) {
+        LogState log = logs.get(range.log());
+        if (log == null || !TopicMessage.isInternal(log.topic())) {
+          replication.named(link.replica(writer.self()), range.log(), range.to());
+        }
+      }
     }
   }
 

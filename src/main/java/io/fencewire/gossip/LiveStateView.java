@@ -173,4 +173,30 @@ final class LiveStateView implements GossipView {
   public void markOvertaken(String topic) {
     engine.subscriptions().markOvertaken(topic);
   }
+
+  @Override
+  public boolean isEdgeLink(PeerId peer) {
+    GossipLink link = engine.links().of(peer);
+    return link != null && link.isEdgeLink(wanted.isEdge());
+  }
+
+  @Override
+  public long lastTold(PeerId peer, LogId log) {
+    GossipLink link = engine.links().of(peer);
+    return link == null ? 0 : link.lastTold(log);
+  }
+
+  @Override
+  public boolean isBehind(PeerId peer) {
+    GossipLink link = engine.links().of(peer);
+    return link == null || link.sender().hasBacklog();
+  }
+
+  @Override
+  public void acknowledged(PeerId peer, LogId log, long number) {
+    GossipLink link = engine.links().of(peer);
+    if (link != null) {
+      link.stateOf(log).acknowledged(number);
+    }
+  }
 }

@@ -40,6 +40,8 @@ final class PeerLogState {
   private long floor = 1;
   private long skippedPosition = -1;
   private long announcedTo;
+  private long sentTo;
+  private long acknowledgedTo;
   private @Nullable Long reportedAt;
   private @Nullable Long appointedAt;
 
@@ -165,6 +167,7 @@ final class PeerLogState {
   }
 
   void markSent(long number) {
+    sentTo = Math.max(sentTo, number);
     if (number == unsentFrom) {
       unsentFrom++;
     }
@@ -210,11 +213,21 @@ final class PeerLogState {
   LogRange toAnnounce(LogRange range, boolean isAnswer) {
     long to = isWithheld(range.to()) ? withheldFrom - 1 : range.to();
     long from = Math.max(range.from(), floor);
-    if (to < from || (!isAnswer && has(from) && has(to))) {
+    if (to < from || (!isAnswer && (to <= acknowledgedTo || (has(from) && has(to))))) {
       return null;
     }
     announcedTo = Math.max(announcedTo, to);
     return new LogRange(log, from, to);
+  }
+
+  /** Its store takes no further batch up to this one. */
+  void acknowledged(long number) {
+    acknowledgedTo = Math.max(acknowledgedTo, number);
+  }
+
+  /** The last batch that it knows of, from either end. */
+  long lastTold() {
+    return Math.max(Math.max(sentTo, announcedTo), Math.max(mayHaveTo, acknowledgedTo));
   }
 
   /** The last batch that was announced to it. */

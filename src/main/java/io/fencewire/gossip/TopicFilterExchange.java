@@ -67,6 +67,10 @@ final class TopicFilterExchange {
     this.announceAt = now;
   }
 
+  boolean isEdge() {
+    return wanted.isEdge();
+  }
+
   /** Sends our filter, if this is an edge node. */
   void send(GossipLink link) {
     if (wanted.isEdge() && link.takesFilters()) {

@@ -30,6 +30,9 @@ public record HandshakeSettings(
   /** The version of the extensions that we speak. The lower one of both ends is in force. */
   public static final int EXTENSION_VERSION = 5;
 
+  /** The first version in which an edge node relies on its hubs. */
+  public static final int HUB_EXTENSIONS = 5;
+
   /** A peer with an older version is treated as if it had no extensions. */
   static final int EXTENSION_VERSION_MIN = 2;
 

@@ -15,6 +15,7 @@ import io.fencewire.common.RangeSet;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.replica.CopyWaitQueue.Demand;
 import io.fencewire.storage.replica.OwnLogCopies.PeerCopy;
 import io.fencewire.storage.replica.OwnLogCopies.Quorum;
@@ -55,6 +56,7 @@ final class AckClient {
   /** A scan of all demands is followed by a pause, so that scans read this many on average. */
   private static final int SCANNED_PER_MILLI = 64;
 
+  private final CursorContext node;
   private final TaskScheduler clock;
   private final LocalStore store;
   private final ReplicaSet replicas;
@@ -113,6 +115,7 @@ final class AckClient {
   }
 
   AckClient(CursorContext node, CopyLedger ledger, CopyWaitQueue waiters) {
+    this.node = node;
     this.clock = node.clock();
     this.store = node.store();
     this.replicas = node.replicas();
@@ -538,6 +541,15 @@ final class AckClient {
                 : store.messagesInMemory(log.id)));
       }
       hasProgress |= isNews;
+      ReplicaState replica = replicas.peer(new ReplicaAddress(peer.id, ""));
+      if (replica != null && replica.isEdgeLink()) {
+        if (ack.isFinal()) {
+          listAcknowledged(replica, request.logs().get(i), copy);
+        }
+        if (request.mode() == AckMode.NOW && !rest.minus(copy.declined).isEmpty()) {
+          sweep(peer); // a pushed batch causes no notice
+        }
+      }
       ledger.changed(log);
       waiters.acknowledged(log);
       if (request.mode() == AckMode.NOW && counts) {
@@ -553,6 +565,19 @@ final class AckClient {
       }
     }
     return hasProgress;
+  }
+
+  /** On an edge link, the acknowledgement replaces a read of the catalog. */
+  private void listAcknowledged(ReplicaState replica, AckQuery query, PeerCopy copy) {
+    gossip.acknowledged(replica.peer(), query.log(), query.lastBatch());
+    LogIndex log = store.signedLog(query.log());
+    if (log != null && copy.received.has(MessageRanges.toSet(query.messages()).last())) {
+      RangeSet added = PushMonitor.extend(node, replica, log, query.lastBatch());
+      BatchStore disk = store.disk();
+      if (disk != null && replica.source().isPersistent() && copy.declined.isEmpty()) {
+        disk.markReplicated(log.id, added);
+      }
+    }
   }
 
   private void answered(PeerState peer, AckReply reply) {

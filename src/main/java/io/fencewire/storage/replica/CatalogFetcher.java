@@ -76,7 +76,7 @@ final class CatalogFetcher {
     replica.catalog().noticed();
     replica.catalog().requestedBy(clock.now() + delay);
     replica.secondaries().forEach(this::noticed); // a notice names no store
-    task.soon();
+    task.after(delay);
   }
 
   private void run() {

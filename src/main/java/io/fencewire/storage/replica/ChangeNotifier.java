@@ -6,11 +6,16 @@ import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.common.BoundedMap;
+import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.protocol.wire.TopicFilterIndex;
+import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Notifies connected stores, once after each listing, that the catalog has changed. */
 final class ChangeNotifier {
@@ -27,11 +32,18 @@ final class ChangeNotifier {
   private final TaskScheduler.Task task;
   private final TaskScheduler.Task farRetry;
   private final Map<ReplicaAddress, Integer> retriesLeft = new BoundedMap<>(WATCHERS_MAX);
-  private final Map<ReplicaAddress, Predicate<LogIndex>> watching = new BoundedMap<>(WATCHERS_MAX);
-  private final Set<ReplicaAddress> due = Collections.newSetFromMap(new BoundedMap<>(WATCHERS_MAX));
+  private final NoticeFilter filter;
+  // The stores that wait for a notice: of any log, or as edge peers of their topics and own logs.
+  private final Set<ReplicaAddress> watchingAll =
+      Collections.newSetFromMap(new BoundedMap<>(WATCHERS_MAX));
+  private final Set<ReplicaAddress> watchingSome = new LinkedHashSet<>();
+  private final TopicFilterIndex<ReplicaAddress> byTopic = new TopicFilterIndex<>();
+  private final Set<ReplicaAddress> due = new LinkedHashSet<>();
   private List<Long> siblings = List.of();
 
-  ChangeNotifier(TaskScheduler clock, ReplicaSet replicas, ReplicationPort port) {
+  ChangeNotifier(
+      TaskScheduler clock, ReplicaSet replicas, GossipView gossip, ReplicationPort port) {
+    this.filter = new NoticeFilter(clock, gossip, this::notifyWatcher);
     this.replicas = replicas;
     this.port = port;
     this.task = clock.task(this::flush);
@@ -62,34 +74,75 @@ final class ChangeNotifier {
    * A store wants to hear of the next change of these logs. A pending notice stays: the store may
    * have listed nothing, or another JVM of its node may need the notice.
    */
-  void watch(ReplicaAddress address, Predicate<LogIndex> logs) {
+  void watch(ReplicaAddress address, @Nullable TopicFilter topics) {
+    unwatch(address);
     // Only a peer gets notices. A filter is large, so none is kept for any other store.
-    watching.put(address, replicas.isConnected(address) ? logs : log -> true);
+    if (topics == null || !replicas.isConnected(address)) {
+      watchingAll.add(address);
+    } else {
+      watchingSome.add(address);
+      byTopic.put(address, topics);
+    }
+  }
+
+  private boolean unwatch(ReplicaAddress address) {
+    byTopic.remove(address);
+    return watchingAll.remove(address) || watchingSome.remove(address);
   }
 
   /** Something has changed that concerns every store. */
   void changed() {
-    notifyIf(logs -> true);
+    Stream.concat(watchingAll.stream(), watchingSome.stream())
+        .toList()
+        .forEach(this::notifyWatcher);
   }
 
+  /** A log has changed in a way that gossip does not tell. */
   void changed(LogIndex log) {
-    notifyIf(logs -> logs.test(log));
+    watchers(log).forEach(this::notifyWatcher);
   }
 
-  private void notifyIf(Predicate<Predicate<LogIndex>> isConcerned) {
-    watching.entrySet().removeIf(watcher -> {
-      boolean isDue = isConcerned.test(watcher.getValue());
-      if (isDue) {
-        due.add(watcher.getKey());
-        task.soon();
+  /** A log has changed in a way that a peer on an edge link may know from gossip. */
+  void changedLive(LogIndex log) {
+    for (ReplicaAddress address : watchers(log)) {
+      if (replicas.hasEdgeLink(address)) {
+        filter.changed(address, log);
+      } else {
+        notifyWatcher(address);
       }
-      return isDue;
-    });
+    }
+  }
+
+  private List<ReplicaAddress> watchers(LogIndex log) {
+    if (watchingAll.isEmpty() && watchingSome.isEmpty()) {
+      return List.of();
+    }
+    List<ReplicaAddress> all = new ArrayList<>(watchingAll);
+    all.addAll(byTopic.matching(log.topic.name));
+    ReplicaAddress author = new ReplicaAddress(log.id.author(), "");
+    if (watchingSome.contains(author)) {
+      all.add(author);
+    }
+    return all;
+  }
+
+  private void notifyWatcher(ReplicaAddress address) {
+    filter.remove(address);
+    if (unwatch(address) && (due.size() < WATCHERS_MAX || replicas.isConnected(address))) {
+      due.add(address);
+      task.soon();
+    }
   }
 
   /** A link has ended. The store reads the catalog again when it is back. */
   void disconnected(ReplicaAddress address) {
-    watching.replace(address, log -> true);
+    filter.remove(address);
+    if (due.size() > WATCHERS_MAX) {
+      due.remove(address);
+    }
+    if (watchingSome.contains(address)) {
+      watch(address, null);
+    }
   }
 
   /** Sends the notices that are due. Stores that are no peers poll instead. */

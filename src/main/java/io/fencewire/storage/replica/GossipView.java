@@ -95,4 +95,16 @@ public interface GossipView {
 
   /** Reports to {@link LocalStore#markOvertaken} what a topic's subscribers have yet to get. */
   void markOvertaken(String topic);
+
+  /** Whether a peer has extension version 5, and it or this node is an edge node. */
+  boolean isEdgeLink(PeerId peer);
+
+  /** The last batch of a log that was pushed or announced on a peer's link, by either end; or 0. */
+  long lastTold(PeerId peer, LogId log);
+
+  /** Whether batches wait for a peer's link. */
+  boolean isBehind(PeerId peer);
+
+  /** A peer has acknowledged an own log up to this batch, so it needs no announcement. */
+  void acknowledged(PeerId peer, LogId log, long number);
 }

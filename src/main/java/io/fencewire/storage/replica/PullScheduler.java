@@ -393,6 +393,7 @@ final class PullScheduler {
       store.touch(log);
       requeue(log);
     }
+    task.soon();
     replicas.changed();
   }
 }

@@ -466,6 +466,9 @@ final class PullTransfer {
     LogIndex log = asked(range.log()).log;
     log.unlist(replica, table == null ? null : table.name(), range);
     log.holeTick = clock.tick();
+    if (replica.isEdgeLink()) { // an eviction has caused no notice
+      replica.catalog().requested();
+    }
   }
 
   private void failed(SyncFailure failure) {

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The known stores: peers, the node's other JVMs, and replicas that are reached on demand. */
 final class ReplicaSet {
@@ -34,6 +35,7 @@ final class ReplicaSet {
   private static final int RANGES_MAX = 524_288;
   private static final int TOTAL_RANGES_MAX = 4 * RANGES_MAX;
 
+  private static final int VISITS_PER_MILLI = 8;
   private static final long MIRRORED_POLL_MILLIS = 6 * 3_600_000;
 
   private final TaskScheduler clock;
@@ -65,8 +67,11 @@ final class ReplicaSet {
     return task;
   }
 
+  /** The listeners visit all replicas. With many, the changes of a moment share one visit. */
   void changed() {
-    listeners.forEach(TaskScheduler.Task::soon);
+    long delay = all.size() / VISITS_PER_MILLI;
+    listeners.forEach(
+        all.size() < 2 * FAR_MAX ? TaskScheduler.Task::soon : task -> task.after(delay));
   }
 
   /** Whether the node stores or reads history. If not, it only answers. */
@@ -107,6 +112,22 @@ final class ReplicaSet {
     return known != null && known.isConnected();
   }
 
+  /** The store of a connected peer, or null. */
+  @Nullable
+  ReplicaState peer(ReplicaAddress address) {
+    return isConnected(address) ? byAddress.get(address) : null;
+  }
+
+  boolean hasEdgeLink(ReplicaAddress address) {
+    ReplicaState known = peer(address);
+    return known != null && known.isEdgeLink();
+  }
+
+  /** Whether it is a connected edge node. */
+  boolean isEdgePeer(ReplicaState replica) {
+    return !replica.isOwnJvm() && gossip.filterOf(replica.peer()) != null;
+  }
+
   /** Whether this is an edge node with a peer that stores every topic. */
   boolean isMirrored() {
     return gossip.filter() != null && fullPeers().anyMatch(one -> one.source().isPersistent());
@@ -137,7 +158,14 @@ final class ReplicaSet {
   boolean mayAsk(ReplicaState replica) {
     return isActive
         && replica.isUsable()
-        && (replica.isConnected() || (links > 0 && replica.isDurable() && !replica.isOwnJvm()));
+        && (replica.isConnected() || (links > 0 && mayDial(replica)));
+  }
+
+  /** An edge node dials its peers again by itself. A relayed connection would only add load. */
+  private static boolean mayDial(ReplicaState replica) {
+    return replica.isDurable()
+        && !replica.isOwnJvm()
+        && (replica.isFound() || !replica.isEdgeLink());
   }
 
   /** Whether the first catalog of a reachable replica is still to come. */
@@ -159,6 +187,7 @@ final class ReplicaSet {
     lastLinkAt = clock.now();
     links++;
     replica.connected(canSync);
+    replica.linkKindKnown(!address.isOwnJvm() && gossip.isEdgeLink(address.peer()));
     if (address.isOwnJvm()) { // a JVM that restarts has a new address
       all.stream()
           .filter(one -> one.isOwnJvm() && !one.isConnected())

@@ -75,6 +75,7 @@ final class ReplicaState {
   private boolean isMirrored;
   private boolean isUnsupported;
   private boolean isExpelled;
+  private boolean isEdgeLink;
 
   ReplicaState(ReplicaAddress address, ReplicaReputation score, TaskScheduler clock) {
     this(address, address.isOwnJvm() ? Origin.OWN_JVM : Origin.NODE, score, clock);
@@ -99,9 +100,15 @@ final class ReplicaState {
     met();
   }
 
+  /** See {@link GossipView#isEdgeLink}. */
+  void linkKindKnown(boolean isEdge) {
+    isEdgeLink = isEdge;
+  }
+
   void disconnected() {
     links--;
     if (!isConnected()) {
+      isFound &= !isEdgeLink;
       lost();
       retryAt = clock.now() + REDIAL_MILLIS;
     }
@@ -360,6 +367,11 @@ final class ReplicaState {
   /** No request is sent before this time. */
   long retryAt() {
     return retryAt;
+  }
+
+  /** Whether its last link was an edge link. */
+  boolean isEdgeLink() {
+    return isEdgeLink;
   }
 
   boolean isFound() {

@@ -58,6 +58,9 @@ import org.jspecify.annotations.Nullable;
  * </ol>
  */
 public final class ReplicationEngine {
+  /** A table has applied a live batch by then. */
+  private static final long APPLY_MILLIS = 5_000;
+
   private final TaskScheduler clock;
   private final ReplicationPort port;
   private final GossipView gossip;
@@ -75,6 +78,7 @@ public final class ReplicationEngine {
   private final MirrorMonitor mirror;
   private final CopyTracker copies;
   private final AckServer acks;
+  private final PushMonitor pushes;
   private final StoreSweeper sweeper;
   private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
 
@@ -105,7 +109,7 @@ public final class ReplicationEngine {
     this.store = new LocalStore(clock, port, gossip, self, new StoreObserver());
     this.catalog = new StoreCatalog(epoch);
     this.replicas = new ReplicaSet(clock, store, gossip);
-    this.notifier = new ChangeNotifier(clock, replicas, port);
+    this.notifier = new ChangeNotifier(clock, replicas, gossip, port);
     this.server = new PullServer(clock, store, port, givePerSecond);
     this.pulls = new PullScheduler(clock, store, replicas, gossip, port, cacheBytes);
     this.rounds = new RoundScheduler(clock, store, replicas, port);
@@ -124,6 +128,7 @@ public final class ReplicationEngine {
     this.copies = new CopyTracker(self, context);
     this.catalogs =
         new CatalogFetcher(clock, store, replicas, pulls, gossip, port, copies.client());
+    this.pushes = new PushMonitor(context, catalogs::noticed);
     this.sweeper = new StoreSweeper(clock, store, port);
     this.acks = new AckServer(clock, store, catalog, gossip, port, this::fetchFrom);
   }
@@ -141,7 +146,7 @@ public final class ReplicationEngine {
   private final class StoreObserver implements LocalStore.Observer {
     @Override
     public void changed(LogIndex log, boolean hasLost) {
-      list(log);
+      list(log, hasLost || log.keptEnd == log.highest || log.liveAt == clock.now());
       if (hasLost) {
         pulls.check(log);
         copies.evicted(log);
@@ -151,6 +156,9 @@ public final class ReplicationEngine {
     @Override
     public void added(LogIndex log, Batch batch) {
       pulls.gained(log);
+      if (batch.number() < log.highest) {
+        notifier.changed(log);
+      }
       if (store.isOwn(log)) {
         copies.added(log, batch);
       } else {
@@ -175,11 +183,19 @@ public final class ReplicationEngine {
     }
   }
 
-  private void list(LogIndex log) {
+  /** An edge node offers what a hub without a directory has evicted, so it needs each notice. */
+  private void list(LogIndex log, boolean followsGossip) {
     mirror.changed();
-    if (catalog.changed(log)) {
+    catalog.changed(log);
+    if (followsGossip && (store.hasFolder() || gossip.filter() != null)) {
+      notifier.changedLive(log);
+    } else {
       notifier.changed(log);
     }
+  }
+
+  private void listTable(LogIndex log) {
+    list(log, clock.now() - log.liveAt < APPLY_MILLIS);
   }
 
   /** The node has a directory. To be called before any batch is added. */
@@ -277,6 +293,14 @@ public final class ReplicationEngine {
     replicas.setResponsive(address, isResponsive);
   }
 
+  /** A peer has pushed or announced a batch on an edge link. */
+  public void named(ReplicaAddress address, LogId log, long number) {
+    ReplicaState replica = replicas.peer(address);
+    if (replica != null) {
+      pushes.named(replica, log, number);
+    }
+  }
+
   /** A link has ended. */
   public void disconnected(ReplicaAddress address) {
     replicas.disconnected(address);
@@ -325,8 +349,7 @@ public final class ReplicationEngine {
       server.serve(from, pull, reply);
     } else if (request instanceof AckRequest ack) {
       if (ack.mode() == AckMode.NOW && !ack.logs().isEmpty()) {
-        notifier.watch(from, logFilter(from.peer(), gossip.filterOf(from.peer())));
-        catalog.markListed();
+        notifier.watch(from, gossip.filterOf(from.peer()));
       }
       acks.serve(from, ack, reply);
     } else if (request instanceof OffsetRequest offsets) {
@@ -337,7 +360,7 @@ public final class ReplicationEngine {
       Predicate<LogIndex> isWanted = logFilter(from.peer(), list.topics());
       CatalogPage page = catalog.page(list, isWanted, from.isOwnJvm());
       if (page.next() == 0) {
-        notifier.watch(from, isWanted);
+        notifier.watch(from, list.topics());
       }
       reply.accept(page.withSiblings(replicas.siblingStores()).withMirrored(replicas.isMirrored()));
     } else {
@@ -365,7 +388,7 @@ public final class ReplicationEngine {
     CursorOptions wanted = Objects.requireNonNullElse(asked.cursor(), CursorOptions.NONE);
     StoreCursor cursor = switch (asked.kind()) {
       case TABLE ->
-        new TableCursor(context, asked, Objects.requireNonNull(wanted.table()), this::list);
+        new TableCursor(context, asked, Objects.requireNonNull(wanted.table()), this::listTable);
       case LATE -> new GapRecoveryCursor(context, asked, wanted.late());
       case REPLAY -> new ReplayCursor(context, asked);
       case LIVE -> throw new IllegalArgumentException("a live subscription has no cursor");

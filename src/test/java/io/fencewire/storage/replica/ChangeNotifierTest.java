@@ -32,7 +32,7 @@ class ChangeNotifierTest {
       clock,
       new LocalStore(clock, port, gossip, SELF, Fakes.of(LocalStore.Observer.class)),
       gossip);
-  private final ChangeNotifier notifier = new ChangeNotifier(clock, replicas, port);
+  private final ChangeNotifier notifier = new ChangeNotifier(clock, replicas, gossip, port);
 
   @BeforeEach
   void activate() {
@@ -54,12 +54,12 @@ class ChangeNotifierTest {
   @Test
   void aRequestOfThePeerCancelsNoRetry() {
     failFirstNotice();
-    notifier.watch(PEER, log -> true);
+    notifier.watch(PEER, null);
     assertThat(answerForAnHour(new NoticeReceipt())).isEqualTo(1);
 
     connect(PEER, StoreKind.FOLDER);
     failFirstNotice();
-    notifier.watch(PEER, log -> true);
+    notifier.watch(PEER, null);
     assertThat(answerForAnHour(new NoticeReceipt())).isEqualTo(1);
   }
 
@@ -81,7 +81,7 @@ class ChangeNotifierTest {
 
   private void failFirstNotice() {
     connect(SIBLING, StoreKind.FOLDER);
-    notifier.watch(PEER, log -> true);
+    notifier.watch(PEER, null);
     notifier.changed();
     clock.run();
     notices.remove().accept(TIMEOUT);
