@@ -29,6 +29,7 @@ import io.fencewire.protocol.identity.KeyFile;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.identity.StartCounter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.NodeKind;
 import io.fencewire.refresh.RefreshVerticle;
 import io.fencewire.server.PeerServerVerticle;
 import io.fencewire.service.history.HistoryVerticle;
@@ -435,13 +436,15 @@ public final class NodeVerticle extends VerticleBase {
     if (membership != null) {
       parts.add(new MembershipVerticle(node, membership));
     }
+    NodeKind kind =
+        NodeKind.of(chosen.gossip().carry() != GossipOptions.Carry.ALL, journal != null);
     if (roles.contains(Role.HEARTBEAT)) {
       parts.add(new HeartbeatVerticle(node, chosen.heartbeat()));
     }
     if (roles.contains(Role.GOSSIP)) {
       GossipOptions gossip = chosen.gossip();
-      HistoryVerticle history =
-          new HistoryVerticle(node, known.peerId(), gossip.signs(), chosen.journal(), journal);
+      HistoryVerticle history = new HistoryVerticle(
+          node, known.peerId(), kind, gossip.signs(), chosen.journal(), journal);
       parts.add(history);
       parts.add(new GossipVerticle(node, gossip, known, startNumber, journal)
           .savingStarts(startSaver)
@@ -463,7 +466,7 @@ public final class NodeVerticle extends VerticleBase {
     }
     if (roles.contains(Role.SERVER) && chosen.gossip().signs()) {
       OnDemandServers onDemand = new OnDemandServers(chosen, known);
-      parts.add(new ReachVerticle(node, known.peerId(), chosen.reach(), onDemand));
+      parts.add(new ReachVerticle(node, known.peerId(), kind, chosen.reach(), onDemand));
       parts.add(onDemand);
       parts.add(new WorkVerticle(node, known.peerId()));
     }

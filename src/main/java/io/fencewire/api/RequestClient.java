@@ -8,6 +8,7 @@ import io.fencewire.bus.message.DirectMessage.Asked;
 import io.fencewire.bus.message.DirectMessage.Handled;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Service;
 import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.RefusalCause;
@@ -189,7 +190,8 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
   static Future<MessageConsumer<BusRecord>> listen(
       NodeBus bus, String topic, Handler<Message<Asked>> handler) {
     return bus.listenAlone(
-        bus.addresses().handler(topic), "a handler for '" + topic + "'", Asked.class, handler);
+            bus.addresses().handler(topic), "a handler for '" + topic + "'", Asked.class, handler)
+        .map(consumer -> bus.services().add(new Service(topic, false), consumer));
   }
 
   /** Completes when it has replied. */

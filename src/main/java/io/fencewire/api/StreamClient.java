@@ -6,6 +6,7 @@ import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.DirectMessage.Accepted;
 import io.fencewire.bus.message.DirectMessage.Offered;
 import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Service;
 import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.StreamWindow;
 import io.fencewire.protocol.wire.TopicMessage;
@@ -46,6 +47,7 @@ record StreamClient(
             Offered.class,
             message -> bus.afterTurn(
                 () -> offered(message, handler))) // the application may wait for its end
+        .map(consumer -> bus.services().add(new Service(topic, true), consumer))
         .map(consumer -> () -> bus.stop(consumer));
   }
 

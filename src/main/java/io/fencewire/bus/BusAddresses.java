@@ -63,6 +63,11 @@ public record BusAddresses(String node) {
     return reach() + "." + jvm;
   }
 
+  /** Where changes of the node's own services are published. */
+  public String services() {
+    return prefix() + "services";
+  }
+
   /** Worker selection for load-balanced requests. */
   public String work() {
     return prefix() + "work";

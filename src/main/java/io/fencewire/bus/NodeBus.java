@@ -131,6 +131,11 @@ public final class NodeBus {
     return addresses;
   }
 
+  /** The node's services in this JVM. */
+  public ServiceRegistry services() {
+    return new ServiceRegistry(vertx, this);
+  }
+
   /** What this JVM knows of the node's policy; null in an open network. */
   public @Nullable PolicyState policy() {
     return PolicyRegistry.find(vertx, addresses.node());

@@ -15,6 +15,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.HaveBatchesMessage;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.ArrayList;
 import java.util.List;
@@ -54,6 +55,7 @@ final class GossipLink {
   private final GossipControlQueue control = new GossipControlQueue();
   private Lease lease = Lease.NONE;
   private @Nullable TopicFilter filter;
+  private boolean takesLookups = true;
   private @Nullable LinkScheduler scheduler;
 
   // Bytes received from the other end.
@@ -169,7 +171,13 @@ final class GossipLink {
   }
 
   boolean wants(String topic) {
-    return filter == null || filter.matches(topic);
+    return filter == null
+        || (TopicMessage.isInternal(topic) ? takesLookups : filter.matches(topic));
+  }
+
+  /** This node is a hub. An edge peer that knows hubs gets its lookups as requests. */
+  void withholdLookups() {
+    takesLookups = !knowsHubs();
   }
 
   /** Whether it is a peer that forwards the batches of every topic. */

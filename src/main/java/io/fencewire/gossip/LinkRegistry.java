@@ -14,6 +14,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.HaveBatchesMessage;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.NodeKind;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireMessage;
@@ -137,6 +138,9 @@ final class LinkRegistry {
   private void begin(GossipLink link, long now) {
     if (link.isOurs()) {
       writer.sawSibling();
+    }
+    if (NodeKind.of(filters.isEdge(), replication.store().hasFolder()) == NodeKind.HUB) {
+      link.withholdLookups();
     }
     publishing.met(link, now);
     joinTracker.met(now);

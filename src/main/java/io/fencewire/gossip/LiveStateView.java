@@ -199,4 +199,10 @@ final class LiveStateView implements GossipView {
       link.stateOf(log).acknowledged(number);
     }
   }
+
+  @Override
+  public boolean mayBeHub(PeerId peer) {
+    GossipLink link = engine.links().of(peer);
+    return link != null && link.knowsHubs() && link.filter() == null;
+  }
 }

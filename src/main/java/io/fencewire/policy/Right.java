@@ -20,7 +20,14 @@ public enum Right {
 
   /** The internal topics of requests and streams that every member needs. */
   private static final Set<String> SERVICES = Stream.of(
-          "reach", "pass", "come", "topology", "kept.sync", "kept.replica", "kept.members")
+          "reach",
+          "pass",
+          "come",
+          "topology",
+          "lookups",
+          "kept.sync",
+          "kept.replica",
+          "kept.members")
       .map(name -> TopicMessage.OF_NODES + name)
       .collect(Collectors.toUnmodifiableSet());
 

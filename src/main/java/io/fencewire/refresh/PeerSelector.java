@@ -19,6 +19,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -136,6 +137,15 @@ final class PeerSelector {
     backoff.retryNotAdmitted();
   }
 
+  /** The peers that have authenticated at the configured addresses. */
+  List<PeerId> configuredPeers() {
+    return Stream.concat(
+            options.bootstrap().stream(), options.trusted().stream().map(TrustedPeer::address))
+        .map(peers::ownerOf)
+        .filter(Objects::nonNull)
+        .toList();
+  }
+
   /** Whether the node would dial more peers if it knew where. */
   boolean isShort() {
     return missing > 0;
@@ -152,6 +162,10 @@ final class PeerSelector {
   @Nullable
   String explainNoPeer(long now) {
     return options.dialled() == 0 ? null : noPeerReporter.explain(peers.size(), now);
+  }
+
+  boolean isEdge() {
+    return peers.isEdge();
   }
 
   /** Whether to warn that this edge node has only edge nodes as peers. */

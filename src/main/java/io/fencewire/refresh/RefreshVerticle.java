@@ -14,6 +14,7 @@ import io.fencewire.bus.message.RoleMessage;
 import io.fencewire.bus.message.RoleMessage.Snapshot;
 import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.SyncMessage.ConfiguredPeers;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.ListenAddress;
@@ -284,6 +285,10 @@ public final class RefreshVerticle extends VerticleBase {
 
   private void act(PeerSelector.Actions actions) {
     hasActed = true;
+    if (selector.isEdge()) {
+      bus.publish(
+          bus.addresses().role(Role.GOSSIP), new ConfiguredPeers(selector.configuredPeers()));
+    }
     for (PeerSelector.Close close : actions.closes()) {
       client
           .close(close.token(), close.reason())

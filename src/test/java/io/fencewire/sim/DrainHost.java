@@ -9,6 +9,7 @@ import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.TrustedPeer;
 import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.protocol.wire.NodeKind;
 import io.fencewire.refresh.RefreshOptions;
 import io.fencewire.refresh.SimRefresh;
 import io.fencewire.server.ServerOptions;
@@ -85,8 +86,10 @@ final class DrainHost implements SimServers.Deployer {
             actor -> SimGossip.of(node, gossip, identity, startNumber, null, jvm.environment())))
         .compose(done -> servers.start(ServerOptions.Purpose.PEERS))
         .compose(done -> deploy("refresh", actor -> SimRefresh.of(node, refresh, actor)))
-        .compose(done ->
-            deploy("reach", actor -> new ReachVerticle(node, identity.peerId(), reach, servers)))
+        .compose(done -> deploy(
+            "reach",
+            actor -> new ReachVerticle(
+                node, identity.peerId(), NodeKind.of(isEdge, false), reach, servers)))
         .compose(done -> deploy("work", actor -> new WorkVerticle(node, identity.peerId())));
   }
 
@@ -94,7 +97,8 @@ final class DrainHost implements SimServers.Deployer {
   Future<?> startHistory() {
     PeerId self = new ToyIdentity(address).peerId();
     return deploy(
-        "history", actor -> new HistoryVerticle(node, self, true, JournalOptions.NONE, null));
+        "history",
+        actor -> new HistoryVerticle(node, self, NodeKind.FULL, true, JournalOptions.NONE, null));
   }
 
   @Override

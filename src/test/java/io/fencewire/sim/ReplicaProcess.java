@@ -10,6 +10,7 @@ import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.TrustedPeer;
 import io.fencewire.policy.PrivateNetwork;
 import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.protocol.wire.NodeKind;
 import io.fencewire.refresh.RefreshOptions;
 import io.fencewire.refresh.SimRefresh;
 import io.fencewire.server.ServerOptions;
@@ -80,6 +81,7 @@ final class ReplicaProcess implements SimServers.Deployer {
     String node = host.node.name();
     SigningIdentity identity = host.node.identity();
     SimMembership member = host.member;
+    NodeKind kind = NodeKind.of(host.node.isEdge(), host.journal.folder() != null);
     GossipOptions gossip = new GossipOptions(
         host.memoryBytes,
         GossipOptions.VALIDATE,
@@ -96,15 +98,16 @@ final class ReplicaProcess implements SimServers.Deployer {
             deploy("heartbeat", actor -> SimHeartbeat.of(node, DEFAULTS.heartbeat(), actor)))
         .compose(done -> deploy(
             "history",
-            actor -> new HistoryVerticle(node, identity.peerId(), true, host.journal, journal)))
+            actor ->
+                new HistoryVerticle(node, identity.peerId(), kind, true, host.journal, journal)))
         .compose(done -> deploy(
             "gossip",
             actor -> SimGossip.of(node, gossip, identity, start, journal, jvm.environment())))
         .compose(done -> deployTables())
         .compose(done -> servers.start(ServerOptions.Purpose.PEERS))
         .compose(done -> deploy("refresh", actor -> SimRefresh.of(node, refreshOptions(), actor)))
-        .compose(done ->
-            deploy("reach", actor -> new ReachVerticle(node, identity.peerId(), reach, servers)))
+        .compose(done -> deploy(
+            "reach", actor -> new ReachVerticle(node, identity.peerId(), kind, reach, servers)))
         .compose(done -> deploy("work", actor -> new WorkVerticle(node, identity.peerId())))
         .compose(done -> this.<Deployable>deploy("app", actor -> context -> {
           application.accept(jvm.current());

@@ -101,6 +101,9 @@ public sealed interface DirectMessage extends BusRecord {
   /** Tells the network unasked that this node provides a service. Not answered. */
   record AnnounceService(Service service) implements DirectMessage {}
 
+  /** This JVM has gained or lost a service. Not answered. */
+  record ServicesChanged() implements DirectMessage {}
+
   /** To the history verticle: some node searches for one of its services. Not answered. */
   record SearchOverheard(Service service) implements DirectMessage {}
 

@@ -338,6 +338,30 @@ public sealed interface SyncMessage extends BusRecord {
     }
   }
 
+  /**
+   * Asks a hub which other nodes have batches of a topic.
+   *
+   * @param isForTable whether tables count, beside logs
+   * @param mayWait whether the client would rather wait for what the hub is fetching
+   * @param lacking the batches; none for all that the hub's catalog does not show
+   */
+  record HolderRequest(String topic, boolean isForTable, boolean mayWait, List<LogRange> lacking)
+      implements SyncRequest {}
+
+  /**
+   * The answer to a {@link HolderRequest}.
+   *
+   * @param holders for each node, a number that changes when it has more
+   * @param isPending whether the hub is still searching or fetching
+   */
+  record HolderReply(Map<PeerId, Long> holders, boolean isPending) implements SyncReply {
+    /** The most holders in a reply. A full list may be incomplete. */
+    public static final int HOLDERS_MAX = 257;
+  }
+
+  /** The peers at the configured bootstrap and trusted addresses. Not answered. */
+  record ConfiguredPeers(List<PeerId> peers) implements SyncMessage {}
+
   /** A request has failed. That says nothing about what the store has. */
   record SyncFailure(FailureKind kind, String cause) implements SyncReply {
     private static final int CAUSE_MAX = 256;

@@ -12,6 +12,7 @@ import io.fencewire.bus.message.DirectMessage.Searched;
 import io.fencewire.bus.message.RoleAnswer.DialsAnswer;
 import io.fencewire.bus.message.RoleQuestion.AskDials;
 import io.fencewire.bus.message.SyncMessage.ReplicaFound;
+import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Direction;
@@ -22,6 +23,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.Service;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.NodeKind;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.service.history.PendingPeersClient.PendingPeers;
 import io.fencewire.service.history.ReplicaDiscovery.Topology;
@@ -36,11 +38,13 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** Connects {@link ReplicaDiscovery} to the peers, the reach verticle and a timer. */
 final class DiscoveryAdapter implements ReplicaDiscovery.Port {
@@ -55,6 +59,7 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
   private final Context context;
   private final NodeBus bus;
   private final PeerNetwork peers;
+  private final NodeKind kind;
   private final PendingPeersClient pendingPeers;
   private final LongSupplier millis;
   private final long startedAt;
@@ -72,8 +77,10 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
       Context context,
       NodeBus bus,
       PeerNetwork peers,
+      NodeKind kind,
       LongSupplier millis,
       RandomGenerator random) {
+    this.kind = kind;
     this.context = context;
     this.timer = new SingleTimer(context.owner());
     this.bus = bus;
@@ -82,6 +89,9 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
     this.millis = millis;
     this.startedAt = millis.getAsLong();
     this.discovery = new ReplicaDiscovery(this, millis, random);
+    if (kind == NodeKind.EDGE) {
+      discovery.setUnmirrored(new UnmirroredTopics(List.of(), List.of()));
+    }
   }
 
   ReplicaDiscovery discovery() {
@@ -91,6 +101,18 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
   void setReplica(boolean value) {
     isReplica = value;
     discovery.setReplica(value);
+    publishOffer();
+  }
+
+  void setUnmirrored(UnmirroredTopics topics) {
+    discovery.setUnmirrored(topics);
+    publishOffer();
+  }
+
+  private void publishOffer() {
+    if (kind == NodeKind.EDGE) {
+      bus.services().setReplicaOffer(discovery.service());
+    }
   }
 
   void onEvent(PeerEvent event) {
@@ -109,7 +131,7 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
     new LinkedHashMap<>(watchers).forEach((watcher, known) -> {
       if (!watcher.equals(newPeer) && !known.contains(hash)) {
         watchers.remove(watcher);
-        request(watcher, List.of(), TIMEOUT_MILLIS).onFailure(problem -> {
+        request(watcher, List.of(), false, TIMEOUT_MILLIS).onFailure(problem -> {
           if (!SyncException.is(problem, Failure.NOT_CONNECTED)) {
             watchers.putIfAbsent(watcher, known); // retried with the next connection
           }
@@ -122,10 +144,17 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
   Future<Buffer> handle(PeerRequest request) {
     return FutureLoops.decode(
             () -> TopologyProbeCodec.decodeProbe(request.body().getBytes()))
-        .compose(known -> {
+        .compose(probe -> {
+          Set<Bytes> known = probe.peers();
           if (known.isEmpty()) {
             discovery.changed();
             return Future.succeededFuture(Buffer.buffer());
+          }
+          if (probe.isOfEdge() && kind == NodeKind.HUB) {
+            watchers.remove(request.from());
+            return Future.succeededFuture(
+                Buffer.buffer(TopologyProbeCodec.encodeReply(new ProbeReply(
+                    false, true, millis.getAsLong() - startedAt <= STARTUP_MILLIS, kind))));
           }
           watchers.put(request.from(), known);
           return pendingPeers
@@ -141,16 +170,17 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
                 // Another JVM of this node may have a folder. The catalog names it.
                 boolean mayBeReplica = isReplica || bus.isClustered();
                 return Buffer.buffer(TopologyProbeCodec.encodeReply(
-                    new ProbeReply(hasOthers, mayBeReplica, isJoining)));
+                    new ProbeReply(hasOthers, mayBeReplica, isJoining, kind)));
               }));
         });
   }
 
-  private Future<Buffer> request(PeerId peer, List<PeerId> known, long timeoutMillis) {
+  private Future<Buffer> request(
+      PeerId peer, List<PeerId> known, boolean isOfEdge, long timeoutMillis) {
     return peers.request(
         peer,
         TOPIC,
-        Buffer.buffer(TopologyProbeCodec.encodeProbe(known)),
+        Buffer.buffer(TopologyProbeCodec.encodeProbe(known, isOfEdge)),
         Duration.ofMillis(timeoutMillis));
   }
 
@@ -195,26 +225,46 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
 
   /**
    * The first peer that has others, or does not say, decides. One without extensions passes on
-   * nothing.
+   * nothing. Beside a hub, other edge nodes don't count. A slow hub causes a retry, and no search.
    */
   private Future<Topology> probeAll(List<PeerId> live, long timeoutMillis, List<PeerId> replicas) {
-    return Future.all(live.stream()
-            .map(peer -> request(peer, live, timeoutMillis)
-                .compose(body ->
-                    FutureLoops.decode(() -> TopologyProbeCodec.decodeReply(body.getBytes())))
-                .otherwise(problem ->
-                    new ProbeReply(!SyncException.is(problem, Failure.UNSUPPORTED), false, false))
-                .compose(reply -> {
-                  if (reply.isReplica()) {
-                    replicas.add(peer);
-                  }
-                  return reply.hasOtherPeers()
-                      ? Future.failedFuture("it has other peers")
-                      : Future.succeededFuture(reply.isJoining());
-                }))
-            .toList())
-        .map(joining -> joining.list().contains(true) ? Topology.CLOSED : Topology.SETTLED)
-        .otherwise(Topology.OPEN);
+    boolean isOfEdge = kind == NodeKind.EDGE && discovery.mayRelyOnHubs();
+    List<Future<ProbeReply>> replies = live.stream()
+        .map(peer -> request(peer, live, isOfEdge, timeoutMillis)
+            .compose(
+                body -> FutureLoops.decode(() -> TopologyProbeCodec.decodeReply(body.getBytes())))
+            .otherwise(problem -> isOfEdge
+                    && (SyncException.is(problem, Failure.TIMEOUT)
+                        || SyncException.is(problem, Failure.BUSY))
+                ? null
+                : new ProbeReply(
+                    !SyncException.is(problem, Failure.UNSUPPORTED), false, false, NodeKind.FULL))
+            .compose(reply -> {
+              if (reply == null) {
+                return Future.succeededFuture();
+              }
+              if (reply.isReplica()) {
+                replicas.add(peer);
+              }
+              return reply.hasOtherPeers() && !(isOfEdge && reply.kind() == NodeKind.EDGE)
+                  ? Future.failedFuture("it has other peers")
+                  : Future.succeededFuture(reply);
+            }))
+        .toList();
+    return Future.all(replies).map(all -> toTopology(all.list())).otherwise(Topology.OPEN);
+  }
+
+  private static Topology toTopology(List<@Nullable ProbeReply> all) {
+    List<ProbeReply> replies = all.stream().filter(Objects::nonNull).toList();
+    if (replies.stream().noneMatch(one -> one.kind() == NodeKind.HUB)) {
+      if (replies.stream().anyMatch(ProbeReply::hasOtherPeers)) {
+        return Topology.OPEN;
+      }
+      if (replies.size() < all.size()) {
+        return Topology.UNKNOWN;
+      }
+    }
+    return replies.stream().anyMatch(ProbeReply::isJoining) ? Topology.CLOSED : Topology.SETTLED;
   }
 
   private Future<Topology> withoutPeers() {

@@ -42,6 +42,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.Service;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.NodeKind;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
 import io.fencewire.service.history.legacy.LegacyClient;
@@ -83,6 +84,7 @@ public final class HistoryVerticle extends VerticleBase {
 
   private final String node;
   private final PeerId self;
+  private final NodeKind kind;
   private final boolean signs;
   private final JournalOptions options;
   private final @Nullable DiskJournal journal;
@@ -123,11 +125,13 @@ public final class HistoryVerticle extends VerticleBase {
   public HistoryVerticle(
       String node,
       PeerId self,
+      NodeKind kind,
       boolean signs,
       JournalOptions options,
       @Nullable DiskJournal journal) {
     this.node = node;
     this.self = self;
+    this.kind = kind;
     this.signs = signs;
     this.options = options;
     this.journal = journal;
@@ -148,7 +152,7 @@ public final class HistoryVerticle extends VerticleBase {
     LongSupplier millis = () -> (nanos() - origin) / 1_000_000;
     bus = new NodeBus(vertx, node);
     store = new LocalStoreClient(bus);
-    adapter = new DiscoveryAdapter(context, bus, peers, millis, random);
+    adapter = new DiscoveryAdapter(context, bus, peers, kind, millis, random);
     client = new SyncClient(
         peers,
         new LegacyClient(vertx, peers, store, millis),
@@ -203,6 +207,7 @@ public final class HistoryVerticle extends VerticleBase {
 
   @Override
   public Future<?> stop() {
+    bus.services().setReplicaOffer(null);
     ReaderOffsets.all(vertx).remove(node);
     TableService.all(vertx).remove(node);
     return diskThreads.executeBlocking(() -> {
@@ -263,7 +268,7 @@ public final class HistoryVerticle extends VerticleBase {
     } else if (record instanceof TopicUse use) {
       discovery.useTopic(use.topic(), use.isUsed());
     } else if (record instanceof SyncMessage.UnmirroredTopics topics) {
-      discovery.setUnmirrored(topics);
+      adapter.setUnmirrored(topics);
     } else if (record instanceof Provides offer
         && offer.isSure()
         && !offer.peer().equals(self)) {

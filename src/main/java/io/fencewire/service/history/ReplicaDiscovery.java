@@ -164,6 +164,11 @@ public final class ReplicaDiscovery {
     wake();
   }
 
+  /** Whether an edge node may leave the running search to its hubs. */
+  boolean mayRelyOnHubs() {
+    return search == null || (!search.isBeforeGap && search.failures < ATTEMPTS_MAX / 2);
+  }
+
   /** This node has become a replica, or is one no longer. */
   public void setReplica(boolean value) {
     if (isReplica != value) {

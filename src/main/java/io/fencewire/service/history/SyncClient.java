@@ -6,6 +6,7 @@ import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AckRequest;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.HolderRequest;
 import io.fencewire.bus.message.SyncMessage.OffsetRequest;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
@@ -14,6 +15,7 @@ import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.WireException;
@@ -66,6 +68,25 @@ final class SyncClient {
   }
 
   Future<SyncReply> send(SendRequest command) {
+    if (!(command.request() instanceof HolderRequest)) {
+      return exchange(command);
+    }
+    return isBelow(command.to().peer(), HandshakeSettings.HUB_EXTENSIONS)
+        .compose(isReleased -> isReleased
+            ? Future.succeededFuture(
+                new SyncFailure(FailureKind.UNSUPPORTED, "its release names no holders"))
+            : exchange(command));
+  }
+
+  private Future<Boolean> isBelow(PeerId peer, int extensions) {
+    return peers
+        .peers()
+        .map(all -> all.stream()
+            .map(PeerStatus::connection)
+            .anyMatch(one -> one.peer().equals(peer) && one.traits().extensions() < extensions));
+  }
+
+  private Future<SyncReply> exchange(SendRequest command) {
     PeerId peer = command.to().peer();
     if (command.store() == LegacyClient.STORE && command.request() instanceof PullRequest) {
       return legacy.send(command); // the next listing notices an upgrade
@@ -134,6 +155,9 @@ final class SyncClient {
   }
 
   private Future<SyncReply> fallBack(SendRequest command) {
+    if (command.request() instanceof HolderRequest) {
+      return Future.failedFuture("the peer's store is not running");
+    }
     if (command.request() instanceof OffsetRequest) {
       return Future.failedFuture("its store is not running, or its release reports no offsets");
     }
@@ -147,11 +171,8 @@ final class SyncClient {
     if (hadSync && now - noHandlerSince.computeIfAbsent(peer, none -> now) < DOWNGRADE_MILLIS) {
       return Future.failedFuture("the peer's store is not running");
     }
-    return peers.peers().compose(all -> {
-      if (all.stream()
-          .map(PeerStatus::connection)
-          .anyMatch(
-              one -> one.peer().equals(peer) && one.traits().extensions() < HISTORY_EXTENSIONS)) {
+    return isBelow(peer, HISTORY_EXTENSIONS).compose(isFirstRelease -> {
+      if (isFirstRelease) {
         return Future.succeededFuture(
             new SyncFailure(FailureKind.UNSUPPORTED, "the peer's release stores no messages"));
       }

@@ -14,6 +14,8 @@ import io.fencewire.bus.message.SyncMessage.CatalogSection;
 import io.fencewire.bus.message.SyncMessage.ChangeNotice;
 import io.fencewire.bus.message.SyncMessage.Compaction;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.HolderReply;
+import io.fencewire.bus.message.SyncMessage.HolderRequest;
 import io.fencewire.bus.message.SyncMessage.LogAck;
 import io.fencewire.bus.message.SyncMessage.NoticeReceipt;
 import io.fencewire.bus.message.SyncMessage.OffsetQuery;
@@ -43,6 +45,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +60,7 @@ final class SyncCodec {
   private static final int FAILURE = 5;
   private static final int ACK = 6;
   private static final int OFFSETS = 8;
+  private static final int HOLDERS = 9;
 
   private static final int TEXT_MAX = 4_096;
 
@@ -100,6 +104,15 @@ final class SyncCodec {
       out.number(pull.bytesMax()).number(Math.max(0, pull.ageMax())).flag(table != null);
       return (table == null ? out : out.topic(table.topic()).text(table.name())).finish();
     }
+    if (to.request instanceof HolderRequest ask) {
+      return new Encoder(HOLDERS)
+          .fixed(to.store)
+          .topic(ask.topic())
+          .flag(ask.isForTable())
+          .flag(ask.mayWait())
+          .groups(ask.lacking())
+          .finish();
+    }
     if (to.request instanceof OffsetRequest ask) {
       Encoder out = new Encoder(OFFSETS)
           .fixed(to.store)
@@ -136,6 +149,14 @@ final class SyncCodec {
                     in.bytes.flag("filter") ? TopicFilter.decode(in.bytes) : null,
                     skips(in)));
           case OFFSETS -> new StoreCall(target, offsetRequest(in));
+          case HOLDERS ->
+            new StoreCall(
+                target,
+                new HolderRequest(
+                    TopicMessage.decode(in.bytes),
+                    in.bytes.flag("tables"),
+                    in.bytes.flag("wait"),
+                    in.groups(SyncMessage.RANGES_MAX)));
           case NOTICE -> new StoreCall(target, new ChangeNotice());
           case ACK -> new StoreCall(target, ackRequest(in));
           case PULL ->
@@ -180,6 +201,15 @@ final class SyncCodec {
     return new OffsetReply(logs, in.number("dead letters", NUMBER_MAX));
   }
 
+  private static HolderReply holderReply(Decoder in) throws WireException {
+    Map<PeerId, Long> holders = new LinkedHashMap<>();
+    for (int left = in.count("holders", HolderReply.HOLDERS_MAX); left > 0; left--) {
+      long revision = in.number("revision");
+      holders.put(PeerId.of(in.bytes.array(PeerId.SIZE, "holder")), revision);
+    }
+    return new HolderReply(holders, in.bytes.flag("pending"));
+  }
+
   private static AckRequest ackRequest(Decoder in) throws WireException {
     AckMode mode = AckMode.values()[in.count("mode", AckMode.values().length - 1)];
     List<AckQuery> logs = new ArrayList<>();
@@ -222,6 +252,11 @@ final class SyncCodec {
         ack.logs().forEach(one -> out.number(one.retainedFrom()));
       }
       return out.finish();
+    }
+    if (reply instanceof HolderReply found) {
+      Encoder out = new Encoder(HOLDERS).number(found.holders().size());
+      found.holders().forEach((peer, revision) -> out.number(revision).bytes.bytes(peer.toBytes()));
+      return out.flag(found.isPending()).finish();
     }
     if (reply instanceof OffsetReply offsets) {
       Encoder out = new Encoder(OFFSETS);
@@ -295,6 +330,9 @@ final class SyncCodec {
     }
     if (in.kind == CATALOG && request instanceof CatalogRequest) {
       return in.finish(page(in));
+    }
+    if (in.kind == HOLDERS && request instanceof HolderRequest) {
+      return in.finish(holderReply(in));
     }
     if (in.kind == OFFSETS && request instanceof OffsetRequest ask) {
       return in.finish(offsetReply(in, ask));

@@ -118,6 +118,11 @@ final class ProviderDiscovery {
 
   // Queries of other nodes.
 
+  /** The offers that answer this query will reach this node. */
+  void overheard(ProviderQuery wanted) {
+    recentQueries.put(wanted, now());
+  }
+
   /**
    * Handles a network-wide query.
    *
@@ -125,7 +130,6 @@ final class ProviderDiscovery {
    * @param offer publishes that this node provides the service
    */
   void wanted(ProviderQuery wanted, String queryId, Consumer<Service> offer) {
-    recentQueries.put(wanted, now());
     if (ProviderQuery.isOfHistory(wanted.service()) && wanted.odds() < FindProviders.OTHERS) {
       histories().forEach(one -> bus.tell(one, new SearchOverheard(wanted.service())));
     }

@@ -1,6 +1,5 @@
 package io.fencewire.service.reach;
 
-import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerRequest;
 import io.fencewire.api.PeerStream;
@@ -27,6 +26,8 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.ServerId;
 import io.fencewire.peer.Service;
 import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.NodeKind;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.service.reach.ReachOptions.Tells;
@@ -60,6 +61,7 @@ public final class ReachVerticle extends VerticleBase {
 
   private final String node;
   private final PeerId self;
+  private final NodeKind kind;
   private final ReachOptions options;
   private final Guests onDemand;
 
@@ -83,13 +85,21 @@ public final class ReachVerticle extends VerticleBase {
   @SuppressWarnings("NullAway.Init")
   private ProviderDiscovery providers;
 
+  @SuppressWarnings("NullAway.Init")
+  private LookupExchange lookups;
+
+  @SuppressWarnings("NullAway.Init")
+  private NodeBus bus;
+
   private final Budget warnings = new Budget(1, 1);
   private final Budget fullWarnings = new Budget(1, 1);
   private long queriesRefused;
   private long errors;
 
   /** Creates the verticle for the node with this name and identity. */
-  public ReachVerticle(String node, PeerId self, ReachOptions options, Guests onDemand) {
+  public ReachVerticle(
+      String node, PeerId self, NodeKind kind, ReachOptions options, Guests onDemand) {
+    this.kind = kind;
     this.node = node;
     this.self = self;
     this.options = options;
@@ -128,7 +138,9 @@ public final class ReachVerticle extends VerticleBase {
         new RouteFinder(context, network, neighbours, self, options.ask(), onDemand, this::publish);
     relay = new RelayService(
         vertx, options, new RelayPort(), RuntimeEnvironment.of(vertx).nanoTime());
-    NodeBus bus = new NodeBus(vertx, node);
+    bus = new NodeBus(vertx, node);
+    lookups = new LookupExchange(
+        vertx, bus, network, neighbours, self, kind, this::received, this::failed);
     providers = new ProviderDiscovery(context, bus, neighbours, self, options.ask(), this::publish);
     MessageConsumer<DirectMessage> wanted =
         bus.listen(bus.addresses().reach(), DirectMessage.class, this::find);
@@ -140,19 +152,24 @@ public final class ReachVerticle extends VerticleBase {
             message.body() instanceof AskServers
                 ? new ServersAnswer(onDemand.servers())
                 : metrics()));
-    network.subscribe(RECORDS).exceptionHandler(this::failed).handler(this::received);
+    network
+        .subscribe(RECORDS)
+        .exceptionHandler(this::failed)
+        .handler(message -> lookups.published(
+            new LookupMessage(message.id(), Bytes.wrap(message.body().getBytes()))));
     network.onEvent(event -> {
       if (event instanceof PeerEvent.Connected now) {
         neighbours.connected(now.connection());
         routes.connected(now.connection());
         providers.connected();
+        lookups.connected(now.connection());
       } else if (event instanceof PeerEvent.Disconnected ended) {
         neighbours.disconnected(ended.connection());
+        lookups.disconnected(ended.connection());
       }
     });
     return Future.all(
-        wanted.completion(),
-        metrics.completion(),
+        Future.all(wanted.completion(), metrics.completion(), lookups.start()),
         bus.listen(
                 bus.addresses().responsiveness(),
                 Responsiveness.class,
@@ -252,8 +269,10 @@ public final class ReachVerticle extends VerticleBase {
         neighbours
             .mayRelayTo(Objects.requireNonNull(asked.peer()))
             .map(may -> yes(options.passBytes() > 0 && may));
-      case ASK_NETWORK ->
-        askNetwork(request.from(), PeerRouteRecord.query(Objects.requireNonNull(asked.peer())));
+      case ASK_NETWORK -> {
+        PeerId peer = Objects.requireNonNull(asked.peer());
+        yield askNetwork(request.from(), LookupMessage.key(peer), PeerRouteRecord.query(peer));
+      }
       case WHO_IS -> whoIs(request.from(), Objects.requireNonNull(asked.peer()));
       case WHERE_ARE_YOU -> neighbours.ownAddress().map(ReachRequestCodec::answer);
       case RELEASE ->
@@ -261,8 +280,10 @@ public final class ReachVerticle extends VerticleBase {
       case DIAL_ME -> dialBack(request.from());
       case DO_YOU ->
         providers.isHere(Objects.requireNonNull(asked.wanted()).service()).map(ReachVerticle::yes);
-      case ASK_NETWORK_WHO_DOES ->
-        askNetwork(request.from(), Objects.requireNonNull(asked.wanted()).encode());
+      case ASK_NETWORK_WHO_DOES -> {
+        ProviderQuery query = Objects.requireNonNull(asked.wanted());
+        yield askNetwork(request.from(), LookupMessage.key(query.service()), query.encode());
+      }
     };
   }
 
@@ -304,7 +325,7 @@ public final class ReachVerticle extends VerticleBase {
   }
 
   /** Publishes the query in this node's name, so no other node learns who asked. */
-  private Future<Buffer> askNetwork(PeerId asker, byte[] query) {
+  private Future<Buffer> askNetwork(PeerId asker, int key, byte[] query) {
     if (queryLimits.size() > ASKERS_MAX) {
       queryLimits
           .values()
@@ -316,6 +337,7 @@ public final class ReachVerticle extends VerticleBase {
       return Future.succeededFuture(yes(false));
     }
     budget.take(1, now());
+    lookups.asked(asker, key);
     return publish(query).map(ReachVerticle::yes);
   }
 
@@ -342,19 +364,23 @@ public final class ReachVerticle extends VerticleBase {
   }
 
   /** Handles a network-wide query, peer record or offer. */
-  private void received(Message<Buffer> message) {
-    ByteReader in = new ByteReader(message.body().getBytes(), 0, message.body().length());
+  private void received(LookupMessage message) {
+    ByteReader in = message.reader();
     try {
-      int kind = in.u8("kind");
-      if (kind == PeerRouteRecord.RECORD) {
+      int type = in.u8("kind");
+      if (type == PeerRouteRecord.RECORD) {
         routes.recordReceived(message.author(), PeerRouteRecord.decode(in));
-      } else if (kind == ProviderQuery.OFFER) {
+      } else if (type == ProviderQuery.OFFER) {
         Service service = ProviderQuery.readService(in);
         routes.recordReceived(message.author(), PeerRouteRecord.decode(in));
         providers.offered(message.author(), service);
-      } else if (kind == ProviderQuery.QUERY) {
-        providers.wanted(ProviderQuery.read(in), message.id().toString(), this::offer);
-      } else if (kind == PeerRouteRecord.QUERY
+      } else if (type == ProviderQuery.QUERY) {
+        ProviderQuery query = ProviderQuery.read(in);
+        if (lookups.hearsAll()) {
+          providers.overheard(query);
+        }
+        providers.wanted(query, message.id().toString(), this::offer);
+      } else if (type == PeerRouteRecord.QUERY
           && self.equals(PeerId.of(in.array(PeerId.SIZE, "identity")))
           && !recordLimit.isOver(now())) {
         recordLimit.take(1, now());
@@ -365,7 +391,14 @@ public final class ReachVerticle extends VerticleBase {
     }
   }
 
-  private void offer(Service service) {
+  /** An edge node whose store is slow to answer repeats its last offer. It is never a full replica. */
+  private void offer(Service provided) {
+    Service service = kind == NodeKind.EDGE && provided.equals(FindProviders.REPLICA)
+        ? bus.services().replicaOffer()
+        : provided;
+    if (service == null) {
+      return;
+    }
     peerRecord()
         .onSuccess(peerRecord -> publish(ProviderQuery.offer(service, peerRecord)))
         .onFailure(this::failed);

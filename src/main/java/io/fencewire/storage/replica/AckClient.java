@@ -48,6 +48,9 @@ final class AckClient {
   /** Replicas without a connection are asked if the peers have not helped by then. */
   private static final long FAR_MILLIS = 250;
 
+  /** Further peers are asked if the primary ones have not helped by then. */
+  private static final long SPARE_MILLIS = 1_500;
+
   private static final long BACKOFF_MIN = 50;
   private static final long BACKOFF_MAX = 5_000;
   private static final int IN_FLIGHT_MAX = 4;
@@ -259,14 +262,32 @@ final class AckClient {
     }
   }
 
+  /** Other peers than the primary ones are asked later, if a message still has no copy. */
   private void queueWritten() {
     written.retainAll(ledger.uncopiedLogs());
-    for (ReplicaState replica : written.isEmpty() ? List.<ReplicaState>of() : otherNodes()) {
-      PeerState peer = peers.get(replica.peer());
-      if (peer != null && peer.mayStore && peer.mayHaveFolder() && replica.isConnected()) {
-        peer.due.addAll(written);
-        inBackground.add(peer);
-        task.soon();
+    List<ReplicaState> stores = (written.isEmpty() ? List.<ReplicaState>of() : otherNodes())
+        .stream()
+            .filter(one -> {
+              PeerState peer = peers.get(one.peer());
+              return peer != null && peer.mayStore && peer.mayHaveFolder() && one.isConnected();
+            })
+            .toList();
+    boolean hasPrimary = stores.stream().anyMatch(this::isPrimary);
+    for (OwnLogCopies log : written) {
+      int spares = 0;
+      for (ReplicaState replica : stores) {
+        if (!wants(replica.peer(), log)
+            || (!isPrimary(replica) && spares++ >= ReplicaSet.PARTNERS_MAX)) {
+          continue;
+        }
+        PeerState peer = peer(replica.peer());
+        if (hasPrimary && !isPrimary(replica)) {
+          sweep(peer);
+        } else {
+          peer.due.add(log);
+          inBackground.add(peer);
+          task.soon();
+        }
       }
     }
     written.clear();
@@ -363,20 +384,70 @@ final class AckClient {
         .toList();
   }
 
+  /** Asks no more nodes than needed: first the primary peers, then the others, then far replicas. */
   private Set<PeerId> candidates(Demand demand, List<ReplicaState> folders) {
-    Set<PeerId> candidates = new LinkedHashSet<>();
-    int far = 0;
-    for (ReplicaState replica : folders) {
-      PeerCopy copy = demand.log.copies.get(replica.peer());
-      if (replica.isConnected() || (copy != null && copy.isRetained)) {
-        candidates.add(replica.peer());
-      } else if (clock.now() < demand.since() + FAR_MILLIS) {
-        task.at(demand.since() + FAR_MILLIS);
-      } else if (far++ < ReplicaSet.PARTNERS_MAX) {
-        candidates.add(replica.peer());
+    List<ReplicaState> connected = folders.stream()
+        .filter(one -> one.isConnected() && wants(one.peer(), demand.log))
+        .toList();
+    List<ReplicaState> chosen =
+        new ArrayList<>(connected.stream().filter(this::isPrimary).toList());
+    if (chosen.size() < connected.size()
+        && (!suffice(chosen, demand) || hasWaited(demand, SPARE_MILLIS))) {
+      connected.stream()
+          .filter(one -> !isPrimary(one) && !one.isUnresponsive())
+          .limit(Math.max(ReplicaSet.PARTNERS_MAX, demand.quorum.copies()))
+          .forEach(chosen::add);
+    }
+    boolean hasHubs = !replicas.hubs().isEmpty();
+    if (!hasHubs || !suffice(chosen, demand)) { // a slow hub is no reason for more connections
+      if (hasHubs) {
+        task.at(node.rounds().findCopies(demand.log.topic));
+      }
+      int far = 0;
+      for (ReplicaState replica : folders) {
+        PeerCopy copy = demand.log.copies.get(replica.peer());
+        if (!replica.isConnected()
+            && ((copy != null && copy.isRetained)
+                || (hasWaited(demand, FAR_MILLIS) && far++ < ReplicaSet.PARTNERS_MAX))) {
+          chosen.add(replica);
+        }
       }
     }
-    return candidates;
+    return chosen.stream()
+        .map(ReplicaState::peer)
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  private boolean isPrimary(ReplicaState replica) {
+    return !replicas.isEdgePeer(replica);
+  }
+
+  private boolean hasWaited(Demand demand, long millis) {
+    if (clock.now() < demand.since() + millis) {
+      task.at(demand.since() + millis);
+    }
+    return clock.now() >= demand.since() + millis;
+  }
+
+  /** Whether these can give the copies, as far as their answers show. */
+  private boolean suffice(List<ReplicaState> some, Demand demand) {
+    return some.stream()
+            .map(one -> demand.log.copies.get(one.peer()))
+            .filter(copy -> copy == null
+                || (copy.isRetained
+                    && demand
+                        .lacking()
+                        .minus(copy.fsynced)
+                        .intersect(copy.declined)
+                        .isEmpty()
+                    && (copy.answeredAt < demand.since() + SPARE_MILLIS
+                        || demand
+                            .lacking()
+                            .minus(copy.fsynced)
+                            .intersect(copy.received)
+                            .isEmpty())))
+            .count()
+        >= demand.quorum.copies();
   }
 
   private void askForReceipts() {
@@ -545,6 +616,9 @@ final class AckClient {
       if (replica != null && replica.isEdgeLink()) {
         if (ack.isFinal()) {
           listAcknowledged(replica, request.logs().get(i), copy);
+        }
+        if (gossip.filter() != null) {
+          replicas.changed(); // it may end an offer, or cause one
         }
         if (request.mode() == AckMode.NOW && !rest.minus(copy.declined).isEmpty()) {
           sweep(peer); // a pushed batch causes no notice

@@ -64,6 +64,18 @@ public final class CopyTracker {
     ledger.open(saved.stream().filter(log -> log.id.author().equals(self)).toList());
   }
 
+  @Nullable
+  OwnLogCopies find(LogId id) {
+    return ledger.find(id);
+  }
+
+  /** Whether the application has named this node as a replica. */
+  boolean hasNamed(PeerId peer) {
+    return ledger.logs().stream()
+        .map(log -> log.copies.get(peer))
+        .anyMatch(copy -> copy != null && copy.wasNamed);
+  }
+
   AckClient client() {
     return client;
   }

@@ -107,4 +107,7 @@ public interface GossipView {
 
   /** A peer has acknowledged an own log up to this batch, so it needs no announcement. */
   void acknowledged(PeerId peer, LogId log, long number);
+
+  /** Whether a peer has extension version 5, and carries every topic. With a directory it is a hub. */
+  boolean mayBeHub(PeerId peer);
 }

@@ -20,9 +20,13 @@ final class MirrorMonitor {
   /** How long the peers may take to get and list a log's next batch. */
   private static final long TRANSIT_MILLIS = 15_000;
 
+  /** The same for a known hub. It may be overloaded, and an offer would add connections. */
+  private static final long HUB_TRANSIT_MILLIS = 120_000;
+
   private static final long HOLE = 0;
 
   private final CursorContext node;
+  private final CopyTracker copies;
   private final TaskScheduler.Task task;
   private @Nullable UnmirroredTopics reported;
   private long checkAt;
@@ -32,9 +36,10 @@ final class MirrorMonitor {
   private long connectedMillis;
   private long comparedAt = TaskScheduler.NEVER;
 
-  private record Tail(long first, long dueMillis) {}
+  private record Tail(long first, long sinceMillis) {}
 
-  MirrorMonitor(CursorContext node) {
+  MirrorMonitor(CursorContext node, CopyTracker copies) {
+    this.copies = copies;
     this.node = node;
     this.task = node.replicas().onChange(this::check);
   }
@@ -65,8 +70,11 @@ final class MirrorMonitor {
     tails = isCompared ? new HashMap<>() : previous;
     connectedMillis += comparedAt == TaskScheduler.NEVER ? 0 : node.clock().now() - comparedAt;
     comparedAt = isCompared ? node.clock().now() : TaskScheduler.NEVER;
+    boolean hasHub = node.replicas().hubs().stream()
+        .anyMatch(hub -> hub.isTrusted()
+            && (node.replicas().isKnown(hub.peer()) || copies.hasNamed(hub.peer())));
     for (LogIndex log : logs) {
-      if (!TopicMessage.isInternal(log.topic.name) && !isMirrored(log, peers, previous)) {
+      if (!TopicMessage.isInternal(log.topic.name) && !isMirrored(log, peers, hasHub, previous)) {
         (node.store().isOwn(log) ? own : others).add(log.topic.name);
       }
     }
@@ -78,25 +86,42 @@ final class MirrorMonitor {
     }
   }
 
-  /** What follows the peers' last batch is on its way to them, unless that batch stays the last. */
-  private boolean isMirrored(LogIndex log, Set<ReplicaState> peers, Map<LogId, Tail> previous) {
-    long first = firstUnlisted(log.stored, log, null, peers);
-    for (TableCursor table : log.topic.tables()) {
-      first = Math.min(first, firstUnlisted(table.coverage(log.id), log, table.name(), peers));
+  /** A known hub names this node to the readers that need it, so acknowledged messages need no offer. */
+  private boolean isMirrored(
+      LogIndex log, Set<ReplicaState> peers, boolean hasHub, Map<LogId, Tail> previous) {
+    OwnLogCopies own = copies.find(log.id);
+    RangeSet open = own == null
+        ? new RangeSet()
+        : own.withoutKnownCopy(node.replicas()::isKnown).intersect(node.store().messages(log.id));
+    if (hasHub && open.isEmpty()) {
+      return true;
     }
-    if (first == HOLE || first == RangeSet.NONE) {
-      return first != HOLE;
-    }
-    Tail tail = previous.get(log.id);
-    if (tail == null || tail.first != first) {
-      tail = new Tail(first, connectedMillis + TRANSIT_MILLIS);
-    }
-    tails.put(log.id, tail);
-    if (connectedMillis >= tail.dueMillis) {
+    if (own != null && own.isDeclined(open)) {
       return false;
     }
-    task.after(tail.dueMillis - connectedMillis);
-    return true;
+    long first = firstUnlisted(log.stored, log, null, peers);
+    for (TableCursor table : hasHub ? List.<TableCursor>of() : log.topic.tables()) {
+      first = Math.min(first, firstUnlisted(table.coverage(log.id), log, table.name(), peers));
+    }
+    if (first == RangeSet.NONE || (first == HOLE && !hasHub)) {
+      return first != HOLE;
+    }
+    return isInTransit(
+        log, hasHub ? open.next(0) : first, hasHub ? HUB_TRANSIT_MILLIS : TRANSIT_MILLIS, previous);
+  }
+
+  /** What follows the peers' last batch is on its way to them, unless that batch stays the last. */
+  private boolean isInTransit(LogIndex log, long first, long millis, Map<LogId, Tail> previous) {
+    Tail tail = previous.get(log.id);
+    if (tail == null || tail.first != first) {
+      tail = new Tail(first, connectedMillis);
+    }
+    tails.put(log.id, tail);
+    long left = tail.sinceMillis + millis - connectedMillis;
+    if (left > 0) {
+      task.after(left);
+    }
+    return left > 0;
   }
 
   /** The first batch of the tail that the peers don't list; {@link #HOLE} if they lack another. */

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -228,6 +229,26 @@ final class OwnLogCopies {
       }
     });
     return rest;
+  }
+
+  /** The messages that neither a named nor a known node has fsynced. */
+  RangeSet withoutKnownCopy(Predicate<PeerId> isKnown) {
+    RangeSet rest = tracked.copy();
+    rest.addAll(abandoned);
+    copies.forEach((peer, copy) -> {
+      if (copy.wasNamed || isKnown.test(peer)) {
+        rest.removeAll(copy.fsynced);
+      }
+    });
+    return rest;
+  }
+
+  /** Whether a peer has declined one of these messages, and none has received it. */
+  boolean isDeclined(RangeSet messages) {
+    RangeSet rest = messages.copy();
+    copies.values().forEach(copy -> rest.removeAll(copy.received));
+    return copies.values().stream()
+        .anyMatch(copy -> !copy.declined.intersect(rest).isEmpty());
   }
 
   /** The messages that no peer has confirmed. */

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
@@ -43,6 +44,10 @@ final class PullScheduler {
   private final GossipView gossip;
   private final ReplicationPort port;
   private final long cacheBytes;
+
+  /** Gets a log of which the background fetches no more. */
+  private final Consumer<LogIndex> onComplete;
+
   private final TaskScheduler.Task task;
   private final TaskScheduler.Task retry;
   private final Map<ReplicaState, SourceQueue> sources = new LinkedHashMap<>();
@@ -85,7 +90,9 @@ final class PullScheduler {
       ReplicaSet replicas,
       GossipView gossip,
       ReplicationPort port,
-      long cacheBytes) {
+      long cacheBytes,
+      Consumer<LogIndex> onComplete) {
+    this.onComplete = onComplete;
     this.clock = clock;
     this.store = store;
     this.replicas = replicas;
@@ -120,6 +127,14 @@ final class PullScheduler {
     if (lacks ? incomplete.add(log) : incomplete.remove(log)) {
       replicas.changed();
     }
+    if (!lacks) {
+      onComplete.accept(log);
+    }
+  }
+
+  /** Whether the background still lacks listed batches of a log. */
+  boolean isFetching(LogIndex log) {
+    return incomplete.contains(log);
   }
 
   /** Gossip may complete a log long before its turn. Each status update would visit it till then. */

@@ -1,11 +1,13 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
+import io.fencewire.bus.message.SyncMessage.HolderReply;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.ReplicaFound;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Authorizer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -22,7 +24,10 @@ final class ReplicaSet {
   private static final int FAR_MAX = 64;
 
   /** Edge nodes that are remembered beside those, because cursors need their own logs. */
-  static final int AUTHORS_MAX = 256;
+  static final int AUTHORS_MAX = HolderReply.HOLDERS_MAX - 1;
+
+  static final String TOO_MANY_AUTHORS = "more than " + AUTHORS_MAX
+      + " edge nodes have messages that their peers lack; some of them are not read";
 
   /** The limit of replicas in one round. The others wait for the rotation. */
   static final int PARTNERS_MAX = 16;
@@ -47,6 +52,7 @@ final class ReplicaSet {
   private final List<TaskScheduler.Task> listeners = new ArrayList<>();
   private final Set<PeerId> authors =
       Collections.newSetFromMap(new BoundedMap<>(AUTHORS_MAX, true));
+  private final Set<PeerId> configured = Collections.newSetFromMap(new BoundedMap<>(FAR_MAX, true));
   private boolean hasIgnoredOffer;
   private int links;
   private long aloneSince;
@@ -133,6 +139,31 @@ final class ReplicaSet {
     return gossip.filter() != null && fullPeers().anyMatch(one -> one.source().isPersistent());
   }
 
+  /** The hubs of this edge node. Any other node has none. */
+  List<ReplicaState> hubs() {
+    return gossip.filter() == null
+        ? List.of()
+        : all.stream()
+            .filter(one -> one.origin() == ReplicaState.Origin.NODE
+                && one.isConnected()
+                && one.source().isPersistent()
+                && gossip.mayBeHub(one.peer()))
+            .toList();
+  }
+
+  /** These peers are in the configuration. */
+  void configured(List<PeerId> peers) {
+    if (configured.addAll(peers)) {
+      changed();
+    }
+  }
+
+  /** Whether a node is no stranger: it is a member, or in the configuration. */
+  boolean isKnown(PeerId peer) {
+    return configured.contains(peer)
+        || (!Authorizer.OPEN.equals(gossip.authorizer()) && !gossip.isExpelled(peer));
+  }
+
   /** The peers that carry every topic. */
   Stream<ReplicaState> fullPeers() {
     return all.stream()
@@ -145,7 +176,8 @@ final class ReplicaSet {
    */
   boolean needsPoll(ReplicaState replica) {
     return !replica.catalog().isListed()
-        || clock.now() - replica.catalog().readSince() >= MIRRORED_POLL_MILLIS
+        || (clock.now() - replica.catalog().readSince() >= MIRRORED_POLL_MILLIS
+            && hubs().isEmpty())
         || !(replica.isMirrored() || isMirrored());
   }
 

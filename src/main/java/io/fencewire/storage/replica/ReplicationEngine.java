@@ -16,6 +16,8 @@ import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.CatalogRequest;
 import io.fencewire.bus.message.SyncMessage.ChangeNotice;
+import io.fencewire.bus.message.SyncMessage.ConfiguredPeers;
+import io.fencewire.bus.message.SyncMessage.HolderRequest;
 import io.fencewire.bus.message.SyncMessage.ListTopic;
 import io.fencewire.bus.message.SyncMessage.LogEnds;
 import io.fencewire.bus.message.SyncMessage.MergeSnapshot;
@@ -79,6 +81,7 @@ public final class ReplicationEngine {
   private final CopyTracker copies;
   private final AckServer acks;
   private final PushMonitor pushes;
+  private final HolderServer holders;
   private final StoreSweeper sweeper;
   private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
 
@@ -111,8 +114,8 @@ public final class ReplicationEngine {
     this.replicas = new ReplicaSet(clock, store, gossip);
     this.notifier = new ChangeNotifier(clock, replicas, gossip, port);
     this.server = new PullServer(clock, store, port, givePerSecond);
-    this.pulls = new PullScheduler(clock, store, replicas, gossip, port, cacheBytes);
-    this.rounds = new RoundScheduler(clock, store, replicas, port);
+    this.pulls = new PullScheduler(clock, store, replicas, gossip, port, cacheBytes, this::fetched);
+    this.rounds = new RoundScheduler(clock, store, replicas, gossip, port);
     this.context = new CursorContext(
         clock,
         store,
@@ -124,8 +127,9 @@ public final class ReplicationEngine {
         new LogEndFetcher(clock, store, replicas, gossip, port));
     this.status = new StatusMonitor(context, cursors.values());
     this.waits = new WaitMonitor(context, cursors.values());
-    this.mirror = new MirrorMonitor(context);
     this.copies = new CopyTracker(self, context);
+    this.mirror = new MirrorMonitor(context, copies);
+    this.holders = new HolderServer(context);
     this.catalogs =
         new CatalogFetcher(clock, store, replicas, pulls, gossip, port, copies.client());
     this.pushes = new PushMonitor(context, catalogs::noticed);
@@ -140,6 +144,23 @@ public final class ReplicationEngine {
           replicas.isConnected(author)
               ? replicas.noticed(author)
               : replicas.found(author, true, false));
+    }
+  }
+
+  /** Edge nodes ask for holders after a notice. */
+  private void fetched(LogIndex log) {
+    if (store.hasFolder()
+        && !log.isInFlight(log.highest + 1, clock.now())
+        && holders.hasNews(log)) {
+      notifier.changed(log);
+    }
+  }
+
+  private void askForHolders(@Nullable ReplicaState peer) {
+    if (peer != null && gossip.filter() != null) {
+      rounds
+          .holders()
+          .refresh(peer, cursors.values().stream().map(cursor -> cursor.topic).toList());
     }
   }
 
@@ -285,6 +306,7 @@ public final class ReplicationEngine {
     if (canSync && !address.isOwnJvm()) {
       copies.client().connected(address.peer());
       store.backlogs().connected(address.peer());
+      askForHolders(replicas.peer(address));
     }
   }
 
@@ -319,6 +341,8 @@ public final class ReplicationEngine {
       copies.await(command, reply::accept);
     } else if (message instanceof ReplicaFound found) {
       replicas.offered(found);
+    } else if (message instanceof ConfiguredPeers known) {
+      replicas.configured(known.peers());
     } else if (message instanceof ListTopic list) {
       reply.accept(catalog.list(store.logs(list.topic())));
     } else if (message instanceof MergeSnapshot snapshot) {
@@ -352,6 +376,8 @@ public final class ReplicationEngine {
         notifier.watch(from, gossip.filterOf(from.peer()));
       }
       acks.serve(from, ack, reply);
+    } else if (request instanceof HolderRequest ask) {
+      reply.accept(holders.serve(from.peer(), ask));
     } else if (request instanceof OffsetRequest offsets) {
       store.backlogs().serve(offsets, reply);
     } else if (request instanceof CatalogRequest list) {
@@ -365,6 +391,7 @@ public final class ReplicationEngine {
       reply.accept(page.withSiblings(replicas.siblingStores()).withMirrored(replicas.isMirrored()));
     } else {
       catalogs.noticed(replicas.noticed(from));
+      askForHolders(replicas.peer(from));
       reply.accept(new NoticeReceipt());
     }
   }

@@ -6,6 +6,7 @@ import io.fencewire.bus.message.SyncMessage.SearchResult;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerId;
 import io.fencewire.storage.replica.CompletenessPolicy.Lookup;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashSet;
@@ -27,6 +28,10 @@ final class RoundScheduler {
   private static final int QUIET_FAILURES = 3;
 
   private static final int TOPICS_MAX = 10_000;
+  private static final long COPY_SEARCH_MILLIS = 15_000;
+
+  /** The authors of a round must stay known until their batches are fetched. */
+  private static final int AUTHORS_MAX = ReplicaSet.AUTHORS_MAX / 2;
 
   private final TaskScheduler clock;
   private final LocalStore store;
@@ -34,6 +39,10 @@ final class RoundScheduler {
   private final ReplicationPort port;
   private final TaskScheduler.Task task;
   private final Map<SyncRound.Purpose, SyncRound> waiting = new EnumMap<>(SyncRound.Purpose.class);
+  private final HolderClient holders;
+  // Rounds before a gap that take no further author.
+  private final ArrayDeque<SyncRound> full = new ArrayDeque<>();
+  private final Set<String> uncopiedTopics = new LinkedHashSet<>();
   private final List<SyncRound> running = new ArrayList<>();
   private final Map<RoundKey, SyncRound> latest = new BoundedMap<>(TOPICS_MAX);
   private final Set<String> searchedTopics = new HashSet<>();
@@ -47,17 +56,39 @@ final class RoundScheduler {
   private long changedTick; // of the last change of a link, or the last call for a round
   private long requiredTick; // "caught up" needs a search that began later
   private long retryAt;
+  private long copySearchAt;
   private int failures;
 
   private record RoundKey(
       SyncRound.Purpose purpose, String topic, @Nullable PeerId author) {}
 
-  RoundScheduler(TaskScheduler clock, LocalStore store, ReplicaSet replicas, ReplicationPort port) {
+  RoundScheduler(
+      TaskScheduler clock,
+      LocalStore store,
+      ReplicaSet replicas,
+      GossipView gossip,
+      ReplicationPort port) {
     this.clock = clock;
     this.store = store;
     this.replicas = replicas;
     this.port = port;
     this.task = replicas.onChange(this::run);
+    this.holders =
+        new HolderClient(new HolderLookup.Context(clock, store, port, task), replicas, gossip);
+  }
+
+  HolderClient holders() {
+    return holders;
+  }
+
+  /** Searches the network, because the hubs can't give enough copies. Returns when it may do so again. */
+  long findCopies(String topic) {
+    if (clock.now() >= copySearchAt) {
+      copySearchAt = clock.now() + COPY_SEARCH_MILLIS;
+      uncopiedTopics.add(topic);
+      task.soon();
+    }
+    return copySearchAt;
   }
 
   /** A round that begins after this tick. It may be finished already. */
@@ -80,6 +111,10 @@ final class RoundScheduler {
       round.topics.add(key.topic);
       if (key.author != null) {
         round.authors.add(key.author);
+      }
+      if (round.authors.size() == AUTHORS_MAX && replicas.hasLinks()) {
+        full.add(round);
+        waiting.remove(key.purpose);
       }
       round.hadPeers &= replicas.hasLinks();
       changedTick = clock.tick();
@@ -124,13 +159,14 @@ final class RoundScheduler {
 
   private void run() {
     if (replicas.isActive()) {
+      holders.advance();
       search();
       waiting
           .values()
           .removeIf(round -> round.purpose != SyncRound.Purpose.HOLE && tryBegin(round));
     }
-    running.removeIf(round -> round.tryFinish(replicas.hasLinks(), clock.now()));
-    if (replicas.isActive() && (!running.isEmpty() || !waiting.isEmpty())) {
+    running.removeIf(round -> round.tryFinish(holders, replicas.hasLinks(), clock.now()));
+    if (replicas.isActive() && (!running.isEmpty() || !waiting.isEmpty() || !full.isEmpty())) {
       task.after(POLL_MILLIS);
     }
   }
@@ -144,7 +180,7 @@ final class RoundScheduler {
   }
 
   private void begin(SyncRound round) {
-    round.begin(replicas.all(), clock.tick());
+    round.begin(replicas, clock.tick());
     running.add(round);
     replicas.changed();
   }
@@ -182,14 +218,19 @@ final class RoundScheduler {
       task.at(retryAt);
       return;
     }
-    SyncRound hole = waiting.get(SyncRound.Purpose.HOLE);
-    if (searchingRound == null && hole != null && admit(hole)) {
-      searchingRound = waiting.remove(SyncRound.Purpose.HOLE);
+    SyncRound hole = full.isEmpty() ? waiting.get(SyncRound.Purpose.HOLE) : full.element();
+    if (searchingRound == null
+        && hole != null
+        && running.stream().allMatch(round -> round.authors.size() < AUTHORS_MAX)
+        && admit(hole)) {
+      searchingRound = full.isEmpty() ? waiting.remove(SyncRound.Purpose.HOLE) : full.remove();
       hole.begunTick = clock.tick();
     }
     Set<String> topics =
         new LinkedHashSet<>(searchingRound == null ? List.of() : searchingRound.topics);
     waiting.values().forEach(round -> topics.addAll(unsearched(round)));
+    topics.addAll(uncopiedTopics);
+    uncopiedTopics.clear();
     // A dial may have begun since. One more probe is quicker than the wait for peers.
     boolean isStale = wasSettled()
         && searchedTick < changedTick
@@ -220,10 +261,7 @@ final class RoundScheduler {
     searchedTopics.addAll(topics);
     result.authors().forEach(replicas::foundAuthor);
     if (result.authors().size() > ReplicaSet.AUTHORS_MAX) {
-      report(
-          "more than " + ReplicaSet.AUTHORS_MAX
-              + " edge nodes have messages that their peers lack; some of them are not read",
-          topics);
+      report(ReplicaSet.TOO_MANY_AUTHORS, topics);
     }
     Set<PeerId> redundant = new HashSet<>(result.redundant());
     Map<Boolean, List<PeerId>> offers =

@@ -3,8 +3,10 @@ package io.fencewire.storage.replica;
 import io.fencewire.bus.message.WaitReason;
 import io.fencewire.peer.PeerId;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** One comparison with the replicas that were present when it began. */
@@ -30,6 +32,11 @@ final class SyncRound {
   final Set<PeerId> authors = new HashSet<>();
 
   final Set<ReplicaState> members = new LinkedHashSet<>();
+
+  /** The nodes that hubs have named. */
+  final Set<PeerId> holders = new HashSet<>();
+
+  private final Map<ReplicaState, HolderClient.RoundLookup> lookups = new LinkedHashMap<>();
   private final Set<TaskScheduler.Task> waiters = new LinkedHashSet<>();
 
   /** It covers what was seen before this tick. Until it has begun, that is everything. */
@@ -75,12 +82,25 @@ final class SyncRound {
     return isPartial || replicas.hasGossipOnlyPeer();
   }
 
+  long listingTick() {
+    return listingTick;
+  }
+
   /** Chooses the members, and has them listed. */
-  void begin(List<ReplicaState> replicas, long tick) {
+  void begin(ReplicaSet replicas, long tick) {
     begunTick = Math.min(begunTick, tick);
     listingTick = tick;
     int far = members.size();
-    for (ReplicaState replica : replicas) {
+    boolean hasFleet =
+        replicas.all().stream().filter(replicas::isEdgePeer).count() > ReplicaSet.PARTNERS_MAX;
+    for (ReplicaState replica : replicas.all()) {
+      if (hasFleet
+          && replicas.isEdgePeer(replica)
+          && replica.catalog().isListed()
+          && !replica.catalog().isStale()
+          && !authors.contains(replica.peer())) {
+        continue; // else each round would cost every device a catalog read
+      }
       if (purpose == Purpose.START && replica.catalog().isStale() && !replica.isDown()) {
         members.add(replica);
       }
@@ -100,23 +120,33 @@ final class SyncRound {
   }
 
   /** Finishes it if no member holds it any more. */
-  boolean tryFinish(boolean hasLinks, long now) {
+  boolean tryFinish(HolderClient client, boolean hasLinks, long now) {
     members.addAll(members.stream()
         .flatMap(member -> member.secondaries().stream())
         .filter(one -> !one.catalog().isListed())
         .toList());
+    members.forEach(member -> lookups.computeIfAbsent(member, hub -> client.of(this, hub)));
+    List<ReplicaState> unanswered = lookups.entrySet().stream()
+        .filter(one -> !one.getValue().advance())
+        .map(Map.Entry::getKey)
+        .toList();
     members.removeIf(member -> member.catalog().wasListedAfter(listingTick));
     wait = members.stream()
         .map(member -> CompletenessPolicy.forCatalog(purpose, member, hasLinks, now))
         .filter(one -> !one.isReady())
         .findFirst()
-        .orElse(CursorWait.READY);
+        .orElse(
+            unanswered.isEmpty()
+                ? CursorWait.READY
+                : CursorWait.of(WaitReason.SEARCH).on(unanswered.get(0)));
     if (!wait.isReady()) {
       return false;
     }
     isPartial = members.stream().anyMatch(ReplicaState::isConnected);
     doneAt = now;
     members.clear();
+    lookups.clear();
+    holders.clear();
     waiters.forEach(TaskScheduler.Task::soon);
     waiters.clear();
     return true;

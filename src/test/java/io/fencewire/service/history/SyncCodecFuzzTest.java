@@ -32,9 +32,9 @@ class SyncCodecFuzzTest {
         bytes -> Optional.ofNullable(SyncCodec.decodeFragment(bytes, 1)),
         one -> one.map(SyncCodec::encodeFragment).orElse(body));
     LegacySamples.checkDecoders(body);
-    check(body, bytes -> TopologyProbeCodec.decodeProbe(bytes.unwrap()), hashes -> {
-      ByteWriter out = new ByteWriter(0).u8(1).u8(hashes.size());
-      hashes.forEach(out::bytes);
+    check(body, bytes -> TopologyProbeCodec.decodeProbe(bytes.unwrap()), probe -> {
+      ByteWriter out = new ByteWriter(0).u8(1).u8(probe.peers().size());
+      probe.peers().forEach(out::bytes);
       return Bytes.wrap(out.toArray());
     });
     check(
@@ -47,7 +47,7 @@ class SyncCodecFuzzTest {
     Stream<Bytes> others = Stream.of(
         SyncCodec.encodeFragment(
             new SyncCodec.Fragment(1, ReplyFragmentBuffer.FRAGMENT_BYTES + 1, Bytes.parse("07"))),
-        Bytes.wrap(TopologyProbeCodec.encodeProbe(List.of(peer(1)))));
+        Bytes.wrap(TopologyProbeCodec.encodeProbe(List.of(peer(1)), true)));
     return Stream.of(
             SyncCodecTest.calls().map(SyncCodec::encodeCall),
             SyncCodecTest.replies().map(SyncCodec::encodeReply),

@@ -46,6 +46,7 @@ import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.NodeKind;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.server.PeerServerVerticle;
 import io.fencewire.server.ServerOptions;
@@ -113,7 +114,8 @@ class SyncTransportTest {
     }
 
     TestNode withHistory() {
-      await(vertx.deployVerticle(new HistoryVerticle(name, id, true, JournalOptions.NONE, null)));
+      await(vertx.deployVerticle(
+          new HistoryVerticle(name, id, NodeKind.FULL, true, JournalOptions.NONE, null)));
       return this;
     }
 

@@ -7,6 +7,7 @@ import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.protocol.wire.NodeKind;
 import io.fencewire.service.history.ReplicaDiscovery.Topology;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Promise;
@@ -39,6 +40,7 @@ class TopologyProbeTest {
             vertx.getOrCreateContext(),
             new NodeBus(vertx, node.name()),
             node.network(),
+            NodeKind.FULL,
             () -> 0,
             new SplittableRandom(1))
         .probe(5_000, (topology, replicas) -> result.complete(topology));

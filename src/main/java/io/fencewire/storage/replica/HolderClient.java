@@ -1,0 +1,159 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.SyncMessage.CatalogEntry;
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.LogRange;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Asks hubs which other nodes have what they lack: for a round, and for an edge node's open cursors. */
+final class HolderClient {
+  private final HolderLookup.Context context;
+  private final ReplicaSet replicas;
+  private final GossipView gossip;
+  private final Map<ReplicaState, HolderLookup> background = new LinkedHashMap<>();
+
+  HolderClient(HolderLookup.Context context, ReplicaSet replicas, GossipView gossip) {
+    this.context = context;
+    this.replicas = replicas;
+    this.gossip = gossip;
+  }
+
+  /** A peer has connected, or has sent a notice. */
+  void refresh(ReplicaState peer, Collection<TopicIndex> topics) {
+    if (!topics.isEmpty() && peer.isConnected() && mayBeHub(peer)) {
+      HolderLookup lookup = background.computeIfAbsent(
+          peer, hub -> new HolderLookup(context, hub, false, this::found));
+      topics.forEach(lookup::addTopic);
+      context.task().soon();
+    }
+  }
+
+  void advance() {
+    background
+        .entrySet()
+        .removeIf(one -> !one.getKey().isConnected() || one.getValue().advance());
+  }
+
+  private void found(PeerId holder, long revision) {
+    replicas.foundAuthor(holder, Long.toString(revision));
+  }
+
+  private boolean mayBeHub(ReplicaState replica) {
+    return !replica.isOwnJvm()
+        && !replica.source().isMemoryOnly()
+        && !replica.source().isByTopic()
+        && (replica.isConnected() ? gossip.mayBeHub(replica.peer()) : !replica.isMirrored());
+  }
+
+  /** What a round asks one of its members; null if it asks nothing. */
+  @Nullable
+  RoundLookup of(SyncRound round, ReplicaState member) {
+    boolean isNeeded = switch (round.purpose) {
+      case START, LAST ->
+        (gossip.filter() != null && member.isConnected())
+            || topics(round).anyMatch(one -> !one.tables().isEmpty());
+      case HOLE -> true;
+      case LOCAL, RUN_ORDER -> false;
+    };
+    return isNeeded && mayBeHub(member) ? new RoundLookup(round, member) : null;
+  }
+
+  private Stream<TopicIndex> topics(SyncRound round) {
+    return round.topics.stream().map(context.store()::findTopic).filter(Objects::nonNull);
+  }
+
+  private enum Step {
+    /** What the catalog does not show is asked for. */
+    TOPICS,
+    /** The catalog is awaited. */
+    CATALOG,
+    /** The holes that it leaves are asked for. */
+    HOLES
+  }
+
+  /** The holders that it finds become members of its round. */
+  final class RoundLookup {
+    private final SyncRound round;
+    private final ReplicaState hub;
+    private final HolderLookup lookup;
+    private Step step = Step.TOPICS;
+    private long listingTick;
+
+    private RoundLookup(SyncRound round, ReplicaState hub) {
+      this.round = round;
+      this.hub = hub;
+      this.listingTick = round.listingTick();
+      this.lookup = new HolderLookup(context, hub, true, this::add);
+      if (round.purpose != SyncRound.Purpose.HOLE) {
+        topics(round).forEach(lookup::addTopic);
+      }
+    }
+
+    private void add(PeerId holder, long revision) {
+      ReplicaAddress address = new ReplicaAddress(holder, "");
+      if (!replicas.isConnected(address) && round.holders.add(holder)) {
+        found(holder, revision);
+        round.members.add(replicas.found(address, true, false));
+      }
+    }
+
+    /** Returns whether the round need not wait for it. A hub that is lost holds it as a member only. */
+    boolean advance() {
+      if (hub.isDown() || !hub.isTrusted() || hub.isUnresponsive() || !mayBeHub(hub)) {
+        return true;
+      }
+      if (step == Step.TOPICS
+          && (hub.isConnected() || hub.catalog().wasListedAfter(listingTick))
+          && lookup.advance()) {
+        step = Step.CATALOG;
+        if (lookup.hasWaited()) {
+          listingTick = context.clock().tick();
+          hub.joinedRound(round.topics);
+          replicas.changed();
+        }
+      }
+      if (step == Step.CATALOG && hub.catalog().wasListedAfter(listingTick)) {
+        step = Step.HOLES;
+        topics(round).forEach(this::addHoles);
+      }
+      return step == Step.HOLES && lookup.advance();
+    }
+
+    private void addHoles(TopicIndex topic) {
+      boolean isForTable = round.purpose != SyncRound.Purpose.HOLE;
+      List<LogRange> ranges = new ArrayList<>();
+      for (LogIndex log : topic.logs.values()) {
+        RangeSet holes = isForTable
+            ? tableHoles(log)
+            : round.authors.contains(log.id.author()) ? log.holes() : new RangeSet();
+        holes.remove(0, 0);
+        holes.all().forEach((from, to) -> ranges.add(new LogRange(log.id, from, to)));
+      }
+      lookup.addRanges(topic.name, isForTable, ranges);
+    }
+  }
+
+  /** What an open table lacks, and neither a log nor a table of its name offers. */
+  private static RangeSet tableHoles(LogIndex log) {
+    RangeSet all = new RangeSet();
+    for (TableCursor table : log.topic.tables()) {
+      RangeSet holes = log.holes().minus(table.coverage(log.id));
+      log.listings.stream()
+          .filter(one -> table.name().equals(one.table())
+              && one.revision() != CatalogEntry.NOT_SERVED
+              && !one.replica().isDown())
+          .forEach(one -> holes.removeAll(one.ranges()));
+      all.addAll(holes);
+    }
+    return all;
+  }
+}
