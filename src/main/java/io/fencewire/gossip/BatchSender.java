@@ -4,6 +4,7 @@ import io.fencewire.common.BoundedMap;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.StopPushMessage;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,22 @@ final class BatchSender {
   static final int WANTED_MAX = 1_024;
 
   private static final int OVERTAKEN_MAX = 4_096;
+
+  /** For this long a standby hub that has needed an own batch is sent them all. */
+  private static final long DIRECT_NANOS = 60_000_000_000L;
+
+  /** The peer's place among the hubs of this edge node. */
+  enum Rank {
+    /** It is no hub, or the only one so far. */
+    NONE,
+    /** Own batches are pushed to it. */
+    PRIMARY,
+    /** It should get them from the primary. */
+    STANDBY
+  }
+
+  private Rank rank = Rank.NONE;
+  private @Nullable Long directUntil;
 
   private final GossipLink link;
   private final SendWindow window;
@@ -78,13 +95,41 @@ final class BatchSender {
     deferred.clear();
   }
 
+  void setRank(Rank next) {
+    rank = next;
+  }
+
+  void sendDirectly(long now) {
+    directUntil = now + DIRECT_NANOS;
+  }
+
+  boolean isStandby(long now) {
+    return rank == Rank.STANDBY && (directUntil == null || now - directUntil >= 0);
+  }
+
+  /** Whether it is only told of this log's batches, because another hub gets them. */
+  boolean isStandbyFor(LogState log, long now) {
+    return isStandby(now) && isOwn(log);
+  }
+
+  private static boolean isOwn(LogState log) {
+    return log.introducer() == null && !TopicMessage.isInternal(log.topic());
+  }
+
   PeerLogState.Mode mode(LogState log) {
+    if (rank == Rank.PRIMARY && isOwn(log)) {
+      return PeerLogState.Mode.PUSH;
+    }
     return link.stateOf(log.id()).mode(log.isHeld() && log.heldSince() < begunAt);
   }
 
   /** The other end requests batches, and perhaps all that follow. */
   void wants(LogRange range, @Nullable LogState log, boolean follow, long now) {
     PeerLogState known = link.stateOf(range.log());
+    if (log != null && isStandbyFor(log, now) && range.from() <= log.seen()) {
+      known.markUnsent(log.seen());
+      sendDirectly(now); // the primary does not reach it
+    }
     if (log != null && follow && mode(log) == PeerLogState.Mode.ANNOUNCE) {
       known.markUnsent(log.seen());
     }
@@ -355,7 +400,7 @@ final class BatchSender {
     if (known.has(entry.number()) || entry.wasWithheldFrom(link)) {
       return;
     }
-    if (log.isAhead(entry.number())) {
+    if (log.isAhead(entry.number()) || isStandbyFor(log, now)) {
       known.markUnsent(entry.number());
       control.announceLater(log, now);
       return;

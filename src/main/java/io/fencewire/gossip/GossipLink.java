@@ -446,7 +446,7 @@ final class GossipLink {
 
   /** Announces this log again: control messages may have been lost. */
   void announceAgain(LogState log, long now) {
-    if (!isPlain() && wants(log.topic())) {
+    if (!isPlain() && wants(log.topic()) && !sender.isStandbyFor(log, now)) {
       stateOf(log.id()).resumed();
       control.announceLater(log, now);
       wake();

@@ -11,9 +11,11 @@ import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.replica.GossipView;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Tells replication what gossip holds, awaits and wants, and validates what replication fetches. */
@@ -204,5 +206,28 @@ final class LiveStateView implements GossipView {
   public boolean mayBeHub(PeerId peer) {
     GossipLink link = engine.links().of(peer);
     return link != null && link.knowsHubs() && link.filter() == null;
+  }
+
+  @Override
+  public void rankHubs(List<PeerId> hubs) {
+    for (PeerId hub : hubs) {
+      GossipLink link = engine.links().of(hub);
+      if (link != null) {
+        link.sender()
+            .setRank(hub.equals(hubs.get(0)) ? BatchSender.Rank.PRIMARY : BatchSender.Rank.STANDBY);
+      }
+    }
+  }
+
+  @Override
+  public void sendDirectly(PeerId hub, LogId id) {
+    GossipLink link = engine.links().of(hub);
+    LogState log = logs.get(id);
+    if (link != null && log != null) {
+      if (link.sender().isStandby(engine.now())) {
+        link.announce(Stream.of(log), engine.now());
+      }
+      link.sender().sendDirectly(engine.now());
+    }
   }
 }

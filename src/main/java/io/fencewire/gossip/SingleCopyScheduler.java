@@ -102,7 +102,9 @@ final class SingleCopyScheduler {
 
   /** We have published a batch, and no link has read it yet. */
   void published(CachedBatch entry, long now) {
-    List<GossipLink> all = links.stream().filter(GossipLink::forwardsAll).toList();
+    List<GossipLink> all = links.stream()
+        .filter(link -> link.forwardsAll() && !link.sender().isStandby(now))
+        .toList();
     long backlog = undeliveredBytes + entry.batch().size();
     List<GossipLink> slow = new ArrayList<>();
     boolean continues = false;

@@ -60,6 +60,7 @@ final class AckClient {
   private static final int SCANNED_PER_MILLI = 64;
 
   private final CursorContext node;
+  private final HubSelector hubs;
   private final TaskScheduler clock;
   private final LocalStore store;
   private final ReplicaSet replicas;
@@ -117,8 +118,9 @@ final class AckClient {
     }
   }
 
-  AckClient(CursorContext node, CopyLedger ledger, CopyWaitQueue waiters) {
+  AckClient(CursorContext node, HubSelector hubs, CopyLedger ledger, CopyWaitQueue waiters) {
     this.node = node;
+    this.hubs = hubs;
     this.clock = node.clock();
     this.store = node.store();
     this.replicas = node.replicas();
@@ -419,7 +421,7 @@ final class AckClient {
   }
 
   private boolean isPrimary(ReplicaState replica) {
-    return !replicas.isEdgePeer(replica);
+    return !replicas.isEdgePeer(replica) && !hubs.isStandby(replica.peer());
   }
 
   private boolean hasWaited(Demand demand, long millis) {
@@ -538,6 +540,9 @@ final class AckClient {
       List<LogRange> ranges = MessageRanges.toList(log.id, numbers, 1);
       queries.add(new AckQuery(log.topic, log.id, log.lastBatch, ranges));
       if (mode != AckMode.NOW) {
+        if (hubs.isStandby(peer.id)) {
+          gossip.sendDirectly(peer.id, log.id);
+        }
         peer.asked.computeIfAbsent(log, none -> new RangeSet()).addAll(MessageRanges.toSet(ranges));
       }
     });

@@ -35,7 +35,7 @@ public final class CopyTracker {
     this.clock = node.clock();
     this.ledger = new CopyLedger(node, this::lost, this::isAwaited);
     this.waiters = new CopyWaitQueue(node, ledger, this::diagnose);
-    this.client = new AckClient(node, ledger, waiters);
+    this.client = new AckClient(node, new HubSelector(self, node), ledger, waiters);
   }
 
   private boolean isAwaited(OwnLogCopies log) {

@@ -9,6 +9,7 @@ import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.RetentionClass;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -110,4 +111,10 @@ public interface GossipView {
 
   /** Whether a peer has extension version 5, and carries every topic. With a directory it is a hub. */
   boolean mayBeHub(PeerId peer);
+
+  /** Own batches are pushed to the first of these hubs, and only announced to the others. */
+  void rankHubs(List<PeerId> hubs);
+
+  /** A caller waits for a standby hub's copy of an own log, so it is sent its batches for a while. */
+  void sendDirectly(PeerId hub, LogId log);
 }
