@@ -341,11 +341,12 @@ public sealed interface SyncMessage extends BusRecord {
   /**
    * Asks a hub which other nodes have batches of a topic.
    *
-   * @param isForTable whether tables count, beside logs
+   * @param table the client's table, for which those of that name count too; or null
    * @param mayWait whether the client would rather wait for what the hub is fetching
    * @param lacking the batches; none for all that the hub's catalog does not show
    */
-  record HolderRequest(String topic, boolean isForTable, boolean mayWait, List<LogRange> lacking)
+  record HolderRequest(
+      String topic, @Nullable String table, boolean mayWait, List<LogRange> lacking)
       implements SyncRequest {}
 
   /**

@@ -105,13 +105,10 @@ final class SyncCodec {
       return (table == null ? out : out.topic(table.topic()).text(table.name())).finish();
     }
     if (to.request instanceof HolderRequest ask) {
-      return new Encoder(HOLDERS)
-          .fixed(to.store)
-          .topic(ask.topic())
-          .flag(ask.isForTable())
-          .flag(ask.mayWait())
-          .groups(ask.lacking())
-          .finish();
+      Encoder out = new Encoder(HOLDERS).fixed(to.store).topic(ask.topic());
+      String table = ask.table();
+      (table == null ? out.flag(false) : out.flag(true).text(table)).flag(ask.mayWait());
+      return out.groups(ask.lacking()).finish();
     }
     if (to.request instanceof OffsetRequest ask) {
       Encoder out = new Encoder(OFFSETS)
@@ -154,7 +151,7 @@ final class SyncCodec {
                 target,
                 new HolderRequest(
                     TopicMessage.decode(in.bytes),
-                    in.bytes.flag("tables"),
+                    in.bytes.flag("table") ? in.text() : null,
                     in.bytes.flag("wait"),
                     in.groups(SyncMessage.RANGES_MAX)));
           case NOTICE -> new StoreCall(target, new ChangeNotice());

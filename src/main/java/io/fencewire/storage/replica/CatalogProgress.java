@@ -143,6 +143,10 @@ final class CatalogProgress {
     return isStale;
   }
 
+  boolean hasSkipped(CatalogSection section) {
+    return skipped.containsKey(section);
+  }
+
   boolean isTruncated() {
     return isTruncated;
   }

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -129,31 +130,36 @@ final class HolderClient {
     }
 
     private void addHoles(TopicIndex topic) {
-      boolean isForTable = round.purpose != SyncRound.Purpose.HOLE;
+      if (round.purpose == SyncRound.Purpose.HOLE) {
+        addHoles(
+            topic,
+            null,
+            log -> round.authors.contains(log.id.author()) ? log.holes() : new RangeSet());
+      } else {
+        topic.tables().forEach(table -> addHoles(topic, table.name(), log -> holesOf(table, log)));
+      }
+    }
+
+    private void addHoles(
+        TopicIndex topic, @Nullable String table, Function<LogIndex, RangeSet> holesOf) {
       List<LogRange> ranges = new ArrayList<>();
       for (LogIndex log : topic.logs.values()) {
-        RangeSet holes = isForTable
-            ? tableHoles(log)
-            : round.authors.contains(log.id.author()) ? log.holes() : new RangeSet();
+        RangeSet holes = holesOf.apply(log);
         holes.remove(0, 0);
         holes.all().forEach((from, to) -> ranges.add(new LogRange(log.id, from, to)));
       }
-      lookup.addRanges(topic.name, isForTable, ranges);
+      lookup.addRanges(topic.name, table, ranges);
     }
   }
 
   /** What an open table lacks, and neither a log nor a table of its name offers. */
-  private static RangeSet tableHoles(LogIndex log) {
-    RangeSet all = new RangeSet();
-    for (TableCursor table : log.topic.tables()) {
-      RangeSet holes = log.holes().minus(table.coverage(log.id));
-      log.listings.stream()
-          .filter(one -> table.name().equals(one.table())
-              && one.revision() != CatalogEntry.NOT_SERVED
-              && !one.replica().isDown())
-          .forEach(one -> holes.removeAll(one.ranges()));
-      all.addAll(holes);
-    }
-    return all;
+  private static RangeSet holesOf(TableCursor table, LogIndex log) {
+    RangeSet holes = log.holes().minus(table.covered(log.id));
+    log.listings.stream()
+        .filter(one -> table.name().equals(one.table())
+            && one.revision() != CatalogEntry.NOT_SERVED
+            && !one.replica().isDown())
+        .forEach(one -> holes.removeAll(one.ranges()));
+    return holes;
   }
 }

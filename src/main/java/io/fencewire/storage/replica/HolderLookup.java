@@ -12,6 +12,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** Sends {@link HolderRequest}s to one hub, and repeats each until it has a final answer. */
 final class HolderLookup {
@@ -46,15 +47,18 @@ final class HolderLookup {
 
   /** Asks for the holders of what the hub's catalog does not show. */
   void addTopic(TopicIndex topic) {
-    queue.add(new HolderRequest(topic.name, !topic.tables().isEmpty(), true, List.of()));
+    for (StoreCursor cursor : topic.cursors) {
+      queue.add(new HolderRequest(
+          topic.name, cursor instanceof TableCursor table ? table.name() : null, true, List.of()));
+    }
   }
 
   /** Asks for the holders of these batches. */
-  void addRanges(String topic, boolean isForTable, List<LogRange> ranges) {
+  void addRanges(String topic, @Nullable String table, List<LogRange> ranges) {
     for (int from = 0; from < ranges.size(); from += SyncMessage.RANGES_MAX) {
       List<LogRange> some =
           ranges.subList(from, Math.min(ranges.size(), from + SyncMessage.RANGES_MAX));
-      queue.add(new HolderRequest(topic, isForTable, true, List.copyOf(some)));
+      queue.add(new HolderRequest(topic, table, true, List.copyOf(some)));
     }
   }
 
@@ -79,8 +83,8 @@ final class HolderLookup {
 
   private void send(HolderRequest request) {
     long sentAt = node.clock.now();
-    HolderRequest timed = new HolderRequest(
-        request.topic(), request.isForTable(), sentAt < waitUntil, request.lacking());
+    HolderRequest timed =
+        new HolderRequest(request.topic(), request.table(), sentAt < waitUntil, request.lacking());
     inFlight++;
     node.port.send(
         new SendRequest(hub.address(), hub.store(), timed, List.of(), List.of()), answer -> {

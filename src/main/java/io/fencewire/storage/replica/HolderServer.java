@@ -1,8 +1,9 @@
 package io.fencewire.storage.replica;
 
+import io.fencewire.bus.message.SyncMessage.CatalogSection;
 import io.fencewire.bus.message.SyncMessage.HolderReply;
 import io.fencewire.bus.message.SyncMessage.HolderRequest;
-import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.SyncMessage.SectionDigest;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
@@ -10,7 +11,6 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -39,20 +39,38 @@ final class HolderServer {
   /** Whether a log has grown elsewhere, beyond what the catalog shows. True once for each end. */
   boolean hasNews(LogIndex log) {
     long last = log.lastKnown();
-    return last > log.highest
-        && last > shownEnd(log, true)
+    return last > log.stored.last()
+        && log.listings.stream().anyMatch(one -> isUnshown(log, one, one.table()))
         && !Objects.equals(noticed.put(log.id, last), last);
   }
 
-  /** The last batch that the catalog shows. A table also needs what has expired here. */
-  private long shownEnd(LogIndex log, boolean isForTable) {
-    long end = Math.max(
-        Math.max(log.served(false).last(), log.keptEnd),
-        isForTable ? 0 : node.store().floor(log));
-    for (TableCursor table : log.topic.tables()) {
-      end = Math.max(end, table.isListed() ? table.coverage(log.id).last() : 0);
+  /**
+   * Whether a listing reaches beyond what the catalog shows to a table of this name, or to a reader. A
+   * kept end shows a hole, and the client asks for that if it needs it. Tables skip many ends.
+   */
+  private boolean isUnshown(LogIndex log, LogIndex.Listing listing, @Nullable String table) {
+    long last = listing.ranges().last();
+    if (last <= log.served(false).last() || log.isInFlight(last, node.clock().now())) {
+      return false;
     }
-    return end;
+    if (table == null) {
+      return last
+          > Math.max(log.keptEnd, isEdge(listing.replica()) ? node.store().floor(log) : 0);
+    }
+    TableCursor own = servedTable(log.topic, table);
+    return (own == null || last > own.covered(log.id).last())
+        && (last > log.keptEnd || log.topic.logs.size() >= SectionDigest.BUCKETS);
+  }
+
+  private static @Nullable TableCursor servedTable(TopicIndex topic, String name) {
+    return topic.listedTables().stream()
+        .filter(one -> one.name().equals(name) && !one.isStale())
+        .findFirst()
+        .orElse(null);
+  }
+
+  private boolean isEdge(ReplicaState one) {
+    return one.isMirrored() || node.replicas().isEdgePeer(one);
   }
 
   HolderReply serve(PeerId asker, HolderRequest request) {
@@ -61,6 +79,7 @@ final class HolderServer {
       if (request.lacking().isEmpty()) {
         node.store().logs(request.topic()).forEach(query::findUnshown);
         query.findUnlisted();
+        query.findSkipped();
       } else {
         request.lacking().forEach(query::findRange);
       }
@@ -90,26 +109,21 @@ final class HolderServer {
           && (isOfEdge || isEdge(replica));
     }
 
-    private boolean isEdge(ReplicaState replica) {
-      return replica.isMirrored() || node.replicas().isEdgePeer(replica);
-    }
-
     private boolean mayName(LogIndex.Listing listing) {
-      boolean isEnd = LogEndFetcher.TABLE.equals(listing.table());
       return mayName(listing.replica())
           && (listing.table() == null
               ? !listing.replica().source().isMemoryOnly()
-              : request.isForTable() && !isEnd);
+              : Objects.equals(listing.table(), request.table()));
     }
 
     private void findUnshown(LogIndex log) {
-      long end = shownEnd(log, request.isForTable());
+
       List<LogIndex.Listing> found = new ArrayList<>(0);
       for (LogIndex.Listing listing : log.listings) {
-        if (listing.ranges().last() > end
-            && mayName(listing)
-            && !log.isInFlight(end + 1, node.clock().now())) {
-          if (!node.pulls().isFetching(log)) {
+        if (isUnshown(log, listing, request.table()) && mayName(listing)) {
+          String table = request.table();
+          if (!node.pulls().isFetching(log)
+              && (table == null || servedTable(log.topic, table) == null)) {
             found.add(listing);
           } else if (!isEdge(listing.replica())) {
             awaitOrName(listing.replica());
@@ -136,6 +150,20 @@ final class HolderServer {
       }
     }
 
+    /** This store does not read the entries of a large table that it lacks. */
+    private void findSkipped() {
+      String table = request.table();
+      TopicIndex topic = node.store().findTopic(request.topic());
+      if (table != null && (topic == null || servedTable(topic, table) == null)) {
+        CatalogSection section = new CatalogSection(request.topic(), table);
+        node.replicas().all().stream()
+            .filter(one -> one.catalog().hasSkipped(section) && mayName(one))
+            .sorted(Comparator.comparing(HolderServer.this::isEdge))
+            .limit(COPIES_MAX)
+            .forEach(one -> name(one, 0));
+      }
+    }
+
     private void findRange(LogRange range) {
       TopicIndex topic = node.store().findTopic(request.topic());
       LogIndex log = topic == null ? null : topic.logs.get(range.log());
@@ -145,14 +173,6 @@ final class HolderServer {
             log.listings.stream()
                 .filter(one -> one.ranges().next(range.from()) <= range.to() && mayName(one))
                 .toList());
-      }
-      // The index may have dropped the listing of an expired log.
-      ReplicaState author = node.replicas().peer(new ReplicaAddress(range.log().author(), ""));
-      if (author != null
-          && mayName(author)
-          && !author.source().isMemoryOnly()
-          && (log == null || log.listings.stream().noneMatch(one -> one.replica() == author))) {
-        name(author, 0);
       }
     }
 
@@ -166,12 +186,11 @@ final class HolderServer {
 
     /** The author, and a few that add something. Nodes that carry all come first. */
     private void name(LogIndex log, List<LogIndex.Listing> listings) {
-      Map<@Nullable String, RangeSet> covered = new HashMap<>();
+      RangeSet known = new RangeSet();
       Set<ReplicaState> copies = new HashSet<>();
       for (LogIndex.Listing one : listings.stream()
           .sorted(Comparator.comparing(one -> isEdge(one.replica())))
           .toList()) {
-        RangeSet known = covered.computeIfAbsent(one.table(), none -> new RangeSet());
         if (one.replica().peer().equals(log.id.author())
             || copies.size() < COPIES_MAX
             || !one.ranges().minus(known).isEmpty()) {

@@ -149,9 +149,8 @@ public final class ReplicationEngine {
 
   /** Edge nodes ask for holders after a notice. */
   private void fetched(LogIndex log) {
-    if (store.hasFolder()
-        && !log.isInFlight(log.highest + 1, clock.now())
-        && holders.hasNews(log)) {
+    if (store.hasFolder() && holders.hasNews(log)) {
+
       notifier.changed(log);
     }
   }

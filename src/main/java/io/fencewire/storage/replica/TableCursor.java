@@ -243,6 +243,11 @@ final class TableCursor extends StoreCursor {
     return TableRevision.keyTag(traits) == TableRevision.NO_KEY_TAG;
   }
 
+  /** The batches that it needs from no other node. The caller must not change the result. */
+  RangeSet covered(LogId id) {
+    return of(id).covered;
+  }
+
   /** What it covers of a log, unless all its values are replaced. */
   RangeSet coverage(LogId id) {
     return fingerprint(id) == 0 ? new RangeSet() : listed(id);
