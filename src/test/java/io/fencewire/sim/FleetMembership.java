@@ -46,7 +46,7 @@ final class FleetMembership implements SimMembership {
   /** The role has only the rights that the applications use. */
   private Policy policy() {
     SigningIdentity owner = new ToyIdentity(101);
-    List<String> stock = List.of("stock");
+    List<String> stock = List.of("stock", "ping.*");
     return PolicyEditor.first(network, root, owner.peerId())
         .setRole(new RoleRights("shop", List.of("busy", "quiet"), stock, stock))
         .add(new ToyIdentity(INVITATION_KEY).peerId(), true, "fleet", "shop")

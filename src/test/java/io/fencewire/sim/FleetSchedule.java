@@ -87,6 +87,11 @@ public final class FleetSchedule implements Schedule {
   }
 
   static ReplicaHost add(ReplicaNetwork network, boolean isEdge, JournalOptions journal) {
+    return add(network, isEdge, journal, network.hosts.stream().limit(1).toList());
+  }
+
+  static ReplicaHost add(
+      ReplicaNetwork network, boolean isEdge, JournalOptions journal, List<ReplicaHost> dialled) {
     int number = network.hosts.size();
     Node node = new Node(
         "n" + number,
@@ -95,8 +100,7 @@ public final class FleetSchedule implements Schedule {
         new AtomicLong(),
         new HashMap<>(),
         isEdge);
-    List<ReplicaHost> hub = List.copyOf(network.hosts.subList(0, Math.min(1, number)));
-    ReplicaHost host = new ReplicaHost(network, node, node.name(), number, hub, journal);
+    ReplicaHost host = new ReplicaHost(network, node, node.name(), number, dialled, journal);
     host.member = network.isPrivate ? new FleetMembership(host) : null;
     network.net.shape(number, ReplicaNetwork.NORMAL_LINK);
     network.hosts.add(host);

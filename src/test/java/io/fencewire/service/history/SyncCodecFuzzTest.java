@@ -35,7 +35,7 @@ class SyncCodecFuzzTest {
     check(body, bytes -> TopologyProbeCodec.decodeProbe(bytes.unwrap()), probe -> {
       ByteWriter out = new ByteWriter(0).u8(1).u8(probe.peers().size());
       probe.peers().forEach(out::bytes);
-      return Bytes.wrap(out.toArray());
+      return Bytes.wrap(out.u8(probe.isOfEdge() ? 1 : 0).toArray());
     });
     check(
         body,

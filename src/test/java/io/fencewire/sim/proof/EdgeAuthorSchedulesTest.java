@@ -12,4 +12,9 @@ class EdgeAuthorSchedulesTest {
   void noScheduleBreaksARule() {
     assertNoViolation(Schedules.named("authors"), 20);
   }
+
+  @Test
+  void devicesTalkOnlyToTheirHubs() {
+    assertNoViolation(Schedules.named("hubs"), 10);
+  }
 }

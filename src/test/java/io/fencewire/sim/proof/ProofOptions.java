@@ -40,6 +40,7 @@ record ProofOptions(
             new Leg("released", node.seeds() / 10),
             new Leg("operations", node.seeds() * 3 / 10),
             new Leg("authors", node.seeds() / 10),
+            new Leg("hubs", node.seeds() / 10),
             new Leg("tables", node.seeds() / 100),
             new Leg("fleet", node.seeds() / 100),
             node,

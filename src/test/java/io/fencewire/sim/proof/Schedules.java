@@ -7,6 +7,7 @@ import io.fencewire.sim.CrowdSchedule;
 import io.fencewire.sim.DrainSchedule;
 import io.fencewire.sim.EdgeAuthorSchedule;
 import io.fencewire.sim.FleetSchedule;
+import io.fencewire.sim.HubSchedule;
 import io.fencewire.sim.LinkSchedule;
 import io.fencewire.sim.LoopsSchedule;
 import io.fencewire.sim.MemberSchedule;
@@ -40,6 +41,7 @@ final class Schedules {
       Map.entry("copies", CopySchedule::new),
       Map.entry("members", MemberSchedule::new),
       Map.entry("links", LinkSchedule::new),
+      Map.entry("hubs", HubSchedule::new),
       Map.entry("authors", EdgeAuthorSchedule::new),
       Map.entry("tables", TableSchedule::new),
       Map.entry("fleet", FleetSchedule::new),

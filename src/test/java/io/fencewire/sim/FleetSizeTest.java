@@ -1,0 +1,34 @@
+package io.fencewire.sim;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** What a device sends and receives does not depend on the size of its fleet. */
+@Tag("slow")
+class FleetSizeTest {
+  private static Map<String, Long> bytesPerDevice(int devices) {
+    HubFleet fleet =
+        new HubFleet(new World(new SeededChoices(1), Trace.silent()), 1, devices, true);
+    Map<String, Long> bytes = new LinkedHashMap<>();
+    bytes.put("join", fleet.bytesOf(fleet::join));
+    bytes.put("publish beyond the hub's retention", fleet.bytesOf(() -> fleet.publish(5, 1)));
+    bytes.put("idle", fleet.bytesOf(() -> fleet.run(100)));
+    fleet.checkNoRelay();
+    fleet.checkOrders();
+    bytes.put("look a service up", fleet.bytesOf(() -> fleet.call(fleet.devices, "stock")));
+    assertThat(fleet.world.violation()).isNull();
+    return bytes;
+  }
+
+  @Test
+  void tenTimesTheDevicesCostEachTheSame() {
+    Map<String, Long> small = bytesPerDevice(5);
+    bytesPerDevice(50)
+        .forEach(
+            (phase, bytes) -> assertThat(bytes).as(phase).isLessThan(small.get(phase) * 5 / 4));
+  }
+}
