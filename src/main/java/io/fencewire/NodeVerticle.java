@@ -36,6 +36,7 @@ import io.fencewire.service.history.HistoryVerticle;
 import io.fencewire.service.members.MembershipFolder;
 import io.fencewire.service.members.MembershipStore;
 import io.fencewire.service.members.MembershipVerticle;
+import io.fencewire.service.presence.WitnessVerticle;
 import io.fencewire.service.reach.ReachVerticle;
 import io.fencewire.service.work.WorkVerticle;
 import io.fencewire.storage.journal.ConfiguredTableSpec;
@@ -469,6 +470,9 @@ public final class NodeVerticle extends VerticleBase {
       parts.add(new ReachVerticle(node, known.peerId(), kind, chosen.reach(), onDemand));
       parts.add(onDemand);
       parts.add(new WorkVerticle(node, known.peerId()));
+    }
+    if (roles.contains(Role.SERVER) && chosen.isWitness()) {
+      parts.add(new WitnessVerticle(node, known.peerId()));
     }
     parts.add(new JsonGateway(node));
     parts.add(DrainVerticle.ofNode(context, node)); // on top: draining jobs need all other parts

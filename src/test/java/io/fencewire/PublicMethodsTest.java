@@ -96,6 +96,8 @@ class PublicMethodsTest {
             new Asking(),
             new OwnerOptions(),
             network.membership(),
+            network.presence(),
+            network.presence().get(peer.identity()),
             From.beginning(),
             new ReaderOptions(),
             new Reading(),

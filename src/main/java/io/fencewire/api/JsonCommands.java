@@ -30,7 +30,7 @@ public final class JsonCommands {
   private static final long TIMEOUT_SECONDS = 5;
   private static final String COMMANDS =
       "publish, flush, subscribe, unsubscribe, continue, cancel, readers, deadLetters, retry, discard, seek,"
-          + " read, latest, forget, request, handle, drain, peers,"
+          + " read, latest, forget, request, handle, drain, peers, presence,"
           + " connect, disconnect or ban";
 
   /** The default number of messages per page. */
@@ -41,10 +41,12 @@ public final class JsonCommands {
   private static final int STREAM_CREDIT = 64 * 1024;
 
   private final PeerNetwork network;
+  private final JsonPresenceCommands presence;
 
   /** Creates an executor for this network. */
   public JsonCommands(PeerNetwork network) {
     this.network = network;
+    this.presence = new JsonPresenceCommands(network);
   }
 
   /**
@@ -65,6 +67,7 @@ public final class JsonCommands {
         case "deadLetters", "retry", "discard", "seek" ->
           new JsonReaderCommands(network).execute(command, request);
         case "request" -> request(request);
+        case "presence" -> presence.read(request);
         case "peers" -> peers(request);
         case "connect" -> connect(request);
         case "disconnect" -> disconnect(request);

@@ -36,6 +36,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -519,6 +520,26 @@ public final class PeerNetwork {
               .findFirst()
               .orElse(Outcome.WRITTEN)));
     });
+  }
+
+  /**
+   * Starts to watch which nodes are online. Each call opens a new watcher, so keep it.
+   *
+   * @param witnesses the nodes to ask. Without any, this node is asked. In a private network, so are
+   *     the peers that it has dialled, and the witnesses that are connected to those
+   */
+  public Presence presence(PeerId... witnesses) {
+    return new Presence(
+            this,
+            bus,
+            Stream.of(given(witnesses, "witnesses"))
+                .map(one -> given(one, "witness"))
+                .toList())
+        .start();
+  }
+
+  Vertx vertx() {
+    return vertx;
   }
 
   /** The node's membership in a private network. */

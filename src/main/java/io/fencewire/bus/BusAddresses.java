@@ -150,6 +150,11 @@ public record BusAddresses(String node) {
     return prefix() + "stream." + Long.toHexString(end);
   }
 
+  /** Where a witness answers the watchers of its own node. */
+  public String presence() {
+    return prefix() + "presence";
+  }
+
   /** Where commands in JSON are answered. */
   public String json() {
     return prefix() + "json";

@@ -41,7 +41,16 @@ public final class JsonBus {
   public Future<JsonObject> command(@Nullable Object body, String client) {
     DeliveryOptions options =
         new DeliveryOptions().setSendTimeout(COMMAND_MILLIS).addHeader(CLIENT_HEADER, client);
-    String address = bus.addresses().json();
+    return askNear(bus.addresses().json(), body, options);
+  }
+
+  /** Asks a consumer in this JVM, or else in another one. */
+  public Future<JsonObject> askNear(String address, JsonObject body, long timeoutMillis) {
+    return askNear(address, body, new DeliveryOptions().setSendTimeout(timeoutMillis));
+  }
+
+  private Future<JsonObject> askNear(
+      String address, @Nullable Object body, DeliveryOptions options) {
     return bus.call(() -> vertx
             .eventBus()
             .<JsonObject>request(address, body, new DeliveryOptions(options).setLocalOnly(true)))

@@ -46,6 +46,7 @@ import org.slf4j.LoggerFactory;
  * @param journal persistence
  * @param drain how long a drain waits for running jobs
  * @param member how the node joins a private network
+ * @param isWitness whether it reports its peers to presence watchers
  */
 public record NodeOptions(
     String node,
@@ -58,7 +59,8 @@ public record NodeOptions(
     ReachOptions reach,
     JournalOptions journal,
     Duration drain,
-    MemberOptions member) {
+    MemberOptions member,
+    boolean isWitness) {
   /** The options of a node without an invitation. */
   public NodeOptions(
       String node,
@@ -82,7 +84,8 @@ public record NodeOptions(
         reach,
         journal,
         drain,
-        MemberOptions.NONE);
+        MemberOptions.NONE,
+        false);
   }
 
   /** The default of {@link #drain}. */
@@ -161,7 +164,8 @@ public record NodeOptions(
             all.get(OptionKeys.RELAY_MAX_CIRCUITS_PER_PEER)),
         journal(all),
         all.get(OptionKeys.WORK_DRAIN),
-        NetworkKeys.member(all));
+        NetworkKeys.member(all),
+        all.get(OptionKeys.PRESENCE_WITNESS));
   }
 
   private static JournalOptions journal(NodeSettings all) {
@@ -180,7 +184,8 @@ public record NodeOptions(
   /** The same for a node with this name. */
   public NodeOptions named(String name) {
     return new NodeOptions(
-        name, roles, key, server, heartbeat, gossip, refresh, reach, journal, drain, member);
+        name, roles, key, server, heartbeat, gossip, refresh, reach, journal, drain, member,
+        isWitness);
   }
 
   /**
@@ -232,7 +237,8 @@ public record NodeOptions(
         relay,
         journal,
         drain,
-        member);
+        member,
+        isWitness);
   }
 
   /** The folder of a private network's member, if it has a key file. */

@@ -226,6 +226,12 @@ final class OptionKeys {
       "what the node's signed peer record reveals to the network: its relays, or "
           + "also its own address; nothing in Aleo networks");
 
+  static final OptionKey<Boolean> PRESENCE_WITNESS = key(
+      "presence.witness",
+      flag(),
+      false,
+      "whether the node tells watchers which nodes are connected to it");
+
   static final OptionKey<Duration> WORK_DRAIN = key(
       "work.drain",
       duration(),

@@ -150,6 +150,7 @@ final class HouseRules {
       room("service.reader", "bus bus.message peer protocol.wire storage.journal"),
       room("service.table", "bus bus.message peer protocol.wire storage.journal"),
       room("service.work", "bus bus.message peer"),
+      room("service.presence", "api bus peer policy protocol.wire"),
       room("monitor", "bus bus.message peer policy"),
       // These ask over the bus, so that they can be in another JVM than what they ask.
       room("app.crawl", "bus bus.message peer protocol.wire"),
@@ -219,7 +220,7 @@ final class HouseRules {
               + " RttCache ServerDirectory StatusListener StreamClient SubscriptionClient"
               + " KeyFieldProbe MissingValueMonitor TableHeapBudget"
               + " TableAuditor TableDecoder TableSession TableSubscription Topic UndeployHook"
-              + " ValidatorRegistration Work Membership PermissionCheck OwnerOptions"),
+              + " ValidatorRegistration Work Membership PermissionCheck OwnerOptions Presence JsonPresenceCommands"),
       room("storage.table", "TablePolicyFilter TableProgress TableReplica TableServer"),
       room(
           "bus",

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 final class BridgeSession {
   private static final int ADDRESSES_MAX = 4_096;
   private static final int ADDRESS_LENGTH_MAX = 2_048;
-  private static final Set<String> PAGES = Set.of("read", "latest", "deadLetters", "readers");
+  private static final Set<String> PAGES =
+      Set.of("read", "latest", "deadLetters", "readers", "presence");
 
   private final String id = UUID.randomUUID().toString();
   private final List<BridgeConsumers> nodes;

@@ -82,6 +82,7 @@ final class RestRoutes {
         router.get(ROOT + "/closes"),
         (node, routing) -> Future.succeededFuture(report.closes(node)));
     ofNode(router.get(ROOT + "/members"), (node, routing) -> node.members());
+    ofNode(router.get(ROOT + "/presence"), this::presence);
     routeData(router);
     ofNode(router.get(ROOT + "/book"), (node, routing) -> node.book());
     router.get(ROOT + "/flight").handler(this::flight);
@@ -127,6 +128,17 @@ final class RestRoutes {
   private Future<JsonObject> topics(NodeClient node, RoutingContext routing) {
     return store(node, routing)
         .topics(routing.request().getParam("after", ""), most(routing, TOPICS_PAGE, TOPICS_MAX));
+  }
+
+  private Future<JsonObject> presence(NodeClient node, RoutingContext routing) {
+    List<String> witnesses = routing.queryParam("witnesses").stream()
+        .flatMap(Pattern.compile(",")::splitAsStream)
+        .toList();
+    return ask(
+        node,
+        "presence",
+        parameters(routing, "peer", "after", MOST, "cursor", "seconds")
+            .put("witnesses", new JsonArray(witnesses)));
   }
 
   private StoreClient store(NodeClient node, RoutingContext routing) {

@@ -83,7 +83,8 @@ final class TemporaryNode implements AutoCloseable {
             NO_RELAYING,
             JournalOptions.NONE,
             NodeOptions.DRAIN,
-            member),
+            member,
+            false),
         identity);
     try {
       await(network -> vertx.deployVerticle(node));
