@@ -11,6 +11,7 @@ import io.fencewire.heartbeat.HeartbeatOptions;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.server.ServerOptions;
+import io.fencewire.service.presence.WitnessVerticle;
 import io.fencewire.storm.PausePeer;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
@@ -24,13 +25,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * The page of a node with 500 peers, each pinged every second, some of which go and come: how long
+ * The page of a node with 1,000 peers, each pinged every second, some of which go and come: how long
  * it holds the browser up, and how even its frames are. The bounds are wide, for busy machines;
  * what was measured is printed.
  */
 @Tag("browser")
 class ManyPeersBrowserTest {
-  private static final int PEERS = 500;
+  private static final int PEERS = 1_000;
   private static final int SECONDS = 20;
   private static final int REPLACED = 40;
 
@@ -54,7 +55,7 @@ class ManyPeersBrowserTest {
   }
 
   @Test
-  void fiveHundredPeersDoNotMakeItJerk() throws IOException {
+  void aThousandPeersDoNotMakeItJerk() throws IOException {
     ListenAddress node = node();
     for (int number = 0; number < PEERS; number++) {
       peers.add(PausePeer.connect(node, number));
@@ -62,7 +63,10 @@ class ManyPeersBrowserTest {
     AdminVerticle admin = new AdminVerticle(AdminOptions.at(0), List.of("hub"), new JsonObject());
     await(vertx.deployVerticle(admin));
     browser.open("http://127.0.0.1:" + admin.port() + "/", 1280, 900);
-    browser.until("document.querySelectorAll('#connections td svg').length >= " + PEERS);
+    browser.until("document.querySelectorAll('#connections td svg').length === 100");
+    browser.click("#presence-watch");
+    browser.until(
+        "document.getElementById('presence-counts').textContent.startsWith('1,001 online')");
 
     browser.value(METER);
     for (int number = 0; number < REPLACED; number++) {
@@ -85,6 +89,13 @@ class ManyPeersBrowserTest {
     assertThat(number(figures, "longest")).as("%s", figures).isLessThan(TASK_MILLIS_MAX);
     assertThat(number(figures, "busy") / 100).as("%s", figures).isLessThan(BUSY_SHARE_MAX);
     assertThat(number(figures, "pictures")).as("it goes on").isGreaterThan(SECONDS / 2.0);
+
+    browser.value("document.getElementById('presence-filter').value = 'Offline'");
+    browser.until("document.querySelectorAll('#presence tbody tr').length === " + REPLACED);
+    browser.value(
+        "document.getElementById('connections-filter').value = document.querySelector('#connections td').textContent");
+    browser.until(
+        "document.getElementById('connections-note').textContent.includes('matches 1 of 1,000')");
     assertThat(browser.complaints()).isEmpty();
   }
 
@@ -100,6 +111,7 @@ class ManyPeersBrowserTest {
         IdleNode.options("hub", server, new HeartbeatOptions(Duration.ofSeconds(1), 0.2)),
         RawPeer.identity(1));
     await(vertx.deployVerticle(node));
+    await(vertx.deployVerticle(new WitnessVerticle("hub", node.identity())));
     return node.listening();
   }
 

@@ -209,6 +209,7 @@ access.onDenied = () => {
   status.dataset.state = 'denied';
   find('denied').hidden = false;
 };
+find('connections-filter').addEventListener('input', () => latest && draw(latest));
 find('sign-in').addEventListener('click', () => location.reload());
 node.addEventListener('change', () => {
   before = null;

@@ -1,11 +1,12 @@
-// The lists of topics, readers, tables and members, and the sync status.
+// The lists of topics, readers, tables, members and online nodes, and the sync status.
 import { call } from './api.js';
-import { badge, button, name, row, rows, set, words } from './tables.js';
+import { badge, button, filter, name, row, rows, set, words } from './tables.js';
 import { visible } from './text.js';
 
 const find = id => document.getElementById(id);
 const TOPICS_PAGE = 50;
-const ROWS_MAX = 500;
+const PRESENCE_PAGE = 3000;
+const PRESENCE_TONES = { offline: 'warn', unknown: 'plain', online: 'good' }; // in the order of the list
 const SYNC = { in_sync: ['in sync', 'good'], syncing: ['syncing', 'warn'], alone: ['alone', 'plain'] };
 const MEMBER_TONES = { active: 'good', suspended: 'warn', removed: 'plain' };
 
@@ -31,6 +32,17 @@ function retention({ rule, keepBytes, keepForSeconds }) {
     + (rule === null ? ' (shared)' : ` (${visible(rule)})`);
 }
 
+/** All pages. The nodes that need attention come first. */
+async function loadPresence(node) {
+  const all = [];
+  let page;
+  do {
+    page = await call('presence', { node, most: PRESENCE_PAGE, after: all.at(-1)?.peer });
+    all.push(...page.nodes);
+  } while (!page.isAll);
+  return { ...page, presence: Object.keys(PRESENCE_TONES).flatMap(state => all.filter(one => one.state === state)) };
+}
+
 export class Data {
   /** The callbacks get the topic or the reader that the user opens. */
   constructor(onTopic, onReader) {
@@ -40,6 +52,15 @@ export class Data {
     this.loading = new Map();
     find('topics-next').addEventListener('click', () => this.turn(() => this.starts.push(this.last)));
     find('topics-previous').addEventListener('click', () => this.turn(() => this.starts.pop()));
+    ['readers', 'tables', 'members', 'presence']
+      .forEach(list => find(`${list}-filter`).addEventListener('input', () => this.load(list)));
+    find('presence-watch').addEventListener('click', () => { // a watcher causes traffic, so the user starts it
+      find('presence-watch').hidden = true;
+      find('presence-filter').hidden = false;
+      find('presence-filter').focus();
+      set(find('presence-note'), 'asking the witnesses');
+      this.refresh();
+    });
   }
 
   /** Sets the node, and its time. The browser's clock may differ. */
@@ -64,6 +85,9 @@ export class Data {
       this.load('readers');
       this.load('tables');
       this.load('members');
+      if (find('presence-watch').hidden) {
+        this.load('presence');
+      }
     }
   }
 
@@ -72,7 +96,7 @@ export class Data {
     if (this.loading.has(list)) {
       return;
     }
-    const request = call(list, { ...parameters, node: this.node });
+    const request = list === 'presence' ? loadPresence(this.node) : call(list, { ...parameters, node: this.node });
     this.loading.set(list, request);
     const reply = await request.catch(error => ({ error }));
     if (this.loading.get(list) !== request) {
@@ -80,13 +104,13 @@ export class Data {
     }
     this.loading.delete(list);
     const all = reply[list] ?? [];
+    const found = filter(list, all);
     const note = find(`${list}-note`);
     note.classList.toggle('error', !!reply.error);
     set(note, reply.error ? `Can't list the ${list}: ${visible(reply.error.message)}`
-      : all.length === 0 ? `No ${list}.`
-        : all.length > ROWS_MAX ? `The first ${ROWS_MAX} of ${count(all.length)}.` : '');
+      : reply.problem ? visible(reply.problem) : all.length === 0 ? `No ${list}.` : found.note);
     find(list).hidden = all.length === 0;
-    this[list](all.slice(0, ROWS_MAX), reply);
+    this[list](found.shown, reply);
   }
 
   topics(all, { sync: status, isAll = true }) {
@@ -159,6 +183,19 @@ export class Data {
       const tone = nodes.length > 0 ? 'good' : member.state === 'active' ? 'warn' : 'plain';
       badge(cells[3], nodes.join(', ') || 'not connected', tone);
     });
+  }
+
+  presence(all, { counts = {} }) {
+    set(find('presence-counts'), Object.entries(counts).map(([state, number]) => `${count(number)} ${state}`).join(', '));
+    const made = rows(find('presence'), all.map(one => one.peer), () => row(4));
+    for (const one of all) {
+      const { cells } = made.get(one.peer);
+      set(cells[0], one.peer.slice(0, 12));
+      cells[0].title = one.peer;
+      badge(cells[1], one.state, PRESENCE_TONES[one.state]);
+      age(cells[2], one.since, this.now);
+      set(cells[3], one.witness.slice(0, 12));
+    }
   }
 
   tables(all) {

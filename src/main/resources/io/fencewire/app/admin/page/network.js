@@ -2,6 +2,7 @@
 // that dialled. What has come within the last seconds is green, what has gone is red and fades.
 
 const FADE_MILLIS = 4000;
+const NODES_MAX = 200;
 
 const colour = name => getComputedStyle(document.documentElement).getPropertyValue(name).trim();
 
@@ -37,10 +38,11 @@ export class Network {
       [link.from, link.to] = this.endsOf(link);
       nodes.add(link.from).add(link.to);
     }
-    this.nodes = [...nodes].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
+    this.nodes = [...nodes].slice(0, NODES_MAX).sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
     this.links = links;
     this.chosen = chosen;
-    this.words.textContent = `${this.nodes.length} nodes, ${links.size} connections. `
+    this.words.textContent = `${nodes.size} nodes, ${links.size} connections. `
+      + (nodes.size > NODES_MAX ? `${NODES_MAX} nodes are drawn. ` : '')
       + 'An arrow starts at the node that dialled; a dashed one is relayed. '
       + 'New connections are green, and closed ones red, for a few seconds.';
     this.wake();

@@ -22,6 +22,7 @@ export const words = {
   through: ({ through }) => through ? `, through ${through.slice(0, 8)}` : '',
 };
 
+const ROWS_MAX = 100;
 const SVG = 'http://www.w3.org/2000/svg';
 
 export function set(cell, text) {
@@ -49,6 +50,19 @@ export function button(text, onClick) {
   made.textContent = text;
   made.addEventListener('click', onClick);
   return made;
+}
+
+/** The first items that have each word of a list's filter, and a note that counts them. */
+export function filter(list, all) {
+  const input = document.getElementById(`${list}-filter`);
+  const wanted = input?.value.toLowerCase().split(/\s+/).filter(Boolean) ?? [];
+  const found = wanted.length === 0 ? all : all.filter(item => {
+    const text = Object.values(item).flat().filter(value => typeof value === 'string').join(' ').toLowerCase();
+    return wanted.every(word => text.includes(word));
+  });
+  const matches = wanted.length === 0 ? '' : `The filter matches ${found.length.toLocaleString()} of ${all.length.toLocaleString()}. `;
+  const cut = found.length <= ROWS_MAX ? '' : `The first ${ROWS_MAX} of ${found.length.toLocaleString()} are shown.`;
+  return { shown: found.slice(0, ROWS_MAX), note: matches + cut };
 }
 
 /** Brings the rows of a table body into the order of the keys, making and removing what must be. */
@@ -106,7 +120,9 @@ function spark(course) {
 
 export function connections(table, peers, courses, open) {
   const sorted = [...peers].sort((a, b) => a.peer < b.peer ? -1 : 1);
-  const latest = new Map(sorted.map(peer => [peer.token, peer]));
+  const { shown, note } = filter(table.id, sorted);
+  set(document.getElementById(`${table.id}-note`), note);
+  const latest = new Map(shown.map(peer => [peer.token, peer]));
   const made = rows(table, [...latest.keys()], token => row(9, () => open(latest.get(token) ?? { token })));
   latest.forEach((peer, token) => {
     const cells = made.get(token).cells;
