@@ -1,0 +1,212 @@
+package io.fencewire.bench.fleet;
+
+import io.fencewire.Fencewire;
+import io.fencewire.FencewireOptions;
+import io.fencewire.NetworkOwner;
+import io.fencewire.Node;
+import io.fencewire.api.Codec;
+import io.fencewire.api.From;
+import io.fencewire.api.Key;
+import io.fencewire.api.Latest;
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PublishOptions;
+import io.fencewire.api.Reading;
+import io.fencewire.peer.PeerEvent;
+import io.fencewire.peer.PeerId;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Runs edge nodes, the backend or the owner, and counts what happens. It uses only the public API. */
+public final class FleetAgent {
+  private static final Buffer BODY = Buffer.buffer(new byte[100]);
+  private static final long INTERVAL_MILLIS = 10_000;
+
+  private final Vertx vertx =
+      Vertx.vertx(new VertxOptions().setBlockedThreadCheckInterval(3_600_000));
+  private final List<Node> nodes = new CopyOnWriteArrayList<>();
+  private final Map<String, Long> counts = new ConcurrentHashMap<>();
+  private final Queue<Long> millis = new ConcurrentLinkedQueue<>();
+  private final List<Long> timers = new ArrayList<>();
+
+  private FleetAgent() {}
+
+  /** Takes its commands from standard input. */
+  public static void main(String[] args) {
+    FleetAgent agent = new FleetAgent();
+    agent.vertx.exceptionHandler(problem -> agent.fail("reported", problem));
+    new CommandServer(agent::answer).serve();
+  }
+
+  private Object answer(String[] words) {
+    return switch (words[0]) {
+      case "create" ->
+        NetworkOwner.create(vertx, "owner", "fleet", words[1].split(",")).await();
+      case "invite" ->
+        NetworkOwner.open(vertx, "owner").await().invite(words[1], "member").await();
+      case "ids" -> nodes.stream().map(node -> node.identity().toString()).toList();
+      case "counts" -> new TreeMap<>(counts);
+      case "millis" -> Stream.generate(millis::remove).limit(millis.size()).toList();
+      default -> {
+        execute(words);
+        yield true;
+      }
+    };
+  }
+
+  private void execute(String[] words) {
+    switch (words[0]) {
+      case "remove" ->
+        track(
+            "remove",
+            () -> NetworkOwner.open(vertx, "owner").compose(owner -> owner.remove(words[1])));
+      case "node" -> start(words[1]).await();
+      case "edge" ->
+        vertx
+            .deployVerticle(context -> device(words[1], words[2]))
+            .onComplete(id -> count("started"), problem -> fail("started", problem));
+      case "read" -> read(words[1], words.length > 2);
+      case "seek" ->
+        first()
+            .reader("orders", words[1])
+            .seek(Instant.now().minusSeconds(Long.parseLong(words[2])))
+            .await();
+      case "replay" ->
+        replay(words.length > 1 ? From.last(Integer.parseInt(words[1])) : From.beginning());
+      case "prices" ->
+        IntStream.range(0, Integer.parseInt(words[1]))
+            .forEach(key -> publish(
+                "prices",
+                JsonObject.of("sku", "k" + key, "cents", System.nanoTime()).toBuffer()));
+      case "command" -> publish("cmd." + words[1], BODY);
+      case "request" ->
+        track("requests", () -> first().request(PeerId.parse(words[1]), "ping", BODY));
+      case "publish" -> nodes.forEach(this::order);
+      case "load" ->
+        nodes.forEach(node -> timers.add(vertx.setPeriodic(
+            1 + INTERVAL_MILLIS * timers.size() / nodes.size(),
+            INTERVAL_MILLIS,
+            id -> order(node))));
+      case "rest" -> {
+        timers.forEach(vertx::cancelTimer);
+        timers.clear();
+      }
+      case "flush" ->
+        nodes.forEach(
+            node -> order(node, "flushed", new PublishOptions().setTimeout(Duration.ofMinutes(5))));
+      case "close" -> close();
+      default -> throw new IllegalArgumentException("there is no command " + words[0]);
+    }
+  }
+
+  private PeerNetwork first() {
+    return nodes.get(0).network();
+  }
+
+  private Future<Void> count(String name) {
+    counts.merge(name, 1L, Long::sum);
+    return Future.succeededFuture();
+  }
+
+  private void fail(String name, Throwable problem) {
+    if (counts.merge(name + "_failed", 1L, Long::sum) <= 10) {
+      System.out.println("FAILED " + name + ": " + problem);
+    }
+  }
+
+  /** Counts a call and its result, and records the time of a success. */
+  private void track(String name, Supplier<Future<?>> call) {
+    long begun = System.nanoTime();
+    count(name + "_sent");
+    call.get().onFailure(problem -> fail(name, problem)).onSuccess(done -> {
+      millis.add((System.nanoTime() - begun) / 1_000_000);
+      count(name);
+    });
+  }
+
+  private Future<Node> start(String json) {
+    return Fencewire.start(vertx, new FencewireOptions(new JsonObject(json))).map(node -> {
+      nodes.add(node);
+      node.network().onEvent(this::countEvent);
+      return node;
+    });
+  }
+
+  private void countEvent(PeerEvent event) {
+    if (event instanceof PeerEvent.Connected up) {
+      count(up.connection().address().isThrough() ? "relayed" : "connects");
+    } else if (event instanceof PeerEvent.Disconnected down
+        && !down.connection().address().isThrough()) {
+      count("closed_" + down.reason());
+    }
+  }
+
+  /** Each device is a verticle of its own. */
+  private Future<?> device(String number, String json) {
+    return start(json).map(Node::network).compose(network -> {
+      Latest<JsonObject> table =
+          network.topic("prices", Codec.json()).latest(price -> Key.of(price.getString("sku")));
+      table.onChange(change -> count("prices"));
+      table
+          .complete()
+          .onSuccess(done -> count(table.size() > 0 ? "tables" : "tables_empty"))
+          .onFailure(problem -> fail("tables", problem));
+      return Future.all(
+          network.read("cmd." + number, "device", command -> count("commands")),
+          network.handle("ping", request -> Future.succeededFuture(request.body())));
+    });
+  }
+
+  private void read(String name, boolean isFromNow) {
+    Reading options = new Reading()
+        .setFromNow(isFromNow)
+        .setGapHandler(gap -> counts.merge("gaps", gap.to() - gap.from() + 1, Long::sum))
+        .setStatusHandler(status -> count("reader_" + status.state()));
+    first().read("orders", name, options, order -> count("read")).await();
+  }
+
+  private void replay(From from) {
+    first()
+        .replay("orders", from)
+        .gapHandler(gap -> count("replay_gaps"))
+        .exceptionHandler(problem -> fail("replay", problem))
+        .caughtUpHandler(all -> count("caught_up"))
+        .handler(order -> count("replayed"));
+  }
+
+  private void publish(String topic, Buffer body) {
+    first().publish(topic, body).onFailure(problem -> fail("publish", problem));
+  }
+
+  private void order(Node node) {
+    order(node, "copied", new PublishOptions().setCopies(1));
+  }
+
+  private void order(Node node, String counter, PublishOptions options) {
+    track(counter, () -> node.network().publish("orders", BODY, options));
+  }
+
+  private void close() {
+    Future.join(nodes.stream().map(Node::close).toList()).await();
+    nodes.clear();
+    // A child may have gone with its parent.
+    Future.join(vertx.deploymentIDs().stream().map(vertx::undeploy).toList())
+        .otherwiseEmpty()
+        .await();
+  }
+}

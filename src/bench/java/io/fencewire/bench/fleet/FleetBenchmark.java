@@ -1,0 +1,44 @@
+package io.fencewire.bench.fleet;
+
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Drives one run, and prints one line for each measure. {@code src/bench/fleet/run} starts it in new namespaces. */
+public final class FleetBenchmark {
+  private static final long GRACE_MILLIS = 15_000;
+
+  private FleetBenchmark() {}
+
+  /** Takes the folder of the tools, the mode and the size. */
+  public static void main(String[] args) throws Exception {
+    FleetSettings settings = new FleetSettings(args[0], args[1], Integer.parseInt(args[2]));
+    FutureTask<Boolean> task = new FutureTask<>(() -> {
+      run(settings);
+      return true;
+    });
+    Thread driver = new Thread(task, "driver");
+    driver.setDaemon(true);
+    driver.start();
+    try {
+      task.get(FleetSettings.number("LIMIT", 225), TimeUnit.SECONDS);
+    } catch (TimeoutException late) {
+      driver.interrupt(); // it still prints the open measure
+      driver.join(GRACE_MILLIS);
+      System.err.println(
+          "mode=" + settings.mode() + " size=" + settings.size() + " measure=limit done=False");
+      System.exit(1);
+    }
+  }
+
+  private static void run(FleetSettings settings) throws Exception {
+    FleetLauncher launcher = new FleetLauncher(settings);
+    FleetMeter meter = new FleetMeter(settings, launcher);
+    switch (settings.mode()) {
+      case "age" -> new HistoryModes(settings, launcher, meter).age();
+      case "runs" -> new HistoryModes(settings, launcher, meter).runs();
+      case "store" -> new HistoryModes(settings, launcher, meter).store();
+      default -> new FleetPhases(settings, launcher, meter).run();
+    }
+  }
+}

@@ -1,0 +1,241 @@
+package io.fencewire.bench.fleet;
+
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/** Configures and starts the processes of a run. An empty invitation means an open network. */
+final class FleetLauncher {
+  private static final int PORT = 4130;
+  private static final int ADMIN_PORT = 4180;
+  private static final int START_SECONDS = 1_800;
+  private static final String QUICK_JIT = "-XX:TieredStopAtLevel=1";
+  private static final String HUB_FLAGS = "-Xmx1g " + FleetSettings.text("HUB_FLAGS", QUICK_JIT);
+
+  static final List<String> ADDRESSES = IntStream.range(0, FleetSettings.HUBS)
+      .mapToObj(index -> "127.0.0.1:" + (PORT + index))
+      .toList();
+
+  private final FleetSettings settings;
+  private final List<FleetProcess> running = new ArrayList<>();
+
+  FleetLauncher(FleetSettings settings) {
+    this.settings = settings;
+  }
+
+  List<FleetProcess> running() {
+    return List.copyOf(running);
+  }
+
+  private FleetProcess start(String name, List<String> command) throws IOException {
+    FleetProcess process = new FleetProcess(name, command);
+    running.add(process);
+    return process;
+  }
+
+  void stop(FleetProcess process) throws InterruptedException {
+    running.remove(process);
+    process.stop();
+  }
+
+  private static List<String> java(String flags, Class<?> main, String... arguments) {
+    List<String> command = new ArrayList<>(List.of(
+        "java",
+        "-XX:+UseSerialGC",
+        "-XX:MarkSweepDeadRatio=0",
+        "-XX:-UsePerfData",
+        "-XX:+UnlockDiagnosticVMOptions",
+        "-XX:-BytecodeVerificationRemote",
+        "-XX:-UseDynamicNumberOfCompilerThreads",
+        "-cp",
+        System.getProperty("java.class.path")));
+    command.addAll(List.of(flags.split("\\s+")));
+    command.add(main.getName());
+    command.addAll(List.of(arguments));
+    return command;
+  }
+
+  private static List<String> nice(List<String> command) {
+    return Stream.concat(Stream.of("nice", "-n", FleetSettings.text("NICE", "5")), command.stream())
+        .toList();
+  }
+
+  /** Runs a program to its end, and returns its output. */
+  static String output(List<String> command) throws IOException {
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String text = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    if (process.onExit().join().exitValue() != 0) {
+      throw new IOException(command + " failed: " + text);
+    }
+    return text;
+  }
+
+  FleetProcess startAgent(String name, String heap) throws IOException {
+    return start(
+        name,
+        nice(
+            settings.isNats()
+                ? List.of(settings.tools() + "/clients")
+                : java(QUICK_JIT + " -Xmx" + heap, FleetAgent.class)));
+  }
+
+  FleetProcess startAgentAsHub(String name) throws IOException {
+    return start(name, java(HUB_FLAGS, FleetAgent.class));
+  }
+
+  void writeHistory(String name) throws IOException {
+    System.err.print(output(nice(java(
+        QUICK_JIT + " -Xmx1g",
+        HistoryWriter.class,
+        JsonObject.of("gossip", storage(name, false)).encode(),
+        settings.mode(),
+        String.valueOf(settings.size())))));
+  }
+
+  /** As in {@code deploy/hub/hub.json}. The keys have their old names, which every release takes. */
+  JsonObject storage(String name, boolean expires) {
+    JsonObject prices = JsonObject.of("topic", "prices", "keep", "256MiB");
+    if (expires && settings.mode().equals("age")) {
+      prices.put("keepFor", "1m");
+    }
+    JsonObject orders =
+        JsonObject.of("topic", "orders*", "keep", "6GiB", "keepFor", expires ? "1m" : "90d");
+    return JsonObject.of("folder", name + "/messages", "keep", "8GiB")
+        .put("retention", JsonArray.of(prices, orders))
+        .put(
+            "latest",
+            JsonArray.of(JsonObject.of("topic", "prices", "key", "sku", "removed", "deleted")));
+  }
+
+  private static JsonObject node(String name, String invitation) throws IOException {
+    Files.createDirectories(Path.of(name));
+    return JsonObject.of("key", name + "/key")
+        .put(
+            "network",
+            invitation.isEmpty() ? new JsonObject() : JsonObject.of("invitation", invitation))
+        .put(
+            "server",
+            FleetSettings.isSet("BUSY")
+                ? JsonObject.of("handshake", "30s", "prepare", "20s", "dial", "20s")
+                : new JsonObject());
+  }
+
+  FleetProcess startHub(int index, String invitation, boolean expires)
+      throws IOException, InterruptedException {
+    String name = index == 0 ? "hub" : "hub" + (index + 1);
+    if (settings.isNats()) {
+      Files.writeString(Path.of("nats.conf"), """
+          listen: "127.0.0.1:4130"
+          prof_port: 6060
+          jetstream { store_dir: "hub", sync_interval: "always" }
+          tls { cert_file: "cert.pem", key_file: "key.pem", timeout: 20 }
+          """);
+      return listening(
+          start(
+              name,
+              List.of(
+                  FleetSettings.text("NATS_SERVER", settings.tools() + "/nats-server"),
+                  "-c",
+                  "nats.conf")),
+          PORT);
+    }
+    int edges = Set.of("size", "evicted").contains(settings.mode()) ? settings.size() : 0;
+    JsonObject keys = node(name, invitation)
+        .put("node", "hub")
+        .put("listen", JsonObject.of("host", "0.0.0.0", "port", PORT + index))
+        .put(
+            "peers",
+            JsonObject.of("inbound", Math.max(1_000, edges + 10), "book", name + "/book.json"))
+        .put(
+            "admin",
+            JsonObject.of(
+                "enabled", true, "port", ADMIN_PORT + index, "tokenFile", name + "/admin.token"))
+        .put("gossip", storage(name, expires));
+    keys.getJsonObject("server").put("attempts", 100);
+    Path file = Files.writeString(Path.of(name, "hub.json"), keys.encode());
+    return listening(
+        start(
+            name,
+            java(
+                HUB_FLAGS,
+                CommandServer.class,
+                "-conf=" + file,
+                "--startup-timeout-seconds=" + START_SECONDS)),
+        PORT + index,
+        ADMIN_PORT + index);
+  }
+
+  private static FleetProcess listening(FleetProcess hub, int... ports)
+      throws IOException, InterruptedException {
+    FleetCondition.until(
+        () -> {
+          if (!hub.isAlive()) {
+            throw hub.ended();
+          }
+          String sockets = output(List.of("ss", "-Hltn"));
+          return IntStream.of(ports).allMatch(port -> sockets.contains(":" + port + " "));
+        },
+        START_SECONDS,
+        200);
+    return hub;
+  }
+
+  /** The configuration of a node that can't be dialled. */
+  static JsonObject behindNat(
+      String name,
+      String host,
+      String invitation,
+      int dialled,
+      List<String> bootstrap,
+      JsonObject gossip)
+      throws IOException {
+    return node(name, invitation)
+        .put("listen", JsonObject.of("host", host))
+        .put("gossip", gossip.put("folder", name + "/messages"))
+        .put("peers", JsonObject.of("inbound", 0, "dialled", dialled, "bootstrap", bootstrap));
+  }
+
+  static String edgeHost(int number) {
+    return "127." + (1 + number % 250) + "." + number / 250 + ".1";
+  }
+
+  static void startEdge(FleetProcess edges, int number, String invitation) throws IOException {
+    edges.ask(
+        "edge",
+        number,
+        behindNat(
+            "edge" + number,
+            edgeHost(number),
+            invitation,
+            FleetSettings.number("DIALLED", FleetSettings.HUBS),
+            ADDRESSES,
+            JsonObject.of("carry", "wanted", "journal", "1MiB")));
+  }
+
+  /** A page of the first hub's admin port. */
+  static String admin(String path) throws IOException {
+    return get(ADMIN_PORT, path, Files.readString(Path.of("hub/admin.token")).strip());
+  }
+
+  static String get(int port, String path, String token) throws IOException {
+    URLConnection connection =
+        URI.create("http://127.0.0.1:" + port + path).toURL().openConnection();
+    connection.setRequestProperty("Authorization", "Bearer " + token);
+    connection.setRequestProperty("Connection", "close");
+    connection.setReadTimeout(30_000);
+    try (InputStream in = connection.getInputStream()) {
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
+    }
+  }
+}
