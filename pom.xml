@@ -55,7 +55,7 @@
     <!-- Tests provoke errors, which would bury the result. Their logs are in target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Tests with these tags have profiles of their own. -->
-    <test.profileGroups>attack | cluster | process | storm | browser | prometheus</test.profileGroups>
+    <test.profileGroups>attack | cluster | process | storm | browser | prometheus | squid</test.profileGroups>
     <test.excludedGroups>slow | ${test.profileGroups}</test.excludedGroups>
     <!-- What needs a library that its profile alone brings. -->
     <test.uncompiled>io/fencewire/browser/**</test.uncompiled>

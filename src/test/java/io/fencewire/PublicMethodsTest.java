@@ -33,6 +33,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.ProxyOptions;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
 import java.lang.reflect.InvocationTargetException;
@@ -95,6 +96,7 @@ class PublicMethodsTest {
             new PeerRequestOptions(),
             new Asking(),
             new OwnerOptions(),
+            new ProxyOptions(),
             network.membership(),
             network.presence(),
             network.presence().get(peer.identity()),

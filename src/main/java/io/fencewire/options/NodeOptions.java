@@ -272,6 +272,7 @@ public record NodeOptions(
             all.get(OptionKeys.SERVER_ATTEMPTS_WINDOW)))
         .withCircuits(all.get(OptionKeys.RELAY_MAX_CIRCUITS))
         .withLoops(all.get(OptionKeys.SERVER_LOOPS))
+        .withProxy(ProxyKeys.settings(all))
         .withFlights(FlightKeys.options(all));
     return NetworkKeys.in(all, server);
   }

@@ -317,8 +317,11 @@ public final class NodeSettings {
         .orElseThrow(() -> wrong(variable, text, "there is no key of this name"));
     // An invitation is ASCII: what was lost around it, such as curly quotes, does not count.
     if (InvisibleCharacters.areLost(text) && !isInvitation(key)) {
-      throw new IllegalArgumentException(
-          variable + " = " + InvitationMasker.mask(text) + " " + InvisibleCharacters.LOST);
+      throw new IllegalArgumentException(variable + " = "
+          + (ProxyKeys.maySpillPassword(variable, text)
+              ? InvitationMasker.MASK
+              : InvitationMasker.mask(text))
+          + " " + InvisibleCharacters.LOST);
     }
     if (isInvitation(key) && text.isBlank()) {
       throw wrong(variable, text, "set it to an invitation; for an open network, unset it");
@@ -366,7 +369,8 @@ public final class NodeSettings {
   }
 
   private Object shown(OptionKey<?> key, Names names) {
-    return isInvitation(key) && !get(NetworkKeys.INVITATION).isEmpty()
+    return (isInvitation(key) || key.name().equals(ProxyKeys.PASSWORD.name()))
+            && !"".equals(get(key))
         ? InvitationMasker.MASK
         : written(key, names);
   }
@@ -423,7 +427,9 @@ public final class NodeSettings {
   private static IllegalArgumentException wrong(String name, @Nullable Object value, String right) {
     String given = value == null ? "" : String.valueOf(value);
     boolean isSecret = !given.isEmpty()
-        && (name.toLowerCase(Locale.ROOT).contains("invit") || Invitation.mayBeIn(given));
+        && (name.toLowerCase(Locale.ROOT).contains("invit")
+            || Invitation.mayBeIn(given)
+            || ProxyKeys.maySpillPassword(name, given));
     String text = isSecret ? InvitationMasker.MASK : given;
     String hint = InvisibleCharacters.hint(name);
     return new IllegalArgumentException(InvitationMasker.mask(InvisibleCharacters.shown(name))

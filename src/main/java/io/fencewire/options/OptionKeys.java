@@ -303,7 +303,13 @@ final class OptionKeys {
 
   /** All of them, in the order in which they are printed. */
   static List<OptionKey<?>> all() {
-    return Stream.of(KEYS, StorageKeys.all(), NetworkKeys.all(), FlightKeys.all(), AdminKeys.all())
+    return Stream.of(
+            KEYS,
+            StorageKeys.all(),
+            NetworkKeys.all(),
+            ProxyKeys.all(),
+            FlightKeys.all(),
+            AdminKeys.all())
         .<OptionKey<?>>flatMap(List::stream)
         .toList();
   }

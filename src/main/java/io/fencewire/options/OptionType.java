@@ -65,6 +65,16 @@ record OptionType<T>(
     return asGiven(form, text -> require(right.matcher(text).matches(), text));
   }
 
+  /** A string that this parser accepts, or an empty one. The parser's message is shown. */
+  static OptionType<String> checked(String form, Function<String, ?> parser) {
+    return asGiven(form, text -> {
+      if (!text.isEmpty()) {
+        item(parser, text);
+      }
+      return text.strip();
+    });
+  }
+
   /** An invitation, or an empty string for none. */
   static OptionType<String> invitation() {
     return asGiven("an invitation, as 'member invite' prints it", text -> {

@@ -25,6 +25,8 @@ public record ListenAddress(String ip, int port) implements DialTarget {
   private static final String IPV6_LETTERS = "0123456789abcdefABCDEF:.";
   private static final Pattern ZONE = Pattern.compile("%[A-Za-z0-9._:@-]{1,64}");
   private static final Pattern RELAY = Pattern.compile("%[0-9a-f]{64}");
+  private static final Pattern HOST = Pattern.compile("%[a-z0-9._-]{1,253}");
+  private static final byte PROXIED = (byte) 240;
   private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
   private static final int PORT_MAX = 65_535;
 
@@ -53,7 +55,27 @@ public record ListenAddress(String ip, int port) implements DialTarget {
   private static boolean mayFollow(String zone, InetAddress literal) {
     return literal instanceof Inet6Address
         ? literal.isLinkLocalAddress() && ZONE.matcher(zone).matches()
-        : literal.getAddress()[0] == 0 && RELAY.matcher(zone).matches();
+        : (literal.getAddress()[0] == 0 && RELAY.matcher(zone).matches())
+            || (literal.getAddress()[0] == PROXIED && HOST.matcher(zone).matches());
+  }
+
+  /**
+   * Creates the placeholder address of a host name that only a proxy resolves. Its IP address is in
+   * the reserved 240.0.0.0/8, and its zone is the name.
+   */
+  public static ListenAddress proxied(HostAddress host) {
+    if (host == null) {
+      throw new IllegalArgumentException("host must not be null");
+    }
+    int hash = host.name().hashCode();
+    String ip =
+        of(new byte[] {PROXIED, (byte) hash, (byte) (hash >> 8), (byte) (hash >> 16)}, 0).ip;
+    return new ListenAddress(ip + "%" + host.name(), host.port());
+  }
+
+  /** The host name of such a placeholder; null for any other address. */
+  public @Nullable String proxiedHost() {
+    return ip.startsWith("240.") && ip.indexOf('%') > 0 ? zone() : null;
   }
 
   /**
@@ -241,12 +263,14 @@ public record ListenAddress(String ip, int port) implements DialTarget {
     }
   }
 
-  /** The format of {@link #parse}. A relayed peer prints as {@code through 3b6a27bc}. */
+  /** The format of {@link #parse}. A relayed peer prints as {@code through 3b6a27bc}, a proxied one by name. */
   @Override
   public String toString() {
     PeerId relay = relay();
     if (relay != null) {
       return "through " + relay.brief();
+    } else if (proxiedHost() != null) {
+      return proxiedHost() + ":" + port;
     }
     return ip.indexOf(':') >= 0 ? "[" + ip + "]:" + port : ip + ":" + port;
   }

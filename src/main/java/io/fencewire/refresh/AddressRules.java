@@ -30,11 +30,11 @@ final class AddressRules {
         : null;
   }
 
-  /** Whether a node can listen there: not at port 0, nor at a multicast address. */
+  /** Whether a node can listen there: not at port 0, a multicast address or a placeholder. */
   static boolean isDialable(DialTarget target) {
     return target.port() != 0
         && !(target instanceof ListenAddress address
-            && AddressKind.of(address) == AddressKind.NOWHERE);
+            && (AddressKind.of(address) == AddressKind.NOWHERE || address.proxiedHost() != null));
   }
 
   /** Whether it may be dialled, and is not our own. */

@@ -237,7 +237,7 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
     }
     server = made;
     bus.serve(made);
-    resolver = new HostResolver(vertx, lookup);
+    resolver = new HostResolver(vertx, lookup, network.proxy());
     DialHandler dialing =
         new DialHandler(made, bus, resolver, context, nanoTime, address, new AtomicInteger());
     commands = new CommandHandler(made, bus, dialing, network, nanoTime);

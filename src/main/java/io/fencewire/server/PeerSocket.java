@@ -81,13 +81,13 @@ final class PeerSocket implements SocketPort {
     return gate != null && gate.isWaiting();
   }
 
-  /** Opens the socket by a dial. */
-  void dial(Supplier<Future<NetSocket>> dial) {
+  /** Opens the socket by a dial. TLS sends the server name, if there is one. */
+  void dial(@Nullable String serverName, Supplier<Future<NetSocket>> dial) {
     if (tlsFactory == null) {
       context.runOnContext(owned -> dial(dial, null)); // it may fail at once
     } else {
       tlsFactory
-          .initiator()
+          .initiator(serverName)
           .onSuccess(engine -> dial(dial, engine))
           .onFailure(problem ->
               context.runOnContext(later -> dialled(Future.failedFuture(problem), null)));

@@ -1,8 +1,10 @@
 package io.fencewire.server;
 
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.server.net.ProxyRules;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import org.jspecify.annotations.Nullable;
 
 /** Accepts and dials the sockets of a server. */
 interface SocketProvider {
@@ -15,6 +17,11 @@ interface SocketProvider {
 
   /** Starts to open a socket; the events report the result. */
   SocketPort dial(ListenAddress address);
+
+  /** The proxy of its dials, or null. */
+  default @Nullable ProxyRules proxy() {
+    return null;
+  }
 
   /** Stops accepting and dialling. */
   Future<?> close();

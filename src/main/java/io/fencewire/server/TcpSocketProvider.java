@@ -4,6 +4,7 @@ import io.fencewire.bus.TimerSet;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.server.net.PortListener;
+import io.fencewire.server.net.ProxyRules;
 import io.fencewire.server.net.SocketDialer;
 import io.fencewire.server.net.TlsLayer;
 import io.vertx.core.Context;
@@ -37,6 +38,7 @@ final class TcpSocketProvider implements SocketProvider {
   private final @Nullable PortListener listener;
   private final ServerOptions options;
   private final SigningIdentity identity;
+  private final @Nullable ProxyRules proxy;
   private TlsLayer.@Nullable Factory tls;
 
   // set by listen(), before there is a socket
@@ -61,6 +63,15 @@ final class TcpSocketProvider implements SocketProvider {
     this.listener = listener;
     this.options = options;
     this.identity = identity;
+    ProxySettings given = options.run().proxy();
+    this.proxy = given == null
+        ? null
+        : new ProxyRules(given.url(), given.username(), given.password(), given.bypass());
+  }
+
+  @Override
+  public @Nullable ProxyRules proxy() {
+    return proxy;
   }
 
   @Override
@@ -98,7 +109,13 @@ final class TcpSocketProvider implements SocketProvider {
   public SocketPort dial(ListenAddress address) {
     PeerSocket dialled = new PeerSocket(events, timers, context, tls, open::remove);
     boolean here = addresses.contains(address.withoutZone().ip());
-    dialled.dial(() -> dialer.dial(address, here).onSuccess(socket -> open.add(dialled)));
+
+    dialled.dial(
+        address.proxiedHost(),
+        () -> (proxy != null && proxy.covers(address)
+                ? dialer.dial(address, proxy)
+                : dialer.dial(address, here))
+            .onSuccess(socket -> open.add(dialled)));
     return dialled;
   }
 

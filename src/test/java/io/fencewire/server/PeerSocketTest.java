@@ -50,7 +50,7 @@ class PeerSocketTest {
           for (int i = 0; i < HandshakeWorkers.THREADS; i++) {
             tlsFactory.workers().call(() -> closed.await(10, TimeUnit.SECONDS));
           }
-          socket.dial(this::dial);
+          socket.dial(null, this::dial);
           socket.close();
           closed.countDown();
           return allDone(tlsFactory.workers());
@@ -73,7 +73,7 @@ class PeerSocketTest {
         });
     vertx.runOnContext(turn -> {
       PeerSocket socket = socket(vertx, events);
-      socket.dial(this::dial);
+      socket.dial(null, this::dial);
       socket.ownedBy(connection(socket));
     });
   }

@@ -11,10 +11,13 @@ import java.security.cert.X509Certificate;
 import java.security.spec.EdECPrivateKeySpec;
 import java.security.spec.NamedParameterSpec;
 import java.time.InstantSource;
+import java.util.List;
 import javax.net.ssl.KeyManager;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
+import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
 import javax.net.ssl.TrustManager;
@@ -56,9 +59,19 @@ public final class TlsIdentity {
    * half a millisecond and more, which an event loop does not have.
    */
   public SSLEngine initiator() throws SSLException {
+    return initiator(null);
+  }
+
+  /** The same with a server name. SNI allows no underscore, so such a name is not sent. */
+  public SSLEngine initiator(@Nullable String serverName) throws SSLException {
     SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(true);
     engine.setEnabledProtocols(PROTOCOLS);
+    if (serverName != null && !serverName.contains("_")) {
+      SSLParameters parameters = engine.getSSLParameters();
+      parameters.setServerNames(List.of(new SNIHostName(serverName.replaceFirst("\\.$", ""))));
+      engine.setSSLParameters(parameters);
+    }
     engine.beginHandshake();
     return engine;
   }

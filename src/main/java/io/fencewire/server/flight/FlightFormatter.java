@@ -80,7 +80,11 @@ public final class FlightFormatter {
       PeerId relay = began.remote().relay();
       json.put("what", "began").put("direction", EnumNames.of(began.direction()));
       return relay == null
-          ? json.put("address", began.remote().toString())
+          ? json.put(
+              "address",
+              began.remote().proxiedHost() == null
+                  ? began.remote().toString()
+                  : began.remote().ip() + ":" + began.remote().port())
           : json.put("address", new ListenAddress("0.0.0.0", began.remote().port()).toString())
               .put("through", relay.toString());
     }

@@ -9,6 +9,7 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Resolves host names with the resolver of the JVM and the operating system. A lookup may be slow,
@@ -24,9 +25,11 @@ public final class HostResolver {
 
   private final WorkerExecutor workers;
   private final Lookup lookup;
+  private final @Nullable ProxyRules proxy;
   private int pending;
 
-  public HostResolver(Vertx vertx, Lookup lookup) {
+  public HostResolver(Vertx vertx, Lookup lookup, @Nullable ProxyRules proxy) {
+    this.proxy = proxy;
     this.workers = vertx.createSharedWorkerExecutor(POOL, THREADS);
     this.lookup = lookup;
   }
@@ -43,8 +46,16 @@ public final class HostResolver {
 
   /** All addresses that a host name has now, IPv4 and IPv6, in the order of the system. */
   public Future<List<ListenAddress>> resolve(HostAddress host) {
+    if (proxy != null && proxy.covers(host)) {
+      return Future.succeededFuture(List.of(ListenAddress.proxied(host)));
+    }
     pending++;
-    return workers.executeBlocking(() -> addresses(host), false).onComplete(done -> pending--);
+    return workers.executeBlocking(() -> addresses(host), false).andThen(done -> {
+      pending--;
+      if (proxy != null && done.succeeded()) {
+        proxy.exempt(done.result());
+      }
+    });
   }
 
   /** Closes the worker pool. */

@@ -4,10 +4,12 @@ import io.fencewire.peer.AddressKind;
 import io.fencewire.peer.ListenAddress;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.net.ConnectOptions;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.SocketAddress;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -17,6 +19,7 @@ import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** Opens sockets to listener addresses. */
@@ -56,6 +59,19 @@ public final class SocketDialer {
         .recover(problem -> isOfOurEnd(problem)
             ? dial(client, address) // the node there may look for us in vain
             : Future.failedFuture(problem));
+  }
+
+  /** Opens a tunnel. A failure has the proxy's answer, such as its HTTP status. */
+  public Future<NetSocket> dial(ListenAddress address, ProxyRules proxy) {
+    String host =
+        Objects.requireNonNullElse(address.proxiedHost(), address.withoutZone().ip());
+    return client
+        .connect(new ConnectOptions()
+            .setHost(host)
+            .setPort(address.port())
+            .setProxyOptions(proxy.options()))
+        .recover(problem -> Future.failedFuture(new IOException(
+            "the proxy " + proxy + " opened no tunnel: " + problem.getMessage(), problem)));
   }
 
   /** Whether our own address is the problem: it is gone, leads nowhere, or has no port left. */

@@ -166,7 +166,12 @@ public final class TlsLayer {
 
     /** A client engine, created off the event loop. */
     public Future<SSLEngine> initiator() {
-      return workers.call(identity::initiator);
+      return initiator(null);
+    }
+
+    /** The same with a server name (SNI), by which a proxy may filter or route. */
+    public Future<SSLEngine> initiator(@Nullable String serverName) {
+      return workers.call(() -> identity.initiator(serverName));
     }
 
     /** A server engine. */

@@ -1,0 +1,111 @@
+package io.fencewire.server.net;
+
+import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.AddressKind;
+import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.HostAddress;
+import io.fencewire.peer.ListenAddress;
+import io.netty.handler.ipfilter.IpFilterRuleType;
+import io.netty.handler.ipfilter.IpSubnetFilterRule;
+import io.vertx.core.net.ProxyOptions;
+import io.vertx.core.net.ProxyType;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URL;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Predicate;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A proxy for dials, and the targets that are dialled without it. Confined to one server. */
+public final class ProxyRules {
+  /** The bypass entry for loopback, private and link-local IP addresses. */
+  public static final String LOCAL = "local";
+
+  private static final Set<AddressKind> LOCAL_KINDS =
+      EnumSet.of(AddressKind.LOOPBACK, AddressKind.PRIVATE, AddressKind.LINK_LOCAL);
+  private static final int RESOLVED_MAX = 4_096;
+  private static final Pattern URL = Pattern.compile("(?:(\\w+)://)?([^/]+)/?");
+
+  private final String url;
+  private final ProxyOptions options;
+  private final List<Predicate<DialTarget>> bypass;
+
+  private final Map<DialTarget, Boolean> resolved = new BoundedMap<>(RESOLVED_MAX, true);
+
+  /** Without credentials, the user name is empty. */
+  public ProxyRules(String url, String username, String password, List<String> bypass) {
+    this.url = url;
+    this.options = parseUrl(url);
+    this.bypass = bypass.stream().map(ProxyRules::parseBypass).toList();
+    if (!username.isEmpty()) {
+      options.setUsername(username).setPassword(password);
+    }
+  }
+
+  /** Parses a URL such as {@code socks5://host:1080}. Without a scheme it means HTTP. */
+  public static ProxyOptions parseUrl(String url) {
+    Matcher parts = URL.matcher(url.strip());
+    if (url.contains("@")) {
+      throw new IllegalArgumentException("credentials belong in proxy.username and proxy.password");
+    } else if (!parts.matches()) {
+      throw new IllegalArgumentException("it needs a host and a port, and has no path");
+    }
+    ProxyType type =
+        switch (Objects.requireNonNullElse(parts.group(1), "http").toLowerCase(Locale.ROOT)) {
+          case "http" -> ProxyType.HTTP;
+          case "socks", "socks5", "socks5h" -> ProxyType.SOCKS5;
+          case "socks4", "socks4a" -> ProxyType.SOCKS4;
+          default -> throw new IllegalArgumentException("the scheme is http, socks5 or socks4");
+        };
+    DialTarget proxy = DialTarget.parse(parts.group(2));
+    return new ProxyOptions()
+        .setType(type)
+        .setPort(proxy.port())
+        .setHost(proxy instanceof HostAddress host ? host.name() : ((ListenAddress) proxy).ip());
+  }
+
+  /** Parses {@link #LOCAL}, an IP address, a CIDR block, or a name that also covers its subdomains. */
+  public static Predicate<DialTarget> parseBypass(String entry) {
+    if (entry.equalsIgnoreCase(LOCAL)) {
+      return target ->
+          target instanceof ListenAddress address && LOCAL_KINDS.contains(AddressKind.of(address));
+    }
+    String[] parts = entry.split("/", 2);
+    if (DialTarget.LITERAL.matcher(parts[0]).matches()) {
+      InetAddress ip = ListenAddress.parse(parts[0] + ":0").inetAddress();
+      int bits =
+          parts.length == 2 ? Integer.parseInt(parts[1]) : Byte.SIZE * ip.getAddress().length;
+      IpSubnetFilterRule block = new IpSubnetFilterRule(ip, bits, IpFilterRuleType.ACCEPT);
+      return target -> target instanceof ListenAddress address
+          && block.matches(new InetSocketAddress(address.inetAddress(), 0));
+    }
+    String suffix = "." + new HostAddress(entry.replaceFirst("^\\*?\\.", ""), 1).name();
+    return target -> target instanceof HostAddress host && ("." + host.name()).endsWith(suffix);
+  }
+
+  /** Whether this target is dialled through the proxy. */
+  public boolean covers(DialTarget target) {
+    return !resolved.containsKey(target) && bypass.stream().noneMatch(rule -> rule.test(target));
+  }
+
+  /** The addresses of a name that bypasses the proxy do so too. */
+  void exempt(List<ListenAddress> addresses) {
+    addresses.forEach(address -> resolved.put(address, true));
+  }
+
+  ProxyOptions options() {
+    return new ProxyOptions(options);
+  }
+
+  /** The URL, which has no credentials. */
+  @Override
+  public String toString() {
+    return url;
+  }
+}
