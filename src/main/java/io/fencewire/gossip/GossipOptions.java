@@ -29,7 +29,9 @@ public record GossipOptions(
   public enum Carry {
     ALL,
     /** Only those that it uses. It is an edge node. */
-    WANTED
+    WANTED,
+    /** Also those of its devices. It is a site's gateway. */
+    SITE
   }
 
   /** The default of {@code journalBytes}. */

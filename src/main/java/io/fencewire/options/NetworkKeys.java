@@ -139,6 +139,7 @@ final class NetworkKeys {
       return server.withProfile(
           OptionKeys.isEdge(all) ? network.asEdge() : network, NodeType.CLIENT);
     }
+    mustBeLeftOut(all, OptionKeys.GOSSIP_GATEWAY, false, "an Aleo network has no edge nodes");
     mustBeLeftOut(
         all, OptionKeys.GOSSIP_EDGE, Carry.ALL, "the nodes of an Aleo network send every topic");
     mustSuit(all, server, chosen);

@@ -161,7 +161,8 @@ public record NodeOptions(
             all.get(OptionKeys.RELAY_RATE_LIMIT),
             all.get(OptionKeys.DISCOVERY_ADVERTISE),
             all.get(OptionKeys.RELAY_MAX_CIRCUITS),
-            all.get(OptionKeys.RELAY_MAX_CIRCUITS_PER_PEER)),
+            all.get(OptionKeys.RELAY_MAX_CIRCUITS_PER_PEER),
+            all.get(OptionKeys.GOSSIP_GATEWAY)),
         journal(all),
         all.get(OptionKeys.WORK_DRAIN),
         NetworkKeys.member(all),
@@ -313,10 +314,30 @@ public record NodeOptions(
         server.profile().protocol() == ProtocolFamily.ALEO ? ItemFormat.ALEO : ItemFormat.PRIVATE,
         server.profile().genesis().slice(0, 32), // what comes behind it may differ
         all.get(OptionKeys.GOSSIP_LINGER),
-        all.get(OptionKeys.GOSSIP_EDGE),
+        carry(all),
         all.get(OptionKeys.GOSSIP_VALIDATION_RETRY),
         all.get(OptionKeys.GOSSIP_DEDUPLICATE)
             || server.profile().protocol() == ProtocolFamily.ALEO);
+  }
+
+  private static GossipOptions.Carry carry(NodeSettings all) {
+    if (!all.get(OptionKeys.GOSSIP_GATEWAY)) {
+      return all.get(OptionKeys.GOSSIP_EDGE);
+    }
+    if (!OptionKeys.isEdge(all)) {
+      throw all.wrong(OptionKeys.GOSSIP_EDGE, false, "a gateway is an edge node; leave it out");
+    }
+    int slots = all.get(OptionKeys.PEERS_INBOUND);
+    if (slots < 1 || slots > ReachOptions.DEVICES_MAX) {
+      throw all.wrong(
+          OptionKeys.PEERS_INBOUND,
+          slots,
+          "a gateway needs a slot for each device, and can have " + ReachOptions.DEVICES_MAX);
+    }
+    if (all.get(OptionKeys.RELAY_RATE_LIMIT) == 0) {
+      throw all.wrong(OptionKeys.RELAY_RATE_LIMIT, 0, "a gateway must relay for its devices");
+    }
+    return GossipOptions.Carry.SITE;
   }
 
   private static RefreshOptions refresh(NodeSettings all, ServerOptions server) {

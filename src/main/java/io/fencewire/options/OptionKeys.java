@@ -156,12 +156,17 @@ final class OptionKeys {
       GossipOptions.LINGER,
       "how long a closing node waits until a peer has received its messages");
 
-  static final OptionKey<Carry> GOSSIP_EDGE = key(
+  static final OptionKey<Boolean> GOSSIP_GATEWAY = key(
+      "gossip.gateway",
+      flag(),
+      false,
+      "whether this is a site's gateway: an edge node that forwards for the edge nodes that dial it");
+  static final OptionKey<Carry> GOSSIP_EDGE = add(new OptionKey<>(
       "gossip.edge",
       flag(Carry.WANTED, Carry.ALL),
-      Carry.ALL,
-      "whether this is an edge node, which receives only the topics that it uses");
-
+      all -> all.get(GOSSIP_GATEWAY) ? Carry.WANTED : Carry.ALL,
+      "false; true on a gateway",
+      "whether this is an edge node, which receives only the topics that it uses"));
   static final OptionKey<String> STORAGE_DIRECTORY = add(new OptionKey<>(
       "storage.directory",
       fileOrNone(),

@@ -25,6 +25,8 @@ public enum Right {
           "come",
           "topology",
           "lookups",
+          "devices",
+          "hubs",
           "kept.sync",
           "kept.replica",
           "kept.members")

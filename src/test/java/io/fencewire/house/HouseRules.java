@@ -235,7 +235,7 @@ final class HouseRules {
           "DiscoveryAdapter PendingPeersClient ReplyWatchdog SyncClient SyncServer"),
       room(
           "service.reach",
-          "NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),
+          "CircuitRouter GatewayAnnouncer NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),
       room(
           "monitor", "CoalescingQuery HealthProbe MeterSet MetricHelp MetricsCollector PartClient"),
       room(

@@ -26,6 +26,25 @@ public record TopicFilter(List<String> topics, List<String> prefixes) implements
   /** Every topic. */
   public static final TopicFilter ALL = new TopicFilter(List.of(), List.of(""));
 
+  // A gateway marks its filters with internal topics, which all releases accept.
+  private static final String GATEWAY = TopicMessage.OF_NODES + "gateway";
+  private static final String UPLINK = TopicMessage.OF_NODES + "uplink";
+
+  /** What a gateway tells its devices: it takes every topic. */
+  public static TopicFilter ofGateway(boolean hasHub) {
+    return new TopicFilter(hasHub ? List.of(GATEWAY, UPLINK) : List.of(GATEWAY), ALL.prefixes);
+  }
+
+  /** Whether the sender is the recipient's gateway. */
+  public boolean isOfGateway() {
+    return Collections.binarySearch(topics, GATEWAY) >= 0;
+  }
+
+  /** Whether the sender is a gateway with a responsive hub. */
+  public boolean hasUplink() {
+    return Collections.binarySearch(topics, UPLINK) >= 0;
+  }
+
   /** Sorts both lists, and checks the limits. */
   public TopicFilter {
     topics = topics.stream().sorted().distinct().toList();

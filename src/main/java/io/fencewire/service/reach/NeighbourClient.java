@@ -5,6 +5,7 @@ import io.fencewire.api.PeerStatus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.UnresponsivePeers;
 import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.Direction;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
@@ -15,9 +16,12 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the directly connected peers that support reach requests, and sends them requests. */
@@ -175,7 +179,7 @@ final class NeighbourClient {
         .map(all -> all.stream().anyMatch(one -> isNeighbour(one) && isResponsive(one)));
   }
 
-  /** The responsive neighbours, shuffled. Without any, all: a query must fail, and not find nothing. */
+  /** The responsive neighbours, shuffled, the outbound ones first. Without any, all: a query must fail, and not find nothing. */
   Future<List<PeerId>> all() {
     return peers().map(all -> {
       boolean anyResponds = all.stream().anyMatch(one -> isNeighbour(one) && isResponsive(one));
@@ -186,6 +190,12 @@ final class NeighbourClient {
           .distinct()
           .toList());
       Collections.shuffle(some, new Random(environment.random().nextLong()));
+      Set<PeerId> dialled = all.stream()
+          .map(PeerStatus::connection)
+          .filter(one -> one.direction() == Direction.OUTBOUND)
+          .map(PeerConnection::peer)
+          .collect(Collectors.toSet());
+      some.sort(Comparator.comparing(peer -> !dialled.contains(peer)));
       return some;
     });
   }

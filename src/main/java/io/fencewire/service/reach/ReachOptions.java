@@ -10,14 +10,19 @@ import io.fencewire.protocol.wire.StreamWindow;
  * @param card what this node's peer record contains
  * @param circuits the limit of relayed circuits; 0 for the default
  * @param circuitsPerPeer the limit of those that one peer has opened; 0 for the default
+ * @param isGateway whether the node routes the circuits of a site's devices
  */
-public record ReachOptions(Ask ask, long passBytes, Tells card, int circuits, int circuitsPerPeer) {
+public record ReachOptions(
+    Ask ask, long passBytes, Tells card, int circuits, int circuitsPerPeer, boolean isGateway) {
+  /** The limit of a gateway's devices. */
+  public static final int DEVICES_MAX = 1_024;
+
   /** What a circuit buffers at most, with the first window of each direction. */
   private static final int CIRCUIT_BYTES = 2 * StreamWindow.SIZE;
 
   /** With the default limits. */
   public ReachOptions(Ask ask, long passBytes, Tells card) {
-    this(ask, passBytes, card, 0, 0);
+    this(ask, passBytes, card, 0, 0, false);
   }
 
   /** Members are no strangers, so the defaults follow the inbound slots, as far as the heap allows. */
@@ -27,7 +32,12 @@ public record ReachOptions(Ask ask, long passBytes, Tells card, int circuits, in
         : (int) Math.max(
             RelayService.STREAMS_MAX, Math.min(2L * inboundMax, heapBytes / CIRCUIT_BYTES));
     return new ReachOptions(
-        ask, passBytes, card, total, circuitsPerPeer > 0 ? circuitsPerPeer : total - total / 4);
+        ask,
+        passBytes,
+        card,
+        total,
+        circuitsPerPeer > 0 ? circuitsPerPeer : total - total / 4,
+        isGateway);
   }
 
   /** The limit of relayed circuits. */

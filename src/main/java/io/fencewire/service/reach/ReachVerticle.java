@@ -91,6 +91,10 @@ public final class ReachVerticle extends VerticleBase {
   @SuppressWarnings("NullAway.Init")
   private NodeBus bus;
 
+  @SuppressWarnings("NullAway.Init")
+  private CircuitRouter router;
+
+  private final DeviceTable devices = new DeviceTable();
   private final Budget warnings = new Budget(1, 1);
   private final Budget fullWarnings = new Budget(1, 1);
   private long queriesRefused;
@@ -134,8 +138,10 @@ public final class ReachVerticle extends VerticleBase {
     if (!vertx.isClustered()) {
       neighbours.enableIndex();
     }
-    routes =
-        new RouteFinder(context, network, neighbours, self, options.ask(), onDemand, this::publish);
+    routes = new RouteFinder(
+        context, network, neighbours, self, options.ask(), onDemand, devices, this::publish);
+    router =
+        new CircuitRouter(neighbours, devices, options.isGateway(), peer -> routes.reach(peer, 0));
     relay = new RelayService(
         vertx, options, new RelayPort(), RuntimeEnvironment.of(vertx).nanoTime());
     bus = new NodeBus(vertx, node);
@@ -166,10 +172,18 @@ public final class ReachVerticle extends VerticleBase {
       } else if (event instanceof PeerEvent.Disconnected ended) {
         neighbours.disconnected(ended.connection());
         lookups.disconnected(ended.connection());
+      
+        router.disconnected(ended.connection());
       }
     });
-    return Future.all(
-        Future.all(wanted.completion(), metrics.completion(), lookups.start()),
+    if (options.isGateway()) {
+      GatewayAnnouncer announcer = new GatewayAnnouncer(vertx, network, neighbours);
+      network.onEvent(event -> announcer.changed());
+      announcer.changed();
+    }
+    return Future.all(List.of(
+        wanted.completion(),
+        metrics.completion(), lookups.start(),
         bus.listen(
                 bus.addresses().responsiveness(),
                 Responsiveness.class,
@@ -177,7 +191,9 @@ public final class ReachVerticle extends VerticleBase {
             .completion(),
         network.handle(NeighbourClient.TOPIC, this::answer),
         network.onStream(PASS, relay::open),
-        network.onStream(COME, onDemand::accept));
+        network.onStream(COME, onDemand::accept),
+        network.handle(GatewayAnnouncer.DEVICES, router::devicesAnnounced),
+        network.handle(GatewayAnnouncer.HUBS, router::hubsAnnounced)));
   }
 
   @Override
@@ -193,7 +209,9 @@ public final class ReachVerticle extends VerticleBase {
               : routes.reach(reach.peer(), reach.millis() * 3 / 4))
           .onSuccess(reached -> NodeBus.answer(message, reached));
     } else if (message.body() instanceof BypassRelay bypass) {
-      routes.bypassRelay(bypass.peer());
+      if (!options.isGateway()) {
+        routes.bypassRelay(bypass.peer());
+      }
     } else if (message.body() instanceof AnnounceService announce) {
       if (options.ask() == ReachOptions.Ask.NETWORK) {
         offer(announce.service());
@@ -216,11 +234,11 @@ public final class ReachVerticle extends VerticleBase {
   private final class RelayPort implements RelayService.Port {
     @Override
     public Future<PeerStream> onward(PeerId caller, PeerId target) {
-      return neighbours
-          .mayRelayTo(target)
-          .compose(may -> may
+      return router
+          .nextHop(caller, target)
+          .compose(next -> next.equals(target)
               ? network.openStream(target, COME)
-              : Future.failedFuture("the relay target is not connected"));
+              : routes.openCircuit(next, target));
     }
 
     @Override
@@ -266,15 +284,19 @@ public final class ReachVerticle extends VerticleBase {
     }
     return switch (asked.kind()) {
       case WHERE ->
-        neighbours
-            .mayRelayTo(Objects.requireNonNull(asked.peer()))
+        router
+            .hasRoute(request.from(), Objects.requireNonNull(asked.peer()))
             .map(may -> yes(options.passBytes() > 0 && may));
       case ASK_NETWORK -> {
         PeerId peer = Objects.requireNonNull(asked.peer());
         yield askNetwork(request.from(), LookupMessage.key(peer), PeerRouteRecord.query(peer));
       }
       case WHO_IS -> whoIs(request.from(), Objects.requireNonNull(asked.peer()));
-      case WHERE_ARE_YOU -> neighbours.ownAddress().map(ReachRequestCodec::answer);
+      // A gateway would take the caller for a device.
+      case WHERE_ARE_YOU ->
+        options.isGateway()
+            ? Future.succeededFuture(Buffer.buffer())
+            : neighbours.ownAddress().map(ReachRequestCodec::answer);
       case RELEASE ->
         release(request.from(), Objects.requireNonNull(asked.peer())).map(ReachVerticle::yes);
       case DIAL_ME -> dialBack(request.from());
@@ -307,7 +329,7 @@ public final class ReachVerticle extends VerticleBase {
    * name the address, it could make this node dial a victim.
    */
   private Future<Buffer> dialBack(PeerId peer) {
-    if (dialBackLimit.isOver(now())) {
+    if (options.isGateway() || dialBackLimit.isOver(now())) {
       return Future.succeededFuture(yes(false));
     }
     dialBackLimit.take(1, now());
@@ -414,7 +436,7 @@ public final class ReachVerticle extends VerticleBase {
               NeighbourClient.isNeighbour(one) && one.connection().address().port() != 0)
           .filter(neighbours::isResponsive)
           .sorted(Comparator.comparing(one -> one.connection().direction() != Direction.OUTBOUND))
-          .map(one -> new PeerRoute(one.connection().peer(), one.connection().address()));
+          .flatMap(one -> router.routesThrough(one.connection()));
       return options.card() == Tells.ADDRESSES
           ? neighbours
               .ownAddress()

@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the {@link RouteLookup}s of this node, and opens the connections that they choose. */
@@ -41,6 +42,9 @@ final class RouteFinder {
 
   /** How long to wait for the connection that won a tie-break. */
   private static final long TIE_BREAK_MILLIS = 2_000;
+
+  /** The limit of neighbours that a lookup asks, if it can ask the network too. */
+  private static final int ASKED_MAX = 64;
 
   private static final long SLOT_POLL_MILLIS = 250;
 
@@ -60,6 +64,7 @@ final class RouteFinder {
   private final Ask ask;
   private final ReachVerticle.Guests onDemand;
   private final Consumer<byte[]> publish;
+  private final DeviceTable devices;
   private final PeerRouteCache records = new PeerRouteCache();
   private final Map<PeerId, RunningLookup> lookups = new HashMap<>();
   private final Map<PeerId, Integer> relayFailures = new BoundedMap<>(LOOKUPS_MAX);
@@ -75,7 +80,9 @@ final class RouteFinder {
       PeerId self,
       Ask ask,
       ReachVerticle.Guests onDemand,
+      DeviceTable devices,
       Consumer<byte[]> publish) {
+    this.devices = devices;
     this.context = context;
     this.network = network;
     this.neighbours = neighbours;
@@ -158,14 +165,26 @@ final class RouteFinder {
       }
       List<PeerId> publishers =
           ask != Ask.NETWORK ? List.of() : neighbours.isEmpty() ? List.of(self) : neighbours;
-      RouteLookup begun =
-          new RouteLookup(neighbours, publishers, RouteFinder.this::isUnreliable, this, now());
+      RouteLookup begun = new RouteLookup(
+          relays(neighbours), publishers, RouteFinder.this::isUnreliable, this, now());
       PeerRouteRecord known = records.of(peer, now());
       if (ask == Ask.NETWORK && known != null && !known.routes().isEmpty()) {
         begun.remember(known.routes().get(0));
       }
       lookup = begun;
       arm(begun);
+    }
+
+    /** A hub does not ask its whole fleet. */
+    private List<PeerId> relays(List<PeerId> all) {
+      List<PeerId> gateways = devices.gatewaysOf(peer);
+      return Stream.concat(gateways.stream(), all.stream())
+          .distinct()
+          .limit(
+              ask != Ask.NETWORK
+                  ? Long.MAX_VALUE
+                  : gateways.isEmpty() ? ASKED_MAX : gateways.size())
+          .toList();
     }
 
     private void dispatch(Consumer<RouteLookup> event) {
@@ -350,13 +369,18 @@ final class RouteFinder {
     return relayFailures.getOrDefault(neighbour, 0) >= RELAY_FAILURES_MAX;
   }
 
+  /** Opens a stream that a neighbour relays to a peer. */
+  Future<PeerStream> openCircuit(PeerId relay, PeerId peer) {
+    return network.openStream(relay, ReachVerticle.PASS).map(stream -> {
+      var unused = stream.write(Buffer.buffer(peer.toBytes())); // else reading fails, too
+      return stream;
+    });
+  }
+
   private Future<ConnectAnswer> connectThrough(PeerId relay, PeerId peer) {
-    return network
-        .openStream(relay, ReachVerticle.PASS)
-        .compose(stream -> {
-          var unused = stream.write(Buffer.buffer(peer.toBytes())); // else connect fails, too
-          return onDemand.connect(stream, peer).compose(answer -> orRelayFull(stream, answer));
-        })
+    return openCircuit(relay, peer)
+        .compose(
+            stream -> onDemand.connect(stream, peer).compose(answer -> orRelayFull(stream, answer)))
         .onSuccess(answer -> {
           if (answer.refusal() == null) {
             relayFailures.remove(relay);

@@ -1,0 +1,168 @@
+package io.fencewire.service.reach;
+
+import io.fencewire.api.PeerRequest;
+import io.fencewire.api.PeerStatus;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.Direction;
+import io.fencewire.peer.PeerConnection;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.WireException;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Chooses the next hop of a circuit: the target itself, its gateway, or a gateway's hub. A circuit goes
+ * up once at most, and then down, so it can't loop.
+ */
+final class CircuitRouter {
+  private static final String NO_ROUTE = "the relay target is not connected";
+
+  private final NeighbourClient neighbours;
+  private final DeviceTable devices;
+  private final boolean isGateway;
+  private final Function<PeerId, Future<?>> lookUp;
+  private final Map<PeerId, PeerRouteRecord> hubsOfGateways = new BoundedMap<>(8);
+
+  /** {@code lookUp} tries to connect this node to a peer. */
+  CircuitRouter(
+      NeighbourClient neighbours,
+      DeviceTable devices,
+      boolean isGateway,
+      Function<PeerId, Future<?>> lookUp) {
+    this.neighbours = neighbours;
+    this.devices = devices;
+    this.isGateway = isGateway;
+    this.lookUp = lookUp;
+  }
+
+  /** A gateway lists its devices. */
+  Future<Buffer> devicesAnnounced(PeerRequest request) {
+    Buffer body = request.body();
+    if (body.length() % PeerId.SIZE != 0
+        || body.length() > ReachOptions.DEVICES_MAX * PeerId.SIZE) {
+      return Future.failedFuture("expected at most " + ReachOptions.DEVICES_MAX + " identities");
+    }
+    Set<PeerId> listed = new HashSet<>();
+    for (int at = 0; at < body.length(); at += PeerId.SIZE) {
+      listed.add(PeerId.of(body.getBytes(at, at + PeerId.SIZE)));
+    }
+    return requireNeighbour(request.from(), Direction.INBOUND)
+        .compose(checked -> devices.put(request.from(), isGateway ? Set.of() : listed)
+            ? Future.succeededFuture(Buffer.buffer())
+            : Future.failedFuture(
+                "the limit of " + DeviceTable.DEVICES_MAX + " devices is reached"));
+  }
+
+  /** This node's gateway lists its hubs. */
+  Future<Buffer> hubsAnnounced(PeerRequest request) {
+    return requireNeighbour(request.from(), Direction.OUTBOUND).compose(checked -> {
+      try {
+        hubsOfGateways.put(
+            request.from(),
+            PeerRouteRecord.decode(
+                new ByteReader(request.body().getBytes(), 0, request.body().length())));
+        return Future.succeededFuture(Buffer.buffer());
+      } catch (WireException problem) {
+        return Future.failedFuture(problem);
+      }
+    });
+  }
+
+  private Future<Void> requireNeighbour(PeerId peer, Direction direction) {
+    return neighbours
+        .connectionsOf(peer)
+        .compose(all -> all.stream()
+                .anyMatch(one -> NeighbourClient.isNeighbour(one) && one.direction() == direction)
+            ? Future.succeededFuture()
+            : Future.failedFuture("the sender is no " + direction + " peer"));
+  }
+
+  /** A connection has closed. What its peer has announced stays while it has another. */
+  void disconnected(PeerConnection connection) {
+    if (devices.isGateway(connection.peer())) {
+      requireNeighbour(connection.peer(), Direction.INBOUND)
+          .onFailure(gone -> devices.remove(connection.peer()));
+    }
+  }
+
+  /** The routes to this node through a neighbour. Others can't dial a gateway, but its hubs. */
+  Stream<PeerRoute> routesThrough(PeerConnection neighbour) {
+    PeerRouteRecord hubs = hubsOfGateways.get(neighbour.peer());
+    return Stream.concat(
+        hubs == null
+            ? Stream.empty()
+            : hubs.routes().stream().filter(route -> route.relay() != null),
+        Stream.of(new PeerRoute(neighbour.peer(), neighbour.address())));
+  }
+
+  /** Whether a circuit may get there. A gateway with a hub is the default route of its devices. */
+  Future<Boolean> hasRoute(PeerId caller, PeerId target) {
+    return down(caller, target)
+        .map(true)
+        .recover(none -> hubsFor(caller).map(true))
+        .otherwise(false);
+  }
+
+  /** The neighbour to which a circuit goes on. Fails if there is none. */
+  Future<PeerId> nextHop(PeerId caller, PeerId target) {
+    devices.rotate(target);
+    return down(caller, target).recover(none -> hubsFor(caller).compose(hubs -> up(hubs, target)));
+  }
+
+  private Future<PeerId> down(PeerId caller, PeerId target) {
+    Future<PeerId> hop = ifTrue(neighbours.mayRelayTo(target), target);
+    for (PeerId gateway : devices.gatewaysOf(target)) {
+      if (!gateway.equals(caller)) {
+        hop = hop.recover(none -> ifTrue(neighbours.mayRelayTo(gateway), gateway));
+      }
+    }
+    return hop;
+  }
+
+  /** Fails unless this is a gateway with a hub, and the caller is its device. */
+  private Future<List<PeerId>> hubsFor(PeerId caller) {
+    if (!isGateway || devices.isGateway(caller)) {
+      return Future.failedFuture(NO_ROUTE);
+    }
+    return requireNeighbour(caller, Direction.INBOUND)
+        .compose(checked -> neighbours.peers())
+        .map(all -> all.stream()
+            .filter(one -> NeighbourClient.isNeighbour(one) && neighbours.isResponsive(one))
+            .map(PeerStatus::connection)
+            .filter(one -> one.direction() == Direction.OUTBOUND)
+            .map(PeerConnection::peer)
+            .toList())
+        .compose(hubs -> ifTrue(Future.succeededFuture(!hubs.isEmpty()), hubs));
+  }
+
+  /** If no hub has the target, the gateway's own lookup finds a relay that has. */
+  private Future<PeerId> up(List<PeerId> hubs, PeerId target) {
+    List<Future<PeerId>> answers = hubs.stream()
+        .map(hub -> ifTrue(
+            neighbours.ask(hub, ReachRequestCodec.WHERE.of(target)).map(ReachRequestCodec::isYes),
+            hub))
+        .toList();
+    return Future.any(answers)
+        .compose(any -> answers.stream().filter(Future::succeeded).findFirst().orElseThrow())
+        .recover(none -> lookUp
+            .apply(target)
+            .compose(ended -> neighbours.connectionsOf(target))
+            .compose(all -> all.isEmpty()
+                ? Future.failedFuture(NO_ROUTE)
+                : Future.succeededFuture(
+                    Objects.requireNonNullElse(all.get(0).address().relay(), target))));
+  }
+
+  private static <T> Future<T> ifTrue(Future<Boolean> condition, T result) {
+    return condition.compose(
+        isTrue -> isTrue ? Future.succeededFuture(result) : Future.failedFuture(NO_ROUTE));
+  }
+}
