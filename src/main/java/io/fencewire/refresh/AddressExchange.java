@@ -95,6 +95,9 @@ final class AddressExchange {
 
   /** Addresses at random, of LIVE peers and of those we have reached lately. */
   private List<ListenAddress> addressesFor(Peer asker, long now) {
+    if (peers.isGateway() && asker.isEdge()) {
+      return List.of(); // a device that dials a hub too doubles the traffic of the uplink
+    }
     Set<ListenAddress> told = new LinkedHashSet<>();
     peers.fullNodes().forEach(peer -> told.add(peer.address()));
     told.addAll(book.fresh(now));

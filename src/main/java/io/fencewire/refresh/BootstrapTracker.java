@@ -2,6 +2,7 @@ package io.fencewire.refresh;
 
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,13 +30,23 @@ final class BootstrapTracker {
 
   private final Map<DialTarget, Entry> entries = new LinkedHashMap<>();
 
+  private final List<DialTarget> byFirstDial = new ArrayList<>();
+
   BootstrapTracker(List<DialTarget> addresses, long now) {
     addresses.forEach(address -> entries.put(address, new Entry(State.SPARE, now)));
   }
 
   /** A dial has begun. */
   void dialled(DialTarget address, long now) {
-    entries.replace(address, new Entry(State.WANTED, now));
+    if (entries.replace(address, new Entry(State.WANTED, now)) != null
+        && !byFirstDial.contains(address)) {
+      byFirstDial.add(address);
+    }
+  }
+
+  /** The lower, the more an edge node prefers it. The first dial is random, so a fleet spreads evenly. */
+  int rank(DialTarget address) {
+    return byFirstDial.contains(address) ? byFirstDial.indexOf(address) : Integer.MAX_VALUE;
   }
 
   /** A dial was refused, or a connection has ended. */

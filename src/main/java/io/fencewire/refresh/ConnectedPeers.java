@@ -9,6 +9,7 @@ import io.fencewire.peer.Direction;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.TopicFilter;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -39,6 +40,7 @@ final class ConnectedPeers {
   private Set<ListenAddress> claimed = Set.of();
   private int dialled;
   private boolean isEdge;
+  private boolean isGateway;
   private final Map<DialTarget, PeerId> owners = new BoundedMap<>(OWNERS_MAX);
 
   /**
@@ -47,9 +49,28 @@ final class ConnectedPeers {
    * @param live whether the connection is LIVE; else it is being prepared
    * @param since when it was first seen LIVE, or first seen at all
    * @param busy whether bytes are queued or unacknowledged on it
-   * @param isEdge whether it is an edge node, which forwards only its own topics
+   * @param topics what it wants; null unless it is an edge node
    */
-  record Peer(PeerConnection connection, boolean live, long since, boolean busy, boolean isEdge) {
+  record Peer(
+      PeerConnection connection,
+      boolean live,
+      long since,
+      boolean busy,
+      @Nullable TopicFilter topics) {
+    boolean isEdge() {
+      return topics != null;
+    }
+
+    /** Whether it is our gateway. */
+    boolean isGateway() {
+      return topics != null && topics.isOfGateway() && isDialled();
+    }
+
+    /** Whether it carries every topic, or is a gateway to a node that does. */
+    boolean isUplink() {
+      return topics == null || topics.hasUplink();
+    }
+
     ConnectionToken token() {
       return connection.token();
     }
@@ -78,9 +99,11 @@ final class ConnectedPeers {
       long since = before != null && before.live() == isLive ? before.since() : now;
       next.put(
           held.connection().token(),
-          new Peer(held.connection(), isLive, since, held.busy(), held.peerTopics() != null));
+          new Peer(held.connection(), isLive, since, held.busy(), held.peerTopics()));
     }
-    isEdge = connections.stream().anyMatch(held -> held.ownTopics() != null);
+    isEdge |= connections.stream().anyMatch(held -> held.ownTopics() != null);
+    isGateway |= connections.stream()
+        .anyMatch(held -> held.ownTopics() != null && held.ownTopics().isOfGateway());
     previous = current;
     current = next;
     count();
@@ -94,7 +117,7 @@ final class ConnectedPeers {
     for (Peer peer : current.values()) {
       counts.merge(peer.id(), 1, Integer::sum);
       if (peer.isDialled()) {
-        if (!peer.isEdge()) {
+        if (peer.isUplink()) {
           dialledIds.add(peer.id());
         }
         met(peer.address(), peer.id());
@@ -152,9 +175,14 @@ final class ConnectedPeers {
     return isEdge;
   }
 
-  /** Whether this is an edge node that has peers, and all of them are edge nodes too. */
+  /** Whether this is an edge node that has peers, and neither a hub nor a gateway. */
   boolean isEdgeAmongEdges() {
-    return isEdge && !live.isEmpty() && !hasFullNode();
+    return isEdge && !live.isEmpty() && !hasFullNode() && live.stream().noneMatch(Peer::isGateway);
+  }
+
+  /** Whether this node is a site's gateway. */
+  boolean isGateway() {
+    return isGateway;
   }
 
   /** How many there are, LIVE or being prepared. */
@@ -162,7 +190,7 @@ final class ConnectedPeers {
     return connectionCounts.size();
   }
 
-  /** How many of them we have dialled, without edge nodes. */
+  /** How many of them we have dialled, without edge nodes that lead to no hub. */
   int dialled() {
     return dialled;
   }

@@ -57,6 +57,9 @@ final class PeerSelector {
   /** How many of the dialled peers are dialled first after a restart: those that lasted longest. */
   static final int ANCHORS = 3;
 
+  /** The limit of edge nodes at bootstrap addresses that stay connected beside a hub. */
+  static final int NEIGHBOURS_MAX = 8;
+
   /** A connection that lasted so long has shown that its address is good. */
   private static final long LASTING_NANOS = 60_000_000_000L;
 
@@ -254,10 +257,16 @@ final class PeerSelector {
     rules.listeningAt(snapshots.stream().map(Snapshot::listening).collect(Collectors.toSet()));
     dials.seen(now);
     peers.update(snapshots.stream().flatMap(one -> one.holdings().stream()).toList(), now);
+    List<Peer> neighbours = peers.live().stream()
+        .filter(peer -> peer.isEdge() && peer.isDialled())
+        .filter(peer -> peers.addressesOf(peer.id()).stream().anyMatch(bootstrap::contains))
+        .sorted(Comparator.comparingLong(Peer::since))
+        .limit(NEIGHBOURS_MAX)
+        .toList();
     for (Peer peer : peers.live()) {
       ListenAddress address = peer.address();
       if (peer.isEdge()) {
-        leaveEdge(peer, now);
+        leaveEdge(peer, neighbours.contains(peer), now);
       } else if (rules.mayDial(address)) {
         if (peer.isDialled()) {
           book.reached(address, now);
@@ -273,13 +282,14 @@ final class PeerSelector {
    * An edge node is no peer to dial. One that the book led to is closed, once a full node is
    * connected. One that an operator or an application chose stays.
    */
-  private void leaveEdge(Peer peer, long now) {
+  private void leaveEdge(Peer peer, boolean isNeighbour, long now) {
     ListenAddress address = peer.address();
     if (!peer.isDialled()) {
       return;
     }
     book.forget(address);
-    if (ownDials.containsKey(peer.token())
+    if (!isNeighbour
+        && ownDials.containsKey(peer.token())
         && !isTrusted(peer)
         && peers.hasFullNode()
         && !peer.busy()) {
@@ -317,7 +327,8 @@ final class PeerSelector {
     @Override
     public List<Peer> removable() {
       return peers.live().stream()
-          .filter(peer -> peer.isDialled() && !isTrusted(peer) && peers.isConnectedOnce(peer))
+          .filter(peer ->
+              peer.isDialled() && !peer.isEdge() && !isTrusted(peer) && peers.isConnectedOnce(peer))
           .toList();
     }
 
@@ -365,10 +376,18 @@ final class PeerSelector {
     List<DialTarget> absent = options.trusted().stream()
         .filter(peer -> !isConnected(peer))
         .map(TrustedPeer::address)
-        .filter(address -> isFree(address) && backoff.isOver(address, now))
+        .filter(address -> isFree(address)
+            && (lacksUplink()
+                ? backoff.isOverWithoutPeers(address, now)
+                : backoff.isOver(address, now)))
         .distinct()
         .toList();
     return RandomSample.draw(absent, absent.size(), random);
+  }
+
+  /** An edge node with only neighbours or devices dials as soon as a node without any peer. */
+  private boolean lacksUplink() {
+    return peers.isEdge() && peers.dialled() == 0;
   }
 
   private boolean isConnected(TrustedPeer peer) {
@@ -487,7 +506,8 @@ final class PeerSelector {
   private List<DialTarget> failedBootstrap(long now) {
     List<DialTarget> due = bootstrap.stream()
         .filter(address -> isFree(address) && !peers.isConnected(address))
-        .filter(address -> backoff.hasFailed(address) && backoff.isOverWithoutPeers(address, now))
+        .filter(address -> (backoff.hasFailed(address) || lacksUplink())
+            && backoff.isOverWithoutPeers(address, now))
         .toList();
     return RandomSample.draw(due, 1, random);
   }
@@ -509,7 +529,14 @@ final class PeerSelector {
         .filter(peer -> peer.isDialled() && ownDials.containsKey(peer.token()))
         .filter(peer -> !peer.isEdge() && !isTrusted(peer) && peers.isConnectedOnce(peer))
         .toList();
-    if (own.size() > options.dialled() && !rotation.isRunning()) {
+    if (own.size() <= options.dialled() || rotation.isRunning()) {
+      return;
+    }
+    if (peers.isEdge()) { // after a failover it returns to its own hub
+      own.stream()
+          .max(Comparator.comparingInt(this::rank).thenComparingLong(Peer::since))
+          .ifPresent(peer -> rotateAway(peer, now));
+    } else {
       own.stream()
           .filter(peer -> !peer.busy())
           .filter(peer ->
@@ -517,6 +544,13 @@ final class PeerSelector {
           .max(Comparator.comparingLong(Peer::since))
           .ifPresent(peer -> rotateAway(peer, now));
     }
+  }
+
+  private int rank(Peer peer) {
+    return peers.addressesOf(peer.id()).stream()
+        .mapToInt(bootstrapTracker::rank)
+        .min()
+        .orElse(Integer.MAX_VALUE);
   }
 
   private void rotateAway(Peer victim, long now) {

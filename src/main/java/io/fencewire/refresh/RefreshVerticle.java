@@ -311,8 +311,8 @@ public final class RefreshVerticle extends VerticleBase {
     }
     if (selector.lacksFullNode(nanoTime.getAsLong())) {
       LOG.warn(
-          "{}: all peers of this edge node are edge nodes, so it may miss messages; add a node"
-              + " with gossip.edge = false to peers.bootstrap or peers.trusted",
+          "{}: this edge node has neither a hub nor a gateway, so its messages reach only its neighbours."
+              + " If a neighbour is meant to forward them, set gossip.gateway = true there",
           node);
     }
   }

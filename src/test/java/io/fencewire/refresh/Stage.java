@@ -107,6 +107,10 @@ final class Stage {
 
   /** Shows a LIVE connection of this edge node, whose peer may be an edge node too. */
   ConnectionToken asEdge(int number, boolean isPeerEdge) {
+    return asEdge(number, isPeerEdge ? TopicFilter.NONE : null);
+  }
+
+  ConnectionToken asEdge(int number, @Nullable TopicFilter peerTopics) {
     PeerConnection connection = connection(++sequence, number);
     held.add(new Holding(
         connection,
@@ -116,7 +120,7 @@ final class Stage {
         null,
         new Holding.Traffic(0, 0, 0),
         List.of(),
-        isPeerEdge ? TopicFilter.NONE : null,
+        peerTopics,
         TopicFilter.NONE));
     return connection.token();
   }

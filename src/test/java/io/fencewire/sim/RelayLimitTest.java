@@ -31,7 +31,7 @@ class RelayLimitTest {
 
     request(0, backend, devices.get(0), "slow");
     for (int i = 1; i < 40; i++) {
-      request(i * 250 * MILLI, backend, devices.get(1 + i % 19), "quick");
+      request(i * 250L * MILLI, backend, devices.get(1 + i % 19), "quick");
     }
 
     assertAnswered(40);
