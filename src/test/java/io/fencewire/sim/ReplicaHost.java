@@ -30,6 +30,7 @@ final class ReplicaHost {
   final int address;
   final List<ReplicaHost> dialled;
   long memoryBytes;
+  boolean isGateway;
   ReplicaApp.Plan plan;
   Consumer<ReplicaApp> onStart = started -> {};
   final SimFolder folder;

@@ -40,6 +40,9 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaProcess implements SimServers.Deployer {
   private static final NodeOptions DEFAULTS = NodeOptions.fromJson(new JsonObject());
 
+  private static final NodeOptions GATEWAY =
+      NodeOptions.fromJson(JsonObject.of("gossip", JsonObject.of("gateway", true)));
+
   final SimJvm jvm;
   final SimServers servers;
 
@@ -62,7 +65,7 @@ final class ReplicaProcess implements SimServers.Deployer {
         ? new ReachOptions(
             ReachOptions.Ask.NETWORK, DEFAULTS.reach().passBytes(), ReachOptions.Tells.ADDRESSES)
         : network.hasRelays
-            ? DEFAULTS.reach()
+            ? (host.isGateway ? GATEWAY : DEFAULTS).reach()
             : new ReachOptions(DEFAULTS.reach().ask(), 0, ReachOptions.Tells.ADDRESSES);
     this.main = jvm.newContext("main");
     ServerOptions options = SimServers.options(SimNet.address(host.address), host.node.isEdge())
@@ -88,7 +91,9 @@ final class ReplicaProcess implements SimServers.Deployer {
         ItemFormat.PRIVATE,
         member == null ? DEFAULTS.gossip().network() : member.network().id(),
         GossipOptions.LINGER,
-        host.node.isEdge() ? GossipOptions.Carry.WANTED : GossipOptions.Carry.ALL);
+        host.isGateway
+            ? GATEWAY.gossip().carry()
+            : host.node.isEdge() ? GossipOptions.Carry.WANTED : GossipOptions.Carry.ALL);
     main.executeBlocking(() -> journal = openJournal(gossip), true)
         .onSuccess(opened -> scheduleWriter())
         .compose(done -> member == null

@@ -32,6 +32,7 @@ public final class SimNet {
   private final Map<Integer, Uplink> uplinks = new HashMap<>();
   private final Map<Integer, SharedLink> sharedUp = new HashMap<>();
   private final Map<Integer, SharedLink> sharedDown = new HashMap<>();
+  private final Map<List<Integer>, SharedLink> between = new HashMap<>();
   private final List<Actor> aims = new ArrayList<>();
   private final int kernelBytes;
   private Consumer<SimEnd> witness = end -> {};
@@ -174,6 +175,11 @@ public final class SimNet {
     }
   }
 
+  /** Limits one direction between two hosts. */
+  void narrow(int from, int to, SharedLink link) {
+    between.put(List.of(from, to), link);
+  }
+
   void share(int host, SharedLink up, SharedLink down) {
     sharedUp.put(host, up);
     sharedDown.put(host, down);
@@ -181,7 +187,7 @@ public final class SimNet {
 
   /** When so many bytes, which leave at this time, have passed the shared links on their way. */
   long passShared(int from, int to, int bytes, long at) {
-    SharedLink up = sharedUp.get(from);
+    SharedLink up = between.getOrDefault(List.of(from, to), sharedUp.get(from));
     SharedLink down = sharedDown.get(to);
     long left = up == null ? at : up.transmit(bytes, at);
     return down == null ? left : down.transmit(bytes, left);

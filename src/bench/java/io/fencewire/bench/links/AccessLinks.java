@@ -37,6 +37,11 @@ final class AccessLinks {
     return host == PUBLIC ? publicIp(9) : "10.1." + run + "." + host;
   }
 
+  /** An address in the LAN of the home hosts, 1 or 2. It reaches no public host. */
+  String lanIp(int number) {
+    return "10.3." + run + "." + number;
+  }
+
   /** The public address with this number, from 1 to 9. */
   String publicIp(int number) {
     return "10.2." + run + "." + number;

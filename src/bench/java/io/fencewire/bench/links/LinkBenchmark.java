@@ -36,6 +36,7 @@ public final class LinkBenchmark {
       Map.entry("catchup", HistoryMeasures::fromMemory),
       Map.entry("replay", HistoryMeasures::fromDisk),
       Map.entry("table", HistoryMeasures::table),
+      Map.entry("site", SiteMeasures::firmware),
       Map.entry("quiet", OverheadMeasures::quiet),
       Map.entry("small", OverheadMeasures::small),
       Map.entry("idle", OverheadMeasures::idle),

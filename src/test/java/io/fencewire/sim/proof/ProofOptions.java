@@ -42,6 +42,7 @@ record ProofOptions(
             new Leg("authors", node.seeds() / 10),
             new Leg("hubs", node.seeds() / 10),
             new Leg("tables", node.seeds() / 100),
+            new Leg("sites", node.seeds() / 100),
             new Leg("fleet", node.seeds() / 100),
             node,
             new Leg("replica", Long.getLong("proof.replica.seeds", node.seeds()))),

@@ -16,6 +16,7 @@ import io.fencewire.sim.OperationsSchedule;
 import io.fencewire.sim.ReaderSchedule;
 import io.fencewire.sim.ReplicaSchedule;
 import io.fencewire.sim.Schedule;
+import io.fencewire.sim.SiteSchedule;
 import io.fencewire.sim.TableSchedule;
 import java.io.File;
 import java.io.IOException;
@@ -44,6 +45,7 @@ final class Schedules {
       Map.entry("hubs", HubSchedule::new),
       Map.entry("authors", EdgeAuthorSchedule::new),
       Map.entry("tables", TableSchedule::new),
+      Map.entry("sites", SiteSchedule::new),
       Map.entry("fleet", FleetSchedule::new),
       Map.entry("loops", LoopsSchedule::new)));
 
