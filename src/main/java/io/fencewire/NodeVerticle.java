@@ -446,7 +446,7 @@ public final class NodeVerticle extends VerticleBase {
       GossipOptions gossip = chosen.gossip();
       HistoryVerticle history = new HistoryVerticle(
           node, known.peerId(), kind, gossip.signs(), chosen.journal(), journal);
-      parts.add(history);
+      parts.add(history.asGateway(chosen.reach().isGateway()));
       parts.add(new GossipVerticle(node, gossip, known, startNumber, journal)
           .savingStarts(startSaver)
           .replicating(chosen.journal().givePerSecond(), history.failures()));

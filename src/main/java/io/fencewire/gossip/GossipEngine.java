@@ -90,9 +90,13 @@ final class GossipEngine {
     this.port = port;
     this.writer = writer;
     this.usage = new TopicUsageTracker(this::comesIntoUse);
+    if (options.carry() == GossipOptions.Carry.SITE) {
+      usage.useAll();
+    }
     this.turnAt = now;
-    this.wanted = new WantedTopics(options.carry() == GossipOptions.Carry.WANTED);
-    this.filters = new TopicFilterExchange(wanted, links, logs, now);
+    this.wanted = new WantedTopics(options.carry());
+    this.filters = new TopicFilterExchange(
+        wanted, links, logs, hubs -> replication().gatewaysChanged(hubs), now);
     this.policy = new PolicyEnforcer(port, counters);
     writer.certify(policy::certificate);
     BatchValidator validator = new BatchValidator(

@@ -6,6 +6,7 @@ import io.fencewire.bus.message.ServerCommand.Target;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.Direction;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerConnection;
@@ -113,6 +114,10 @@ final class GossipLink {
   /** Whether it is another instance of this node, whose validation we trust. */
   boolean isOurs() {
     return instance != null;
+  }
+
+  boolean isInbound() {
+    return connection != null && connection.direction() == Direction.INBOUND;
   }
 
   /** The other instance, if it is one. */

@@ -99,7 +99,9 @@ final class GossipReceiver {
   private void came(GossipLink link, Batch batch, long now) {
     counters.add(GossipCounter.RECEIVED);
     singleCopies.has(link, batch.log(), batch.number());
-    if (!link.isOurs() && !wanted.has(batch.topic())) { // a released peer sends every topic
+    if (!link.isOurs()
+        && !wanted.isDevice(link)
+        && !wanted.has(batch.topic())) { // a released peer sends every topic
       link.broughtUnwanted(batch);
       repair.skipped(link, batch.log(), now);
       sources.second(null, link, batch);

@@ -299,7 +299,7 @@ public final class GossipVerticle extends VerticleBase {
         turn(() -> gossip.expire(retention, now), now);
       });
     }
-    if (options.carry() == GossipOptions.Carry.WANTED) {
+    if (options.carry() != GossipOptions.Carry.ALL) {
       refreshTopics();
       vertx.setPeriodic(TOPICS_MILLIS, due -> refreshTopics());
     }

@@ -152,6 +152,7 @@ final class LinkRegistry {
       link.announce(logs.held(), now);
     }
     replication.connected(link.replica(writer.self()), writer.signs() && !link.isPlain());
+    filters.linkChanged(link);
   }
 
   /** A peer has become unresponsive, or responds again. */
@@ -160,6 +161,7 @@ final class LinkRegistry {
     if (link != null && link.isLive() && link.isResponsive() != isResponsive) {
       link.setResponsive(isResponsive);
       replication.setResponsive(link.replica(writer.self()), isResponsive);
+      filters.linkChanged(link);
     }
   }
 
@@ -181,7 +183,7 @@ final class LinkRegistry {
     }
     repair.left(link, now);
     singleCopies.left(link, now);
-    filters.left(link);
+    filters.left(link, now);
     policy.left(link);
     sources.left(link, logs.all(), now);
   }

@@ -113,7 +113,13 @@ final class LiveStateView implements GossipView {
 
   @Override
   public boolean wants(String topic) {
-    return wanted.has(topic);
+    return wanted.isGateway() || wanted.has(topic);
+  }
+
+  @Override
+  public boolean isDevice(PeerId peer) {
+    GossipLink link = engine.links().of(peer);
+    return link != null && wanted.isDevice(link);
   }
 
   @Override

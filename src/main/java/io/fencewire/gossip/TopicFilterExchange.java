@@ -1,6 +1,7 @@
 package io.fencewire.gossip;
 
 import io.fencewire.bus.message.Holding;
+import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.protocol.wire.TopicFilter;
 import java.util.ArrayList;
@@ -11,6 +12,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -36,6 +39,9 @@ final class TopicFilterExchange {
   private final Set<GossipLink> filtered = new HashSet<>();
 
   private final Map<GossipLink, FilterChange> unannounced = new LinkedHashMap<>();
+  private final Consumer<Map<PeerId, List<PeerId>>> onGateways;
+  private TopicFilter toDevices = TopicFilter.ofGateway(Stream.empty());
+  private Map<PeerId, List<PeerId>> hubsByGateway = Map.of();
   private long sendAt;
   private long announceAt;
 
@@ -59,7 +65,12 @@ final class TopicFilterExchange {
   }
 
   TopicFilterExchange(
-      WantedTopics wanted, Collection<GossipLink> links, LogRegistry logs, long now) {
+      WantedTopics wanted,
+      Collection<GossipLink> links,
+      LogRegistry logs,
+      Consumer<Map<PeerId, List<PeerId>>> onGateways,
+      long now) {
+    this.onGateways = onGateways;
     this.wanted = wanted;
     this.links = links;
     this.logs = logs;
@@ -74,7 +85,39 @@ final class TopicFilterExchange {
   /** Sends our filter, if this is an edge node. */
   void send(GossipLink link) {
     if (wanted.isEdge() && link.takesFilters()) {
-      link.hand(link.isOurs() ? wanted.own() : wanted.ofNode());
+      link.hand(filterFor(link));
+    }
+  }
+
+  private TopicFilter filterFor(GossipLink link) {
+    return link.isOurs() ? wanted.own() : wanted.isDevice(link) ? toDevices : wanted.ofNode();
+  }
+
+  /** A link has begun, ended or changed. It may be a gateway's hub, or a device's gateway. */
+  void linkChanged(GossipLink changed) {
+    if (!wanted.isEdge() || changed.isInbound() || changed.isOurs()) {
+      return;
+    }
+    List<GossipLink> dialled =
+        links.stream().filter(link -> !link.isInbound() && !link.isOurs()).toList();
+    TopicFilter next = TopicFilter.ofGateway(dialled.stream()
+        .filter(link -> link.forwardsAll() && link.isResponsive())
+        .map(GossipLink::peer));
+    if (!next.equals(toDevices)) {
+      toDevices = next;
+      links.stream().filter(wanted::isDevice).forEach(this::send);
+    }
+    Map<PeerId, List<PeerId>> gateways = new LinkedHashMap<>();
+    for (GossipLink link : dialled) {
+      TopicFilter theirs = link.filter();
+      if (theirs != null && theirs.isOfGateway() && !wanted.isGateway()) {
+        gateways.put(
+            Objects.requireNonNull(link.peer()), link.isResponsive() ? theirs.hubs() : List.of());
+      }
+    }
+    if (!gateways.equals(hubsByGateway)) {
+      hubsByGateway = gateways;
+      onGateways.accept(gateways);
     }
   }
 
@@ -85,8 +128,8 @@ final class TopicFilterExchange {
       received(link, theirs);
     }
     TopicFilter sent = Objects.requireNonNullElse(holding.ownTopics(), TopicFilter.ALL);
-    if (link.isLive() && link.takesFilters() && !sent.equals(wanted.ofNode())) {
-      link.hand(wanted.ofNode());
+    if (link.isLive() && link.takesFilters() && !sent.equals(filterFor(link))) {
+      link.hand(filterFor(link));
     }
   }
 
@@ -100,10 +143,16 @@ final class TopicFilterExchange {
     } else if (link.filter() == null || !filter.equals(before)) {
       link.setFilter(filter);
       unannounced.computeIfAbsent(link, none -> new FilterChange()).add(before, !isFirst);
+      if (wanted.isDevice(link)) {
+        wanted.setDevice(link, filter);
+      }
+      linkChanged(link);
     }
   }
 
-  void left(GossipLink link) {
+  void left(GossipLink link, long now) {
+    wanted.left(link, now);
+    linkChanged(link);
     unannounced.remove(link);
     filtered.remove(link);
     RoleInstance instance = link.instance();
@@ -115,7 +164,7 @@ final class TopicFilterExchange {
   void turn(long now) {
     if (wanted.hasChanged() && now - sendAt >= 0) {
       wanted.markSent();
-      links.forEach(this::send);
+      links.stream().filter(link -> !wanted.isDevice(link)).forEach(this::send);
       sendAt = now + PAUSE_NANOS + NANOS_PER_TOPIC * wanted.ofNode().topics().size();
     }
     if (!unannounced.isEmpty() && now - announceAt >= 0) {

@@ -22,6 +22,7 @@ final class TopicUsageTracker {
 
   private final Map<String, Long> used = new BoundedMap<>(TOPICS_MAX, true);
   private final Consumer<String> news;
+  private boolean usesAll;
   private StorageRules rules = StorageRules.NONE;
 
   /**
@@ -36,6 +37,11 @@ final class TopicUsageTracker {
   /** Sets the storage rules, before any batch is accepted. */
   void configure(StorageRules configured) {
     rules = configured;
+  }
+
+  /** A gateway gets only its site's topics, and retains all of them. */
+  void useAll() {
+    usesAll = true;
   }
 
   /** An application uses it now. */
@@ -58,7 +64,9 @@ final class TopicUsageTracker {
   /** The retention class of a topic. */
   RetentionClass retention(String topic, long now) {
     RetentionClass ofRule = rules.retentionClass(topic);
-    if (ofRule != null || rules.hasTable(topic)) {
+    if (ofRule != null
+        || rules.hasTable(topic)
+        || (usesAll && !topic.startsWith(TopicMessage.OF_NODES))) {
       return ofRule != null ? ofRule : RetentionClass.WANTED;
     }
     Long last = used.get(topic);

@@ -21,13 +21,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The topics that this node wants to receive. An edge node wants those of its subscribers, readers,
- * tables and storage rules, in all its JVMs. Any other node wants all.
+ * tables and storage rules, in all its JVMs. A gateway also wants those of its devices. Any other node
+ * wants all.
  */
 final class WantedTopics {
   /** An unused topic stays wanted for this long, so that a redeploy interrupts nothing. */
   static final long LINGER_NANOS = 30_000_000_000L;
 
+  private static final int LINGERING_MAX = 64;
+
   private final boolean isEdge;
+  private final boolean isGateway;
+  private final Map<GossipLink, TopicFilter> devices = new LinkedHashMap<>();
+  private final Map<GossipLink, Long> leftAt = new HashMap<>();
   private final Map<String, Long> usedAt = new HashMap<>();
   private final Map<RoleInstance, TopicFilter> siblings = new LinkedHashMap<>();
   private TopicFilter configured = TopicFilter.NONE;
@@ -39,8 +45,18 @@ final class WantedTopics {
   private boolean hasChanged;
   private boolean hasGrown;
 
-  WantedTopics(boolean isEdge) {
-    this.isEdge = isEdge;
+  WantedTopics(GossipOptions.Carry carry) {
+    this.isEdge = carry != GossipOptions.Carry.ALL;
+    this.isGateway = carry == GossipOptions.Carry.SITE;
+  }
+
+  boolean isGateway() {
+    return isGateway;
+  }
+
+  /** Whether this is a gateway, and the link is that of an edge node that has dialled it. */
+  boolean isDevice(GossipLink link) {
+    return isGateway && link.isInbound() && link.filter() != null;
   }
 
   boolean isEdge() {
@@ -65,6 +81,7 @@ final class WantedTopics {
         || usedAt.containsKey(topic)
         || stored.contains(topic)
         || configured.matches(topic)
+        || (!devices.isEmpty() && own().matches(topic))
         || siblings.values().stream().anyMatch(filter -> filter.matches(topic));
   }
 
@@ -84,6 +101,12 @@ final class WantedTopics {
    * @param withState the topics of the stored readers and tables
    */
   void refresh(Set<String> withState, Predicate<String> isInUse, long now) {
+    if (leftAt
+        .entrySet()
+        .removeIf(left ->
+            now - left.getValue() >= LINGER_NANOS && devices.remove(left.getKey()) != null)) {
+      changed(false);
+    }
     boolean isNew = !withState.stream().allMatch(this::has);
     usedAt.replaceAll((topic, at) -> isInUse.test(topic) ? now : at);
     if (usedAt.values().removeIf(at -> now - at >= LINGER_NANOS) || !withState.equals(stored)) {
@@ -100,6 +123,24 @@ final class WantedTopics {
       siblings.put(instance, filter);
       changed(isNew);
     } else if (filter == null && before != null) {
+      changed(false);
+    }
+  }
+
+  /** A device wants these. */
+  void setDevice(GossipLink link, TopicFilter filter) {
+    if (!filter.equals(devices.get(link))) {
+      boolean isNew = !ofNode().covers(filter);
+      devices.put(link, filter);
+      changed(isNew);
+    }
+  }
+
+  /** A link has ended. A device's topics linger, unless too many have left. */
+  void left(GossipLink link, long now) {
+    if (devices.containsKey(link) && leftAt.size() < LINGERING_MAX) {
+      leftAt.put(link, now);
+    } else if (devices.remove(link) != null) {
       changed(false);
     }
   }
@@ -148,10 +189,13 @@ final class WantedTopics {
     Set<String> topics = new HashSet<>(usedAt.keySet());
     topics.addAll(stored);
     Set<String> prefixes = new HashSet<>();
-    Stream.concat(Stream.of(configured), others.stream()).forEach(filter -> {
-      topics.addAll(filter.topics());
-      prefixes.addAll(filter.prefixes());
-    });
+    Stream.of(List.of(configured), others, devices.values())
+        .flatMap(Collection::stream)
+        .forEach(filter -> {
+          topics.addAll(filter.topics());
+          prefixes.addAll(filter.prefixes());
+        });
+    topics.removeIf(topic -> topic.startsWith(TopicMessage.OF_NODES));
     return isEdge && TopicFilter.fits(topics, prefixes)
         ? new TopicFilter(List.copyOf(topics), List.copyOf(prefixes))
         : TopicFilter.ALL;

@@ -68,7 +68,7 @@ final class ConnectedPeers {
 
     /** Whether it carries every topic, or is a gateway to a node that does. */
     boolean isUplink() {
-      return topics == null || topics.hasUplink();
+      return topics == null || !topics.hubs().isEmpty();
     }
 
     ConnectionToken token() {

@@ -377,10 +377,12 @@ final class ServerConnection {
 
   /**
    * Something of a request or a stream came or went. After internal traffic the dialling end of an
-   * on-demand connection waits less: it alone knows that no reply is still on its way.
+   * on-demand connection waits less: it alone knows that no reply is still on its way. A device behind
+   * a gateway is the exception, because it soon needs its hub again.
    */
   void exchanged(long now, boolean isInternal) {
-    long linger = isInternal && facts().direction() == Direction.OUTBOUND
+    boolean isToHub = isEdge && peerTopics == null && remote.isThrough();
+    long linger = isInternal && !isToHub && facts().direction() == Direction.OUTBOUND
         ? ConnectionPromoter.INTERNAL_IDLE_NANOS
         : ConnectionPromoter.IDLE_NANOS;
     lingerNanos = lingerNanos == 0 ? linger : Math.max(linger, idleAt() - now);

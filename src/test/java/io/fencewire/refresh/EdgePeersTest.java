@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** Whom an edge node dials and keeps. */
@@ -46,7 +47,7 @@ class EdgePeersTest {
   @Test
   void aDeviceWithAGatewayDoesNotWarn() {
     Stage stage = stage(1, 1, NEIGHBOUR);
-    stage.asEdge(NEIGHBOUR, TopicFilter.ofGateway(true));
+    stage.asEdge(NEIGHBOUR, TopicFilter.ofGateway(Stream.of(Stage.id(HUB))));
     stage.tickAfter(60);
 
     assertThat(stage.refresh.lacksFullNode(stage.now)).isFalse();

@@ -103,8 +103,8 @@ final class ReplicaProcess implements SimServers.Deployer {
             deploy("heartbeat", actor -> SimHeartbeat.of(node, DEFAULTS.heartbeat(), actor)))
         .compose(done -> deploy(
             "history",
-            actor ->
-                new HistoryVerticle(node, identity.peerId(), kind, true, host.journal, journal)))
+            actor -> new HistoryVerticle(node, identity.peerId(), kind, true, host.journal, journal)
+                .asGateway(host.isGateway)))
         .compose(done -> deploy(
             "gossip",
             actor -> SimGossip.of(node, gossip, identity, start, journal, jvm.environment())))

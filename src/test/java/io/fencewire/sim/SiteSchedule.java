@@ -62,6 +62,7 @@ public final class SiteSchedule implements Schedule {
       sites.publish(sites.backend, DOWN, (int) world.choices().among(2, 60));
       sites.run(world.choices().among(5, 100));
       readUp = sites.replay(sites.backend, UP);
+      sites.replay(sites.hub, UP);
       sites.devices.forEach(one -> readDown.add(sites.replay(one, DOWN)));
       Set<MessageId> live = new HashSet<>();
       onApp(
@@ -158,6 +159,9 @@ public final class SiteSchedule implements Schedule {
       for (int step = 0; step < 2; step++) {
         if (step == crashAt) {
           sites.gateway.crash(false);
+          if (sites.gateway.journal.folder() != null && choices.oneIn(3)) {
+            sites.gateway.loseFolder();
+          }
           world.after(5 * SECOND, sites.gateway::start);
         }
         publishAll((int) choices.among(1, 40)); // 40 exceed the caches

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.peer.MessageId;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +19,15 @@ class SlowUplinkTest {
   @ParameterizedTest(name = "seed {0}, opened {1} s after the burst began")
   @CsvSource({"1, -1", "2, -1", "3, 5", "4, 120"})
   void theySkipNothingAndTheUplinkCarriesOneCopy(long seed, int openedAt) {
+    long own = uplinkBytes(seed, openedAt, sites -> List.of(sites.gateway));
+    long forDevices = uplinkBytes(seed, openedAt, sites -> sites.devices);
+    assertThat((double) forDevices / own)
+        .as("against a gateway that reads by itself")
+        .isLessThan(1.25);
+  }
+
+  private static long uplinkBytes(
+      long seed, int openedAt, Function<SiteNetwork, List<ReplicaHost>> readers) {
     SiteNetwork sites =
         new SiteNetwork(new World(new SeededChoices(seed), Trace.silent()), false, true);
     SimNet.SharedLink uplink = new SimNet.SharedLink(6_000);
@@ -29,7 +39,7 @@ class SlowUplinkTest {
       sites.run(openedAt);
     }
     List<Set<MessageId>> read =
-        sites.devices.stream().map(device -> sites.replay(device, DOWN)).toList();
+        readers.apply(sites).stream().map(device -> sites.replay(device, DOWN)).toList();
     if (openedAt < 0) {
       sites.run(20);
       sites.publish(sites.backend, DOWN, MESSAGES);
@@ -38,8 +48,6 @@ class SlowUplinkTest {
 
     assertThat(sites.world.violation()).isNull();
     assertThat(read).extracting(Set::size).containsOnly(MESSAGES);
-    long stored =
-        sites.hub.stored(DOWN).stream().mapToLong(record -> record.length()).sum();
-    assertThat((double) uplink.bytes() / stored).isLessThan(1.5);
+    return uplink.bytes();
   }
 }

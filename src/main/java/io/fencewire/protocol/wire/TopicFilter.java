@@ -1,5 +1,6 @@
 package io.fencewire.protocol.wire;
 
+import io.fencewire.peer.PeerId;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
@@ -7,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
@@ -28,11 +30,16 @@ public record TopicFilter(List<String> topics, List<String> prefixes) implements
 
   // A gateway marks its filters with internal topics, which all releases accept.
   private static final String GATEWAY = TopicMessage.OF_NODES + "gateway";
-  private static final String UPLINK = TopicMessage.OF_NODES + "uplink";
+  private static final String HUB = TopicMessage.OF_NODES + "hub.";
+  private static final Pattern HUB_NAME = Pattern.compile(Pattern.quote(HUB) + "[0-9a-f]{64}");
+  private static final int HUBS_MAX = 3;
 
-  /** What a gateway tells its devices: it takes every topic. */
-  public static TopicFilter ofGateway(boolean hasHub) {
-    return new TopicFilter(hasHub ? List.of(GATEWAY, UPLINK) : List.of(GATEWAY), ALL.prefixes);
+  /** What a gateway tells its devices: it takes every topic, and has these hubs. */
+  public static TopicFilter ofGateway(Stream<PeerId> hubs) {
+    return new TopicFilter(
+        Stream.concat(Stream.of(GATEWAY), hubs.limit(HUBS_MAX).map(hub -> HUB + hub))
+            .toList(),
+        ALL.prefixes);
   }
 
   /** Whether the sender is the recipient's gateway. */
@@ -40,9 +47,15 @@ public record TopicFilter(List<String> topics, List<String> prefixes) implements
     return Collections.binarySearch(topics, GATEWAY) >= 0;
   }
 
-  /** Whether the sender is a gateway with a responsive hub. */
-  public boolean hasUplink() {
-    return Collections.binarySearch(topics, UPLINK) >= 0;
+  /** The responsive hubs of the sender, if that is a gateway. */
+  public List<PeerId> hubs() {
+    return !isOfGateway()
+        ? List.of()
+        : topics.stream()
+            .filter(HUB_NAME.asMatchPredicate())
+            .limit(HUBS_MAX)
+            .map(name -> PeerId.parse(name.substring(HUB.length())))
+            .toList();
   }
 
   /** Sorts both lists, and checks the limits. */

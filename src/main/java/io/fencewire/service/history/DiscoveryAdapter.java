@@ -70,6 +70,8 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
   private final Map<PeerId, Set<Bytes>> watchers = new BoundedMap<>(4_096);
 
   private boolean isReplica;
+  private boolean isGateway;
+  private boolean hasMetHub;
   private final SingleTimer timer;
   private long timerAt = ReplicaDiscovery.NEVER;
 
@@ -96,6 +98,11 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
 
   ReplicaDiscovery discovery() {
     return discovery;
+  }
+
+  /** A gateway that has met a hub answers probes like one: its devices ask that hub for holders. */
+  void setGateway(boolean value) {
+    isGateway = value;
   }
 
   void setReplica(boolean value) {
@@ -150,11 +157,12 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
             discovery.changed();
             return Future.succeededFuture(Buffer.buffer());
           }
-          if (probe.isOfEdge() && kind == NodeKind.HUB) {
+          if (probe.isOfEdge()
+              && (kind == NodeKind.HUB || (isGateway && hasMetHub && isInbound(request.from())))) {
             watchers.remove(request.from());
             return Future.succeededFuture(
                 Buffer.buffer(TopologyProbeCodec.encodeReply(new ProbeReply(
-                    false, true, millis.getAsLong() - startedAt <= STARTUP_MILLIS, kind))));
+                    false, true, millis.getAsLong() - startedAt <= STARTUP_MILLIS, NodeKind.HUB))));
           }
           watchers.put(request.from(), known);
           return pendingPeers
@@ -173,6 +181,11 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
                     new ProbeReply(hasOthers, mayBeReplica, isJoining, kind)));
               }));
         });
+  }
+
+  private boolean isInbound(PeerId peer) {
+    return connections.stream()
+        .anyMatch(one -> one.peer().equals(peer) && one.direction() == Direction.INBOUND);
   }
 
   private Future<Buffer> request(
@@ -243,6 +256,7 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
               if (reply == null) {
                 return Future.succeededFuture();
               }
+              hasMetHub |= reply.kind() == NodeKind.HUB;
               if (reply.isReplica()) {
                 replicas.add(peer);
               }

@@ -85,6 +85,7 @@ public final class HistoryVerticle extends VerticleBase {
   private final String node;
   private final PeerId self;
   private final NodeKind kind;
+  private boolean isGateway;
   private final boolean signs;
   private final JournalOptions options;
   private final @Nullable DiskJournal journal;
@@ -153,6 +154,7 @@ public final class HistoryVerticle extends VerticleBase {
     bus = new NodeBus(vertx, node);
     store = new LocalStoreClient(bus);
     adapter = new DiscoveryAdapter(context, bus, peers, kind, millis, random);
+    adapter.setGateway(isGateway);
     client = new SyncClient(
         peers,
         new LegacyClient(vertx, peers, store, millis),
@@ -408,5 +410,11 @@ public final class HistoryVerticle extends VerticleBase {
             readers == null ? 0 : readers.skipped(),
             "refused",
             server.refused() + legacyServer.refused()));
+  }
+
+  /** Sets whether the node is a site's gateway. */
+  public HistoryVerticle asGateway(boolean value) {
+    isGateway = value;
+    return this;
   }
 }

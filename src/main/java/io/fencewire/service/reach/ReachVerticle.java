@@ -172,7 +172,7 @@ public final class ReachVerticle extends VerticleBase {
       } else if (event instanceof PeerEvent.Disconnected ended) {
         neighbours.disconnected(ended.connection());
         lookups.disconnected(ended.connection());
-      
+
         router.disconnected(ended.connection());
       }
     });
@@ -183,7 +183,8 @@ public final class ReachVerticle extends VerticleBase {
     }
     return Future.all(List.of(
         wanted.completion(),
-        metrics.completion(), lookups.start(),
+        metrics.completion(),
+        lookups.start(),
         bus.listen(
                 bus.addresses().responsiveness(),
                 Responsiveness.class,

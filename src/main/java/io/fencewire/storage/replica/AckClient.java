@@ -421,7 +421,8 @@ final class AckClient {
   }
 
   private boolean isPrimary(ReplicaState replica) {
-    return !replicas.isEdgePeer(replica) && !hubs.isStandby(replica.peer());
+    return replicas.uplink().isGateway(replica.peer())
+        || (!replicas.isEdgePeer(replica) && !hubs.isStandby(replica.peer()));
   }
 
   private boolean hasWaited(Demand demand, long millis) {

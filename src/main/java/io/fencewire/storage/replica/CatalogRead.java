@@ -53,7 +53,7 @@ final class CatalogRead {
   CatalogRead(Context node, ReplicaState replica) {
     this.node = node;
     this.store = node.store;
-    this.filter = node.gossip.filter();
+    this.filter = node.gossip.isDevice(replica.peer()) ? null : node.gossip.filter();
     this.replica = replica;
     epoch = replica.catalog().epoch();
     since = replica.catalog().readBegan();

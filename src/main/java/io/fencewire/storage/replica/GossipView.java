@@ -67,6 +67,11 @@ public interface GossipView {
   @Nullable
   TopicFilter filterOf(PeerId peer);
 
+  /** Whether this node is the gateway of a peer, and so takes all that it has. */
+  default boolean isDevice(PeerId peer) {
+    return false;
+  }
+
   /** The policy that this turn applies. */
   Authorizer authorizer();
 

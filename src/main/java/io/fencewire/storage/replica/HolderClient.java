@@ -61,6 +61,7 @@ final class HolderClient {
     boolean isNeeded = switch (round.purpose) {
       case START, LAST ->
         (gossip.filter() != null && member.isConnected())
+            || replicas.uplink().isHub(member.peer())
             || topics(round).anyMatch(one -> !one.tables().isEmpty());
       case HOLE -> true;
       case LOCAL, RUN_ORDER -> false;

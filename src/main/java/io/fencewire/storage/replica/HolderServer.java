@@ -97,7 +97,7 @@ final class HolderServer {
     private Query(PeerId asker, HolderRequest request) {
       this.asker = asker;
       this.request = request;
-      this.isOfEdge = node.gossip().filterOf(asker) != null;
+      this.isOfEdge = node.gossip().filterOf(asker) != null || node.replicas().isFarEdge(asker);
     }
 
     /** A node that carries all finds the other such nodes by itself. */
@@ -165,6 +165,12 @@ final class HolderServer {
     }
 
     private void findRange(LogRange range) {
+      PeerId author = range.log().author();
+      if (node.replicas().isFarEdge(author)
+          && !author.equals(asker)
+          && holders.size() < HolderReply.HOLDERS_MAX) {
+        holders.putIfAbsent(author, 0L); // its gateway may have lost them
+      }
       TopicIndex topic = node.store().findTopic(request.topic());
       LogIndex log = topic == null ? null : topic.logs.get(range.log());
       if (log != null) {

@@ -59,7 +59,7 @@ final class MirrorMonitor {
       task.at(checkAt);
       return;
     }
-    Set<ReplicaState> peers = node.replicas().fullPeers().collect(Collectors.toSet());
+    Set<ReplicaState> peers = node.replicas().upstream().collect(Collectors.toSet());
     boolean isCompared = peers.isEmpty()
         ? node.replicas().hasLinks()
         : peers.stream().anyMatch(one -> one.catalog().isListed() || !one.isTrusted());
@@ -70,9 +70,10 @@ final class MirrorMonitor {
     tails = isCompared ? new HashMap<>() : previous;
     connectedMillis += comparedAt == TaskScheduler.NEVER ? 0 : node.clock().now() - comparedAt;
     comparedAt = isCompared ? node.clock().now() : TaskScheduler.NEVER;
-    boolean hasHub = node.replicas().hubs().stream()
-        .anyMatch(hub -> hub.isTrusted()
-            && (node.replicas().isKnown(hub.peer()) || copies.hasNamed(hub.peer())));
+    boolean hasHub = node.replicas().hasStoringGateway()
+        || node.replicas().hubs().stream()
+            .anyMatch(hub -> hub.isTrusted()
+                && (node.replicas().isKnown(hub.peer()) || copies.hasNamed(hub.peer())));
     for (LogIndex log : logs) {
       if (!TopicMessage.isInternal(log.topic.name) && !isMirrored(log, peers, hasHub, previous)) {
         (node.store().isOwn(log) ? own : others).add(log.topic.name);

@@ -81,6 +81,7 @@ final class PullScheduler {
     private long since;
     private long demandAt;
     private long backgroundAt;
+    private long leftToGateway;
     private boolean isRenewed;
   }
 
@@ -138,7 +139,11 @@ final class PullScheduler {
   }
 
   /** Gossip may complete a log long before its turn. Each status update would visit it till then. */
-  void gained(LogIndex log) {
+  void gained(LogIndex log, long number) {
+    SourceQueue source = inFlight.get(log);
+    if (source == null || source.replica.isConnected()) {
+      replicas.uplink().received(log, number);
+    }
     if (incomplete.contains(log)
         && log.listings.stream().allMatch(listing -> lacking(log, listing, 1).isEmpty())) {
       incomplete.remove(log);
@@ -323,9 +328,12 @@ final class PullScheduler {
     return true;
   }
 
-  /** Leaves out what the pulls in flight are bringing. */
+  /** Leaves out what the pulls in flight are bringing, or a gateway. */
   private List<LogRange> afterPulls(
       LogIndex log, LogIndex.Listing listing, List<LogRange> ranges, boolean isDemand) {
+    if (!ranges.isEmpty() && isLeftToGateway(log, listing, ranges.get(0).from())) {
+      return List.of();
+    }
     SourceQueue source = queue(listing);
     if (!ranges.isEmpty() && inFlight.getOrDefault(log, source) != source) {
       contended.add(log);
@@ -359,6 +367,19 @@ final class PullScheduler {
         .filter(range -> range.from() < end)
         .map(range -> new LogRange(log.id, range.from(), Math.min(range.to(), end - 1)))
         .toList();
+  }
+
+  private boolean isLeftToGateway(LogIndex log, LogIndex.Listing listing, long first) {
+    if (listing.table() != null
+        || listing.replica().isConnected()
+        || !replicas.hasStoringGateway()
+        || !replicas.uplink().isHub(listing.replica().peer())) {
+      return false;
+    }
+    Deferral deferral = defer(log);
+    long before = deferral.leftToGateway;
+    deferral.leftToGateway = Math.max(before, first);
+    return replicas.uplink().defersPull(before > 0 && first > before);
   }
 
   private Deferral defer(LogIndex log) {

@@ -41,11 +41,13 @@ final class ReplicaSet {
   private static final int TOTAL_RANGES_MAX = 4 * RANGES_MAX;
 
   private static final int VISITS_PER_MILLI = 8;
+  private static final int FAR_EDGES_MAX = 16_384;
   private static final long MIRRORED_POLL_MILLIS = 6 * 3_600_000;
 
   private final TaskScheduler clock;
   private final LocalStore store;
   private final GossipView gossip;
+  private final SiteUplink uplink;
   private final ReplicaReputation total = new ReplicaReputation();
   private final Map<ReplicaAddress, ReplicaState> byAddress = new HashMap<>();
   private final List<ReplicaState> all = new ArrayList<>();
@@ -53,6 +55,8 @@ final class ReplicaSet {
   private final Set<PeerId> authors =
       Collections.newSetFromMap(new BoundedMap<>(AUTHORS_MAX, true));
   private final Set<PeerId> configured = Collections.newSetFromMap(new BoundedMap<>(FAR_MAX, true));
+  private final Set<PeerId> farEdges =
+      Collections.newSetFromMap(new BoundedMap<>(FAR_EDGES_MAX, true));
   private boolean hasIgnoredOffer;
   private int links;
   private long aloneSince;
@@ -63,6 +67,7 @@ final class ReplicaSet {
   ReplicaSet(TaskScheduler clock, LocalStore store, GossipView gossip) {
     this.clock = clock;
     this.gossip = gossip;
+    this.uplink = new SiteUplink(clock);
     this.store = store;
   }
 
@@ -136,7 +141,14 @@ final class ReplicaSet {
 
   /** Whether this is an edge node with a peer that stores every topic. */
   boolean isMirrored() {
-    return gossip.filter() != null && fullPeers().anyMatch(one -> one.source().isPersistent());
+    return gossip.filter() != null && upstream().anyMatch(one -> one.source().isPersistent());
+  }
+
+  /** The stores that get all own messages: peers that carry every topic, gateways, and their hubs. */
+  Stream<ReplicaState> upstream() {
+    return Stream.concat(
+        fullPeers(),
+        all.stream().filter(one -> uplink.isGateway(one.peer()) || uplink.isHub(one.peer())));
   }
 
   /** The hubs of this edge node. Any other node has none. */
@@ -177,8 +189,9 @@ final class ReplicaSet {
   boolean needsPoll(ReplicaState replica) {
     return !replica.catalog().isListed()
         || (clock.now() - replica.catalog().readSince() >= MIRRORED_POLL_MILLIS
-            && hubs().isEmpty())
-        || !(replica.isMirrored() || isMirrored());
+            && hubs().isEmpty()
+            && !uplink.isUp())
+        || !(replica.isMirrored() || isMirrored() || uplink.isDown());
   }
 
   CompletenessPolicy.Links links() {
@@ -436,5 +449,44 @@ final class ReplicaSet {
         TOTAL_RANGES_MAX - all.stream().mapToLong(one -> one.catalog().ranges()).sum();
     int min = isKeptAuthor(replica) ? RANGES_MIN * FAR_MAX / AUTHORS_MAX : RANGES_MIN;
     return Math.max(min, Math.min(RANGES_MAX, replica.catalog().ranges() + free));
+  }
+
+  SiteUplink uplink() {
+    return uplink;
+  }
+
+  /** This device's gateways have other hubs now. */
+  void gatewaysChanged(Map<PeerId, List<PeerId>> hubs) {
+    uplink.update(hubs).forEach(hub -> found(new ReplicaAddress(hub, ""), true, false));
+    changed();
+  }
+
+  /** Whether a gateway fetches what its hubs have of this node's topics. */
+  boolean hasStoringGateway() {
+    return uplink.gateways().stream()
+        .map(gateway -> byAddress.get(new ReplicaAddress(gateway, "")))
+        .anyMatch(one -> one != null && one.source().isPersistent());
+  }
+
+  /** Whether this is an edge node without a way to a hub. Another JVM of it may have one. */
+  boolean isCutOff() {
+    return gossip.filter() != null
+        && !uplink.isUp()
+        && !hasSiblings()
+        && fullPeers().allMatch(ReplicaState::isUnresponsive);
+  }
+
+  /** An edge node reads this catalog. */
+  void listedByEdge(ReplicaAddress reader) {
+    if (isConnected(reader)) {
+      farEdges.remove(reader.peer());
+    } else if (gossip.filter() == null) {
+      farEdges.add(reader.peer());
+    }
+  }
+
+  /** Whether an edge node reads this catalog without a link, as a device behind a gateway does. */
+  boolean isFarEdge(PeerId peer) {
+    return farEdges.contains(peer);
   }
 }

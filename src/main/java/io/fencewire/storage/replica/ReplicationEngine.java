@@ -175,10 +175,11 @@ public final class ReplicationEngine {
 
     @Override
     public void added(LogIndex log, Batch batch) {
-      pulls.gained(log);
+      pulls.gained(log, batch.number());
       if (batch.number() < log.highest) {
         notifier.changed(log);
       }
+
       if (store.isOwn(log)) {
         copies.added(log, batch);
       } else {
@@ -247,7 +248,13 @@ public final class ReplicationEngine {
 
   /** This edge node wants more topics, so it reads all catalogs again. */
   public void topicsAdded() {
+    replicas.uplink().restart();
     catalogs.relistAll();
+  }
+
+  /** Sets this device's gateways, with their hubs. */
+  public void gatewaysChanged(Map<PeerId, List<PeerId>> hubs) {
+    replicas.gatewaysChanged(hubs);
   }
 
   /**
@@ -380,6 +387,9 @@ public final class ReplicationEngine {
     } else if (request instanceof OffsetRequest offsets) {
       store.backlogs().serve(offsets, reply);
     } else if (request instanceof CatalogRequest list) {
+      if (list.topics() != null) {
+        replicas.listedByEdge(from);
+      }
       needsReplicas |= from.isOwnJvm();
       updateActive();
       Predicate<LogIndex> isWanted = logFilter(from.peer(), list.topics());

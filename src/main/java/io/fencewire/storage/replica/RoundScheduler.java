@@ -165,7 +165,8 @@ final class RoundScheduler {
           .values()
           .removeIf(round -> round.purpose != SyncRound.Purpose.HOLE && tryBegin(round));
     }
-    running.removeIf(round -> round.tryFinish(holders, replicas.hasLinks(), clock.now()));
+    running.removeIf(round -> replicas.uplink().beforeRound(round.purpose).isReady()
+        && round.tryFinish(holders, replicas.hasLinks(), clock.now()));
     if (replicas.isActive() && (!running.isEmpty() || !waiting.isEmpty() || !full.isEmpty())) {
       task.after(POLL_MILLIS);
     }
@@ -180,6 +181,16 @@ final class RoundScheduler {
   }
 
   private void begin(SyncRound round) {
+
+    if (replicas.uplink().isUp()
+        && round.purpose != SyncRound.Purpose.LOCAL) { // the gateway may be far behind its hubs
+      replicas.all().stream()
+          .filter(one -> !one.isConnected() && replicas.uplink().isHub(one.peer()))
+          .forEach(hub -> {
+            hub.catalog().noticed();
+            round.members.add(hub);
+          });
+    }
     round.begin(replicas, clock.tick());
     running.add(round);
     replicas.changed();
@@ -190,13 +201,16 @@ final class RoundScheduler {
     boolean isSettled = wasSettled() && round.hadPeers && searchedTick > changedTick;
     boolean needsLookup = (round.purpose == SyncRound.Purpose.START && searchedTick < requiredTick)
         || (round.purpose != SyncRound.Purpose.HOLE && !unsearched(round).isEmpty());
-    return round.admit(CompletenessPolicy.beforeRound(
-        round.purpose,
-        replicas.links(),
-        isSettled ? Lookup.SETTLED : lookup(),
-        failures > 0,
-        needsLookup,
-        clock.now()));
+    return round.admit(replicas
+        .uplink()
+        .beforeRound(round.purpose)
+        .then(CompletenessPolicy.beforeRound(
+            round.purpose,
+            replicas.links(),
+            isSettled ? Lookup.SETTLED : lookup(),
+            failures > 0,
+            needsLookup,
+            clock.now())));
   }
 
   private boolean wasSettled() {
@@ -284,6 +298,9 @@ final class RoundScheduler {
                 .limit(ReplicaSet.PARTNERS_MAX),
             edges.stream().limit(ReplicaSet.REDUNDANT_MAX))
         .forEach(peer -> hole.members.add(found(peer, true)));
+    hole.authors.stream()
+        .filter(replicas::isFarEdge)
+        .forEach(author -> hole.members.add(found(author, true)));
     begin(hole);
   }
 

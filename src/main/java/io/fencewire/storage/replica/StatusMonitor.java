@@ -22,7 +22,7 @@ final class StatusMonitor {
   /** Whether the catalogs are known, whatever is missing. */
   SyncStatus ofReplicas() {
     ReplicaSet replicas = node.replicas();
-    if (!replicas.hasResponsiveLinks()) {
+    if (!replicas.hasResponsiveLinks() || replicas.isCutOff()) {
       return SyncStatus.ALONE;
     }
     boolean isComparing = replicas.isActive()
