@@ -38,6 +38,8 @@ final class PeerSocket implements SocketPort {
   /** A block or a transaction is written in slices, which show that a slow link moves. */
   private static final int SLICE_BYTES = 128 * 1024;
 
+  private static final long DIAL_RETRY_MILLIS = 100;
+
   private final SocketEvents events;
   private final TimerSet<PeerSocket> timers;
   private final Context context;
@@ -85,9 +87,19 @@ final class PeerSocket implements SocketPort {
   void dial(@Nullable String serverName, Supplier<Future<NetSocket>> dial) {
     if (tlsFactory == null) {
       context.runOnContext(owned -> dial(dial, null)); // it may fail at once
+      return;
+    }
+    TlsLayer.Factory factory = tlsFactory;
+    Future<SSLEngine> initiator = factory.workers().tryDial(() -> factory.initiator(serverName));
+    if (initiator == null) {
+      context.owner().setTimer(DIAL_RETRY_MILLIS, fired -> {
+        if (!ended) {
+          dial(serverName, dial);
+        }
+      });
     } else {
-      tlsFactory
-          .initiator(serverName)
+
+      initiator
           .onSuccess(engine -> dial(dial, engine))
           .onFailure(problem ->
               context.runOnContext(later -> dialled(Future.failedFuture(problem), null)));

@@ -3,6 +3,7 @@ package io.fencewire.server.net;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.WorkerExecutor;
+import io.vertx.core.shareddata.Shareable;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
 import java.util.Queue;
@@ -11,6 +12,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -82,6 +84,28 @@ public final class HandshakeWorkers implements Executor {
         context.runOnContext(turn -> next.run());
       }
     });
+  }
+
+  /** The first steps of dials that the nodes of one Vert.x have queued. */
+  private record DialSteps(AtomicInteger count) implements Shareable {}
+
+  /**
+   * Starts the first step of a dial, or returns null if too many are queued. Otherwise the dials of many
+   * nodes in one JVM would delay their later steps until all time out.
+   */
+  public <T> @Nullable Future<T> tryDial(Supplier<Future<T>> step) {
+    AtomicInteger queued = context
+        .owner()
+        .sharedData()
+        .<String, DialSteps>getLocalMap(POOL)
+        .computeIfAbsent("dials", none -> new DialSteps(new AtomicInteger()))
+        .count();
+    if (queued.get() >= BUSY_STEPS) {
+      return null;
+    }
+    Future<T> started = step.get();
+    queued.incrementAndGet();
+    return started.andThen(done -> queued.decrementAndGet());
   }
 
   /** Whether an inbound handshake may start now. */
