@@ -50,6 +50,7 @@ class IdleTopicsTest {
     assertThat(visitPeer("2")).isEqualTo(first);
     assertThat(local.texts).containsExactly("2");
     assertThat(remote.texts).containsExactly("1", "2");
+    assertThat(local.delays.get(0)).as("it waits for no earlier batch").isLessThan(50);
     assertThat(local.gaps).isEmpty();
     assertThat(remote.gaps).isEmpty();
   }
