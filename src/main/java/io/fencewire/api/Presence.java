@@ -36,7 +36,8 @@ public final class Presence {
   private static final long TICK_MILLIS = 250;
   private static final long SEARCH_MILLIS = 5_000;
   private static final long READY_MILLIS = 10_000;
-  private static final Duration QUERY_TIMEOUT = Duration.ofMillis(2 * PresenceQuery.HOLD_MILLIS);
+  private static final Duration QUERY_TIMEOUT =
+      Duration.ofMillis(PresenceQuery.HOLD_MILLIS + 8_000);
 
   private final PeerNetwork network;
   private final NodeBus bus;

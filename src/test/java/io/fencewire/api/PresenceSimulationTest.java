@@ -64,7 +64,7 @@ class PresenceSimulationTest {
       if (open == null) {
         return;
       }
-      if (now - open.sentAt >= 20_000) {
+      if (now - open.sentAt >= 28_000) {
         call = null;
         view.failed(open.witness, "timeout", now);
       } else if (open.reply == null
@@ -192,7 +192,7 @@ class PresenceSimulationTest {
     assertThat(bytes).isBetween(370_000L, 371_000L);
     bytes = 0;
     run(100_000);
-    assertThat(bytes).isLessThan(400);
+    assertThat(bytes).isLessThan(200);
 
     hub.set(id(0), false);
     run(7_000);
@@ -203,7 +203,7 @@ class PresenceSimulationTest {
     run(60_000);
     assertThat(view.get(id(1)).state()).isEqualTo(State.UNKNOWN);
     IntStream.range(0, 9_999).forEach(device -> hub.set(id(device), true));
-    run(80_000);
+    run(100_000);
     assertThat(changes.stream()
             .filter(one -> one.state() == State.OFFLINE)
             .map(NodePresence::node)

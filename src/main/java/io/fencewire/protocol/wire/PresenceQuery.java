@@ -10,7 +10,7 @@ public record PresenceQuery(long epoch, long version, boolean mayWait) {
   public static final String TOPIC = "fencewire.presence";
 
   /** How long a witness holds a query. */
-  public static final long HOLD_MILLIS = 10_000;
+  public static final long HOLD_MILLIS = 20_000;
 
   /** The body of the request. */
   public byte[] encode() {
