@@ -241,7 +241,7 @@ final class GossipEngine {
   private void comesIntoUse(String topic) {
     cache.wants(logs.of(topic));
     port.use(topic);
-    replication.retained();
+    replication.retained(topic);
   }
 
   /**

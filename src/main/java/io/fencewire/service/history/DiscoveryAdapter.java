@@ -270,13 +270,12 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
 
   private static Topology toTopology(List<@Nullable ProbeReply> all) {
     List<ProbeReply> replies = all.stream().filter(Objects::nonNull).toList();
-    if (replies.stream().noneMatch(one -> one.kind() == NodeKind.HUB)) {
-      if (replies.stream().anyMatch(ProbeReply::hasOtherPeers)) {
-        return Topology.OPEN;
-      }
-      if (replies.size() < all.size()) {
-        return Topology.UNKNOWN;
-      }
+    if (replies.isEmpty()) {
+      return Topology.UNKNOWN;
+    }
+    if (replies.stream().noneMatch(one -> one.kind() == NodeKind.HUB)
+        && (replies.size() < all.size() || replies.stream().anyMatch(ProbeReply::hasOtherPeers))) {
+      return Topology.OPEN;
     }
     return replies.stream().anyMatch(ProbeReply::isJoining) ? Topology.CLOSED : Topology.SETTLED;
   }

@@ -166,7 +166,7 @@ public final class ReplicaDiscovery {
 
   /** Whether an edge node may leave the running search to its hubs. */
   boolean mayRelyOnHubs() {
-    return search == null || (!search.isBeforeGap && search.failures < ATTEMPTS_MAX / 2);
+    return search == null || !search.isBeforeGap;
   }
 
   /** This node has become a replica, or is one no longer. */

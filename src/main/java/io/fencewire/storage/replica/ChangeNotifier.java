@@ -97,6 +97,12 @@ final class ChangeNotifier {
         .forEach(this::notifyWatcher);
   }
 
+  /** Copies of these logs count from now on. Of the edge peers, that concerns only their authors. */
+  void retained(List<LogIndex> logs) {
+    List.copyOf(watchingAll).forEach(this::notifyWatcher);
+    logs.forEach(log -> notifyWatcher(new ReplicaAddress(log.id.author(), "")));
+  }
+
   /** A log has changed in a way that gossip does not tell. */
   void changed(LogIndex log) {
     watchers(log).forEach(this::notifyWatcher);

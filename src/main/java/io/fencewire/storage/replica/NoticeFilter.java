@@ -38,7 +38,9 @@ final class NoticeFilter {
   /** A log has changed. The peer gets a notice unless it knows of the log's last batch. */
   void changed(ReplicaAddress peer, LogIndex log) {
     heldUntil.putIfAbsent(peer, clock.now() + HOLD_MILLIS);
-    if (!log.id.author().equals(peer.peer())) {
+    // An author needs no word of an eviction. It may lack a new batch, if it has lost its
+    // directory.
+    if (log.liveAt == clock.now() || !log.id.author().equals(peer.peer())) {
       changes.add(new Change(peer, log));
     }
     task.soon(); // after the links have had their turn

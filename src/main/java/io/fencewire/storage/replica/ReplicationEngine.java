@@ -242,8 +242,8 @@ public final class ReplicationEngine {
   }
 
   /** A topic has come into use, so copies of it count from now on. */
-  public void retained() {
-    notifier.changed();
+  public void retained(String topic) {
+    notifier.retained(store.logs(topic));
   }
 
   /** This edge node wants more topics, so it reads all catalogs again. */
