@@ -23,8 +23,12 @@ class SyncCodecFuzzTest {
   void body(byte[] input) throws Exception {
     Bytes body = Bytes.wrap(input);
     check(body, SyncCodec::decodeCall, SyncCodec::encodeCall);
-    for (SyncRequest request :
-        List.of(SyncCodecTest.LIST, SyncCodecTest.PULL, SyncCodecTest.ACK, new ChangeNotice())) {
+    for (SyncRequest request : List.of(
+        SyncCodecTest.LIST,
+        SyncCodecTest.PULL,
+        SyncCodecTest.ACK,
+        SyncCodecTest.HOLDERS,
+        new ChangeNotice())) {
       check(body, bytes -> SyncCodec.decodeReply(bytes, request), SyncCodec::encodeReply);
     }
     check(

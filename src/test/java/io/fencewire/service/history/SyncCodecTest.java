@@ -21,6 +21,8 @@ import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.CatalogRequest;
 import io.fencewire.bus.message.SyncMessage.ChangeNotice;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.HolderReply;
+import io.fencewire.bus.message.SyncMessage.HolderRequest;
 import io.fencewire.bus.message.SyncMessage.LogAck;
 import io.fencewire.bus.message.SyncMessage.NoticeReceipt;
 import io.fencewire.bus.message.SyncMessage.PullReply;
@@ -36,6 +38,7 @@ import io.fencewire.service.history.SyncCodec.FragmentCall;
 import io.fencewire.service.history.SyncCodec.StoreCall;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -56,6 +59,8 @@ class SyncCodecTest {
       Long.MAX_VALUE,
       new TableName(TOPIC, "größe"));
 
+  static final HolderRequest HOLDERS =
+      new HolderRequest(TOPIC, "stock", true, List.of(new LogRange(LOG, 2, 8)));
   static final AckRequest ACK = new AckRequest(
       AckMode.FSYNCED_NAMED,
       List.of(new AckQuery(
@@ -66,6 +71,7 @@ class SyncCodecTest {
         new StoreCall(-7, LIST),
         new StoreCall(0, PULL),
         new StoreCall(0, ACK),
+        new StoreCall(0, HOLDERS),
         new StoreCall(1, new ChangeNotice()),
         new FragmentCall(-1, 127));
   }
@@ -100,6 +106,7 @@ class SyncCodecTest {
                 List.of(new LogRange(LOG, 1, 900)),
                 List.of(new LogRange(LOG, 1, 4))))),
         new NoticeReceipt(),
+        new HolderReply(Map.of(LOG.author(), -1L), true),
         new SyncFailure(FailureKind.NOT_SERVED, "stale keys"),
         new SyncFailure(FailureKind.READ_ERROR, "bad disk"));
   }
@@ -111,7 +118,9 @@ class SyncCodecTest {
             ? LIST
             : reply instanceof PullReply
                 ? PULL
-                : reply instanceof AckReply ? ACK : new ChangeNotice());
+                : reply instanceof AckReply
+                    ? ACK
+                    : reply instanceof HolderReply ? HOLDERS : new ChangeNotice());
   }
 
   @ParameterizedTest

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.fencewire.fuzz.Allocation;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
 import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.buffer.Buffer;
 import java.util.List;
@@ -30,6 +34,13 @@ class ReachFuzzTest {
     check(
         input,
         bytes -> {
+          LookupMessage message = LookupMessage.read(afterKind(bytes));
+          return Map.entry(message, message.subject());
+        },
+        one -> forwarded(one.getKey()));
+    check(
+        input,
+        bytes -> {
           ByteReader in = afterKind(bytes);
           return Map.entry(ProviderQuery.readService(in), PeerRouteRecord.decode(in));
         },
@@ -48,6 +59,12 @@ class ReachFuzzTest {
             ? asked.kind().of(peer)
             : wanted != null ? asked.kind().of(wanted) : asked.kind().alone())
         .getBytes();
+  }
+
+  private static byte[] forwarded(LookupMessage message) {
+    ByteWriter out = new ByteWriter(0).u8(2);
+    message.writeTo(out);
+    return out.toArray();
   }
 
   private static ByteReader afterKind(byte[] bytes) {
@@ -82,6 +99,8 @@ class ReachFuzzTest {
         card.encode(),
         PeerRouteRecord.query(peer),
         wanted.encode(),
+        forwarded(
+            new LookupMessage(new MessageId(new LogId(peer, 1), 1), Bytes.wrap(wanted.encode()))),
         ProviderQuery.offer(wanted.service(), card),
         ReachRequestCodec.DO_YOU.of(wanted).getBytes(),
         ReachRequestCodec.answer(address).getBytes());
