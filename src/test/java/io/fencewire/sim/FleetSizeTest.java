@@ -19,6 +19,11 @@ class FleetSizeTest {
     bytes.put("idle", fleet.bytesOf(() -> fleet.run(100)));
     fleet.checkNoRelay();
     fleet.checkOrders();
+    bytes.put("the hub looks a service up", fleet.bytesOf(() -> {
+      for (int i = 0; i < 5; i++) {
+        fleet.call(fleet.hubs, "ping." + fleet.devices.get(i));
+      }
+    }));
     bytes.put("look a service up", fleet.bytesOf(() -> fleet.call(fleet.devices, "stock")));
     assertThat(fleet.world.violation()).isNull();
     return bytes;

@@ -38,6 +38,7 @@ final class HubFleet {
     this.world = world;
     network = new ReplicaNetwork(world, hubCount + 1 + deviceCount, Set.of());
     network.net.hideFrom(hubCount);
+    network.inboundMax += deviceCount;
     network.isPrivate = world.choices().oneIn(2);
     JournalOptions folder = network.journalOptions(true);
     while (hubs.size() < hubCount) {

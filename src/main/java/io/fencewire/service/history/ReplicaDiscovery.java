@@ -248,7 +248,9 @@ public final class ReplicaDiscovery {
     if (service.equals(REPLICA) || offer.edge != null || legacy.offered(service)) {
       Offer previous = offers.remove(peer);
       offers.put(peer, offer);
+      boolean isLeftToHubs = edge != null && offer.edge == null && isClosed();
       if (isActive
+          && !isLeftToHubs
           && (previous == null
               || !Objects.equals(previous.edge, offer.edge)
               || offer.at - previous.at > JOIN_MILLIS)) {

@@ -94,6 +94,9 @@ final class LookupExchange {
       bus.listen(bus.addresses().services(), changed -> register());
       listPeers();
     }
+    if (kind == NodeKind.HUB) {
+      neighbours.narrowBy(router::mayConcern);
+    }
     return network.handle(TOPIC, this::handle);
   }
 

@@ -91,6 +91,12 @@ final class LookupRouter {
     return keysOf.containsKey(edge);
   }
 
+  /** False for an edge node that has registered other keys only. */
+  boolean mayConcern(PeerId peer, int key) {
+    Set<Integer> keys = keysOf.get(peer);
+    return keys == null || keys.contains(key) || keys.contains(ANY);
+  }
+
   /** The keys of all edge nodes but one. */
   Stream<Integer> keysWithout(PeerId edge) {
     return keysOf.entrySet().stream()

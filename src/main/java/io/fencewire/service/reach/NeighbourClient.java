@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Random;
 import java.util.Set;
+import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ final class NeighbourClient {
   /** The lowest one that releases circuits, and knows gateways. */
   static final int SITES_VERSION = 5;
 
+  private static final int FEW = 16;
   private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
   private static final long ALLOWANCE_MAX_NANOS = 8_000_000_000L;
@@ -48,6 +50,7 @@ final class NeighbourClient {
   private final UnresponsivePeers unresponsive = new UnresponsivePeers();
   private Future<List<PeerStatus>> listed = Future.succeededFuture(List.of());
   private @Nullable ConnectionIndex index;
+  private BiPredicate<PeerId, Integer> mayConcern = (peer, key) -> true;
   private long allowanceNanos;
   private long listedAt = Long.MIN_VALUE;
 
@@ -225,5 +228,18 @@ final class NeighbourClient {
         .compose(all -> all.isEmpty()
             ? Future.succeededFuture(null)
             : ask(all.get(0), ReachRequestCodec.WHO_IS.of(self)).map(ReachRequestCodec::address));
+  }
+
+  /** Sets which peers the lookup of a key may concern. */
+  void narrowBy(BiPredicate<PeerId, Integer> test) {
+    mayConcern = test;
+  }
+
+  /** Those of {@link #all} to ask about a key. A hub does not ask its whole fleet. */
+  Future<List<PeerId>> toAsk(int key) {
+    return all()
+        .map(all -> all.size() <= FEW
+            ? all
+            : all.stream().filter(one -> mayConcern.test(one, key)).toList());
   }
 }

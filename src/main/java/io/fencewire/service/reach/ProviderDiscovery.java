@@ -240,7 +240,7 @@ final class ProviderDiscovery {
           boolean missesNobody = wanted.odds() != FindProviders.FEW
               || peers.stream().allMatch(neighbours::isResponsive);
           return neighbours
-              .all()
+              .toAsk(LookupMessage.key(service))
               .compose(all -> new RunningSearch(wanted, ask == Ask.OFF ? List.of() : all)
                   .end
                   .future()

@@ -351,7 +351,7 @@ final class RouteFinder {
           if (isConnected) {
             running.connected(); // its Connected event came before this lookup
           }
-          return neighbours.all();
+          return neighbours.toAsk(LookupMessage.key(peer));
         })
         .onSuccess(running::begin)
         .onFailure(problem -> running.end(false, STOPPING));
