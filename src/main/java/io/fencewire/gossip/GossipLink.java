@@ -426,11 +426,14 @@ final class GossipLink {
     return deliveredBytes() + window.status().stepBytes() > total;
   }
 
-  /** Adopts the server's byte counts. */
-  void align(Traffic counted, long now) {
+  /** Adopts the server's byte counts. Returns whether they show a loss. */
+  boolean align(Traffic counted, long now) {
+    boolean hasLostInput = brought < counted.brought();
+    long sent = window.sent();
     brought = counted.brought(); // whatever of it has not come will not come
     told = 0;
     window.align(counted.queued(), counted.written(), now);
+    return hasLostInput || window.sent() < sent;
   }
 
   /** The server could not write the control message with this id. */

@@ -197,7 +197,9 @@ final class LinkRegistry {
         listed.add(holding.connection().token());
         prepared(holding.connection(), holding.lease());
         GossipLink link = Objects.requireNonNull(wake(holding.connection().token()));
-        link.align(holding.traffic(), now);
+        if (link.align(holding.traffic(), now)) {
+          replication.framesLost(link.replica(writer.self()));
+        }
         filters.reconcile(link, holding);
 
         if (holding.isLive()) {
@@ -277,6 +279,7 @@ final class LinkRegistry {
     GossipLink link = wake(what.token());
     if (link != null) {
       counters.add(GossipCounter.REFUSED);
+      replication.framesLost(link.replica(writer.self()));
       long position = what.position();
       if (position < 0) {
         link.refusedControl(position, what.isForGood(), now);

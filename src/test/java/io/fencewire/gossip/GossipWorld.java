@@ -245,6 +245,9 @@ final class GossipWorld {
         end.node.ends.put(end.connection.token(), end);
         end.node.turn(() -> {
           end.node.gossip.links().prepared(end.connection, new Lease(end.node.lease));
+          if (end.other().node.isEdge && end.connection.traits().extensions() > LEGACY) {
+            end.node.gossip.links().preparedEdge(end.connection.token());
+          }
           end.node.gossip.links().promoted(end.connection.token(), now);
         });
       }

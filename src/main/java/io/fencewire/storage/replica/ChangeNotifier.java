@@ -132,7 +132,7 @@ final class ChangeNotifier {
     return all;
   }
 
-  private void notifyWatcher(ReplicaAddress address) {
+  void notifyWatcher(ReplicaAddress address) {
     filter.remove(address);
     if (unwatch(address) && (due.size() < WATCHERS_MAX || replicas.isConnected(address))) {
       due.add(address);

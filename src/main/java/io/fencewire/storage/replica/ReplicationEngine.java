@@ -329,6 +329,15 @@ public final class ReplicationEngine {
     }
   }
 
+  /** A server or the bus has dropped frames of a link. On an edge link they stood for notices. */
+  public void framesLost(ReplicaAddress address) {
+    ReplicaState replica = replicas.peer(address);
+    if (replica != null && replica.isEdgeLink()) {
+      notifier.notifyWatcher(address);
+      catalogs.noticed(replica);
+    }
+  }
+
   /** A link has ended. */
   public void disconnected(ReplicaAddress address) {
     replicas.disconnected(address);
