@@ -378,6 +378,7 @@ final class GossipWorld {
     private OptionalLong armedFor = OptionalLong.empty();
     private boolean isTurnLost;
     private @Nullable DiskJournal journal;
+    boolean isDiskStalled;
 
     @Nullable
     StorageDirectory folder;
@@ -486,7 +487,9 @@ final class GossipWorld {
 
     private void step(DiskJournal opened) {
       if (journal == opened) {
-        opened.step();
+        if (!isDiskStalled) {
+          opened.step();
+        }
         turn(replication().store()::applyRemovals);
         after(100 * MILLI, () -> step(opened));
       }

@@ -135,6 +135,26 @@ class ResumeOrderTest {
     assertThat(resume(last)).containsExactly("next");
   }
 
+  @Test
+  void aMessageThatWasFetchedAgainDoesNotHideOtherAuthors() {
+    Node author = world.node(8 * CACHE);
+    world.connect(author, node);
+    world.connect(second, node);
+    node.subscribe(TOPIC);
+    node.isDiskStalled = true;
+    overflowCache(second);
+    MessageId last = publish(author, " ".repeat(CACHE / 10));
+    node.isDiskStalled = false;
+    world.run(2_000);
+    publish(second, "next");
+    for (int i = 0; i < 12; i++) {
+      publish(author, " ".repeat(CACHE / 10));
+    }
+    node.subscribe("other", true); // its round finds what the disk lacks
+    world.run(60_000);
+    assertThat(resume(last)).map(String::strip).contains("next");
+  }
+
   private List<String> resume(MessageId id) {
     Reader reader = node.replay(one -> one.after = id);
     world.run(90_000);

@@ -454,6 +454,13 @@ public final class LocalStore {
     }
     RangeSet received = Objects.requireNonNullElseGet(log.received, RangeSet::new);
     log.received = received;
+    if (batch.number() <= log.delivered
+        && received.has(batch.first())
+        && batch.number() > floor(log)) {
+      LogRange before = Objects.requireNonNullElse(log.refetched, LogRange.of(batch));
+      log.refetched = new LogRange(
+          log.id, Math.min(before.from(), batch.number()), Math.max(before.to(), batch.number()));
+    }
     if (batch.number() < log.delivered) {
       log.backfilledBefore = log.delivered;
     }

@@ -95,6 +95,10 @@ final class LogIndex {
 
   long backfilledBefore;
 
+  /** Spans the delivered batches that were lost here, and came again with a later order key. Null for none. */
+  @Nullable
+  LogRange refetched;
+
   /** The lowest batch that an open stream has yet to deliver. Valid while {@link ResumeFile} saves. */
   long pending;
 

@@ -83,7 +83,8 @@ final class ReplayStart {
           node,
           topic,
           id,
-          cut -> result.accept(offsets(node.store(), topic, id, cut, true)),
+          cut -> result.accept(
+              offsets(node.store(), topic, id, unlessRefetched(topic, id, cut), true)),
           cause -> {
             errors.accept(cause);
             node.clock()
@@ -91,6 +92,18 @@ final class ReplayStart {
                 .after(RETRY_MILLIS);
           });
     }
+  }
+
+  /** The position at which such a message was delivered is lost, as if it were not stored. */
+  private static ArrivalCut unlessRefetched(TopicIndex topic, MessageId id, ArrivalCut cut) {
+    LogIndex log = topic.logs.get(id.log());
+    LogRange range = log == null ? null : log.refetched;
+    return range != null
+            && cut.named != null
+            && range.from() <= cut.named.number()
+            && cut.named.number() <= range.to()
+        ? new ArrivalCut(null, Map.of())
+        : cut;
   }
 
   /** Finds the offsets at a message in the arrival order; none if it is not stored. */
