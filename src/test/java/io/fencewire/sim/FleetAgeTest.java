@@ -5,13 +5,13 @@ import static io.fencewire.sim.AgedFleet.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.OffsetArchive;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRunNumber;
-import io.fencewire.storage.journal.OffsetArchive;
 import io.fencewire.storage.journal.OffsetFile;
 import io.fencewire.storage.journal.StorageDirectory;
 import java.io.IOException;

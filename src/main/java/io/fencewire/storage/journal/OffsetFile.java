@@ -2,6 +2,7 @@ package io.fencewire.storage.journal;
 
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.FinishedRuns;
+import io.fencewire.bus.message.OffsetArchive;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ByteReader;

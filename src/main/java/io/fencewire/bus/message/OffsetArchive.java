@@ -1,7 +1,6 @@
-package io.fencewire.storage.journal;
+package io.fencewire.bus.message;
 
 import io.fencewire.bus.message.Delivery.Position;
-import io.fencewire.bus.message.FinishedRuns;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.protocol.wire.PackedLogMap;
