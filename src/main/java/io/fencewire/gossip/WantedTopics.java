@@ -81,7 +81,7 @@ final class WantedTopics {
         || usedAt.containsKey(topic)
         || stored.contains(topic)
         || configured.matches(topic)
-        || (!devices.isEmpty() && own().matches(topic))
+        || (isGateway && own().matches(topic))
         || siblings.values().stream().anyMatch(filter -> filter.matches(topic));
   }
 
