@@ -5,6 +5,7 @@ import io.fencewire.peer.Failure;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.DrainNotice;
 import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.PresenceQuery;
 import io.fencewire.protocol.wire.Reply;
 import io.fencewire.protocol.wire.Request;
 import io.fencewire.protocol.wire.TopicMessage;
@@ -140,9 +141,10 @@ public final class ConnectionRequests {
     return one;
   }
 
-  /** Whether the peer owes a reply. */
+  /** Whether the peer owes a reply. A witness holds presence queries on purpose. */
   public boolean awaitsReply() {
-    return !asked.isEmpty();
+    return asked.values().stream()
+        .anyMatch(one -> !one.what.ask.topic().equals(PresenceQuery.TOPIC));
   }
 
   /** Whether the peer has been asked this, and has not answered. */
