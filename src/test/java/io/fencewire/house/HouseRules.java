@@ -229,13 +229,13 @@ final class HouseRules {
               + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets"
               + " RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"
               + " DialWaiter"
-              + " PolicyFollower PolicyRegistry SingleTimer TimerSet VertxInternals WorkerSelector"),
+              + " PolicyFollower PolicyRegistry ServiceRegistry SingleTimer TimerSet VertxInternals WorkerSelector"),
       room(
           "service.history",
           "DiscoveryAdapter PendingPeersClient ReplyWatchdog SyncClient SyncServer"),
       room(
           "service.reach",
-          "CircuitRouter GatewayAnnouncer NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),
+          "CircuitRouter GatewayAnnouncer LookupExchange NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),
       room(
           "monitor", "CoalescingQuery HealthProbe MeterSet MetricHelp MetricsCollector PartClient"),
       room(
