@@ -28,7 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,7 +53,7 @@ final class LookupExchange {
   private final NeighbourClient neighbours;
   private final PeerId self;
   private final NodeKind kind;
-  private final Consumer<LookupMessage> onMessage;
+  private final BiConsumer<LookupMessage, @Nullable PeerId> onMessage;
   private final Handler<Throwable> onFailure;
   private final LookupRouter router;
   private final Map<PeerId, ArrayDeque<LookupMessage>> queues = new HashMap<>();
@@ -75,7 +75,7 @@ final class LookupExchange {
       NeighbourClient neighbours,
       PeerId self,
       NodeKind kind,
-      Consumer<LookupMessage> onMessage,
+      BiConsumer<LookupMessage, @Nullable PeerId> onMessage,
       Handler<Throwable> onFailure) {
     this.vertx = vertx;
     this.bus = bus;
@@ -165,10 +165,10 @@ final class LookupExchange {
 
   /** Gossip has brought a message. An edge node's peers get it the same way. */
   void published(LookupMessage message) {
-    take(message, kind == NodeKind.HUB);
+    take(message, null);
   }
 
-  private void take(LookupMessage message, boolean isRouted) {
+  private void take(LookupMessage message, @Nullable PeerId forwarder) {
     if (message.body().size() > LookupMessage.BODY_MAX
         || (kind == NodeKind.EDGE && !seen.add(message))) {
       return;
@@ -176,10 +176,10 @@ final class LookupExchange {
     try {
       LookupMessage.Subject subject = message.subject();
       router.seen(message, subject, now());
-      if (isRouted) {
+      if (forwarder != null || kind == NodeKind.HUB) {
         router.route(message, subject, now());
       }
-      onMessage.accept(message);
+      onMessage.accept(message, forwarder);
     } catch (WireException unknown) {
       // a later version may send other formats
     }
@@ -204,7 +204,7 @@ final class LookupExchange {
       register();
     } else if (type == FORWARD && kind == NodeKind.EDGE) {
       for (int left = MESSAGES_PER_REQUEST; left > 0 && in.remaining() > 0; left--) {
-        take(LookupMessage.read(in), true);
+        take(LookupMessage.read(in), from);
       }
     }
     return Buffer.buffer(new byte[] {(byte) kind.ordinal()});

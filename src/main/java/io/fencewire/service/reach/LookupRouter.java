@@ -25,12 +25,12 @@ import java.util.stream.Stream;
  * and an answer to those that have asked.
  */
 final class LookupRouter {
-  /** An edge node that can't list its keys registers this one, and gets all queries. */
+  /** An edge node that can't list its keys registers this one, and gets all messages. */
   static final int ANY = 0;
 
   static final int KEYS_MAX = 2_048;
 
-  /** Beyond so many keys of all edge nodes, a further one gets all queries. */
+  /** Beyond so many keys of all edge nodes, a further one gets all messages. */
   private static final int TOTAL_KEYS_MAX = 131_072;
 
   /** The providers that get a query for a few. They don't hear each other's offers. */
@@ -41,16 +41,20 @@ final class LookupRouter {
 
   private static final long ANSWER_NANOS = 30_000_000_000L;
   private static final int QUERIES_MAX = 1_024;
-  private static final int ASKED_KEYS_MAX = 8_192;
+
+  /** Beyond so many open questions, an edge node that asks gets all messages. */
+  static final int QUESTIONS_MAX = 32_768;
+
   private static final int ANSWERS_MAX = 64;
 
   private final RandomGenerator random;
   private final BiConsumer<PeerId, LookupMessage> send;
   private final Map<PeerId, Set<Integer>> keysOf = new LinkedHashMap<>();
   private final Map<Integer, Set<PeerId>> owners = new HashMap<>();
-  private final Map<Integer, Map<PeerId, Question>> askers = new BoundedMap<>(ASKED_KEYS_MAX, true);
+  private final Map<Integer, Map<PeerId, Question>> askers = new LinkedHashMap<>();
   private final Map<Integer, RecentQuery> recent = new BoundedMap<>(QUERIES_MAX);
   private int totalKeys;
+  private int questions;
 
   /** A provider answers each query, and one asker needs its answer once. */
   private record Question(long at, Set<Integer> answers) {}
@@ -111,16 +115,25 @@ final class LookupRouter {
         oldest.hasNext() && expire(oldest.next(), now); ) {
       oldest.remove();
     }
-    Map<PeerId, Question> all = askers.computeIfAbsent(key, none -> new LinkedHashMap<>(2));
+    if (questions >= QUESTIONS_MAX) {
+      if (has(peer) && !ownersOf(ANY).contains(peer)) {
+        register(peer, Set.of(ANY), now);
+      }
+      return;
+    }
+    Map<PeerId, Question> all =
+        Objects.requireNonNullElseGet(askers.remove(key), () -> new LinkedHashMap<>(2));
+    askers.put(key, all);
     expire(all, now);
-    all.remove(peer);
+    questions += all.remove(peer) == null ? 1 : 0;
     all.put(peer, new Question(now, Collections.newSetFromMap(new BoundedMap<>(ANSWERS_MAX))));
   }
 
-  private static boolean expire(Map<PeerId, Question> all, long now) {
+  private boolean expire(Map<PeerId, Question> all, long now) {
     for (Iterator<Question> oldest = all.values().iterator();
         oldest.hasNext() && now - oldest.next().at > ANSWER_NANOS; ) {
       oldest.remove();
+      questions--;
     }
     return all.isEmpty();
   }
@@ -128,9 +141,8 @@ final class LookupRouter {
   /** An edge node may publish a query itself. Its answers go the way of queries for that node. */
   void seen(LookupMessage message, Subject subject, long now) {
     if (subject.isQuery()) {
-      ownersOf(LookupMessage.key(message.author()))
+      List.copyOf(ownersOf(LookupMessage.key(message.author())))
           .forEach(edge -> asked(edge, subject.key(), now));
-      ownersOf(ANY).forEach(edge -> asked(edge, subject.key(), now));
     }
   }
 
@@ -141,8 +153,9 @@ final class LookupRouter {
       Map<PeerId, Question> all = askers.getOrDefault(subject.key(), new HashMap<>());
       int answer = Objects.hash(message.author(), message.body());
       expire(all, now);
+      ownersOf(ANY).forEach(edge -> send.accept(edge, message));
       all.forEach((edge, question) -> {
-        if (has(edge) && question.answers.add(answer)) {
+        if (has(edge) && !ownersOf(ANY).contains(edge) && question.answers.add(answer)) {
           send.accept(edge, message);
         }
       });

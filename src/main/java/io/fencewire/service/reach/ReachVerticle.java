@@ -42,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -387,15 +388,15 @@ public final class ReachVerticle extends VerticleBase {
   }
 
   /** Handles a network-wide query, peer record or offer. */
-  private void received(LookupMessage message) {
+  private void received(LookupMessage message, @Nullable PeerId forwarder) {
     ByteReader in = message.reader();
     try {
       int type = in.u8("kind");
       if (type == PeerRouteRecord.RECORD) {
-        routes.recordReceived(message.author(), PeerRouteRecord.decode(in));
+        routes.recordReceived(message.author(), forwarder, PeerRouteRecord.decode(in));
       } else if (type == ProviderQuery.OFFER) {
         Service service = ProviderQuery.readService(in);
-        routes.recordReceived(message.author(), PeerRouteRecord.decode(in));
+        routes.recordReceived(message.author(), forwarder, PeerRouteRecord.decode(in));
         providers.offered(message.author(), service);
       } else if (type == ProviderQuery.QUERY) {
         ProviderQuery query = ProviderQuery.read(in);

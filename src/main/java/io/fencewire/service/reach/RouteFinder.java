@@ -96,12 +96,15 @@ final class RouteFinder {
     return RuntimeEnvironment.of(context.owner()).nanoTime().getAsLong();
   }
 
-  /** Handles a received peer record. */
-  void recordReceived(PeerId author, PeerRouteRecord peerRecord) {
+  /** Handles a peer record. Without a forwarder, it has come with its signature. */
+  void recordReceived(PeerId author, @Nullable PeerId forwarder, PeerRouteRecord peerRecord) {
     records.add(author, peerRecord, now());
     RunningLookup running = lookups.get(author);
     if (running != null) {
-      running.dispatch(lookup -> lookup.recordReceived(peerRecord, now()));
+      running.dispatch(
+          forwarder == null
+              ? lookup -> lookup.recordReceived(peerRecord, now())
+              : lookup -> lookup.recordForwarded(forwarder, peerRecord, now()));
     }
   }
 

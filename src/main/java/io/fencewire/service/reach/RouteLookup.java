@@ -42,6 +42,8 @@ final class RouteLookup {
   private final Set<PeerId> asked = new LinkedHashSet<>();
   private final Queue<PeerId> publishers = new ArrayDeque<>();
   private final Deque<PeerRoute> routes = new ArrayDeque<>();
+  // Each counts once for a query.
+  private final Set<PeerId> forwarders = new HashSet<>();
   private final Set<PeerRoute> seen = new HashSet<>();
   private final Set<PeerRoute> tried = new HashSet<>();
 
@@ -130,6 +132,14 @@ final class RouteLookup {
     settle(now);
   }
 
+  /** A neighbour has forwarded a record, and may have forged it. So the wait for one goes on. */
+  void recordForwarded(PeerId neighbour, PeerRouteRecord peerRecord, long now) {
+    if (forwarders.add(neighbour)) {
+      peerRecord.routes().stream().filter(seen::add).forEach(routes::add);
+      settle(now);
+    }
+  }
+
   /** A route has connected. */
   void found() {
     end(true, "");
@@ -181,6 +191,7 @@ final class RouteLookup {
       } else if (full.isEmpty() && !publishers.isEmpty()) {
         PeerId next = publishers.remove();
         awaitsRecord = true;
+        forwarders.clear();
         recordUntil =
             now + (publishers.isEmpty() ? LAST_RECORD_NANOS : RECORD_NANOS) + port.allowanceNanos();
         port.askNetwork(next);

@@ -75,4 +75,14 @@ class LookupRouterTest {
     router.register(peer(2), Set.of(LookupMessage.key(STOCK)), 4 * SECOND);
     assertThat(sent).containsExactly(peer(1));
   }
+
+  @Test
+  void aFloodOfQuestionsCostsNoAskerItsAnswer() throws WireException {
+    IntStream.range(1, 4).forEach(edge -> router.register(peer(edge), Set.of(), now));
+    router.asked(peer(1), LookupMessage.key(STOCK), now);
+    IntStream.range(0, 2 * LookupRouter.QUESTIONS_MAX)
+        .forEach(key -> router.asked(peer(66), key, now));
+    router.asked(peer(2), LookupMessage.key(STOCK), now);
+    assertThat(publish(9, OFFER)).containsExactlyInAnyOrder(peer(1), peer(2));
+  }
 }

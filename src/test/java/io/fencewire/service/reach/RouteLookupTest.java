@@ -196,4 +196,14 @@ class RouteLookupTest {
             "through 1",
             "the relay is full, or the peer is; see relay.maxCircuits and relay.maxCircuitsPerPeer");
   }
+
+  @Test
+  void aNeighbourCannotEndOrFloodALookupWithForgedRecords() {
+    RouteLookup search = search(ANN);
+    search.answered(ANN, false, now);
+    search.recordForwarded(BEN, new PeerRouteRecord(List.of()), now);
+    search.recordForwarded(BEN, new PeerRouteRecord(List.of(THROUGH_BEN)), now);
+    search.recordForwarded(ANN, new PeerRouteRecord(List.of(OWN)), now);
+    assertThat(events).containsExactly("ask 1", "publish 1", "dial");
+  }
 }
