@@ -135,8 +135,9 @@ class ResumeOrderTest {
     assertThat(resume(last)).containsExactly("next");
   }
 
-  @Test
-  void aMessageThatWasFetchedAgainDoesNotHideOtherAuthors() {
+  @ParameterizedTest
+  @CsvSource({"false", "true"})
+  void aMessageThatWasFetchedAgainDoesNotHideOtherAuthors(boolean restarts) {
     Node author = world.node(8 * CACHE);
     world.connect(author, node);
     world.connect(second, node);
@@ -152,6 +153,9 @@ class ResumeOrderTest {
     }
     node.subscribe("other", true); // its round finds what the disk lacks
     world.run(60_000);
+    if (restarts) {
+      node.restart();
+    }
     assertThat(resume(last)).map(String::strip).contains("next");
   }
 

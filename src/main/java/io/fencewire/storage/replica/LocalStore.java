@@ -460,6 +460,7 @@ public final class LocalStore {
       LogRange before = Objects.requireNonNullElse(log.refetched, LogRange.of(batch));
       log.refetched = new LogRange(
           log.id, Math.min(before.from(), batch.number()), Math.max(before.to(), batch.number()));
+      resumes.refetched(log.topic);
     }
     if (batch.number() < log.delivered) {
       log.backfilledBefore = log.delivered;

@@ -4,6 +4,7 @@ import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
@@ -44,9 +45,10 @@ public final class ResumeFile {
       long pending,
       long backfilledBefore,
       @Nullable ResumeMarks overtaken,
-      @Nullable ResumeMarks fetched) {
+      @Nullable ResumeMarks fetched,
+      @Nullable LogRange refetched) {
     /** For a log that came after the last save. */
-    private static final Entry UNKNOWN = new Entry(1, 0, null, null);
+    private static final Entry UNKNOWN = new Entry(1, 0, null, null, null);
   }
 
   ResumeFile(TaskScheduler clock, LocalStore store, GossipView gossip, ReplicationPort port) {
@@ -67,10 +69,17 @@ public final class ResumeFile {
         String topic = TopicMessage.decode(in);
         Map<LogId, Entry> entries = new HashMap<>();
         for (long left = in.u32("logs"); left > 0; left--) {
+          LogId id = in.log();
           entries.put(
-              in.log(),
+              id,
               new Entry(
-                  in.u64("batch"), in.u64("batch"), ResumeMarks.read(in), ResumeMarks.read(in)));
+                  in.u64("batch"),
+                  in.u64("batch"),
+                  ResumeMarks.read(in),
+                  ResumeMarks.read(in),
+                  in.flag("refetched")
+                      ? new LogRange(id, in.u64("batch"), in.u64("batch"))
+                      : null));
         }
         store.logs(topic).forEach(log -> restore(log, entries.getOrDefault(log.id, Entry.UNKNOWN)));
       }
@@ -85,6 +94,7 @@ public final class ResumeFile {
     log.backfilledBefore = entry.backfilledBefore;
     log.overtaken = entry.overtaken;
     log.fetched = entry.fetched;
+    log.refetched = entry.refetched;
     log.markOvertaken(log.topic.restoredOrder, entry.pending);
   }
 
@@ -94,6 +104,11 @@ public final class ResumeFile {
       topics.add(topic.name);
       task.after((isFirst ? FIRST_SAVE_MILLIS : SAVE_MILLIS) + size / BYTES_PER_MILLI);
     }
+  }
+
+  /** A delivered batch has got a later order key. */
+  void refetched(TopicIndex topic) {
+    delivered(topic, true);
   }
 
   /** Saves the final marks. */
@@ -120,6 +135,10 @@ public final class ResumeFile {
         out.u64(log.backfilledBefore);
         ResumeMarks.write(log.overtaken, out);
         ResumeMarks.write(log.fetched, out);
+        out.u8(log.refetched == null ? 0 : 1);
+        if (log.refetched != null) {
+          out.u64(log.refetched.from()).u64(log.refetched.to());
+        }
       }
     }
     byte[] content = StateFileCodec.finish(out);
