@@ -50,13 +50,13 @@ final class AgedFleet {
   final ReplicaHost newcomer;
   final List<MessageId> handled = new ArrayList<>();
   final List<Batch> past = new ArrayList<>();
-  private final ReplicaNetwork network;
+  final ReplicaNetwork network;
   private final Set<MessageId> published = new LinkedHashSet<>();
 
   /** Each run has two batches. All of them are read, and have expired. */
   AgedFleet(long seed, int runs) throws IOException {
     world = new World(new SeededChoices(seed), Trace.silent());
-    network = new ReplicaNetwork(world, 3, Set.of());
+    network = new ReplicaNetwork(world, 4, Set.of());
     network.net.hideFrom(1);
     JournalOptions folder = network.journalOptions(true);
     hub = add(
@@ -92,7 +92,7 @@ final class AgedFleet {
     run(2 * KEEP_SECONDS);
   }
 
-  private ReplicaHost add(boolean isEdge, JournalOptions journal) {
+  ReplicaHost add(boolean isEdge, JournalOptions journal) {
     ReplicaHost host = FleetSchedule.add(network, isEdge, journal);
     host.memoryBytes = 1 << 20;
     host.plan = new ReplicaApp.Plan(List.of(), List.of(), List.of(TOPIC));
@@ -160,6 +160,20 @@ final class AgedFleet {
     return link.bytes();
   }
 
+  /** Its link fails for a while, once it has carried so many bytes. */
+  void cutNewcomerAfter(long bytes, long seconds) {
+    SimNet.SharedLink link = new SimNet.SharedLink(20_000);
+    network.net.share(newcomer.address, link, link);
+    for (int step = 0; step < 6_000 && link.bytes() < bytes; step++) {
+      world.runUntil(world.now() + 10 * SimNet.MILLI);
+    }
+    assertThat(link.bytes()).isGreaterThanOrEqualTo(bytes);
+    network.net.cut(hub.address, newcomer.address, true);
+    run(seconds);
+    network.net.cut(hub.address, newcomer.address, false);
+    run(300);
+  }
+
   void stop(ReplicaHost host) {
     host.stop(() -> {});
     run(10);
@@ -210,6 +224,19 @@ final class AgedFleet {
         .isEmpty();
     assertThat(letters).allMatch(letter -> letter.reason() == DeadLetter.Reason.LATE);
     return late;
+  }
+
+  /** The logs of which a new replay gets a message or a gap, from now on. */
+  Set<LogId> replay(ReplicaHost host) {
+    Set<LogId> logs = new HashSet<>();
+    onApp(
+        host,
+        () -> app(host)
+            .peers()
+            .replay(TOPIC)
+            .gapHandler(gap -> logs.add(gap.log()))
+            .handler(message -> logs.add(message.id().log())));
+    return logs;
   }
 
   void checkTable(ReplicaHost host, String... keys) {

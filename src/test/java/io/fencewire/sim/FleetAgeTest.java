@@ -17,6 +17,7 @@ import io.fencewire.storage.journal.StorageDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -134,5 +135,30 @@ class FleetAgeTest {
     fleet.store(fleet.device, fleet.pastOfDevice());
     fleet.start(fleet.device);
     assertThat(fleet.checkReader()).isEmpty();
+  }
+
+  @Test
+  void aLongOutageAfterTheCatalogHidesNoGap() throws IOException {
+    AgedFleet fleet = new AgedFleet(1, 10);
+    fleet.start(fleet.newcomer);
+    Set<LogId> seen = fleet.replay(fleet.newcomer);
+    fleet.cutNewcomerAfter(80_000, SWEPT_SECONDS + 400);
+    assertThat(seen.size()).isEqualTo(10 * AUTHORS);
+  }
+
+  @Test
+  void aLongOutageAfterTheCatalogHidesNoValue() throws IOException {
+    AgedFleet fleet = new AgedFleet(1, 1);
+    List<Batch> values = new ArrayList<>();
+    for (int author = 1_001; author < 1_800; author += 2) {
+      values.add(fleet.batch(log(author, 0, 0), author, 1, (char) ('b' + (author - 1_001) / 40)));
+    }
+    fleet.stop(fleet.hub);
+    fleet.store(fleet.hub, values);
+    fleet.start(fleet.hub);
+    fleet.run(2 * AgedFleet.KEEP_SECONDS);
+    fleet.newcomer.start();
+    fleet.cutNewcomerAfter(50_000, SWEPT_SECONDS + 400);
+    fleet.checkTable(fleet.newcomer, fleet.table(fleet.hub).keys().toArray(String[]::new));
   }
 }

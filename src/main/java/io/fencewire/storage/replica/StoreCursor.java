@@ -135,9 +135,16 @@ abstract class StoreCursor {
     return LogEndFetcher.TABLE;
   }
 
-  /** Whether a log has to stay in the index. */
+  /** Whether a log has to stay in the index. A replica that returns does not list an unchanged log again. */
   boolean isUsing(LogIndex log) {
-    return tracks.containsKey(log.id);
+    return tracks.containsKey(log.id)
+        || log.listings.stream()
+            .anyMatch(one -> section().equals(one.table()) && hasYetToRead(log, one));
+  }
+
+  /** Whether a listing of its section still has something for it. */
+  boolean hasYetToRead(LogIndex log, LogIndex.Listing listing) {
+    return listing.ranges().last() > log.highest && needs(log, listing.ranges().last());
   }
 
   // Events.

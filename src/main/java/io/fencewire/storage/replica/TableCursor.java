@@ -167,6 +167,11 @@ final class TableCursor extends StoreCursor {
     return super.isUsing(log) || unreachable.contains(log.id) || !listed(log.id).isEmpty();
   }
 
+  @Override
+  boolean hasYetToRead(LogIndex log, LogIndex.Listing listing) {
+    return !listing.ranges().minus(covered(log.id)).isEmpty();
+  }
+
   /** See {@link TableSummary#fingerprints}. */
   long fingerprint(LogId id) {
     long fingerprint = of(id).fingerprint;
