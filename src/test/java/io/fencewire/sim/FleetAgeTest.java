@@ -4,6 +4,7 @@ import static io.fencewire.sim.AgedFleet.AUTHORS;
 import static io.fencewire.sim.AgedFleet.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.OffsetArchive;
 import io.fencewire.peer.Gap;
@@ -14,8 +15,10 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.storage.journal.OffsetFile;
 import io.fencewire.storage.journal.StorageDirectory;
+import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.LongStream;
@@ -160,5 +163,44 @@ class FleetAgeTest {
     fleet.newcomer.start();
     fleet.cutNewcomerAfter(50_000, SWEPT_SECONDS + 400);
     fleet.checkTable(fleet.newcomer, fleet.table(fleet.hub).keys().toArray(String[]::new));
+  }
+
+  @ParameterizedTest(name = "on an edge node: {0}")
+  @ValueSource(booleans = {true, false})
+  void aReaderGetsTheRunsThatOnlyTheirReturningAuthorKnows(boolean isEdge) throws IOException {
+    AgedFleet fleet = new AgedFleet(1, 1);
+    List<Batch> own = new ArrayList<>();
+    for (int start = 1; start < 6; start++) {
+      own.add(fleet.batch(log(1, start, 0), 1, 1, 'a'));
+    }
+    fleet.device.node.starts().set(6);
+    fleet.store(fleet.device, own);
+    fleet.start(fleet.device);
+    fleet.stop(fleet.device);
+    fleet.stop(fleet.hub);
+    List<Batch> later = new ArrayList<>();
+    for (int run = 0; run < 2_600; run++) {
+      int author = 5 + 2 * (run % 50);
+      later.add(fleet.batch(log(author, 1 + run / 50, 0), author, 1, 'a'));
+    }
+    fleet.store(fleet.hub, later);
+    fleet.start(fleet.hub);
+    fleet.run(2 * AgedFleet.KEEP_SECONDS);
+    ReplicaHost reader = fleet.add(isEdge, fleet.device.journal);
+    reader.plan = new ReplicaApp.Plan(List.of(), List.of(), List.of());
+    Set<LogId> handled = new HashSet<>();
+    reader.onStart = app -> app.peers()
+        .read(AgedFleet.TOPIC, "archive", new ReaderOptions().setDeliverLate(true), message -> {
+          handled.add(message.id().log());
+          return Future.succeededFuture();
+        })
+        .onFailure(problem -> fleet.world.fail("crash", problem.toString()));
+    fleet.start(reader);
+    fleet.run(90);
+    assertThat(handled).isEmpty();
+    fleet.start(fleet.device);
+    fleet.run(120);
+    assertThat(handled)
+        .containsExactlyInAnyOrderElementsOf(own.stream().map(Batch::log).toList());
   }
 }

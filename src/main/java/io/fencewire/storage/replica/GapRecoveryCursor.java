@@ -5,21 +5,61 @@ import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The cursor over a named reader's gaps: it delivers each of their batches once, if it turns up.
  */
 final class GapRecoveryCursor extends StoreCursor {
+  private static final long LOOKUP_MIN_MILLIS = 60_000;
+  private static final long LOOKUP_MAX_MILLIS = 3_600_000;
+
   private final RangeMap<LogId> missing = new RangeMap<>();
+  private final TaskScheduler.Task lookup;
+  private long lookupMillis = LOOKUP_MIN_MILLIS;
 
   GapRecoveryCursor(CursorContext node, Subscribe asked, List<LogRange> batches) {
     super(node, asked);
     batches.forEach(missing::add);
+    lookup = node.clock().task(this::findHolders);
+  }
+
+  @Override
+  void open() {
+    super.open();
+    lookup.after(lookupMillis);
+  }
+
+  @Override
+  void close() {
+    super.close();
+    lookup.cancel();
+  }
+
+  /**
+   * An edge node that returns does not offer what a hub has once stored. It keeps its newest batches
+   * longest, and its catalog then shows the rest, also runs that no kept end proves.
+   */
+  private void findHolders() {
+    Map<PeerId, LogRange> newest = new LinkedHashMap<>();
+    for (LogRange range : missing.list(LogRange::new)) {
+      newest.merge(
+          range.log().author(),
+          range,
+          (one, next) -> one.log().run() > next.log().run() ? one : next);
+    }
+    if (!newest.isEmpty() && !isClosed()) {
+      node.rounds().holders().findLate(topic.name, List.copyOf(newest.values()));
+      lookupMillis = Math.min(2 * lookupMillis, LOOKUP_MAX_MILLIS);
+      lookup.after(lookupMillis);
+    }
   }
 
   @Override

@@ -31,11 +31,21 @@ final class HolderClient {
   /** A peer has connected, or has sent a notice. */
   void refresh(ReplicaState peer, Collection<TopicIndex> topics) {
     if (!topics.isEmpty() && peer.isConnected() && mayBeHub(peer)) {
-      HolderLookup lookup = background.computeIfAbsent(
-          peer, hub -> new HolderLookup(context, hub, false, this::found));
-      topics.forEach(lookup::addTopic);
-      context.task().soon();
+      topics.forEach(lookupAt(peer)::addTopic);
     }
+  }
+
+  /** Asks the connected hubs who has these batches now. */
+  void findLate(String topic, List<LogRange> ranges) {
+    replicas.all().stream()
+        .filter(peer -> peer.isConnected() && mayBeHub(peer))
+        .forEach(hub -> lookupAt(hub).addRanges(topic, null, ranges));
+  }
+
+  private HolderLookup lookupAt(ReplicaState hub) {
+    context.task().soon();
+    return background.computeIfAbsent(
+        hub, same -> new HolderLookup(context, hub, false, this::found));
   }
 
   void advance() {
