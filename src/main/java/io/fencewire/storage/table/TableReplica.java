@@ -327,6 +327,9 @@ public final class TableReplica {
   }
 
   private RangeMap<LogId> served(PullRequest request) {
+    if (request.ranges().stream().allMatch(range -> progress.finishedAt(range.log()) == 0)) {
+      return lacking.served(progress.known(), table); // a fragmented log is too large to copy
+    }
     RangeMap<LogId> known = new RangeMap<>();
     request.ranges().stream().map(LogRange::log).distinct().forEach(log -> {
       known.addAll(log, progress.known().get(log));
