@@ -353,7 +353,9 @@ final class CopyLedger {
     for (Iterator<OwnLogCopies> all = empty.iterator();
         all.hasNext() && empty.size() > EMPTY_LOGS_MAX; ) {
       OwnLogCopies log = all.next();
-      if (!isAwaited.test(log) && !evicting.contains(log)) {
+      // The summary is not saved, so it would hide a loss from a flush after a restart.
+      boolean isKeptLoss = uncopied.contains(log) && uncopied.size() <= EVICTED_LOGS_MAX;
+      if (!isKeptLoss && !isAwaited.test(log) && !evicting.contains(log)) {
         all.remove();
         logs.remove(log.id);
         suspended.values().forEach(open -> open.remove(log));

@@ -258,6 +258,23 @@ class CopyTrackerTest {
     assertThat(results.get(1).problem().isEmpty()).isEqualTo(hasCopy);
   }
 
+  @Test
+  void aLossStaysInTheLedgerForAFlushAfterARestart() {
+    for (int log = 0; log <= CopyLedger.EMPTY_LOGS_MAX; log++) {
+      publishTo(log == 0 ? "lost" : "purged", log, 2);
+    }
+    engine.copies().forget("purged");
+    engine.store().evict(new LogId(SELF, 0), 2);
+    pass(6_000);
+    pass(6_000);
+    for (int log = 1; log <= CopyLedger.EMPTY_LOGS_MAX; log++) {
+      engine.store().evict(new LogId(SELF, log), 2);
+    }
+    pass(6_000);
+    pass(6_000);
+    assertThat(engine.copies().unreceived()).singleElement().asString().contains("'lost'");
+  }
+
   private void reconnectWithCopies(int count) {
     engine.connected(ADDRESS, true);
     LongStream.rangeClosed(1, count).forEach(number -> publishTo("orders", 1, number));
