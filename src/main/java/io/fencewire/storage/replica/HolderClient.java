@@ -1,6 +1,7 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage.CatalogEntry;
+import io.fencewire.bus.message.SyncMessage.CatalogSection;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.PeerId;
@@ -58,7 +59,7 @@ final class HolderClient {
     replicas.foundAuthor(holder, Long.toString(revision));
   }
 
-  private boolean mayBeHub(ReplicaState replica) {
+  boolean mayBeHub(ReplicaState replica) {
     return !replica.isOwnJvm()
         && !replica.source().isMemoryOnly()
         && !replica.source().isByTopic()
@@ -148,7 +149,25 @@ final class HolderClient {
             log -> round.authors.contains(log.id.author()) ? log.holes() : new RangeSet());
       } else {
         topic.tables().forEach(table -> addHoles(topic, table.name(), log -> holesOf(table, log)));
+        if (gossip.filter() == null
+            && topic.tables().stream().anyMatch(table -> lacksHolder(hub, table))) {
+          addFarHubs();
+        }
       }
+    }
+
+    /** No hub names them to a node that carries all, and only they know their edge nodes' tables. */
+    private void addFarHubs() {
+      replicas.all().stream()
+          .filter(
+              one -> !one.isConnected() && !one.isDown() && replicas.mayAsk(one) && mayBeHub(one))
+          .limit(ReplicaSet.PARTNERS_MAX)
+          .filter(one -> round.holders.add(one.peer()))
+          .forEach(one -> {
+            round.members.add(one);
+            one.joinedRound(round.topics);
+          });
+      replicas.changed();
     }
 
     private void addHoles(
@@ -164,13 +183,29 @@ final class HolderClient {
   }
 
   /** What an open table lacks, and neither a log nor a table of its name offers. */
-  private static RangeSet holesOf(TableCursor table, LogIndex log) {
+  static RangeSet holesOf(TableCursor table, LogIndex log) {
     RangeSet holes = log.holes().minus(table.covered(log.id));
+    holes.remove(0, 0);
     log.listings.stream()
         .filter(one -> table.name().equals(one.table())
             && one.revision() != CatalogEntry.NOT_SERVED
             && !one.replica().isDown())
         .forEach(one -> holes.removeAll(one.ranges()));
     return holes;
+  }
+
+  /** Whether the hub has evicted batches that the table can get nowhere so far. */
+  static boolean lacksHolder(ReplicaState hub, TableCursor table) {
+    Collection<LogIndex> logs = table.topic.logs.values();
+    return logs.stream().anyMatch(log -> !holesOf(table, log).isEmpty())
+        || (hasUnreadEnds(hub, table)
+            && logs.stream()
+                .flatMap(log -> log.listings.stream())
+                .noneMatch(one -> table.name().equals(one.table())));
+  }
+
+  /** A table skips the ends of many evicted logs, and does not see those holes. */
+  static boolean hasUnreadEnds(ReplicaState hub, TableCursor table) {
+    return hub.catalog().hasSkipped(new CatalogSection(table.topic.name, LogEndFetcher.TABLE));
   }
 }

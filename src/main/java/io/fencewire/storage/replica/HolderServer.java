@@ -83,6 +83,7 @@ final class HolderServer {
       } else {
         request.lacking().forEach(query::findRange);
       }
+      query.findOtherHubs();
     }
     return new HolderReply(query.holders, query.isPending);
   }
@@ -93,6 +94,7 @@ final class HolderServer {
     private final boolean isOfEdge;
     private final Map<PeerId, Long> holders = new LinkedHashMap<>();
     private boolean isPending;
+    private boolean hasUnknownHolders;
 
     private Query(PeerId asker, HolderRequest request) {
       this.asker = asker;
@@ -112,8 +114,19 @@ final class HolderServer {
     private boolean mayName(LogIndex.Listing listing) {
       return mayName(listing.replica())
           && (listing.table() == null
-              ? !listing.replica().source().isMemoryOnly()
+              ? !isInMemory(listing) || (listing.replica().isEdgeLink() && lacksTable())
               : Objects.equals(listing.table(), request.table()));
+    }
+
+    /** It counts only as a hint: an edge link shows a table's new ranges minutes after the log's. */
+    private static boolean isInMemory(LogIndex.Listing listing) {
+      return listing.table() == null && listing.replica().source().isMemoryOnly();
+    }
+
+    private boolean lacksTable() {
+      String table = request.table();
+      TopicIndex topic = node.store().findTopic(request.topic());
+      return table != null && (topic == null || servedTable(topic, table) == null);
     }
 
     private void findUnshown(LogIndex log) {
@@ -154,12 +167,28 @@ final class HolderServer {
     private void findSkipped() {
       String table = request.table();
       TopicIndex topic = node.store().findTopic(request.topic());
-      if (table != null && (topic == null || servedTable(topic, table) == null)) {
+      if (lacksTable()) {
         CatalogSection section = new CatalogSection(request.topic(), table);
-        node.replicas().all().stream()
+        List<ReplicaState> found = node.replicas().all().stream()
             .filter(one -> one.catalog().hasSkipped(section) && mayName(one))
             .sorted(Comparator.comparing(HolderServer.this::isEdge))
             .limit(COPIES_MAX)
+            .toList();
+        found.forEach(one -> name(one, 0));
+        // The client skips so many ends, and sees no holes.
+        hasUnknownHolders |= found.isEmpty()
+            && topic != null
+            && topic.logs.size() >= SectionDigest.BUCKETS
+            && topic.logs.values().stream().anyMatch(log -> log.keptEnd > log.stored.last());
+      }
+    }
+
+    /** Only they know the tables of their edge nodes. A reader searches before a gap, but a table does not. */
+    private void findOtherHubs() {
+      if (hasUnknownHolders && lacksTable()) {
+        node.replicas().all().stream()
+            .filter(one -> !isEdge(one) && one.source().isPersistent() && mayName(one))
+            .limit(ReplicaSet.PARTNERS_MAX)
             .forEach(one -> name(one, 0));
       }
     }
@@ -173,13 +202,16 @@ final class HolderServer {
       }
       TopicIndex topic = node.store().findTopic(request.topic());
       LogIndex log = topic == null ? null : topic.logs.get(range.log());
+      RangeSet rest = new RangeSet();
+      rest.add(range.from(), range.to());
       if (log != null) {
-        name(
-            log,
-            log.listings.stream()
-                .filter(one -> one.ranges().next(range.from()) <= range.to() && mayName(one))
-                .toList());
+        List<LogIndex.Listing> found = log.listings.stream()
+            .filter(one -> one.ranges().next(range.from()) <= range.to() && mayName(one))
+            .toList();
+        name(log, found);
+        found.stream().filter(one -> !isInMemory(one)).forEach(one -> rest.removeAll(one.ranges()));
       }
+      hasUnknownHolders |= !rest.isEmpty();
     }
 
     /** What this store is about to get is worth no connection, unless that takes too long. */
@@ -190,12 +222,14 @@ final class HolderServer {
       }
     }
 
-    /** The author, and a few that add something. Nodes that carry all come first. */
+    /** The author, and a few that add something. Nodes that carry all come first, then tables. */
     private void name(LogIndex log, List<LogIndex.Listing> listings) {
       RangeSet known = new RangeSet();
       Set<ReplicaState> copies = new HashSet<>();
       for (LogIndex.Listing one : listings.stream()
-          .sorted(Comparator.comparing(one -> isEdge(one.replica())))
+          .sorted(Comparator.comparing((LogIndex.Listing one) -> isEdge(one.replica()))
+              .thenComparing(one -> one.table() == null)
+              .thenComparing(Query::isInMemory))
           .toList()) {
         if (one.replica().peer().equals(log.id.author())
             || copies.size() < COPIES_MAX

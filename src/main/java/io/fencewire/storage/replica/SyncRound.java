@@ -125,11 +125,16 @@ final class SyncRound {
         .flatMap(member -> member.secondaries().stream())
         .filter(one -> !one.catalog().isListed())
         .toList());
-    members.forEach(member -> lookups.computeIfAbsent(member, hub -> client.of(this, hub)));
-    List<ReplicaState> unanswered = lookups.entrySet().stream()
-        .filter(one -> !one.getValue().advance())
-        .map(Map.Entry::getKey)
-        .toList();
+    List<ReplicaState> unanswered;
+    int count;
+    do { // a lookup may add members
+      count = members.size();
+      members.forEach(member -> lookups.computeIfAbsent(member, hub -> client.of(this, hub)));
+      unanswered = lookups.entrySet().stream()
+          .filter(one -> !one.getValue().advance())
+          .map(Map.Entry::getKey)
+          .toList();
+    } while (members.size() > count);
     members.removeIf(member -> member.catalog().wasListedAfter(listingTick));
     wait = members.stream()
         .map(member -> CompletenessPolicy.forCatalog(purpose, member, hasLinks, now))
