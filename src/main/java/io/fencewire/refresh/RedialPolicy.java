@@ -1,6 +1,7 @@
 package io.fencewire.refresh;
 
 import io.fencewire.peer.CloseReason;
+import org.jspecify.annotations.Nullable;
 
 /**
  * When to dial an address again, by the reason for which its peer refused us or a connection ended.
@@ -70,5 +71,15 @@ enum RedialPolicy {
           DIAL_FAILED,
           DIAL_TIMEOUT -> BACK_OFF;
     };
+  }
+
+  /** Whether a dial ends like this at an overloaded node. That gives no reason before a handshake. */
+  static boolean mayBeBusy(@Nullable CloseReason refusal) {
+    return refusal != null
+        && switch (refusal) {
+          case SOCKET_CLOSED, SOCKET_FAILED, TLS_FAILED, HANDSHAKE_TIMEOUT, PENDING_FULL, SURPLUS ->
+            true;
+          default -> false;
+        };
   }
 }

@@ -14,6 +14,7 @@ import io.fencewire.bus.message.RoleMessage;
 import io.fencewire.bus.message.RoleMessage.Snapshot;
 import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.SyncMessage.BusyPeer;
 import io.fencewire.bus.message.SyncMessage.ConfiguredPeers;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.Lease;
@@ -343,6 +344,9 @@ public final class RefreshVerticle extends VerticleBase {
         .onSuccess(answer -> {
           LOG.debug("{}: dialled {}: {}", node, target, answer);
           selector.dialed(target, answer, nanoTime.getAsLong());
+          if (selector.peerCount() == 0 && RedialPolicy.mayBeBusy(answer.refusal())) {
+            bus.publish(bus.addresses().role(Role.GOSSIP), new BusyPeer());
+          }
           tickSoon();
         });
   }

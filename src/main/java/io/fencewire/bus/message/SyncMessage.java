@@ -363,6 +363,9 @@ public sealed interface SyncMessage extends BusRecord {
   /** The peers at the configured bootstrap and trusted addresses. Not answered. */
   record ConfiguredPeers(List<PeerId> peers) implements SyncMessage {}
 
+  /** A dial has failed in the way that it does at an overloaded node. Not answered. */
+  record BusyPeer() implements SyncMessage {}
+
   /** A request has failed. That says nothing about what the store has. */
   record SyncFailure(FailureKind kind, String cause) implements SyncReply {
     private static final int CAUSE_MAX = 256;

@@ -46,6 +46,9 @@ public final class CompletenessPolicy {
   /** How long a node that has just started may need for its first peer. */
   private static final long FIRST_PEER_MILLIS = 15_000;
 
+  /** How long a hub may need to admit a fleet that starts at once. */
+  private static final long ADMISSION_MILLIS = 180_000;
+
   /** Rounds other than for "caught up" wait this long for a peer that is being dialled. */
   private static final long DIAL_MILLIS = 3_000;
 
@@ -123,6 +126,14 @@ public final class CompletenessPolicy {
     return purpose == Purpose.LOCAL || (purpose == Purpose.RUN_ORDER && isFailing)
         ? READY
         : forPeers(purpose, links, lookup, now).then(when(needsLookup, SEARCH));
+  }
+
+  /** "Caught up" waits longer once a hub has taken a dial, but was too busy to admit this node. */
+  static CursorWait forAdmission(Purpose purpose, Links links, long busyPeerAt, long now) {
+    return when(
+            purpose == Purpose.START && links.count == 0 && busyPeerAt >= links.aloneSince,
+            FIRST_PEER)
+        .until(links.aloneSince + ADMISSION_MILLIS, now);
   }
 
   private static CursorWait forPeers(Purpose purpose, Links links, Lookup lookup, long now) {

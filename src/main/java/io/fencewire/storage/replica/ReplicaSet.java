@@ -8,6 +8,7 @@ import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
+import io.fencewire.protocol.wire.TopicMessage;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -60,6 +61,7 @@ final class ReplicaSet {
   private boolean hasIgnoredOffer;
   private int links;
   private long aloneSince;
+  private long busyPeerAt = TaskScheduler.NEVER;
   private long firstLinkAt;
   private long lastLinkAt;
   private boolean isActive;
@@ -192,6 +194,19 @@ final class ReplicaSet {
             && hubs().isEmpty()
             && !uplink.isUp())
         || !(replica.isMirrored() || isMirrored() || uplink.isDown());
+  }
+
+  /** A load balancer without a hub looks the same. So only a device with nothing to show waits longer. */
+  void sawBusyPeer() {
+    if (gossip.filter() != null
+        && store.logs().stream()
+            .allMatch(log -> store.isOwn(log) || TopicMessage.isInternal(log.topic.name))) {
+      busyPeerAt = clock.now();
+    }
+  }
+
+  long busyPeerAt() {
+    return busyPeerAt;
   }
 
   CompletenessPolicy.Links links() {

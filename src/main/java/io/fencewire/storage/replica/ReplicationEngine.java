@@ -13,6 +13,7 @@ import io.fencewire.bus.message.SyncMessage.AskEnds;
 import io.fencewire.bus.message.SyncMessage.AskOffsets;
 import io.fencewire.bus.message.SyncMessage.AskOffsetsAtTime;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
+import io.fencewire.bus.message.SyncMessage.BusyPeer;
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.CatalogRequest;
 import io.fencewire.bus.message.SyncMessage.ChangeNotice;
@@ -130,6 +131,7 @@ public final class ReplicationEngine {
     this.copies = new CopyTracker(self, context);
     this.mirror = new MirrorMonitor(context, copies);
     this.holders = new HolderServer(context);
+    replicas.onChange(new TableHoleMonitor(context, cursors.values())::changed);
     this.catalogs =
         new CatalogFetcher(clock, store, replicas, pulls, gossip, port, copies.client());
     this.pushes = new PushMonitor(context, catalogs::noticed);
@@ -358,6 +360,8 @@ public final class ReplicationEngine {
       replicas.offered(found);
     } else if (message instanceof ConfiguredPeers known) {
       replicas.configured(known.peers());
+    } else if (message instanceof BusyPeer) {
+      replicas.sawBusyPeer();
     } else if (message instanceof ListTopic list) {
       reply.accept(catalog.list(store.logs(list.topic())));
     } else if (message instanceof MergeSnapshot snapshot) {

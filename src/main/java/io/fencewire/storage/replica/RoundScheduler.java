@@ -150,6 +150,12 @@ final class RoundScheduler {
     }
   }
 
+  /** Whether a round for "caught up" has yet to finish. */
+  boolean isCatchingUp() {
+    return waiting.containsKey(SyncRound.Purpose.START)
+        || running.stream().anyMatch(round -> round.purpose == SyncRound.Purpose.START);
+  }
+
   Lookup lookup() {
     if (discovery == null) {
       return Lookup.PENDING;
@@ -204,6 +210,8 @@ final class RoundScheduler {
     return round.admit(replicas
         .uplink()
         .beforeRound(round.purpose)
+        .then(CompletenessPolicy.forAdmission(
+            round.purpose, replicas.links(), replicas.busyPeerAt(), clock.now()))
         .then(CompletenessPolicy.beforeRound(
             round.purpose,
             replicas.links(),

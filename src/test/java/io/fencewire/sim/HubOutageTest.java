@@ -1,0 +1,135 @@
+package io.fencewire.sim;
+
+import static io.fencewire.sim.ReplicaNetwork.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.api.Latest;
+import io.fencewire.storage.journal.JournalOptions;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** When a device's table is complete, if its hub is busy, away, or lacks the values. */
+@Tag("slow")
+class HubOutageTest {
+  private final LockerFleet fleet = new LockerFleet(1, 2);
+
+  @AfterEach
+  void noRuleIsBroken() {
+    assertThat(fleet.world.violation()).isNull();
+  }
+
+  private ReplicaHost hubWithCodes() {
+    ReplicaHost hub = fleet.start(false, fleet.folder);
+    fleet.publish(hub, 3);
+    return hub;
+  }
+
+  @Test
+  void aNewDeviceWaitsForABusyHub() {
+    ReplicaHost hub = hubWithCodes();
+    hub.freeze(30 * SECOND);
+    Future<Integer> size = fleet.openTable(fleet.start(true, fleet.folder, hub));
+    fleet.run(170);
+    assertThat(size.result()).isEqualTo(3);
+  }
+
+  @Test
+  void thatWaitIsBounded() {
+    ReplicaHost hub = hubWithCodes();
+    hub.freeze(600 * SECOND);
+    Future<Integer> size = fleet.openTable(fleet.start(true, fleet.folder, hub));
+    fleet.run(180);
+    assertThat(size.result()).isZero();
+  }
+
+  @Test
+  void anOfflineDeviceGoesOn() {
+    ReplicaHost hub = hubWithCodes();
+    hub.crash(false);
+    Future<Integer> size = fleet.openTable(fleet.start(true, fleet.folder, hub));
+    fleet.run(15);
+    assertThat(size.result()).isZero();
+  }
+
+  @Test
+  void aDeviceWithValuesGoesOn() {
+    ReplicaHost hub = hubWithCodes();
+    ReplicaHost locker = fleet.start(true, fleet.folder, hub);
+    var unused = fleet.openTable(locker);
+    fleet.run(10);
+    hub.freeze(60 * SECOND);
+    locker.crash(false);
+    locker.start();
+    fleet.run(1);
+    Future<Integer> size = fleet.openTable(locker);
+    fleet.run(15);
+    assertThat(size.result()).isEqualTo(3);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 1", "false, 1", "true, 66", "false, 66"})
+  void aTableIsFoundBehindAnotherHub(boolean isEdge, int runs) {
+    JournalOptions expiring = FleetSchedule.expiring(fleet.folder);
+    ReplicaHost first = fleet.start(false, expiring);
+    ReplicaHost second = fleet.start(false, expiring, first);
+    ReplicaHost backend = fleet.start(true, expiring, first);
+    var unused = fleet.openTable(backend);
+    ReplicaHost author = fleet.start(true, JournalOptions.NONE, first);
+    for (int run = 0; run < runs; run++) {
+      author.start();
+      fleet.run(3);
+      fleet.publish(author, 1);
+      author.crash(false);
+    }
+    fleet.run(90);
+    for (ReplicaHost host : List.of(first, second)) {
+      host.crash(false);
+      host.start();
+      fleet.run(20);
+    }
+    Future<Integer> size = fleet.openTable(fleet.start(isEdge, fleet.folder, second));
+    fleet.run(20);
+    assertThat(size.result()).isEqualTo(runs);
+  }
+
+  @Test
+  void aTableIsFoundAtAnEdgeNodeWithoutAFolder() {
+    ReplicaHost hub = fleet.start(false, FleetSchedule.expiring(fleet.folder));
+    ReplicaHost backend = fleet.start(true, JournalOptions.NONE, hub);
+    var unused = fleet.openTable(backend);
+    fleet.run(10);
+    fleet.publish(backend, 40);
+    fleet.run(95);
+    Future<Integer> size = fleet.openTable(fleet.start(true, fleet.folder, hub));
+    fleet.run(20);
+    assertThat(size.result()).isEqualTo(40);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anOpenTableGetsWhatItsHubHasEvictedDuringAnOutage(boolean isBackendAway) {
+    ReplicaHost hub = fleet.start(false, FleetSchedule.expiring(fleet.folder));
+    ReplicaHost backend = fleet.start(true, FleetSchedule.expiring(fleet.folder), hub);
+    ReplicaHost locker = fleet.start(true, fleet.folder, hub);
+    var unused = fleet.openTable(backend);
+    Latest<Buffer> table = fleet.call(locker, LockerFleet::table);
+    fleet.publish(backend, 3);
+    fleet.network.net.cut(hub.address, locker.address, true);
+    fleet.run(100);
+    fleet.publish(backend, 40);
+    fleet.network.net.cut(hub.address, backend.address, isBackendAway);
+    fleet.run(90);
+    fleet.network.net.cut(hub.address, locker.address, false);
+    fleet.run(30);
+    fleet.network.net.cut(hub.address, backend.address, false);
+    fleet.run(isBackendAway ? 60 : 0);
+    assertThat(table.size()).isEqualTo(43);
+  }
+}
