@@ -90,7 +90,9 @@ final class PeerSocket implements SocketPort {
       return;
     }
     TlsLayer.Factory factory = tlsFactory;
-    Future<SSLEngine> initiator = factory.workers().tryDial(() -> factory.initiator(serverName));
+    Future<SSLEngine> initiator = factory
+        .workers()
+        .tryDial(VertxInternals::isUndeployed, () -> factory.initiator(serverName));
     if (initiator == null) {
       context.owner().setTimer(DIAL_RETRY_MILLIS, fired -> {
         if (!ended) {

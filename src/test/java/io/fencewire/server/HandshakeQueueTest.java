@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.RawPeer;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.ServerAnswer.ServerStats;
 import io.fencewire.bus.message.ServerCommand;
@@ -33,7 +34,9 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
@@ -96,6 +99,23 @@ class HandshakeQueueTest {
     assertThat(hub.server().dequeued(connection, network.now() + 1_600_000_000L))
         .isFalse();
     assertThat(connection.ending().reason()).isEqualTo(CloseReason.PENDING_FULL);
+  }
+
+  @Test
+  void theDialsOfAClosedNodeHoldUpNoOthers() {
+    Callable<Boolean> step = () -> release.await(20, TimeUnit.SECONDS);
+    for (int run = 0; run < 2; run++) {
+      String node = await(vertx.deployVerticle(context -> {
+        HandshakeWorkers workers = new HandshakeWorkers(context);
+        for (int i = 0; i < HandshakeWorkers.BUSY_STEPS; i++) {
+          if (workers.tryDial(VertxInternals::isUndeployed, () -> workers.call(step)) == null) {
+            return Future.failedFuture("dial " + i + " waits");
+          }
+        }
+        return Future.succeededFuture();
+      }));
+      await(vertx.undeploy(node));
+    }
   }
 
   private static final class QueuedSocket implements SocketPort {

@@ -6,12 +6,15 @@ import io.vertx.core.WorkerExecutor;
 import io.vertx.core.shareddata.Shareable;
 import java.util.ArrayDeque;
 import java.util.LinkedHashSet;
+import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -87,25 +90,28 @@ public final class HandshakeWorkers implements Executor {
   }
 
   /** The first steps of dials that the nodes of one Vert.x have queued. */
-  private record DialSteps(AtomicInteger count) implements Shareable {}
+  private record DialSteps(Map<Future<?>, Context> owners) implements Shareable {}
 
   /**
    * Starts the first step of a dial, or returns null if too many are queued. Otherwise the dials of many
    * nodes in one JVM would delay their later steps until all time out.
    */
-  public <T> @Nullable Future<T> tryDial(Supplier<Future<T>> step) {
-    AtomicInteger queued = context
+  public <T> @Nullable Future<T> tryDial(
+      Predicate<Context> isUndeployed, Supplier<Future<T>> step) {
+    Map<Future<?>, Context> queued = context
         .owner()
         .sharedData()
         .<String, DialSteps>getLocalMap(POOL)
-        .computeIfAbsent("dials", none -> new DialSteps(new AtomicInteger()))
-        .count();
-    if (queued.get() >= BUSY_STEPS) {
+        .computeIfAbsent("dials", none -> new DialSteps(new ConcurrentHashMap<>()))
+        .owners();
+    // The pool closes with its last server, and drops its steps without completing them.
+    queued.values().removeIf(isUndeployed);
+    if (queued.size() >= BUSY_STEPS) {
       return null;
     }
     Future<T> started = step.get();
-    queued.incrementAndGet();
-    return started.andThen(done -> queued.decrementAndGet());
+    queued.put(started, context);
+    return started.andThen(done -> queued.remove(started));
   }
 
   /** Whether an inbound handshake may start now. */
