@@ -117,7 +117,7 @@ final class ConnectedPeers {
     for (Peer peer : current.values()) {
       counts.merge(peer.id(), 1, Integer::sum);
       if (peer.isDialled()) {
-        if (peer.isUplink()) {
+        if (isGateway ? !peer.isEdge() : peer.isUplink()) { // gateways can't be chained
           dialledIds.add(peer.id());
         }
         met(peer.address(), peer.id());
@@ -177,7 +177,10 @@ final class ConnectedPeers {
 
   /** Whether this is an edge node that has peers, and neither a hub nor a gateway. */
   boolean isEdgeAmongEdges() {
-    return isEdge && !live.isEmpty() && !hasFullNode() && live.stream().noneMatch(Peer::isGateway);
+    return isEdge
+        && !live.isEmpty()
+        && !hasFullNode()
+        && (isGateway || live.stream().noneMatch(Peer::isGateway));
   }
 
   /** Whether this node is a site's gateway. */

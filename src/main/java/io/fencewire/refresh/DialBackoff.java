@@ -72,9 +72,14 @@ final class DialBackoff {
 
   /** A dial failed, or a connection broke. */
   void failed(DialTarget address, long now) {
+    failed(address, CEILING_NANOS, now);
+  }
+
+  /** The same with a lower limit. */
+  void failed(DialTarget address, long ceiling, long now) {
     Wait wait = touch(address, now);
     wait.failures++;
-    delay(wait, ceilingNanos(wait.failures), now);
+    delay(wait, Math.min(ceilingNanos(wait.failures), ceiling), now);
   }
 
   /** The peer was full. The backoff grows each time, up to {@code ceiling}. */

@@ -390,6 +390,10 @@ final class PeerSelector {
     return peers.isEdge() && peers.dialled() == 0;
   }
 
+  private boolean isTrustedAddress(DialTarget address) {
+    return options.trusted().stream().anyMatch(peer -> peer.address().equals(address));
+  }
+
   private boolean isConnected(TrustedPeer peer) {
     PeerId identity = peer.identity();
     return identity == null ? peers.isConnected(peer.address()) : peers.isConnected(identity);
@@ -677,7 +681,13 @@ final class PeerSelector {
         }
       }
       case AFTER_BAN -> backoff.banned(address, now);
-      case BACK_OFF -> backoff.failed(address, now);
+      case BACK_OFF -> {
+        if (isTrustedAddress(address)) {
+          backoff.failed(address, DialBackoff.BROKEN_NANOS, now);
+        } else {
+          backoff.failed(address, now);
+        }
+      }
     }
   }
 
@@ -685,8 +695,7 @@ final class PeerSelector {
    * An address that fails too often leaves the book. Without any peer, the fault may be our own.
    */
   private void countFailure(DialTarget address) {
-    boolean named = bootstrap.contains(address)
-        || options.trusted().stream().anyMatch(peer -> peer.address().equals(address));
+    boolean named = bootstrap.contains(address) || isTrustedAddress(address);
     if (address instanceof ListenAddress listener
         && !peers.live().isEmpty()
         && !named

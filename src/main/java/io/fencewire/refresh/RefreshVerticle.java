@@ -312,8 +312,9 @@ public final class RefreshVerticle extends VerticleBase {
     }
     if (selector.lacksFullNode(nanoTime.getAsLong())) {
       LOG.warn(
-          "{}: this edge node has neither a hub nor a gateway, so its messages reach only its neighbours."
-              + " If a neighbour is meant to forward them, set gossip.gateway = true there",
+          "{}: this edge node has no way to a hub, so its messages reach only its neighbours."
+              + " If a neighbour is meant to forward them, set gossip.gateway = true there."
+              + " A gateway itself must dial a hub",
           node);
     }
   }

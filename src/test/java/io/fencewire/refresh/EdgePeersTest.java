@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.Direction;
 import io.fencewire.protocol.wire.TopicFilter;
 import java.time.Duration;
 import java.util.List;
@@ -52,6 +53,27 @@ class EdgePeersTest {
 
     assertThat(stage.refresh.lacksFullNode(stage.now)).isFalse();
     assertThat(stage.refresh.isShort()).isFalse();
+  }
+
+  @Test
+  void aTrustedPeerIsDialledSoonAfterALongOutage() {
+    for (int seed = 0; seed < 10; seed++) {
+      Stage stage =
+          new Stage(Stage.options(0, List.of(), List.of(address(HUB), address(NEIGHBOUR))), seed);
+      run(stage, 1_800, seed % 2 == 0 ? Set.of(HUB, NEIGHBOUR) : Set.of(NEIGHBOUR));
+      assertThat(run(stage, 31, Set.of())).as("seed %d", seed).hasSize(2);
+    }
+  }
+
+  @Test
+  void aGatewayBehindAGatewayWarnsAndLooksForAHub() {
+    Stage stage = stage(1, 1, NEIGHBOUR);
+    stage.asEdge(NEIGHBOUR, TopicFilter.ofGateway(Stream.of(Stage.id(HUB))));
+    stage.asEdge(4, Direction.INBOUND, TopicFilter.NONE, TopicFilter.ofGateway(Stream.empty()));
+    stage.tickAfter(60);
+
+    assertThat(stage.refresh.isShort()).isTrue();
+    assertThat(stage.refresh.lacksFullNode(stage.now)).isTrue();
   }
 
   private static Stage stage(int seed, int outbound, int... bootstrap) {

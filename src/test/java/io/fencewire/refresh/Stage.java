@@ -111,7 +111,12 @@ final class Stage {
   }
 
   ConnectionToken asEdge(int number, @Nullable TopicFilter peerTopics) {
-    PeerConnection connection = connection(++sequence, number);
+    return asEdge(number, Direction.OUTBOUND, peerTopics, TopicFilter.NONE);
+  }
+
+  ConnectionToken asEdge(
+      int number, Direction direction, @Nullable TopicFilter peerTopics, TopicFilter ownTopics) {
+    PeerConnection connection = connection(++sequence, number, address(number), direction);
     held.add(new Holding(
         connection,
         ConnectionState.LIVE,
@@ -121,7 +126,7 @@ final class Stage {
         new Holding.Traffic(0, 0, 0),
         List.of(),
         peerTopics,
-        TopicFilter.NONE));
+        ownTopics));
     return connection.token();
   }
 
