@@ -34,7 +34,7 @@ final class ReplicaHost {
   ReplicaApp.Plan plan;
   Consumer<ReplicaApp> onStart = started -> {};
   final SimFolder folder;
-  final StorageChecker storage;
+  StorageChecker storage;
 
   /** Its rules may change with each start. */
   JournalOptions journal;
@@ -96,6 +96,12 @@ final class ReplicaHost {
             record,
             ReplicaApp.TOPICS.stream().filter(topic -> !stored(topic).isEmpty()),
             app == null ? Stream.empty() : app.tables.keySet().stream()));
+  }
+
+  /** Replaces the storage options before the first start. */
+  void configure(JournalOptions options) {
+    journal = options;
+    storage = new StorageChecker(network, this, options);
   }
 
   void markSplit() {

@@ -142,6 +142,11 @@ final class AckClient {
     return filter == null || filter.matches(log.topic);
   }
 
+  /** A gateway may evict a message before a hub has it. So its copy frees no backlog. */
+  private boolean isOnlyCache(PeerId peer, OwnLogCopies log) {
+    return replicas.uplink().isGateway(peer) && store.backlogs().refuses(log.topic);
+  }
+
   // Events.
 
   /** A caller has begun to wait. */
@@ -276,6 +281,9 @@ final class AckClient {
             .toList();
     boolean hasPrimary = stores.stream().anyMatch(this::isPrimary);
     for (OwnLogCopies log : written) {
+      if (store.backlogs().refuses(log.topic)) {
+        replicas.uplink().hubs().forEach(hub -> queue(peer(hub), log));
+      }
       int spares = 0;
       for (ReplicaState replica : stores) {
         if (!wants(replica.peer(), log)
@@ -286,13 +294,17 @@ final class AckClient {
         if (hasPrimary && !isPrimary(replica)) {
           sweep(peer);
         } else {
-          peer.due.add(log);
-          inBackground.add(peer);
-          task.soon();
+          queue(peer, log);
         }
       }
     }
     written.clear();
+  }
+
+  private void queue(PeerState peer, OwnLogCopies log) {
+    peer.due.add(log);
+    inBackground.add(peer);
+    task.soon();
   }
 
   /** Starts or ends the wait of a closing node. */
@@ -593,6 +605,7 @@ final class AckClient {
       LogAck ack = reply.logs().get(i);
       RangeSet asked = MessageRanges.toSet(request.logs().get(i).messages());
       PeerCopy copy = log.acknowledge(peer.id, reply.store(), ack);
+      copy.isRetained &= !isOnlyCache(peer.id, log);
       if (request.mode() == AckMode.FSYNCED_NAMED) {
         ledger.markNamed(log, copy);
       }
@@ -709,7 +722,9 @@ final class AckClient {
         return "it has not answered";
       }
       if (!quorum.counts(peer.id, copy)) {
-        return "it neither uses '" + log.topic + "' nor has retention for it";
+        return isOnlyCache(peer.id, log)
+            ? "a gateway is no copy under a refusing rule"
+            : "it neither uses '" + log.topic + "' nor has retention for it";
       }
       RangeSet rest = log.tracked.minus(copy.fsynced);
       if (!rest.isEmpty()) {

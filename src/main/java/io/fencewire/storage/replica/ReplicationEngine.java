@@ -84,6 +84,7 @@ public final class ReplicationEngine {
   private final PushMonitor pushes;
   private final HolderServer holders;
   private final StoreSweeper sweeper;
+  private final SiteRepairScheduler siteRepairs;
   private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
 
   /**
@@ -136,6 +137,7 @@ public final class ReplicationEngine {
         new CatalogFetcher(clock, store, replicas, pulls, gossip, port, copies.client());
     this.pushes = new PushMonitor(context, catalogs::noticed);
     this.sweeper = new StoreSweeper(clock, store, port);
+    this.siteRepairs = new SiteRepairScheduler(context, catalogs::noticed);
     this.acks = new AckServer(clock, store, catalog, gossip, port, this::fetchFrom);
   }
 
@@ -151,6 +153,7 @@ public final class ReplicationEngine {
 
   /** Edge nodes ask for holders after a notice. */
   private void fetched(LogIndex log) {
+    siteRepairs.fetched(log);
     if (store.hasFolder() && holders.hasNews(log)) {
 
       notifier.changed(log);

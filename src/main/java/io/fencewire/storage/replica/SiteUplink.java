@@ -5,6 +5,7 @@ import io.fencewire.peer.PeerId;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * A device's view of its gateways and their hubs. The hubs' catalogs say what exists. The batches come
@@ -45,6 +46,10 @@ final class SiteUplink {
 
   Set<PeerId> gateways() {
     return hubsByGateway.keySet();
+  }
+
+  Stream<PeerId> hubs() {
+    return hubsByGateway.values().stream().flatMap(List::stream).distinct();
   }
 
   boolean isUp() {

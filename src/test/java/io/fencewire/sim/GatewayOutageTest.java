@@ -1,0 +1,128 @@
+package io.fencewire.sim;
+
+import static io.fencewire.sim.FleetSchedule.app;
+import static io.fencewire.sim.ReplicaNetwork.SECOND;
+import static io.fencewire.sim.SiteNetwork.UP;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.api.PublishOptions;
+import io.fencewire.peer.MessageId;
+import io.fencewire.storage.journal.Backpressure;
+import io.fencewire.storage.journal.RetentionRule;
+import io.fencewire.storage.journal.StorageRules;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A gateway acknowledges a sensor's readings and loses them before the hub has them. */
+@Tag("slow")
+class GatewayOutageTest {
+  private static final long KEEP = 32 << 10;
+
+  private final Set<MessageId> published = new HashSet<>();
+
+  enum Loss {
+    EXPIRY,
+    EVICTION,
+    RESTORE
+  }
+
+  @ParameterizedTest(name = "seed {0}, {1}, refusing rule: {2}")
+  @CsvSource({"2, EVICTION, false", "3, RESTORE, false", "4, EXPIRY, true", "5, EVICTION, true"})
+  void theHubGetsThemFromTheSensor(long seed, Loss loss, boolean refuses) {
+    SiteNetwork sites =
+        new SiteNetwork(new World(new SeededChoices(seed), Trace.silent()), false, true);
+    ReplicaHost sensor = sites.devices.get(0);
+    sites.gateway.memoryBytes = 8 << 10;
+    sensor.memoryBytes = 8 << 10;
+    retain(sites.hub, new RetentionRule(UP, 1 << 20, null, null));
+    if (loss != Loss.RESTORE) {
+      retain(
+          sites.gateway,
+          new RetentionRule(
+              UP,
+              loss == Loss.EXPIRY ? 8 * KEEP : KEEP / 2,
+              loss == Loss.EXPIRY ? Duration.ofSeconds(20) : null,
+              null));
+    }
+    if (refuses) {
+      retain(
+          sensor,
+          new RetentionRule(UP, KEEP, null, new Backpressure(List.of(), Backpressure.NO_SHARE)));
+    }
+    List.of(sites.hub, sites.backend, sites.gateway, sensor).forEach(ReplicaHost::start);
+    sites.run(20);
+    sites.gateway.backUp();
+    sites.cutUplink(true);
+    publish(sites, 100);
+    if (loss == Loss.RESTORE) {
+      sites.gateway.restore();
+    }
+    sites.run(400);
+    sites.cutUplink(false);
+    sites.run(200);
+
+    assertThat(sites.world.violation()).isNull();
+    assertThat(sites.hub.storedIds(UP).size())
+        .as("seed %d: at the hub", seed)
+        .isEqualTo(published.size())
+        .isPositive();
+
+    int before = published.size();
+    publish(sites, 100);
+    assertThat(published.size() - before).as("accepted afterwards").isEqualTo(100);
+  }
+
+  @Test
+  void theHubFetchesWhatTheGatewayEvictsBehindASlowUplink() {
+    SiteNetwork sites =
+        new SiteNetwork(new World(new SeededChoices(1), Trace.silent()), false, true);
+    ReplicaHost sensor = sites.devices.get(0);
+    sites.gateway.memoryBytes = 8 << 10;
+    retain(sites.hub, new RetentionRule(UP, 1 << 20, null, null));
+    retain(sites.gateway, new RetentionRule(UP, KEEP / 2, null, null));
+    sites.network.net.narrow(
+        sites.gateway.address, sites.hub.address, new SimNet.SharedLink(1_500));
+    List.of(sites.hub, sites.backend, sites.gateway, sensor).forEach(ReplicaHost::start);
+    sites.run(200);
+    for (int i = 0; i < 200; i++) {
+      app(sensor)
+          .after(
+              i * SECOND / 8,
+              () -> app(sensor)
+                  .peers()
+                  .publish(
+                      UP,
+                      sites.network.ledger.newBody(SiteNetwork.id(sensor), UP),
+                      new PublishOptions())
+                  .onSuccess(published::add));
+    }
+    sites.run(400);
+
+    assertThat(sites.world.violation()).isNull();
+    assertThat(sites.hub.storedIds(UP).size()).isEqualTo(published.size()).isEqualTo(200);
+  }
+
+  private void publish(SiteNetwork sites, int count) {
+    ReplicaHost sensor = sites.devices.get(0);
+    for (int i = 0; i < count; i++) {
+      app(sensor)
+          .after(
+              i * SECOND,
+              () -> app(sensor)
+                  .peers()
+                  .publish(UP, sites.network.ledger.newBody(SiteNetwork.id(sensor), UP))
+                  .onSuccess(published::add));
+    }
+    sites.run(count + 5);
+  }
+
+  private static void retain(ReplicaHost host, RetentionRule rule) {
+    host.configure(host.journal.with(new StorageRules(List.of(rule), List.of())));
+  }
+}
