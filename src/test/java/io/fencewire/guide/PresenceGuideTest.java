@@ -13,6 +13,7 @@ import io.fencewire.api.NodePresence.State;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.Presence;
 import io.fencewire.peer.PeerId;
+import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -49,13 +50,17 @@ class PresenceGuideTest {
   }
 
   private static NodePresence awaitState(Presence presence, Node node, State state) {
+    return await(nextState(presence, node, state));
+  }
+
+  private static Future<NodePresence> nextState(Presence presence, Node node, State state) {
     Promise<NodePresence> seen = Promise.promise();
     presence.changeHandler(change -> {
       if (change.node().equals(node.identity()) && change.state() == state) {
         seen.tryComplete(change);
       }
     });
-    return await(seen.future());
+    return seen.future();
   }
 
   private JsonObject json(Node node, JsonObject command) {
@@ -94,8 +99,9 @@ class PresenceGuideTest {
         .isTrue();
     assertThat(json(hub, JsonObject.of("cursor", "now")).getString("key")).isEqualTo("cursor");
 
+    Future<NodePresence> unknown = nextState(presence, hub, State.UNKNOWN);
     await(hub.close().timeout(7, TimeUnit.SECONDS)); // held queries don't delay it
-    awaitState(presence, hub, State.UNKNOWN);
+    await(unknown);
   }
 
   @Test
