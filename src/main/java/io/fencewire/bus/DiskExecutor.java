@@ -7,22 +7,25 @@ import io.vertx.core.Vertx;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
-import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the file I/O of one component on its own threads. A stalled disk would fill Vert.x's worker pool,
+ * Runs the file I/O of one component on disk threads. A stalled disk would fill Vert.x's worker pool,
  * which handlers and the cluster manager need. Idle threads end, so there is nothing to close.
  */
 public final class DiskExecutor {
   private static final int UNORDERED_THREADS = 4;
   private static final long IDLE_SECONDS = 2;
 
+  /** Starts a thread only if none is idle. It has no limit, so one stalled component delays no other. */
+  private static final Executor THREADS = newPool(Integer.MAX_VALUE, new SynchronousQueue<>());
+
   private final Vertx vertx;
-  private final Executor ordered = newPool(1, new LinkedBlockingQueue<>());
-  private final Executor unordered = newPool(UNORDERED_THREADS, new LinkedBlockingQueue<>());
+  private final Executor ordered = new LimitedExecutor(THREADS, 1);
+  private final Executor unordered = new LimitedExecutor(THREADS, UNORDERED_THREADS);
 
   /** It has no thread before its first task. */
   public DiskExecutor(Vertx vertx) {
@@ -58,13 +61,10 @@ public final class DiskExecutor {
   }
 
   static Executor newPool(int threads, BlockingQueue<Runnable> queue) {
-    ThreadPoolExecutor pool =
-        new ThreadPoolExecutor(threads, threads, IDLE_SECONDS, TimeUnit.SECONDS, queue, task -> {
-          Thread thread = new Thread(task, "fencewire-disk");
-          thread.setDaemon(true);
-          return thread;
-        });
-    pool.allowCoreThreadTimeOut(true);
-    return pool;
+    return new ThreadPoolExecutor(0, threads, IDLE_SECONDS, TimeUnit.SECONDS, queue, task -> {
+      Thread thread = new Thread(task, "fencewire-disk");
+      thread.setDaemon(true);
+      return thread;
+    });
   }
 }
