@@ -103,8 +103,13 @@ final class FleetPhases {
     try (Measure line = meter.begin("join")) {
       line.per("edge", size);
       FleetCondition tables = edges.expect("tables", size);
-      while (started < size) { // at most 20 are starting at a time
-        until(() -> isNats || started % 10 != 0 || edges.count("connects") >= started - 10, 10, 50);
+      while (started < size) { // at most 30 are starting at a time
+        until(
+            () -> isNats
+                || started % 10 != 0
+                || Math.max(edges.count("connects"), edges.count("tables") + 10) >= started - 10,
+            10,
+            50);
         FleetLauncher.startEdge(edges, started++, edgeInvitation);
       }
       line.put(
