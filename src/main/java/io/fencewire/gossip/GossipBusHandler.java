@@ -21,7 +21,9 @@ import io.fencewire.bus.message.SyncMessage.AskStatus;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.bus.message.SyncMessage.CopyResult;
 import io.fencewire.bus.message.SyncMessage.NodeStatus;
+import io.fencewire.peer.Budget;
 import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.Direction;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.journal.DiskJournal;
@@ -42,6 +44,9 @@ import org.slf4j.LoggerFactory;
 final class GossipBusHandler {
   private static final Logger LOG = LoggerFactory.getLogger(GossipVerticle.class);
 
+  private static final long WARNING_SECONDS = 60;
+
+  private final Budget warnings = new Budget(1, 1);
   private final Map<Class<?>, Route<BusRecord>> routes = new HashMap<>();
   private final String node;
   private final LinkRegistry links;
@@ -165,6 +170,15 @@ final class GossipBusHandler {
     links.prepared(prepare.connection(), prepare.lease());
     if (prepare.isEdge()) {
       links.preparedEdge(token);
+    } else if (options.carry() == GossipOptions.Carry.SITE
+        && prepare.connection().direction() == Direction.INBOUND
+        && !warnings.isOver(now)) {
+      warnings.take(WARNING_SECONDS, now);
+      LOG.warn(
+          "{}: {} has dialled this gateway, but is no edge node, so its topics are not forwarded."
+              + " If it is a device, set gossip.edge = true there",
+          node,
+          prepare.connection().peer().brief());
     }
     NodeBus.answer(message, new RoleAnswer.Prepared(token, prepare.lease()));
   }

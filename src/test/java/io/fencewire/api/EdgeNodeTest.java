@@ -3,10 +3,14 @@ package io.fencewire.api;
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.gossip.GossipVerticle;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -22,6 +26,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** A till with {@code gossip.carry = wanted} beside a hub, through the public API. */
 class EdgeNodeTest {
@@ -99,6 +104,28 @@ class EdgeNodeTest {
     await(table.complete());
 
     assertThat(table.keys()).containsExactlyInAnyOrder("tea", "milk");
+  }
+
+  @Test
+  void aGatewayWarnsOfADeviceThatIsNoEdgeNode() {
+    Logger log = (Logger) LoggerFactory.getLogger(GossipVerticle.class);
+    ListAppender<ILoggingEvent> said = new ListAppender<>();
+    said.list = new CopyOnWriteArrayList<>();
+    said.start();
+    log.addAppender(said);
+    try {
+      Node gateway =
+          await(Fencewire.start(vertx, new FencewireOptions().set("gossip.gateway", true)));
+      Node device = await(Fencewire.start(vertx));
+      await(till.network().connect(gateway.address()));
+      await(device.network().connect(gateway.address()));
+      String warning = device.identity().brief() + " has dialled this gateway";
+      Patience.until(
+          () -> said.list.stream().anyMatch(one -> one.getFormattedMessage().contains(warning)),
+          said.list::toString);
+    } finally {
+      log.detachAppender(said);
+    }
   }
 
   private Node startTill() {
