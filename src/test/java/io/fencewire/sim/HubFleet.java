@@ -123,14 +123,28 @@ final class HubFleet {
 
   /** Each device publishes once in each of so many periods of 10 s. */
   void publish(int periods, int copies) {
-    PublishOptions options =
-        new PublishOptions().setCopies(copies).setTimeout(Duration.ofSeconds(60));
     for (int left = periods; left > 0 && world.violation() == null; left--) {
-      devices.forEach(device -> onApp(
-          device,
-          () -> published.add(app(device).peers().publish(ORDERS, body(device, ORDERS), options))));
+      publishOnce(copies);
       run(10);
     }
+  }
+
+  private void publishOnce(int copies) {
+    PublishOptions options =
+        new PublishOptions().setCopies(copies).setTimeout(Duration.ofSeconds(60));
+    devices.forEach(device -> onApp(
+        device,
+        () -> published.add(app(device).peers().publish(ORDERS, body(device, ORDERS), options))));
+  }
+
+  /** The hub stands still for 5 s, while each device publishes eight times. */
+  void overload(ReplicaHost hub) {
+    hub.freeze(5 * SECOND);
+    for (int i = 0; i < 8; i++) {
+      publishOnce(1);
+      world.runUntil(world.now() + SECOND / 4);
+    }
+    run(8);
   }
 
   void checkNoRelay() {

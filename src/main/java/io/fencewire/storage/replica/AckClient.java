@@ -456,11 +456,7 @@ final class AckClient {
                         .intersect(copy.declined)
                         .isEmpty()
                     && (copy.answeredAt < demand.since() + SPARE_MILLIS
-                        || demand
-                            .lacking()
-                            .minus(copy.fsynced)
-                            .intersect(copy.received)
-                            .isEmpty())))
+                        || demand.lacking().intersect(copy.unsynced).isEmpty())))
             .count()
         >= demand.quorum.copies();
   }
@@ -613,6 +609,10 @@ final class AckClient {
       boolean counts = copy.isRetained || copy.wasNamed;
       boolean isReceipt = request.mode() == AckMode.RECEIVED;
       RangeSet rest = asked.minus(isReceipt ? copy.received : copy.fsynced);
+      copy.unsynced.removeAll(copy.fsynced);
+      if (!isReceipt && request.mode() != AckMode.NOW && rest.count() == asked.count()) {
+        copy.unsynced.addAll(rest.intersect(copy.received));
+      }
       boolean isNews = rest.count() < asked.count() && (isReceipt || counts);
       RangeSet absent = rest.copy();
       absent.remove(

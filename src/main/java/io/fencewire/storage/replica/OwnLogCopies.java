@@ -74,6 +74,9 @@ final class OwnLogCopies {
     /** What it will not take. */
     final RangeSet declined = new RangeSet();
 
+    /** What it has received, and did not fsync when it was asked to. */
+    final RangeSet unsynced = new RangeSet();
+
     /** When it last answered. */
     long answeredAt = TaskScheduler.NEVER;
 
