@@ -224,7 +224,7 @@ final class HouseRules {
       room("storage.table", "TablePolicyFilter TableProgress TableReplica TableServer"),
       room(
           "bus",
-          "DiskExecutor FutureLoops ShortWriteExecutor"
+          "DiskExecutor FutureLoops LimitedExecutor ShortWriteExecutor"
               + " BusCodec EventLoopRegistry JobRegistry JsonBus JsonCodec JsonMapper NodeBus PendingRemoteCalls"
               + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets"
               + " RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"
