@@ -14,8 +14,8 @@ import io.fencewire.bus.message.RoleMessage;
 import io.fencewire.bus.message.RoleMessage.Snapshot;
 import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
-import io.fencewire.bus.message.SyncMessage.BusyPeer;
 import io.fencewire.bus.message.SyncMessage.ConfiguredPeers;
+import io.fencewire.bus.message.SyncMessage.DialFailed;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.ListenAddress;
@@ -345,8 +345,10 @@ public final class RefreshVerticle extends VerticleBase {
         .onSuccess(answer -> {
           LOG.debug("{}: dialled {}: {}", node, target, answer);
           selector.dialed(target, answer, nanoTime.getAsLong());
-          if (selector.peerCount() == 0 && RedialPolicy.mayBeBusy(answer.refusal())) {
-            bus.publish(bus.addresses().role(Role.GOSSIP), new BusyPeer());
+          if (selector.peerCount() == 0 && answer.refusal() != null) {
+            bus.publish(
+                bus.addresses().role(Role.GOSSIP),
+                new DialFailed(RedialPolicy.mayBeBusy(answer.refusal())));
           }
           tickSoon();
         });

@@ -41,6 +41,17 @@ class HubOutageTest {
   }
 
   @Test
+  void aSlowDeviceWaitsForItsFirstDial() {
+    ReplicaHost hub = hubWithCodes();
+    hub.freeze(30 * SECOND);
+    ReplicaHost device = fleet.start(true, fleet.folder, hub);
+    Future<Integer> size = fleet.openTable(device);
+    device.freeze(20 * SECOND);
+    fleet.run(170);
+    assertThat(size.result()).isEqualTo(3);
+  }
+
+  @Test
   void thatWaitIsBounded() {
     ReplicaHost hub = hubWithCodes();
     hub.freeze(600 * SECOND);

@@ -363,8 +363,12 @@ public sealed interface SyncMessage extends BusRecord {
   /** The peers at the configured bootstrap and trusted addresses. Not answered. */
   record ConfiguredPeers(List<PeerId> peers) implements SyncMessage {}
 
-  /** A dial has failed in the way that it does at an overloaded node. Not answered. */
-  record BusyPeer() implements SyncMessage {}
+  /**
+   * A dial has failed, and the node has no peer. Not answered.
+   *
+   * @param mayBeBusy whether it failed in the way that it does at an overloaded node
+   */
+  record DialFailed(boolean mayBeBusy) implements SyncMessage {}
 
   /** A request has failed. That says nothing about what the store has. */
   record SyncFailure(FailureKind kind, String cause) implements SyncReply {

@@ -128,11 +128,9 @@ public final class CompletenessPolicy {
         : forPeers(purpose, links, lookup, now).then(when(needsLookup, SEARCH));
   }
 
-  /** "Caught up" waits longer once a hub has taken a dial, but was too busy to admit this node. */
-  static CursorWait forAdmission(Purpose purpose, Links links, long busyPeerAt, long now) {
-    return when(
-            purpose == Purpose.START && links.count == 0 && busyPeerAt >= links.aloneSince,
-            FIRST_PEER)
+  /** "Caught up" waits longer while a hub may be about to admit this node. */
+  static CursorWait forAdmission(Purpose purpose, Links links, boolean isAwaited, long now) {
+    return when(purpose == Purpose.START && links.count == 0 && isAwaited, FIRST_PEER)
         .until(links.aloneSince + ADMISSION_MILLIS, now);
   }
 

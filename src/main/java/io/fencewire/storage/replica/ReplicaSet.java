@@ -62,6 +62,7 @@ final class ReplicaSet {
   private int links;
   private long aloneSince;
   private long busyPeerAt = TaskScheduler.NEVER;
+  private boolean hasDialFailed;
   private long firstLinkAt;
   private long lastLinkAt;
   private boolean isActive;
@@ -196,17 +197,24 @@ final class ReplicaSet {
         || !(replica.isMirrored() || isMirrored() || uplink.isDown());
   }
 
-  /** A load balancer without a hub looks the same. So only a device with nothing to show waits longer. */
-  void sawBusyPeer() {
-    if (gossip.filter() != null
-        && store.logs().stream()
-            .allMatch(log -> store.isOwn(log) || TopicMessage.isInternal(log.topic.name))) {
+  void dialFailed(boolean mayBeBusy) {
+    hasDialFailed = true;
+    if (mayBeBusy && isEmptyEdge()) {
       busyPeerAt = clock.now();
     }
   }
 
-  long busyPeerAt() {
-    return busyPeerAt;
+  /** Whether a hub was too busy for this node, or its first dial has no result yet. */
+  boolean awaitsAdmission(boolean isDialing) {
+    return busyPeerAt >= aloneSince
+        || (isDialing && !hasDialFailed && aloneSince == 0 && isEmptyEdge());
+  }
+
+  /** A load balancer without a hub looks busy too. So only a device with nothing to show waits longer. */
+  private boolean isEmptyEdge() {
+    return gossip.filter() != null
+        && store.logs().stream()
+            .allMatch(log -> store.isOwn(log) || TopicMessage.isInternal(log.topic.name));
   }
 
   CompletenessPolicy.Links links() {

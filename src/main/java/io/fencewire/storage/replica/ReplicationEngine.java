@@ -13,11 +13,11 @@ import io.fencewire.bus.message.SyncMessage.AskEnds;
 import io.fencewire.bus.message.SyncMessage.AskOffsets;
 import io.fencewire.bus.message.SyncMessage.AskOffsetsAtTime;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
-import io.fencewire.bus.message.SyncMessage.BusyPeer;
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.CatalogRequest;
 import io.fencewire.bus.message.SyncMessage.ChangeNotice;
 import io.fencewire.bus.message.SyncMessage.ConfiguredPeers;
+import io.fencewire.bus.message.SyncMessage.DialFailed;
 import io.fencewire.bus.message.SyncMessage.HolderRequest;
 import io.fencewire.bus.message.SyncMessage.ListTopic;
 import io.fencewire.bus.message.SyncMessage.LogEnds;
@@ -363,8 +363,8 @@ public final class ReplicationEngine {
       replicas.offered(found);
     } else if (message instanceof ConfiguredPeers known) {
       replicas.configured(known.peers());
-    } else if (message instanceof BusyPeer) {
-      replicas.sawBusyPeer();
+    } else if (message instanceof DialFailed dial) {
+      replicas.dialFailed(dial.mayBeBusy());
     } else if (message instanceof ListTopic list) {
       reply.accept(catalog.list(store.logs(list.topic())));
     } else if (message instanceof MergeSnapshot snapshot) {

@@ -211,7 +211,10 @@ final class RoundScheduler {
         .uplink()
         .beforeRound(round.purpose)
         .then(CompletenessPolicy.forAdmission(
-            round.purpose, replicas.links(), replicas.busyPeerAt(), clock.now()))
+            round.purpose,
+            replicas.links(),
+            replicas.awaitsAdmission(lookup() == Lookup.DIALING),
+            clock.now()))
         .then(CompletenessPolicy.beforeRound(
             round.purpose,
             replicas.links(),
