@@ -456,6 +456,7 @@ public final class LocalStore {
     log.received = received;
     if (batch.number() <= log.delivered
         && received.has(batch.first())
+        && !log.stored.has(batch.number())
         && batch.number() > floor(log)) {
       LogRange before = Objects.requireNonNullElse(log.refetched, LogRange.of(batch));
       log.refetched = new LogRange(
