@@ -1,7 +1,6 @@
 package io.fencewire.refresh;
 
 import io.fencewire.peer.CloseReason;
-import org.jspecify.annotations.Nullable;
 
 /**
  * When to dial an address again, by the reason for which its peer refused us or a connection ended.
@@ -73,13 +72,14 @@ enum RedialPolicy {
     };
   }
 
-  /** Whether a dial ends like this at an overloaded node. That gives no reason before a handshake. */
-  static boolean mayBeBusy(@Nullable CloseReason refusal) {
-    return refusal != null
-        && switch (refusal) {
-          case SOCKET_CLOSED, SOCKET_FAILED, TLS_FAILED, HANDSHAKE_TIMEOUT, PENDING_FULL, SURPLUS ->
-            true;
-          default -> false;
-        };
+  /**
+   * Whether a dial may end like this although the peer runs. An overloaded node gives no reason before a
+   * handshake. A timeout may be due to its accept queue, to a proxy, or to this JVM's own queue of dials.
+   */
+  static boolean mayBeBusy(CloseReason refusal) {
+    return switch (refusal) {
+      case SOCKET_CLOSED, SOCKET_FAILED, TLS_FAILED, HANDSHAKE_TIMEOUT, DIAL_TIMEOUT -> true;
+      default -> after(refusal) == SOON;
+    };
   }
 }

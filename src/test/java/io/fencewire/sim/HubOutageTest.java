@@ -7,6 +7,7 @@ import io.fencewire.api.Latest;
 import io.fencewire.storage.journal.JournalOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -48,6 +49,47 @@ class HubOutageTest {
     Future<Integer> size = fleet.openTable(device);
     device.freeze(20 * SECOND);
     fleet.run(170);
+    assertThat(size.result()).isEqualTo(3);
+  }
+
+  /** So do dials to a hub with a full accept queue, through a slow proxy, or from a busy JVM. */
+  @Test
+  void aNewDeviceWaitsWhileItsDialsTimeOut() {
+    ReplicaHost hub = hubWithCodes();
+    fleet.network.net.cut(0, 1, true);
+    ReplicaHost device = fleet.start(true, fleet.folder, hub);
+    Future<Integer> size = fleet.openTable(device);
+    List<String> replay = new ArrayList<>();
+    var unused = fleet.call(
+        device,
+        peers -> peers
+            .replay(LockerFleet.CODES)
+            .caughtUpHandler(all -> replay.add("caught up"))
+            .handler(code -> replay.add("code")));
+    fleet.run(20);
+    fleet.network.net.cut(0, 1, false);
+    fleet.run(20);
+    assertThat(size.result()).isEqualTo(3);
+    assertThat(replay).containsExactly("code", "code", "code", "caught up");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 600, 900})
+  void aNewDeviceThatLosesItsFirstHubWaitsForTheOther(int connectedMillis) {
+    ReplicaHost busy = hubWithCodes();
+    ReplicaHost first = fleet.start(false, fleet.folder, busy);
+    fleet.run(5);
+    busy.freeze(60 * SECOND);
+    fleet.network.net.shape(first.address, new SimNet.Uplink(1_000_000, SECOND / 3));
+    ReplicaHost device = fleet.start(true, fleet.folder, busy, first);
+    Future<Integer> size = fleet.openTable(device);
+    while (!device.isConnectedTo(first.node) && fleet.world.now() < 60 * SECOND) {
+      fleet.world.runUntil(fleet.world.now() + SECOND / 100);
+    }
+
+    fleet.world.runUntil(fleet.world.now() + connectedMillis * SECOND / 1_000);
+    first.crash(false);
+    fleet.run(120);
     assertThat(size.result()).isEqualTo(3);
   }
 

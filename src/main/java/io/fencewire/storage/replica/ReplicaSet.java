@@ -63,6 +63,7 @@ final class ReplicaSet {
   private long aloneSince;
   private long busyPeerAt = TaskScheduler.NEVER;
   private boolean hasDialFailed;
+  private long cutOffEmptyTick;
   private long firstLinkAt;
   private long lastLinkAt;
   private boolean isActive;
@@ -214,7 +215,14 @@ final class ReplicaSet {
   private boolean isEmptyEdge() {
     return gossip.filter() != null
         && store.logs().stream()
-            .allMatch(log -> store.isOwn(log) || TopicMessage.isInternal(log.topic.name));
+            .allMatch(log -> log.sequence == 0 // only others list it
+                || store.isOwn(log)
+                || TopicMessage.isInternal(log.topic.name));
+  }
+
+  /** Whether this edge node has lost its last link after this tick, before any message had come. */
+  boolean wasCutOffEmptyAfter(long tick) {
+    return cutOffEmptyTick > tick;
   }
 
   CompletenessPolicy.Links links() {
@@ -269,6 +277,7 @@ final class ReplicaSet {
     obtain(address).disconnected();
     if (links == 0) {
       aloneSince = Math.max(1, clock.now());
+      cutOffEmptyTick = isEmptyEdge() ? clock.tick() : cutOffEmptyTick;
       all.forEach(ReplicaState::lost);
     }
     trim();

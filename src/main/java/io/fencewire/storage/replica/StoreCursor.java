@@ -477,6 +477,13 @@ abstract class StoreCursor {
       return;
     }
     SyncRound round = Objects.requireNonNull(startRound);
+    if (!isCaughtUp
+        && round.purpose == SyncRound.Purpose.START
+        && node.replicas().wasCutOffEmptyAfter(round.begunTick)) {
+      round = node.rounds().after(node.clock().tick(), round.purpose, topic.name);
+      startRound = round;
+      comparedAt = -1;
+    }
     if (comparedAt < 0 && round.await(recheck).isReady()) {
       comparedAt = node.clock().now();
       byRun.forEach(track -> targets.put(track, track.log.lastKnown()));
