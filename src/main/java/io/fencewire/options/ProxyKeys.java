@@ -63,6 +63,6 @@ final class ProxyKeys {
     String key = name.toLowerCase(Locale.ROOT);
     return (key + value).contains("password")
         || (key.contains("proxy")
-            && (value.contains("@") || !key.matches(".*(url|bypass|username)")));
+            && (ProxyRules.hasCredentials(value) || !key.matches(".*(url|bypass|username)")));
   }
 }

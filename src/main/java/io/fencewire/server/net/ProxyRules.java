@@ -51,7 +51,7 @@ public final class ProxyRules {
   /** Parses a URL such as {@code socks5://host:1080}. Without a scheme it means HTTP. */
   public static ProxyOptions parseUrl(String url) {
     Matcher parts = URL.matcher(url.strip());
-    if (url.contains("@")) {
+    if (hasCredentials(url)) {
       throw new IllegalArgumentException("credentials belong in proxy.username and proxy.password");
     } else if (!parts.matches()) {
       throw new IllegalArgumentException("it needs a host and a port, and has no path");
@@ -70,11 +70,21 @@ public final class ProxyRules {
         .setHost(proxy instanceof HostAddress host ? host.name() : ((ListenAddress) proxy).ip());
   }
 
+  /** Whether it looks like {@code user:password@host} or {@code host:port:user:password}. */
+  public static boolean hasCredentials(String url) {
+    return url.contains("@") || url.matches("[^\\[]*[^:]:\\d+:[^:]+:.+");
+  }
+
   /** Parses {@link #LOCAL}, an IP address, a CIDR block, or a name that also covers its subdomains. */
   public static Predicate<DialTarget> parseBypass(String entry) {
     if (entry.equalsIgnoreCase(LOCAL)) {
       return target ->
           target instanceof ListenAddress address && LOCAL_KINDS.contains(AddressKind.of(address));
+    }
+    if (entry.matches("([^:]+|\\[.*]):\\d+|.*://.*")) {
+      throw new IllegalArgumentException("'" + entry + "' must have no scheme and no port");
+    } else if (entry.matches("[\\d.]+\\*.*|.*/(?!\\d{1,3}$).*")) {
+      throw new IllegalArgumentException("'" + entry + "' is no CIDR block, such as 10.0.0.0/8");
     }
     String[] parts = entry.split("/", 2);
     if (DialTarget.LITERAL.matcher(parts[0]).matches()) {
