@@ -72,7 +72,11 @@ final class NoPeerReporter {
       case SOCKET_CLOSED, SOCKET_FAILED, TLS_FAILED ->
         "connected, but the handshake failed; the peer may use another"
             + " listen.transport, or not be a node";
-      case DIAL_TIMEOUT -> "connect timed out; the peer may be down, or behind a firewall";
+      case DIAL_TIMEOUT ->
+        "connect timed out; "
+            + (detail.isEmpty() || detail.endsWith(reason.name())
+                ? "the peer may be down, or behind a firewall"
+                : detail);
       case DIAL_FAILED -> "connect failed: " + detail;
       default -> reason.meaning();
     };

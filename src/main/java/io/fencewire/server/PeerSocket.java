@@ -51,6 +51,7 @@ final class PeerSocket implements SocketPort {
   private @Nullable ServerConnection connection;
   private @Nullable Throwable failure;
   private boolean ended;
+  private String dialObstacle = "the handshake threads of this JVM are busy";
   private @Nullable Throwable writeError;
   private long drainTimer = -1;
   private long drainedBytes;
@@ -81,6 +82,15 @@ final class PeerSocket implements SocketPort {
   @Override
   public boolean isQueued() {
     return gate != null && gate.isWaiting();
+  }
+
+  @Override
+  public String dialObstacle() {
+    return dialObstacle;
+  }
+
+  void setDialObstacle(String obstacle) {
+    dialObstacle = obstacle;
   }
 
   /** Opens the socket by a dial. TLS sends the server name, if there is one. */

@@ -52,6 +52,11 @@ interface SocketPort {
    */
   void arm(long atNanos);
 
+  /** What its dial waits for, if that is not the peer; else empty. */
+  default String dialObstacle() {
+    return "";
+  }
+
   /** Whether its handshake waits for the handshake threads, and has cost nothing yet. */
   default boolean isQueued() {
     return false;

@@ -108,15 +108,19 @@ final class TcpSocketProvider implements SocketProvider {
   @Override
   public SocketPort dial(ListenAddress address) {
     PeerSocket dialled = new PeerSocket(events, timers, context, tls, open::remove);
-    boolean here = addresses.contains(address.withoutZone().ip());
-
     dialled.dial(
         address.proxiedHost(),
-        () -> (proxy != null && proxy.covers(address)
-                ? dialer.dial(address, proxy)
-                : dialer.dial(address, here))
-            .onSuccess(socket -> open.add(dialled)));
+        () -> connect(dialled, address).onSuccess(socket -> open.add(dialled)));
     return dialled;
+  }
+
+  private Future<NetSocket> connect(PeerSocket dialled, ListenAddress address) {
+    if (proxy != null && proxy.covers(address)) {
+      dialled.setDialObstacle("the proxy " + proxy + " opened no tunnel");
+      return dialer.dial(address, proxy);
+    }
+    dialled.setDialObstacle("");
+    return dialer.dial(address, addresses.contains(address.withoutZone().ip()));
   }
 
   @Override

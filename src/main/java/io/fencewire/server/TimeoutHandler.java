@@ -35,7 +35,8 @@ record TimeoutHandler(
 
   private void wake(ServerConnection connection, TimeoutKind timeout, long now) {
     switch (timeout) {
-      case DIAL -> closer.close(connection, CloseReason.DIAL_TIMEOUT, "", now);
+      case DIAL ->
+        closer.close(connection, CloseReason.DIAL_TIMEOUT, connection.socket().dialObstacle(), now);
       case HANDSHAKE -> closer.close(connection, CloseReason.HANDSHAKE_TIMEOUT, "", now);
       case YIELD -> duplicates.waited(connection);
       case PREPARE -> late(connection, now);

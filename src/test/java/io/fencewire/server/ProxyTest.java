@@ -164,6 +164,21 @@ class ProxyTest {
   }
 
   @Test
+  void aTimeoutNamesASilentProxy() {
+    NetServer silent =
+        await(vertx.createNetServer().connectHandler(socket -> {}).listen(0, "127.0.0.1"));
+    Node till = await(Fencewire.start(
+        vertx,
+        new FencewireOptions()
+            .set("listen.transport", "plain")
+            .set("server.connectTimeout", "500ms")
+            .set("proxy.url", "127.0.0.1:" + silent.actualPort())));
+    assertThatThrownBy(() -> await(till.network().connect(TARGET)))
+        .hasMessageContaining("the proxy 127.0.0.1");
+    await(silent.close());
+  }
+
+  @Test
   void theAddressesOfABypassedNameAreDialledDirectly() {
     ProxyRules rules = new ProxyRules("proxy.test:3128", "", "", List.of("shop.test"));
     HostResolver resolver = new HostResolver(
@@ -177,6 +192,10 @@ class ProxyTest {
   @CsvSource({
     "proxy.url, http://till:sesame@proxy.test:1, belong in proxy.username",
     "proxy, http://till:sesame@proxy.test:1, a group",
+    "proxy.url, proxy.test:1:till:sesame, belong in proxy.username",
+    "proxy.bypass, 10.0.0.1:4130, no port",
+    "proxy.bypass, 192.168.*, no CIDR block",
+    "proxy.bypass, 10.0.0.0/255.0.0.0, no CIDR block",
     "proxy.pass, sesame, no such key",
     "proxy.url, https://proxy.test:1, the scheme is",
     "proxy.url, http://proxy.test, has no port",
