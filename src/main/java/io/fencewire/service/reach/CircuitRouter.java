@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -23,7 +24,6 @@ import java.util.stream.Stream;
  * up once at most, and then down, so it can't loop.
  */
 final class CircuitRouter {
-  private static final String NO_ROUTE = "the relay target is not connected";
 
   private final NeighbourClient neighbours;
   private final DeviceTable devices;
@@ -77,20 +77,30 @@ final class CircuitRouter {
   }
 
   private Future<Void> requireNeighbour(PeerId peer, Direction direction) {
-    return neighbours
-        .connectionsOf(peer)
-        .compose(all -> all.stream()
-                .anyMatch(one -> NeighbourClient.isNeighbour(one) && one.direction() == direction)
+    return isNeighbour(peer, direction)
+        .compose(is -> is
             ? Future.succeededFuture()
             : Future.failedFuture("the sender is no " + direction + " peer"));
   }
 
-  /** A connection has closed. What its peer has announced stays while it has another. */
-  void disconnected(PeerConnection connection) {
-    if (devices.isGateway(connection.peer())) {
-      requireNeighbour(connection.peer(), Direction.INBOUND)
-          .onFailure(gone -> devices.remove(connection.peer()));
+  private Future<Boolean> isNeighbour(PeerId peer, Direction direction) {
+    return neighbours
+        .connectionsOf(peer)
+        .map(all -> all.stream()
+            .anyMatch(one -> NeighbourClient.isNeighbour(one) && one.direction() == direction));
+  }
+
+  /** A connection has closed. What its peer has announced stays while it may have another. */
+  Future<Void> disconnected(PeerConnection connection) {
+    if (!devices.isGateway(connection.peer())) {
+      return Future.succeededFuture();
     }
+    return isNeighbour(connection.peer(), Direction.INBOUND).map(hasAnother -> {
+      if (!hasAnother) {
+        devices.remove(connection.peer());
+      }
+      return null;
+    });
   }
 
   /** The routes to this node through a neighbour. Others can't dial a gateway, but its hubs. */
@@ -107,21 +117,22 @@ final class CircuitRouter {
   Future<Boolean> hasRoute(PeerId caller, PeerId target) {
     return down(caller, target)
         .map(true)
-        .recover(none -> hubsFor(caller).map(true))
-        .otherwise(false);
+        .recover(ifNoRoute(() -> hubsFor(caller).map(true)))
+        .recover(ifNoRoute(() -> Future.succeededFuture(false)));
   }
 
   /** The neighbour to which a circuit goes on. Fails if there is none. */
   Future<PeerId> nextHop(PeerId caller, PeerId target) {
     devices.rotate(target);
-    return down(caller, target).recover(none -> hubsFor(caller).compose(hubs -> up(hubs, target)));
+    return down(caller, target)
+        .recover(ifNoRoute(() -> hubsFor(caller).compose(hubs -> up(hubs, target))));
   }
 
   private Future<PeerId> down(PeerId caller, PeerId target) {
     Future<PeerId> hop = ifTrue(neighbours.mayRelayTo(target), target);
     for (PeerId gateway : devices.gatewaysOf(target)) {
       if (!gateway.equals(caller)) {
-        hop = hop.recover(none -> ifTrue(neighbours.mayRelayTo(gateway), gateway));
+        hop = hop.recover(ifNoRoute(() -> ifTrue(neighbours.mayRelayTo(gateway), gateway)));
       }
     }
     return hop;
@@ -130,9 +141,9 @@ final class CircuitRouter {
   /** Fails unless this is a gateway with a hub, and the caller is its device. */
   private Future<List<PeerId>> hubsFor(PeerId caller) {
     if (!isGateway || devices.isGateway(caller)) {
-      return Future.failedFuture(NO_ROUTE);
+      return Future.failedFuture(new NoRouteException());
     }
-    return requireNeighbour(caller, Direction.INBOUND)
+    return ifTrue(isNeighbour(caller, Direction.INBOUND), caller)
         .compose(checked -> neighbours.peers())
         .map(all -> all.stream()
             .filter(one -> NeighbourClient.isNeighbour(one) && neighbours.isResponsive(one))
@@ -156,13 +167,27 @@ final class CircuitRouter {
             .apply(target)
             .compose(ended -> neighbours.connectionsOf(target))
             .compose(all -> all.isEmpty()
-                ? Future.failedFuture(NO_ROUTE)
+                ? Future.failedFuture(new NoRouteException())
                 : Future.succeededFuture(
                     Objects.requireNonNullElse(all.get(0).address().relay(), target))));
   }
 
   private static <T> Future<T> ifTrue(Future<Boolean> condition, T result) {
-    return condition.compose(
-        isTrue -> isTrue ? Future.succeededFuture(result) : Future.failedFuture(NO_ROUTE));
+    return condition.compose(isTrue ->
+        isTrue ? Future.succeededFuture(result) : Future.failedFuture(new NoRouteException()));
+  }
+
+  /** Any other failure, such as a timeout, says nothing about routes, and is passed on. */
+  private static <T> Function<Throwable, Future<T>> ifNoRoute(Supplier<Future<T>> next) {
+    return problem ->
+        problem instanceof NoRouteException ? next.get() : Future.failedFuture(problem);
+  }
+
+  private static final class NoRouteException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+
+    private NoRouteException() {
+      super("the relay target is not connected", null, false, false);
+    }
   }
 }

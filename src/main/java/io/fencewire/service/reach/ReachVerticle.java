@@ -174,7 +174,7 @@ public final class ReachVerticle extends VerticleBase {
         neighbours.disconnected(ended.connection());
         lookups.disconnected(ended.connection());
 
-        router.disconnected(ended.connection());
+        router.disconnected(ended.connection()).onFailure(this::failed);
       }
     });
     if (options.isGateway()) {
@@ -288,6 +288,7 @@ public final class ReachVerticle extends VerticleBase {
       case WHERE ->
         router
             .hasRoute(request.from(), Objects.requireNonNull(asked.peer()))
+            .onFailure(this::failed)
             .map(may -> yes(options.passBytes() > 0 && may));
       case ASK_NETWORK -> {
         PeerId peer = Objects.requireNonNull(asked.peer());

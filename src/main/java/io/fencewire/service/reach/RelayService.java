@@ -206,7 +206,10 @@ final class RelayService {
       }
     }
 
-    /** Asks the caller to close it, or else the target if the caller is of an earlier release. */
+    /**
+     * Asks the caller to close it, or else the target if the caller is of an earlier release. It never
+     * fails: without an answer the circuit stays, and its successor is told to retry.
+     */
     private Future<Boolean> release() {
       isReleasing = true;
       return port.release(from.peer(), target())

@@ -214,6 +214,7 @@ final class RouteFinder {
     public void ask(PeerId neighbour) {
       neighbours
           .ask(neighbour, ReachRequestCodec.WHERE.of(peer))
+          .andThen(answer -> wasRefused |= answer.failed())
           .onComplete(answer -> later(() -> dispatch(one -> one.answered(
               neighbour, answer.succeeded() && ReachRequestCodec.isYes(answer.result()), now()))));
     }

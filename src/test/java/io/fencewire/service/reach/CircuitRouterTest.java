@@ -1,0 +1,33 @@
+package io.fencewire.service.reach;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.peer.PeerId;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** What a relay answers when it is asked for a route. */
+class CircuitRouterTest {
+  private static final PeerId PEER = PeerId.of(new byte[PeerId.SIZE]);
+
+  private final Vertx vertx = Vertx.vertx();
+
+  @AfterEach
+  void close() {
+    vertx.close().await();
+  }
+
+  @Test
+  void aFailedListingOfThePeersDoesNotMeanThatThereIsNoRoute() {
+    NeighbourClient neighbours =
+        new NeighbourClient(PeerNetwork.of(vertx, "absent"), PEER, RuntimeEnvironment.of(vertx));
+    CircuitRouter router =
+        new CircuitRouter(neighbours, new DeviceTable(), true, peer -> Future.succeededFuture());
+
+    assertThatThrownBy(() -> router.hasRoute(PEER, PEER).await()).hasMessageContaining("absent");
+  }
+}
