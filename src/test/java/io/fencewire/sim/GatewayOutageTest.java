@@ -11,9 +11,11 @@ import io.fencewire.storage.journal.Backpressure;
 import io.fencewire.storage.journal.RetentionRule;
 import io.fencewire.storage.journal.StorageRules;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -106,6 +108,53 @@ class GatewayOutageTest {
 
     assertThat(sites.world.violation()).isNull();
     assertThat(sites.hub.storedIds(UP).size()).isEqualTo(published.size()).isEqualTo(200);
+  }
+
+  @ParameterizedTest(name = "{0}, {1} before the outage, read at the hub: {2}")
+  @CsvSource({"EVICTION, 3, true", "EXPIRY, 0, false", "EXPIRY, 3, true"})
+  void readersGetAGapForWhatTheSensorHasLostToo(Loss loss, int before, boolean hubReads) {
+    SiteNetwork sites =
+        new SiteNetwork(new World(new SeededChoices(6), Trace.silent()), false, true);
+    ReplicaHost sensor = sites.devices.get(0);
+    for (ReplicaHost host : List.of(sensor, sites.gateway)) {
+      host.memoryBytes = 8 << 10;
+      retain(
+          host,
+          new RetentionRule(
+              UP, KEEP / 2, loss == Loss.EXPIRY ? Duration.ofSeconds(20) : null, null));
+    }
+    List.of(sites.hub, sites.backend, sites.gateway, sensor).forEach(ReplicaHost::start);
+    sites.run(20);
+    List<Set<Long>> told = new ArrayList<>(List.of(readOrInGap(sites.backend)));
+    if (hubReads) {
+      told.add(readOrInGap(sites.hub));
+    }
+    publish(sites, before);
+    sites.cutUplink(true);
+    publish(sites, 100);
+    sites.run(400);
+    sites.cutUplink(false);
+    sites.run(200);
+    told.add(readOrInGap(sites.hub));
+    sites.run(100);
+
+    assertThat(sites.world.violation()).isNull();
+    assertThat(sites.hub.storedIds(UP).size()).isLessThan(published.size());
+    assertThat(told).extracting(Set::size).containsOnly(published.size());
+  }
+
+  private static Set<Long> readOrInGap(ReplicaHost host) {
+    Set<Long> numbers = new HashSet<>();
+    app(host)
+        .after(
+            0,
+            () -> app(host)
+                .peers()
+                .replay(UP)
+                .gapHandler(
+                    gap -> LongStream.rangeClosed(gap.from(), gap.to()).forEach(numbers::add))
+                .handler(message -> numbers.add(message.id().number())));
+    return numbers;
   }
 
   private void publish(SiteNetwork sites, int count) {

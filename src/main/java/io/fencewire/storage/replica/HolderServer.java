@@ -3,6 +3,7 @@ package io.fencewire.storage.replica;
 import io.fencewire.bus.message.SyncMessage.CatalogSection;
 import io.fencewire.bus.message.SyncMessage.HolderReply;
 import io.fencewire.bus.message.SyncMessage.HolderRequest;
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SectionDigest;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
@@ -133,7 +134,8 @@ final class HolderServer {
 
       List<LogIndex.Listing> found = new ArrayList<>(0);
       for (LogIndex.Listing listing : log.listings) {
-        if (isUnshown(log, listing, request.table()) && mayName(listing)) {
+        if (isUnshown(log, listing, request.table())
+            && (mayName(listing) || provesLoss(log, listing))) {
           String table = request.table();
           if (!node.pulls().isFetching(log)
               && (table == null || servedTable(log.topic, table) == null)) {
@@ -144,6 +146,15 @@ final class HolderServer {
         }
       }
       name(log, found);
+    }
+
+    /** A gateway has evicted a log's end before this store got it. A reader needs that for its gap. */
+    private boolean provesLoss(LogIndex log, LogIndex.Listing listing) {
+      return request.table() == null
+          && LogEndFetcher.TABLE.equals(listing.table())
+          && node.replicas().isEdgePeer(listing.replica())
+          && mayName(listing.replica())
+          && !node.replicas().isConnected(new ReplicaAddress(log.id.author(), ""));
     }
 
     private void findUnlisted() {
