@@ -176,7 +176,8 @@ final class GossipBusHandler {
       warnings.take(WARNING_SECONDS, now);
       LOG.warn(
           "{}: {} has dialled this gateway, but is no edge node, so its topics are not forwarded."
-              + " If it is a device, set gossip.edge = true there",
+              + " If it is a device, set gossip.edge = true there."
+              + " If it is a hub, let the gateway dial it instead",
           node,
           prepare.connection().peer().brief());
     }

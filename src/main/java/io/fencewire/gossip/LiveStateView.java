@@ -123,6 +123,12 @@ final class LiveStateView implements GossipView {
   }
 
   @Override
+  public boolean isDownlink(PeerId peer) {
+    GossipLink link = engine.links().of(peer);
+    return link != null && wanted.isDownlink(link);
+  }
+
+  @Override
   public @Nullable TopicFilter filter() {
     return wanted.isEdge() ? wanted.ofNode() : null;
   }

@@ -90,7 +90,10 @@ final class TopicFilterExchange {
   }
 
   private TopicFilter filterFor(GossipLink link) {
-    return link.isOurs() ? wanted.own() : wanted.isDevice(link) ? toDevices : wanted.ofNode();
+    if (wanted.isDownlink(link)) {
+      return wanted.isDevice(link) ? toDevices : wanted.ofNode().withGatewayMark();
+    }
+    return link.isOurs() ? wanted.own() : wanted.ofNode();
   }
 
   /** A link has begun, ended or changed. It may be a gateway's hub, or a device's gateway. */
@@ -145,6 +148,8 @@ final class TopicFilterExchange {
       unannounced.computeIfAbsent(link, none -> new FilterChange()).add(before, !isFirst);
       if (wanted.isDevice(link)) {
         wanted.setDevice(link, filter);
+      } else if (!wanted.isEdge() && filter.isOfGateway()) {
+        onGateways.accept(Map.of()); // it forwards nothing for this node, whose status may change
       }
       linkChanged(link);
     }

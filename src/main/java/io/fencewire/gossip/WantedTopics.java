@@ -56,7 +56,12 @@ final class WantedTopics {
 
   /** Whether this is a gateway, and the link is that of an edge node that has dialled it. */
   boolean isDevice(GossipLink link) {
-    return isGateway && link.isInbound() && link.filter() != null;
+    return isDownlink(link) && link.filter() != null;
+  }
+
+  /** Whether this is a gateway, and the peer has dialled it. Such a peer is not its hub. */
+  boolean isDownlink(GossipLink link) {
+    return isGateway && link.isInbound();
   }
 
   boolean isEdge() {

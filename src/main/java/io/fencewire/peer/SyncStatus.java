@@ -12,7 +12,7 @@ public record SyncStatus(State state, int replicas, long missingBatches) {
 
   /** The progress of synchronization. */
   public enum State {
-    /** No other store is reachable, or an edge node has no way to a hub. Others may have more. */
+    /** No other store is reachable, or the node has no way to a hub. Others may have more. */
     ALONE,
     /** A search, a comparison or a transfer is not finished. */
     SYNCING,

@@ -42,7 +42,13 @@ public record TopicFilter(List<String> topics, List<String> prefixes) implements
         ALL.prefixes);
   }
 
-  /** Whether the sender is the recipient's gateway. */
+  /** What a gateway that wants these topics tells any other node that dials it. */
+  public TopicFilter withGatewayMark() {
+    List<String> marked = Stream.concat(topics.stream(), Stream.of(GATEWAY)).toList();
+    return fits(marked, prefixes) ? new TopicFilter(marked, prefixes) : ofGateway(Stream.empty());
+  }
+
+  /** Whether the sender is a gateway that the recipient has dialled. */
   public boolean isOfGateway() {
     return Collections.binarySearch(topics, GATEWAY) >= 0;
   }

@@ -72,6 +72,11 @@ public interface GossipView {
     return false;
   }
 
+  /** Whether this node is a gateway that this peer has dialled. */
+  default boolean isDownlink(PeerId peer) {
+    return false;
+  }
+
   /** The policy that this turn applies. */
   Authorizer authorizer();
 

@@ -500,12 +500,16 @@ final class ReplicaSet {
         .anyMatch(one -> one != null && one.source().isPersistent());
   }
 
-  /** Whether this is an edge node without a way to a hub. Another JVM of it may have one. */
+  /** Whether this node has no way to a hub, and is nobody's hub. Another JVM of it may have one. */
   boolean isCutOff() {
-    return gossip.filter() != null
-        && !uplink.isUp()
-        && !hasSiblings()
-        && fullPeers().allMatch(ReplicaState::isUnresponsive);
+    boolean lacksWay = gossip.filter() == null
+        ? all.stream()
+            .filter(one -> one.isConnected() && !one.isUnresponsive())
+            .map(one -> gossip.filterOf(one.peer()))
+            .allMatch(theirs -> theirs != null && theirs.isOfGateway())
+        : !uplink.isUp()
+            && fullPeers().allMatch(one -> one.isUnresponsive() || gossip.isDownlink(one.peer()));
+    return lacksWay && !hasSiblings();
   }
 
   /** An edge node reads this catalog. */
