@@ -442,7 +442,8 @@ final class BatchSender {
     }
   }
 
-  private static boolean isLone(CachedBatch entry) {
+  /** Whether a batch is the last of its log, and came after a pause. */
+  static boolean isLone(CachedBatch entry) {
     if (entry.number() < entry.log().seen()) {
       return false; // it fills a hole, of which the peer may have been told
     }

@@ -34,12 +34,15 @@ final class GossipControlQueue {
   private static final int HAVES_MAX = 4;
   private static final long PAUSE_NANOS = 10_000_000L;
 
+  private static final long POSTPONE_NANOS = 60_000_000_000L;
   private static final int RANGES_PER_LOG = 4;
 
   /** How many sent messages are kept for a retry. */
   private static final int REMEMBERED_MAX = 64;
 
   private final Set<LogState> unannounced = new LinkedHashSet<>();
+  private final Set<LogState> postponed = new LinkedHashSet<>();
+  private long postponedUntil;
   private long unannouncedSince;
   private @Nullable Long announceAt;
   private boolean urgent;
@@ -67,10 +70,21 @@ final class GossipControlQueue {
     }
   }
 
+  /** Announces this log within a minute, with what follows until then. False if it was not due. */
+  boolean postpone(LogState log, long now) {
+    if (urgent || !unannounced.remove(log)) {
+      return false;
+    }
+    postponedUntil = postponed.isEmpty() ? now + POSTPONE_NANOS : postponedUntil;
+    postponed.add(log);
+    announceAt = unannounced.isEmpty() ? null : announceAt;
+    return true;
+  }
+
   /** When the next announcement is due; null if there is none. */
   @Nullable
   Long deadline() {
-    return announceAt;
+    return announceAt != null || postponed.isEmpty() ? announceAt : Long.valueOf(postponedUntil);
   }
 
   /**
@@ -82,6 +96,10 @@ final class GossipControlQueue {
       Function<LogRange, @Nullable LogRange> toAnnounce, Consumer<WireMessage> hand, long now) {
     while (!retries.isEmpty()) {
       hand.accept(retries.remove());
+    }
+    if (!postponed.isEmpty() && now - postponedUntil >= 0) {
+      postponed.forEach(log -> announce(log, now));
+      postponed.clear();
     }
     if (announceAt == null || now - announceAt < 0) {
       return;

@@ -46,6 +46,8 @@ final class GossipLink {
    */
   static final int LOG_STATES_MAX = 16_384;
 
+  private static final long HUB_REPEAT_NANOS = 30_000_000_000L;
+
   private final @Nullable PeerConnection connection;
   private final @Nullable RoleInstance instance;
   private final LinkFeatures features;
@@ -454,9 +456,34 @@ final class GossipLink {
 
   /** Announces this log again: control messages may have been lost. */
   void announceAgain(LogState log, long now) {
-    if (!isPlain() && wants(log.topic()) && !sender.isStandbyFor(log, now)) {
+    if (!isPlain()
+        && wants(log.topic())
+        && !sender.isStandbyFor(log, now)
+        && !repeatsLater(log, now)) {
       stateOf(log.id()).resumed();
       control.announceLater(log, now);
+      wake();
+    }
+  }
+
+  /** A hub forwards one batch after another from different devices. An early repeat would follow each. */
+  private boolean repeatsLater(LogState log, long now) {
+    CachedBatch last = log.held(log.seen());
+    return !takesLookups
+        && forwardsAll()
+        && log.introducer() != null
+        && now - log.activeAt() < HUB_REPEAT_NANOS
+        && last != null
+        && BatchSender.isLone(last);
+  }
+
+  /** The primary hub has this own log up to that batch. If this is a standby hub, it is told later. */
+  void postpone(LogState log, long number, long now) {
+    if (sender.isStandbyFor(log, now)
+        && lastTold(log.id()) > 0
+        && number >= log.seen()
+        && control.postpone(log, now)) {
+      stateOf(log.id()).postponed(number);
       wake();
     }
   }

@@ -65,7 +65,7 @@ final class GossipReceiver {
     if (message instanceof Batch batch) {
       came(link, batch, now);
     } else if (message instanceof HaveBatchesMessage have) {
-      have.ranges().forEach(range -> announced(link, range, now));
+      have.ranges().forEach(range -> announced(link, range, have.ranges().size() == 1, now));
       link.confirm(have.ranges().stream().filter(range -> isRepeat(range, now)).toList());
     } else if (message instanceof TopicFilter filter) {
       filters.received(link, filter);
@@ -182,10 +182,10 @@ final class GossipReceiver {
 
   /** The policy has changed: asks again for what it denied. */
   void retryDenied(long now) {
-    policy.takeDenied((link, range) -> announced(link, range, now));
+    policy.takeDenied((link, range) -> announced(link, range, true, now));
   }
 
-  private void announced(GossipLink link, LogRange range, long now) {
+  private void announced(GossipLink link, LogRange range, boolean isAlone, long now) {
     LogState log = logs.get(range.log());
     link.has(range);
     singleCopies.has(link, range.log(), range.to());
@@ -198,7 +198,7 @@ final class GossipReceiver {
       log.source().set(null, now); // it tells and does not send: it has to be asked to
     }
     if (log != null) {
-      sources.told(log, link, range.to(), now);
+      sources.told(log, link, range.to(), isAlone, now);
     }
     if (lacks || log == null || log.settled() < log.seen()) {
       boolean comes = log != null && log.source().link() != null;

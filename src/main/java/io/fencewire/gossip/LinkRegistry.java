@@ -304,7 +304,7 @@ final class LinkRegistry {
     } else {
       link.brought(total);
       receiver.received(link, message, now);
-      if (link.isEdgeLink(filters.isEdge())) {
+      if (link.knowsHubs()) {
         reportNamed(link, message);
       }
     }

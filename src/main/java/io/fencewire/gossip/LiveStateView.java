@@ -215,6 +215,15 @@ final class LiveStateView implements GossipView {
   }
 
   @Override
+  public void postpone(PeerId hub, LogId id, long number) {
+    GossipLink link = engine.links().of(hub);
+    LogState log = logs.get(id);
+    if (link != null && log != null) {
+      link.postpone(log, number, engine.now());
+    }
+  }
+
+  @Override
   public boolean mayBeHub(PeerId peer) {
     GossipLink link = engine.links().of(peer);
     return link != null && link.knowsHubs() && link.filter() == null;

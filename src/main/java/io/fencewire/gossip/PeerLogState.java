@@ -225,6 +225,11 @@ final class PeerLogState {
     acknowledgedTo = Math.max(acknowledgedTo, number);
   }
 
+  /** The announcement of this batch is certain to follow. */
+  void postponed(long number) {
+    sentTo = Math.max(sentTo, number);
+  }
+
   /** The last batch that it knows of, from either end. */
   long lastTold() {
     return Math.max(Math.max(sentTo, announcedTo), Math.max(mayHaveTo, acknowledgedTo));

@@ -40,13 +40,16 @@ final class SourceSelector {
   /**
    * A link announces this batch. It does so a fixed time after it got it, which shows when it would
    * have pushed it.
+   *
+   * @param isAlone false if other logs are announced with it. Then they may have set the time
    */
-  void told(LogState log, GossipLink link, long number, long now) {
+  void told(LogState log, GossipLink link, long number, boolean isAlone, long now) {
     LogUpstreamLink source = log.source();
     CachedBatch last = number == log.seen() ? log.held(number) : null;
     boolean earlier = last == null
         ? number > log.seen()
-        : last.acceptedAt() - (now - GossipControlQueue.ANNOUNCE_NANOS) > LEAD_NANOS;
+        : (isAlone || !BatchSender.isLone(last))
+            && last.acceptedAt() - (now - GossipControlQueue.ANNOUNCE_NANOS) > LEAD_NANOS;
     if (earlier
         && source.link() != null
         && source.link() != link

@@ -36,4 +36,19 @@ class FleetSizeTest {
         .forEach(
             (phase, bytes) -> assertThat(bytes).as(phase).isLessThan(small.get(phase) * 5 / 4));
   }
+
+  @Test
+  void aSecondHubCostsLittleMoreThanItsCopy() {
+    HubFleet fleet = new HubFleet(new World(new SeededChoices(1), Trace.silent()), 2, 18, true);
+    fleet.join();
+    fleet.publish(2, 1);
+    long before = fleet.coreBytes();
+    long device = fleet.bytesOf(() -> fleet.publish(7, 1)) / 7;
+    long core = (fleet.coreBytes() - before) / (7L * fleet.devices.size());
+    fleet.checkOrders();
+
+    assertThat(fleet.world.violation()).isNull();
+    assertThat(device).as("a push, its acknowledgement, and pings of two hubs").isLessThan(860);
+    assertThat(core).as("two copies and one announcement").isLessThan(920);
+  }
 }

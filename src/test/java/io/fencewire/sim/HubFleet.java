@@ -29,6 +29,7 @@ final class HubFleet {
   final ReplicaHost backend;
   private final SimNet.SharedLink up = new SimNet.SharedLink(1 << 30);
   private final SimNet.SharedLink down = new SimNet.SharedLink(1 << 30);
+  private final SimNet.SharedLink core = new SimNet.SharedLink(1 << 30);
   private final List<Future<MessageId>> published = new ArrayList<>();
   private final Set<MessageId> read = new HashSet<>();
   private int relayed;
@@ -48,6 +49,8 @@ final class HubFleet {
     }
     backend = add(false, FleetSchedule.expiring(folder), hubs);
     backend.onStart = this::startBackend;
+    network.hosts.forEach(
+        from -> network.hosts.forEach(to -> network.net.narrow(from.address, to.address, core)));
     network.hosts.forEach(ReplicaHost::start);
     run(10);
     for (int i = 0; i < deviceCount; i++) {
@@ -110,6 +113,11 @@ final class HubFleet {
     long before = up.bytes() + down.bytes();
     action.run();
     return (up.bytes() + down.bytes() - before) / devices.size();
+  }
+
+  /** The bytes between hubs and backend so far. */
+  long coreBytes() {
+    return core.bytes();
   }
 
   void run(long seconds) {

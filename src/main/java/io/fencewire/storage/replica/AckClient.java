@@ -670,6 +670,9 @@ final class AckClient {
       if (disk != null && replica.source().isPersistent() && copy.declined.isEmpty()) {
         disk.markReplicated(log.id, added);
       }
+      if (copy.declined.isEmpty()) {
+        hubs.acknowledged(replica.peer(), log.id, query.lastBatch());
+      }
     }
   }
 

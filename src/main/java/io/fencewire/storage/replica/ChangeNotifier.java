@@ -27,6 +27,8 @@ final class ChangeNotifier {
   private static final long FAR_RETRY_MILLIS = 30_000;
   private static final int FAR_RETRIES = 5;
 
+  private final LocalStore store;
+  private final GossipView gossip;
   private final ReplicaSet replicas;
   private final ReplicationPort port;
   private final TaskScheduler.Task task;
@@ -42,8 +44,14 @@ final class ChangeNotifier {
   private List<Long> siblings = List.of();
 
   ChangeNotifier(
-      TaskScheduler clock, ReplicaSet replicas, GossipView gossip, ReplicationPort port) {
+      TaskScheduler clock,
+      LocalStore store,
+      ReplicaSet replicas,
+      GossipView gossip,
+      ReplicationPort port) {
     this.filter = new NoticeFilter(clock, gossip, this::notifyWatcher);
+    this.store = store;
+    this.gossip = gossip;
     this.replicas = replicas;
     this.port = port;
     this.task = clock.task(this::flush);
@@ -108,15 +116,24 @@ final class ChangeNotifier {
     watchers(log).forEach(this::notifyWatcher);
   }
 
-  /** A log has changed in a way that a peer on an edge link may know from gossip. */
+  /** A log has changed in a way that a peer may know from gossip. */
   void changedLive(LogIndex log) {
     for (ReplicaAddress address : watchers(log)) {
-      if (replicas.hasEdgeLink(address)) {
+      if (replicas.hasEdgeLink(address) || isOfFleet(log, address)) {
         filter.changed(address, log);
       } else {
         notifyWatcher(address);
       }
     }
+  }
+
+  /** With many authors, the catalog has a changed entry for nearly each message. */
+  private boolean isOfFleet(LogIndex log, ReplicaAddress watcher) {
+    return log.topic.hasManyLogs()
+        && !store.isOwn(log)
+        && !log.id.author().equals(watcher.peer())
+        && !store.backlogs().refuses(log.topic.name)
+        && gossip.mayBeHub(watcher.peer());
   }
 
   private List<ReplicaAddress> watchers(LogIndex log) {

@@ -127,4 +127,7 @@ public interface GossipView {
 
   /** A caller waits for a standby hub's copy of an own log, so it is sent its batches for a while. */
   void sendDirectly(PeerId hub, LogId log);
+
+  /** Another hub has an own log up to this batch, so a standby hub may be told of it later. */
+  void postpone(PeerId hub, LogId log, long number);
 }

@@ -1,6 +1,7 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.common.Sha256;
+import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ByteWriter;
 import java.nio.ByteBuffer;
@@ -24,6 +25,13 @@ final class HubSelector {
 
   boolean isStandby(PeerId peer) {
     return ranked.indexOf(peer) > 0;
+  }
+
+  /** A peer has stored an own log up to this batch. A stranger may not pass it on. */
+  void acknowledged(PeerId peer, LogId log, long number) {
+    if (ranked.indexOf(peer) == 0 && node.replicas().isKnown(peer)) {
+      ranked.stream().skip(1).forEach(hub -> node.gossip().postpone(hub, log, number));
+    }
   }
 
   private void update() {

@@ -1,6 +1,7 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.peer.PeerId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,7 +9,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 
-/** Holds back the change notices on an edge link while gossip tells the peer the same. */
+/** Holds back the change notices while gossip tells the peer the same. */
 final class NoticeFilter {
   /** Gossip has announced a batch by then. */
   private static final long ANNOUNCE_MILLIS = 3_500;
@@ -80,8 +81,11 @@ final class NoticeFilter {
     }
   }
 
+  /** An author that has named its log has the rest too. It tells a standby hub of that only later. */
   private boolean isTold(Change change, long number) {
-    return gossip.lastTold(change.peer.peer(), change.log.id) >= Math.max(1, number);
+    PeerId peer = change.peer.peer();
+    long needed = change.log.id.author().equals(peer) ? 1 : Math.max(1, number);
+    return gossip.lastTold(peer, change.log.id) >= needed;
   }
 
   private boolean isDue(long time) {

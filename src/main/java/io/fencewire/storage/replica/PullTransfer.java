@@ -466,7 +466,7 @@ final class PullTransfer {
     LogIndex log = asked(range.log()).log;
     log.unlist(replica, table == null ? null : table.name(), range);
     log.holeTick = clock.tick();
-    if (replica.isEdgeLink()) { // an eviction has caused no notice
+    if (replica.isEdgeLink() || log.topic.hasManyLogs()) { // an eviction has caused no notice
       replica.catalog().requested();
     }
   }

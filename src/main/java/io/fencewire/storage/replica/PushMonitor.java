@@ -9,8 +9,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a peer's listings current on an edge link, where gossip replaces the change notices. Only a
- * batch that does not reach the store has the catalog read.
+ * Follows a peer's gossip, which may replace its change notices. Only a batch that does not reach the
+ * store has the catalog read. On an edge link, the others extend the peer's listings.
  */
 final class PushMonitor {
   private static final long ARRIVAL_MILLIS = 1_000;
@@ -73,7 +73,7 @@ final class PushMonitor {
         || log.nextLacking(Math.max(listed(replica, log).last(), node.store().floor(log)) + 1)
             <= number) {
       onMissing.accept(replica);
-    } else {
+    } else if (replica.isEdgeLink()) {
       extend(node, replica, log, number);
     }
   }

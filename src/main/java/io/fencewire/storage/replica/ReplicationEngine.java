@@ -114,7 +114,7 @@ public final class ReplicationEngine {
     this.store = new LocalStore(clock, port, gossip, self, new StoreObserver());
     this.catalog = new StoreCatalog(epoch);
     this.replicas = new ReplicaSet(clock, store, gossip);
-    this.notifier = new ChangeNotifier(clock, replicas, gossip, port);
+    this.notifier = new ChangeNotifier(clock, store, replicas, gossip, port);
     this.server = new PullServer(clock, store, port, givePerSecond);
     this.pulls = new PullScheduler(clock, store, replicas, gossip, port, cacheBytes, this::fetched);
     this.rounds = new RoundScheduler(clock, store, replicas, gossip, port);
@@ -326,7 +326,7 @@ public final class ReplicationEngine {
     replicas.setResponsive(address, isResponsive);
   }
 
-  /** A peer has pushed or announced a batch on an edge link. */
+  /** A peer has pushed or announced a batch, and may send no notice of it. */
   public void named(ReplicaAddress address, LogId log, long number) {
     ReplicaState replica = replicas.peer(address);
     if (replica != null) {
@@ -334,10 +334,10 @@ public final class ReplicationEngine {
     }
   }
 
-  /** A server or the bus has dropped frames of a link. On an edge link they stood for notices. */
+  /** A server or the bus has dropped frames of a link. They may have stood for notices. */
   public void framesLost(ReplicaAddress address) {
     ReplicaState replica = replicas.peer(address);
-    if (replica != null && replica.isEdgeLink()) {
+    if (replica != null && (replica.isEdgeLink() || gossip.mayBeHub(address.peer()))) {
       notifier.notifyWatcher(address);
       catalogs.noticed(replica);
     }

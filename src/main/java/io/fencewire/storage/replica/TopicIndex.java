@@ -78,4 +78,9 @@ final class TopicIndex {
   void report(String error) {
     cursors.forEach(cursor -> cursor.report(error));
   }
+
+  /** Whether peers may hold back their notices of its live batches. */
+  boolean hasManyLogs() {
+    return logs.size() > ReplicaSet.PARTNERS_MAX;
+  }
 }

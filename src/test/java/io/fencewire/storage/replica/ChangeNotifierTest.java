@@ -28,11 +28,10 @@ class ChangeNotifierTest {
   private final GossipView gossip = Fakes.of(GossipView.class);
   private final ReplicationPort port =
       Fakes.port((request, reply) -> notices.add(reply), loss -> {});
-  private final ReplicaSet replicas = new ReplicaSet(
-      clock,
-      new LocalStore(clock, port, gossip, SELF, Fakes.of(LocalStore.Observer.class)),
-      gossip);
-  private final ChangeNotifier notifier = new ChangeNotifier(clock, replicas, gossip, port);
+  private final LocalStore store =
+      new LocalStore(clock, port, gossip, SELF, Fakes.of(LocalStore.Observer.class));
+  private final ReplicaSet replicas = new ReplicaSet(clock, store, gossip);
+  private final ChangeNotifier notifier = new ChangeNotifier(clock, store, replicas, gossip, port);
 
   @BeforeEach
   void activate() {
