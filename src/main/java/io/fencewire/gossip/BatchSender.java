@@ -107,6 +107,11 @@ final class BatchSender {
     return rank == Rank.STANDBY && (directUntil == null || now - directUntil >= 0);
   }
 
+  /** Whether this standby hub has needed batches from here lately. It may still be cut off. */
+  boolean wasDirectLately(long now) {
+    return directUntil != null && now - directUntil < 10 * DIRECT_NANOS;
+  }
+
   /** Whether it is only told of this log's batches, because another hub gets them. */
   boolean isStandbyFor(LogState log, long now) {
     return isStandby(now) && isOwn(log);

@@ -480,6 +480,7 @@ final class GossipLink {
   /** The primary hub has this own log up to that batch. If this is a standby hub, it is told later. */
   void postpone(LogState log, long number, long now) {
     if (sender.isStandbyFor(log, now)
+        && !sender.wasDirectLately(now)
         && lastTold(log.id()) > 0
         && number >= log.seen()
         && control.postpone(log, now)) {

@@ -4,6 +4,7 @@ import static io.fencewire.sim.ReplicaNetwork.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.Latest;
+import io.fencewire.api.PublishOptions;
 import io.fencewire.storage.journal.JournalOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -184,5 +185,26 @@ class HubOutageTest {
     fleet.network.net.cut(hub.address, backend.address, false);
     fleet.run(isBackendAway ? 60 : 0);
     assertThat(table.size()).isEqualTo(43);
+  }
+
+  @Test
+  void aHubThatStaysCutOffIsLateOnlyOnce() {
+    ReplicaHost first = fleet.start(false, fleet.folder);
+    List<ReplicaHost> hubs = List.of(first, fleet.start(false, fleet.folder, first));
+    List<Latest<Buffer>> tables =
+        hubs.stream().map(hub -> fleet.call(hub, LockerFleet::table)).toList();
+    ReplicaHost locker = fleet.start(true, fleet.folder, first, hubs.get(1));
+    for (int sent = 1; sent <= 40; sent++) {
+      fleet.network.net.cut(0, 1, sent > 3);
+      Buffer code =
+          fleet.network.ledger.newBody(locker.node.identity().peerId(), LockerFleet.CODES);
+      var unused = fleet.call(
+          locker,
+          peers -> peers.publish(LockerFleet.CODES, code, new PublishOptions().setCopies(1)));
+      fleet.run(9);
+      if (sent > 10) {
+        assertThat(tables).extracting(Latest::size).containsOnly(sent);
+      }
+    }
   }
 }
