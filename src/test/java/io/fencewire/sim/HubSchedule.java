@@ -5,11 +5,11 @@ import org.jspecify.annotations.Nullable;
 
 /** A small {@link HubFleet}, whose hubs expire, stall and fail. docs/TESTING.md states the rules, U1 to U5. */
 public final class HubSchedule implements Schedule {
-  /** A push, an acknowledgement and a share of the pings, with packet headers. */
-  private static final int MESSAGE_BYTES_MAX = 750;
+  /** A push, an acknowledgement and a share of the pings and lookups, with packet headers. */
+  private static final int MESSAGE_BYTES_MAX = 800;
 
   /** An announcement, and pings. */
-  private static final int STANDBY_BYTES_MAX = 250;
+  private static final int STANDBY_BYTES_MAX = 200;
 
   @Override
   public String name() {
