@@ -69,7 +69,7 @@ public final class ConfiguredTable extends VerticleBase {
   @Override
   public Future<?> start() {
     Latest<Buffer> opened =
-        PeerNetwork.of(vertx, node).topic(topic, PeerNetwork.BYTES).latest(name, this::key);
+        PeerNetwork.of(vertx, node).topic(topic, EnvelopeCodec.RAW).latest(name, this::key);
     table = opened;
     opened.serveOnlyWhole();
     opened.setKeyField(keyField);

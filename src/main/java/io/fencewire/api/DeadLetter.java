@@ -34,11 +34,20 @@ public final class DeadLetter {
 
   /** The message as it was published, also after it has expired from the node's store. */
   public Message<Buffer> message() {
+    return message(PeerNetwork.BYTES);
+  }
+
+  /** The same with its headers and its key. */
+  public Message<Envelope<Buffer>> messageWithHeaders() {
+    return message(EnvelopeCodec.ENVELOPES);
+  }
+
+  <T> Message<T> message(Codec<T> codec) {
     return new Message<>(
         letter.id(),
         topic,
         Instant.ofEpochMilli(letter.time()),
-        Buffer.buffer(letter.body().toArray()));
+        codec.decode(Buffer.buffer(letter.body().toArray())));
   }
 
   /** The reason of the last failure. */

@@ -143,26 +143,27 @@ final class DeadLetterRetrier {
   }
 
   private void attempt(Letter letter) {
-    then(runner.attempt(new DeadLetter(handler.topic(), letter).message()), end -> {
-      if (isStopped && end.failed()) {
-        return; // it stays marked, for the next reader
-      }
-      Letter.Status failure = end.succeeded()
-          ? null
-          : runner.failed(letter.id(), letter.status().attempts(), end.cause());
-      long backoff = failure == null ? 0 : handler.policy().backoffMillis(failure.attempts());
-      then(bookmark.call(new EndRetry(letter.id(), letter.key(), failure, backoff)), reply -> {
-        if (failure == null || !failure.isRetrying()) {
-          runner.finished(letter.id());
-        } else if (!isStopped) {
-          context.owner().setTimer(backoff + 1, due -> context.runOnContext(turn -> poll()));
-        }
-        ended(letter.id().log().author());
-      });
-      if (failure != null && failure.reason() == Letter.Reason.FAILED) {
-        handler.reportAttempt(context, letter.id(), end.cause());
-      }
-    });
+    then(
+        runner.attempt(new DeadLetter(handler.topic(), letter).message(EnvelopeCodec.RAW)), end -> {
+          if (isStopped && end.failed()) {
+            return; // it stays marked, for the next reader
+          }
+          Letter.Status failure = end.succeeded()
+              ? null
+              : runner.failed(letter.id(), letter.status().attempts(), end.cause());
+          long backoff = failure == null ? 0 : handler.policy().backoffMillis(failure.attempts());
+          then(bookmark.call(new EndRetry(letter.id(), letter.key(), failure, backoff)), reply -> {
+            if (failure == null || !failure.isRetrying()) {
+              runner.finished(letter.id());
+            } else if (!isStopped) {
+              context.owner().setTimer(backoff + 1, due -> context.runOnContext(turn -> poll()));
+            }
+            ended(letter.id().log().author());
+          });
+          if (failure != null && failure.reason() == Letter.Reason.FAILED) {
+            handler.reportAttempt(context, letter.id(), end.cause());
+          }
+        });
   }
 
   private <R> void then(Future<R> step, Consumer<AsyncResult<R>> next) {

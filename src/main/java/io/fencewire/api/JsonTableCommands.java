@@ -117,7 +117,7 @@ final class JsonTableCommands {
         close(idlest(name.topic));
       }
       table = network
-          .topic(name.topic, PeerNetwork.BYTES)
+          .topic(name.topic, EnvelopeCodec.RAW)
           .latest(
               name.table != null ? name.table : "json " + name.key + " " + name.removed,
               message -> key(message, name.key, name.removed));

@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.message.TableRevision;
+import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.fencewire.storage.table.LastValueMap.Version;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
@@ -58,7 +59,7 @@ final class KeyFieldProbe {
 
   private static JsonObject parse(byte[] body) {
     try {
-      return new JsonObject(Buffer.buffer(body));
+      return new JsonObject(Buffer.buffer(EnvelopeFormat.strip(body)));
     } catch (DecodeException noObject) { // a configured table keeps all of these
       return new JsonObject();
     }

@@ -548,7 +548,12 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     }
     demand -= demand == Long.MAX_VALUE ? 0 : 1;
     // If the handler throws, that is logged, and delivery continues.
-    VertxInternals.dispatch(context, new Message<>(next.name, topic, next.time, body), taker);
+    Message<T> message = new Message<>(next.name, topic, next.time, body);
+    if (codec.equals(EnvelopeCodec.RAW)) { // a reader traces its own attempts
+      VertxInternals.dispatch(context, message, taker);
+    } else {
+      MessageTracer.deliver(context, message, next.body, taker);
+    }
   }
 
   private void reportUndecodable(MessageId name, Throwable problem) {

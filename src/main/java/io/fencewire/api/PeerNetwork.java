@@ -25,13 +25,16 @@ import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.spi.tracing.SpanKind;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -54,7 +57,7 @@ public final class PeerNetwork {
   /** Deleting a topic rewrites every file that has it. */
   private static final long PURGE_MILLIS = 60_000;
 
-  static final Codec<Buffer> BYTES = Codec.of(Function.identity(), Function.identity());
+  static final Codec<Buffer> BYTES = EnvelopeCodec.bare(EnvelopeCodec.RAW);
 
   private final Vertx vertx;
   private final NodeBus bus;
@@ -127,7 +130,7 @@ public final class PeerNetwork {
       if (topic == null || body == null) {
         throw new IllegalArgumentException("topic and body must not be null");
       }
-      return publisher.publish(topic, body, null);
+      return publish(topic, BYTES.encode(body), false, null);
     });
   }
 
@@ -136,8 +139,28 @@ public final class PeerNetwork {
    * with a {@link NotReplicatedException}, which says how many copies exist.
    */
   public Future<MessageId> publish(String topic, Buffer body, PublishOptions options) {
-    return bus.call(() -> publisher.publish(
-        given(topic, "topic"), given(body, "body"), given(options, "options").toCommand(null)));
+    return bus.call(() -> publish(
+        given(topic, "topic"),
+        BYTES.encode(given(body, "body")),
+        false,
+        given(options, "options")));
+  }
+
+  /** Publishes an encoded body. The id of a transaction or a solution is its hash, so it has no envelope. */
+  Future<MessageId> publish(
+      String topic, Buffer body, boolean hasHeaders, @Nullable PublishOptions options) {
+    AwaitCopies copies = options == null ? null : options.toCommand(null);
+    boolean isItem = TopicMessage.isItem(topic);
+    if (isItem && EnvelopeCodec.head(body).size() > 0) {
+      throw new IllegalArgumentException(
+          "messages on '" + topic + "' can have no headers, key or time to live");
+    }
+    return MessageTracer.send(
+        SpanKind.MESSAGING,
+        topic,
+        body,
+        hasHeaders && !isItem,
+        traced -> publisher.publish(topic, traced, copies));
   }
 
   /** Waits up to 20 s until all that this node has published has one copy. */
@@ -358,7 +381,12 @@ public final class PeerNetwork {
   /** Returns a typed topic, with a codec such as {@code Codec.json(Price.class)}. */
   public <T> Topic<T> topic(String name, Codec<T> codec) {
     TopicMessage.check(name);
-    return new Topic<>(this, name, given(codec, "codec"));
+    return new Topic<>(this, name, EnvelopeCodec.nonNull(given(codec, "codec"), "message"));
+  }
+
+  /** A topic of bytes, for {@link Topic#withHeaders} or a table. */
+  public Topic<Buffer> topic(String name) {
+    return topic(name, EnvelopeCodec.RAW);
   }
 
   /** Sends a request to one peer, with a timeout of 5 s. */
@@ -377,7 +405,48 @@ public final class PeerNetwork {
    */
   public Future<Buffer> request(PeerId peer, String topic, Buffer body, Duration timeout) {
     return bus.call(() ->
-        requests.ask(given(peer, "peer"), topic, given(body, "body"), given(timeout, "timeout")));
+        requestEncoded(peer, topic, BYTES.encode(given(body, "body")), timeout).map(BYTES::decode));
+  }
+
+  /**
+   * Like {@link #request(PeerId, String, Buffer)}, with headers in both directions. A peer with wire extensions
+   * before 5 gets the value alone.
+   */
+  public Future<Envelope<Buffer>> requestWithHeaders(
+      PeerId peer, String topic, Envelope<Buffer> request) {
+    return requestWithHeaders(peer, topic, request, REQUEST_TIMEOUT);
+  }
+
+  /** The same with a timeout. */
+  public Future<Envelope<Buffer>> requestWithHeaders(
+      PeerId peer, String topic, Envelope<Buffer> request, Duration timeout) {
+    return bus.call(
+        () -> requestEncoded(peer, topic, EnvelopeCodec.ENVELOPES.encode(request), timeout)
+            .map(EnvelopeCodec.ENVELOPES::decode));
+  }
+
+  /** Like {@link #request(String, Buffer)}, with headers in both directions. */
+  public Future<Envelope<Buffer>> requestWithHeaders(String topic, Envelope<Buffer> request) {
+    return requestWithHeaders(topic, request, new PeerRequestOptions());
+  }
+
+  /** The same with options. */
+  public Future<Envelope<Buffer>> requestWithHeaders(
+      String topic, Envelope<Buffer> request, PeerRequestOptions how) {
+    return bus.call(() -> requestEncoded(topic, EnvelopeCodec.ENVELOPES.encode(request), how)
+        .map(EnvelopeCodec.ENVELOPES::decode));
+  }
+
+  private Future<Buffer> requestEncoded(PeerId peer, String topic, Buffer body, Duration timeout) {
+    return RequestClient.traced(
+        topic,
+        body,
+        traced -> requests.ask(given(peer, "peer"), topic, traced, given(timeout, "timeout")));
+  }
+
+  Future<Buffer> requestEncoded(String topic, Buffer body, PeerRequestOptions how) {
+    return RequestClient.traced(
+        topic, body, traced -> anyNode.ask(topic, traced, given(how, "request options")));
   }
 
   /** Sends a request to any node that handles the topic, with a timeout of 5 s. */
@@ -394,7 +463,8 @@ public final class PeerNetwork {
    * @param body at most 128 KiB, like the reply
    */
   public Future<Buffer> request(String topic, Buffer body, PeerRequestOptions how) {
-    return bus.call(() -> anyNode.ask(topic, given(body, "body"), given(how, "request options")));
+    return bus.call(
+        () -> requestEncoded(topic, BYTES.encode(given(body, "body")), how).map(BYTES::decode));
   }
 
   /** The same, for the old name of {@link PeerRequestOptions}. */
@@ -423,12 +493,34 @@ public final class PeerNetwork {
    */
   public Future<Subscription> handle(
       String topic, int atOnce, Function<PeerRequest, Future<Buffer>> handler) {
-    return register(topic, () -> requests.handle(topic, atOnce, given(handler, "handler")));
+    return register(
+        topic, () -> requests.handle(topic, atOnce, RequestClient.bare(given(handler, "handler"))));
+  }
+
+  /** Like {@link #handle(String, Function)}. The handler also gets the request's headers, and can reply with some. */
+  public Future<Subscription> handleWithHeaders(
+      String topic, BiFunction<PeerRequest, MultiMap, Future<Envelope<Buffer>>> handler) {
+    return handleWithHeaders(topic, Integer.MAX_VALUE, handler);
+  }
+
+  /** The same with a concurrency limit, like {@link #handle(String, int, Function)}. */
+  public Future<Subscription> handleWithHeaders(
+      String topic,
+      int atOnce,
+      BiFunction<PeerRequest, MultiMap, Future<Envelope<Buffer>>> handler) {
+    return register(
+        topic,
+        () -> requests.handle(topic, atOnce, RequestClient.withHeaders(given(handler, "handler"))));
+  }
+
+  Future<Subscription> handleEncoded(
+      String topic, int atOnce, Function<PeerRequest, Future<Buffer>> handler) {
+    return register(topic, () -> requests.handle(topic, atOnce, handler));
   }
 
   Future<Subscription> handle(
       String topic, HandlerLimiter limiter, Function<PeerRequest, Future<Buffer>> handler) {
-    return register(topic, () -> requests.handle(topic, limiter, handler));
+    return register(topic, () -> requests.handle(topic, limiter, RequestClient.bare(handler)));
   }
 
   /**

@@ -58,7 +58,7 @@ final class ReaderClient {
               (context, bookmark) -> new DurableReader<>(
                   context,
                   bus,
-                  new MessageStream<>(vertx, bus, topic, From.beginning(), PeerNetwork.BYTES)
+                  new MessageStream<>(vertx, bus, topic, From.beginning(), EnvelopeCodec.RAW)
                       .statusHandler(statusHandler),
                   bookmark,
                   application,

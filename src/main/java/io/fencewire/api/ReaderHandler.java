@@ -59,16 +59,14 @@ record ReaderHandler<T>(
       }
       return Future.failedFuture(new DecodeFailure(problem));
     }
-    try {
+    return MessageTracer.process(context, message.topic(), message.id(), message.body(), () -> {
       Future<Void> done = PeerNetwork.given(
-          handler.apply(new Message<>(message.id(), topic, message.time(), body)),
+          handler.apply(new Message<>(message.id(), message.topic(), message.time(), body)),
           "the handler's future");
       return policy.timeoutMillis() == 0 || done.isComplete()
           ? done
           : withTimeout(context, done, message.id());
-    } catch (Throwable problem) {
-      return Future.failedFuture(problem);
-    }
+    });
   }
 
   private Future<Void> withTimeout(Context context, Future<Void> done, MessageId id) {

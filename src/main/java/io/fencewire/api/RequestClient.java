@@ -11,20 +11,24 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
 import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.fencewire.protocol.wire.RefusalCause;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
+import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
+import io.vertx.core.spi.tracing.SpanKind;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -61,6 +65,42 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
             Failure.TOO_LARGE,
             "a request has at most " + WireLimits.PRIVATE_BODY_MAX + " bytes, not " + body.length()
                 + "; use a stream for more");
+  }
+
+  /** Sends an encoded request with the current trace. */
+  static Future<Buffer> traced(String topic, Buffer body, Function<Buffer, Future<Buffer>> sender) {
+    if (EnvelopeCodec.head(body).get(EnvelopeFormat.TIME_TO_LIVE) != null) {
+      throw new IllegalArgumentException(
+          "a request has a timeout, and no time to live: call setTimeToLive(null)");
+    }
+    return MessageTracer.send(SpanKind.RPC, topic, body, true, sender);
+  }
+
+  /** Adapts a handler without headers to encoded bodies. */
+  static Function<PeerRequest, Future<Buffer>> bare(Function<PeerRequest, Future<Buffer>> handler) {
+    return request -> encoded(
+        handler.apply(withBody(request, PeerNetwork.BYTES.decode(request.body()))),
+        PeerNetwork.BYTES);
+  }
+
+  /** The same for one with headers. */
+  static Function<PeerRequest, Future<Buffer>> withHeaders(
+      BiFunction<PeerRequest, MultiMap, Future<Envelope<Buffer>>> handler) {
+    return request -> {
+      Envelope<Buffer> envelope = EnvelopeCodec.ENVELOPES.decode(request.body());
+      return encoded(
+          handler.apply(withBody(request, envelope.value()), envelope.headers()),
+          EnvelopeCodec.ENVELOPES);
+    };
+  }
+
+  private static PeerRequest withBody(PeerRequest request, Buffer body) {
+    return new PeerRequest(request.from(), request.topic(), request.call(), body);
+  }
+
+  private static <T> Future<Buffer> encoded(Future<T> reply, Codec<T> codec) {
+    return PeerNetwork.given(reply, "the handler's future")
+        .map(value -> value == null ? null : codec.encode(value));
   }
 
   Future<Buffer> ask(PeerId peer, String topic, Buffer body, Duration timeout) {
@@ -236,6 +276,12 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
   private Future<Handled> answer(Asked asked, Function<PeerRequest, Future<Buffer>> handler) {
     Buffer body = Buffer.buffer(asked.body().toArray());
     PeerRequest request = new PeerRequest(asked.peer(), asked.topic(), asked.call(), body);
+    return MessageTracer.process(
+        vertx.getOrCreateContext(), asked.topic(), null, body, () -> answer(request, handler));
+  }
+
+  private Future<Handled> answer(
+      PeerRequest request, Function<PeerRequest, Future<Buffer>> handler) {
     Handler<Throwable> reporter = bus.reporter(); // the peer gets the error, but the bug is local
     Future<Buffer> answer;
     try {

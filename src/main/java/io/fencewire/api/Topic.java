@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,29 +35,41 @@ public final class Topic<T> {
   private final PeerNetwork network;
   private final String name;
   private final Codec<T> codec;
+  // The application's codec; null if this topic has headers.
+  private final @Nullable Codec<T> values;
   private final Set<PeerId> unreadable = new HashSet<>();
 
-  Topic(PeerNetwork network, String name, Codec<T> codec) {
+  Topic(PeerNetwork network, String name, Codec<T> values) {
+    this(network, name, EnvelopeCodec.bare(values), values);
+  }
+
+  private Topic(PeerNetwork network, String name, Codec<T> codec, @Nullable Codec<T> values) {
     this.network = network;
     this.name = name;
-    // Any peer can send the JSON null. Handlers must never get it.
-    this.codec = Codec.of(
-        body -> codec.encode(PeerNetwork.given(body, "message")),
-        bytes -> PeerNetwork.given(codec.decode(bytes), "decoded message"));
+    this.codec = codec;
+    this.values = values;
+  }
+
+  /**
+   * Returns this topic with headers, keys and times to live. Its messages also carry the current trace.
+   * Consumers without headers get the values alone, but those of a release before wire extensions 5 see the envelope's bytes.
+   */
+  public Topic<Envelope<T>> withHeaders() {
+    if (values == null) {
+      throw new IllegalStateException("topic '" + name + "' has headers already");
+    }
+    return new Topic<>(network, name, EnvelopeCodec.withHeaders(values), null);
   }
 
   /** Like {@link PeerNetwork#publish(String, Buffer)}. */
   public Future<MessageId> publish(T body) {
-    return network.call(() -> network.publish(name, encode(body)));
+    return network.call(() -> network.publish(name, codec.encode(body), values == null, null));
   }
 
   /** Like {@link PeerNetwork#publish(String, Buffer, PublishOptions)}. */
   public Future<MessageId> publish(T body, PublishOptions options) {
-    return network.call(() -> network.publish(name, encode(body), options));
-  }
-
-  private Buffer encode(T body) {
-    return PeerNetwork.given(codec.encode(body), "encoded message");
+    return network.call(() -> network.publish(
+        name, codec.encode(body), values == null, PeerNetwork.given(options, "options")));
   }
 
   /** Like {@link PeerNetwork#flush()}, for this topic. */
@@ -139,14 +152,16 @@ public final class Topic<T> {
 
   /** Returns this topic for typed, load-balanced requests, with a codec for the replies. */
   public <A> Work<T, A> answeredBy(Codec<A> answer) {
-    PeerNetwork.given(answer, "codec");
-    return new Work<>(
-        network,
-        name,
-        codec,
-        Codec.of(
-            body -> answer.encode(PeerNetwork.given(body, "reply")),
-            bytes -> PeerNetwork.given(answer.decode(bytes), "decoded reply")));
+    return new Work<>(network, name, codec, EnvelopeCodec.bare(replies(answer)));
+  }
+
+  /** Like {@link #answeredBy}, for replies with headers. */
+  public <A> Work<T, Envelope<A>> answeredWithHeaders(Codec<A> answer) {
+    return new Work<>(network, name, codec, EnvelopeCodec.withHeaders(replies(answer)));
+  }
+
+  private static <A> Codec<A> replies(Codec<A> answer) {
+    return EnvelopeCodec.nonNull(PeerNetwork.given(answer, "codec"), "reply");
   }
 
   /** Logs once per author: one with a newer program would otherwise flood the log. */

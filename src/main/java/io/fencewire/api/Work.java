@@ -36,7 +36,7 @@ public final class Work<Q, A> {
   public Future<Subscription> handle(int atOnce, BiFunction<PeerId, Q, Future<A>> handler) {
     return network.call(() -> {
       BiFunction<PeerId, Q, Future<A>> given = PeerNetwork.given(handler, "handler");
-      return network.handle(
+      return network.handleEncoded(
           topic,
           atOnce,
           request -> PeerNetwork.given(
@@ -54,7 +54,7 @@ public final class Work<Q, A> {
   /** Like {@link PeerNetwork#request(String, Buffer, PeerRequestOptions)}. */
   public Future<A> request(Q body, PeerRequestOptions how) {
     return network.call(
-        () -> network.request(topic, question.encode(body), how).map(answer::decode));
+        () -> network.requestEncoded(topic, question.encode(body), how).map(answer::decode));
   }
 
   /** The same, for the old name of {@link PeerRequestOptions}. */

@@ -18,6 +18,7 @@ import io.vertx.core.internal.logging.Logger;
 import io.vertx.core.internal.logging.LoggerFactory;
 import io.vertx.core.spi.VertxThreadFactory;
 import io.vertx.core.spi.cluster.ClusterManager;
+import io.vertx.core.spi.tracing.VertxTracer;
 import io.vertx.core.spi.transport.Transport;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
@@ -141,13 +142,29 @@ public final class VertxInternals {
     return unwrap(context).equals(contextData(context).get(DETACHED_KEY));
   }
 
+  /** A duplicate of the context without any local data. */
+  public static Context duplicate(Context context) {
+    return ((ContextInternal) context).unwrap().duplicate();
+  }
+
+  /** A duplicate with a copy of the local data. */
+  public static Context copy(Context context) {
+    return ((ContextInternal) context).duplicate(true);
+  }
+
+  /** The tracer of the context's Vert.x, or null. */
+  @SuppressWarnings("unchecked") // its spans are only passed back to it
+  public static @Nullable VertxTracer<Object, Object> tracer(Context context) {
+    return ((ContextInternal) context).tracer();
+  }
+
   /** The original of a duplicated context. */
   static Context unwrap(Context context) {
     return ((ContextInternal) context).unwrap();
   }
 
   /** Runs a call on this thread, with this as the current context. */
-  static <T> T callAs(Context context, Supplier<T> call) {
+  public static <T> T callAs(Context context, Supplier<T> call) {
     if (context.equals(Vertx.currentContext())) {
       return call.get();
     }

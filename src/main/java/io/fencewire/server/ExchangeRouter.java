@@ -13,6 +13,7 @@ import io.fencewire.peer.Failure;
 import io.fencewire.peer.Outcome;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.DrainNotice;
+import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.Reply;
 import io.fencewire.protocol.wire.Request;
@@ -105,12 +106,19 @@ final class ExchangeRouter {
       return;
     }
     connection.exchanged(now, TopicMessage.isInternal(ask.topic()));
-    if (connection.requests().ask(ask, asker)) {
+    Bytes body = EnvelopeFormat.forPeer(version(connection), ask.body());
+    if (connection
+        .requests()
+        .ask(new Ask(ask.peer(), ask.topic(), ask.call(), body, ask.deadline()), asker)) {
       writeRequests(connection, now);
       connection.deadlines().setNoLater(TimeoutKind.REQUEST, ask.deadline());
     } else {
       asker.accept(Answer.failed(Failure.BUSY, "too many requests to this peer are in flight"));
     }
+  }
+
+  private static int version(ServerConnection connection) {
+    return connection.facts().traits().extensions();
   }
 
   /** Writes the requests that fit the limits here and at the peer. Small ones pass the others. */
@@ -195,7 +203,10 @@ final class ExchangeRouter {
                 Bytes.wrap(denial.getBytes(StandardCharsets.UTF_8))));
       } else if (!stopping && connection.requests().begin(request)) {
         counters.count(ServerCounters.Event.EXCHANGE_REQUESTS_RECEIVED);
-        port.requested(connection, request);
+        Bytes body = EnvelopeFormat.fromPeer(version(connection), request.body());
+        port.requested(
+            connection,
+            new Request(request.id(), request.call(), request.timeout(), request.topic(), body));
       } else {
         connection.rate().take(size, now); // it costs the peer nothing to ask again
         refuse(connection, request);
@@ -204,7 +215,9 @@ final class ExchangeRouter {
       if (!connection.requests().isAsked(reply.id())) {
         connection.rate().take(size, now);
       }
-      if (!isOfDrain(connection, reply) && connection.requests().answered(reply)) {
+      Bytes body = EnvelopeFormat.fromPeer(version(connection), reply.body());
+      if (!isOfDrain(connection, reply)
+          && connection.requests().answered(new Reply(reply.id(), reply.failure(), body))) {
         connection.activity().served(now);
       }
       writeRequests(connection, now);
@@ -266,7 +279,11 @@ final class ExchangeRouter {
   void handled(ConnectionToken token, Reply reply) {
     ServerConnection connection = table.at(token);
     if (connection != null && connection.is(ConnectionState.LIVE)) {
-      connection.requests().reply(reply, reply.body().size() <= SendQueue.SMALL_BYTES);
+      Bytes body = EnvelopeFormat.forPeer(version(connection), reply.body());
+      connection
+          .requests()
+          .reply(
+              new Reply(reply.id(), reply.failure(), body), body.size() <= SendQueue.SMALL_BYTES);
       writeReplies(connection);
     }
   }

@@ -211,6 +211,7 @@ final class HouseRules {
       room(
           "api",
           "AnycastClient Asking PeerRequestOptions AssignmentGuard AttemptRunner Blocks ChangeListeners Codec CopyClient DeadLetter"
+              + " Envelope EnvelopeCodec MessageTracer"
               + " DeadLetterRetrier DialClient Discovery DurableReader From HandlerRegistration JobCaller"
               + " JsonCommandParser JsonCommands JsonGateway JsonHandlerCommands JsonReaderCommands JsonTableCommands"
               + " JsonConsumerCommands JsonDelivery JsonPage JsonSubscription JsonSubscriptionCommands KeyedTaskQueue"

@@ -1,0 +1,135 @@
+package io.fencewire.api;
+
+import io.fencewire.protocol.wire.EnvelopeFormat;
+import io.vertx.core.MultiMap;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A value with headers: of a message on {@link Topic#withHeaders}, of a request, or of a reply. There may be
+ * 64 headers with 8 KiB together, which count towards the body's 128 KiB. It is encoded when it is
+ * sent, so it may be changed and sent again. It is not thread-safe.
+ */
+public final class Envelope<T> {
+
+  /** The age of a message stops at 49 days. */
+  private static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(30);
+
+  private final T value;
+  private final List<Map.Entry<String, String>> reserved = new ArrayList<>(0);
+  private @Nullable MultiMap headers;
+
+  private Envelope(T value) {
+    this.value = value;
+  }
+
+  /** An envelope without headers. */
+  public static <T> Envelope<T> of(T value) {
+    return new Envelope<>(PeerNetwork.given(value, "value"));
+  }
+
+  static <T> Envelope<T> of(T value, List<Map.Entry<String, String>> received) {
+    Envelope<T> envelope = of(value);
+    for (Map.Entry<String, String> header : received) {
+      if (EnvelopeFormat.isReserved(header.getKey())) {
+        envelope.reserved.add(header);
+      } else {
+        envelope.headers().add(header.getKey(), header.getValue());
+      }
+    }
+    return envelope;
+  }
+
+  /** The body without its headers. */
+  public T value() {
+    return value;
+  }
+
+  /**
+   * The headers, which may be changed. Names are ASCII, and their case does not matter. Those that start
+   * with {@code fw-} are reserved. Values are any text.
+   */
+  public MultiMap headers() {
+    if (headers == null) {
+      headers = MultiMap.caseInsensitiveMultiMap();
+    }
+    return headers;
+  }
+
+  /** Adds a header. A name may have several values. */
+  public Envelope<T> addHeader(String name, String text) {
+    checkName(PeerNetwork.given(name, "header name"));
+    headers().add(name, PeerNetwork.given(text, "header value"));
+    return this;
+  }
+
+  private static void checkName(String name) {
+    EnvelopeFormat.checkName(name);
+    if (EnvelopeFormat.isReserved(name)) {
+      throw new IllegalArgumentException(
+          "header '" + name + "': names that start with 'fw-' are reserved");
+    }
+  }
+
+  /** The entity that the message is about, or null. */
+  public @Nullable String key() {
+    return reserved(EnvelopeFormat.KEY);
+  }
+
+  /** Names an entity within the topic. Many keys cost far less than as many topics. Null removes it. */
+  public Envelope<T> setKey(@Nullable String key) {
+    return setReserved(EnvelopeFormat.KEY, key);
+  }
+
+  /** The time to live that the author has set, or null. */
+  public @Nullable Duration timeToLive() {
+    long millis = EnvelopeFormat.timeToLiveMillis(reserved(EnvelopeFormat.TIME_TO_LIVE));
+    return millis == 0 ? null : Duration.ofMillis(millis);
+  }
+
+  /** Subscribers and readers don't handle a message that is older than this: 1 ms to 30 days. Null removes it. */
+  public Envelope<T> setTimeToLive(@Nullable Duration time) {
+    if (time != null
+        && (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(TIME_TO_LIVE_MAX) > 0)) {
+      throw new IllegalArgumentException("the time to live must be 1 ms to 30 days, not " + time);
+    }
+    return setReserved(
+        EnvelopeFormat.TIME_TO_LIVE, time == null ? null : Long.toString(time.toMillis()));
+  }
+
+  @Nullable
+  String reserved(String name) {
+    return new EnvelopeFormat.Head(reserved, 0).get(name);
+  }
+
+  Envelope<T> setReserved(String name, @Nullable String text) {
+    reserved.removeIf(header -> header.getKey().equals(name));
+    if (text != null) {
+      reserved.add(Map.entry(name, text));
+    }
+    return this;
+  }
+
+  /** All headers as they are sent. */
+  List<Map.Entry<String, String>> toSend() {
+    if (headers == null) {
+      return reserved;
+    }
+    List<Map.Entry<String, String>> all = new ArrayList<>(reserved);
+    for (Map.Entry<String, String> header : headers) {
+      checkName(header.getKey());
+      all.add(header);
+    }
+    return all;
+  }
+
+  /** The value and the headers' names. Their values may be secret. */
+  @Override
+  public String toString() {
+    return "Envelope[value=" + value + ", key=" + key() + ", headers="
+        + (headers == null ? "[]" : headers.names()) + "]";
+  }
+}
