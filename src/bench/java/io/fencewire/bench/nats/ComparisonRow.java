@@ -10,6 +10,7 @@ enum ComparisonRow {
   SINGLE,
   FLOOD,
   TOPICS,
+  KEYS,
   DURABLE64,
   DURABLE1,
   READER,
@@ -35,6 +36,9 @@ enum ComparisonRow {
   }
 
   boolean has(ContenderKind kind) {
+    if (kind == ContenderKind.RELEASE) {
+      return this != KEYS && compareTo(START) < 0;
+    }
     return switch (this) {
       case REQUEST64, REQUEST1, SINGLE, FLOOD, TOPICS, START, IDLE -> true;
       default -> kind != ContenderKind.SOCKET;

@@ -4,7 +4,14 @@ import java.nio.file.Path;
 
 /** What the script and the BENCH_ variables say. The benchmark's README describes them. */
 record ComparisonSettings(
-    Path jar, Path tools, int rounds, int warmSeconds, String only, String patch, String flags) {
+    Path jar,
+    Path tools,
+    int rounds,
+    int warmSeconds,
+    String only,
+    String patch,
+    String flags,
+    String release) {
   static ComparisonSettings fromEnvironment(Path jar, Path tools) {
     return new ComparisonSettings(
         jar,
@@ -13,7 +20,8 @@ record ComparisonSettings(
         Integer.parseInt(variable("WARM", "60")),
         variable("ONLY", ""),
         variable("PATCH", ""),
-        variable("FLAGS", ""));
+        variable("FLAGS", ""),
+        variable("RELEASE", ""));
   }
 
   private static String variable(String name, String otherwise) {
@@ -21,7 +29,9 @@ record ComparisonSettings(
   }
 
   boolean includes(ContenderKind kind) {
-    return only.isEmpty() || only.contains(kind.label());
+    return kind == ContenderKind.RELEASE
+        ? !release.isEmpty()
+        : only.isEmpty() || only.contains(kind.label());
   }
 
   Path natsServer() {

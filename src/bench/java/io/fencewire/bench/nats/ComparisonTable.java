@@ -18,15 +18,11 @@ final class ComparisonTable {
     String label = schedule.row().label();
     for (int line = 0; line < results.lines().size(); line++) {
       RowFigure figure = results.lines().get(line);
-      double ratio = results.ratio(line);
-      double[] ratios = results.ratios(line);
+      double ratio = results.ratio(ContenderKind.NATS, line);
       if (!figure.isDetail()) {
         counted++;
         won += ratio > 1 ? 1 : 0;
       }
-      String range = ratios.length == 1 || Double.isNaN(ratio)
-          ? ""
-          : ratio(ratios[0]) + "-" + ratio(ratios[ratios.length - 1]);
       printLine(
           figure.isDetail() ? "" : label,
           figure.name(),
@@ -35,8 +31,26 @@ final class ComparisonTable {
           value(results.median(ContenderKind.NATS, line)),
           value(results.median(ContenderKind.SOCKET, line)),
           ratio(ratio),
-          range);
+          range(results.ratios(ContenderKind.NATS, line)));
+      double release = results.median(ContenderKind.RELEASE, line);
+      if (!Double.isNaN(release)) {
+        printLine(
+            "",
+            "  the release; ratio against it",
+            figure.unit(),
+            value(release),
+            "",
+            "",
+            ratio(results.ratio(ContenderKind.RELEASE, line)),
+            range(results.ratios(ContenderKind.RELEASE, line)));
+      }
     }
+  }
+
+  private static String range(double[] ratios) {
+    return ratios.length == 1 || Double.isNaN(ratios[0])
+        ? ""
+        : ratio(ratios[0]) + "-" + ratio(ratios[ratios.length - 1]);
   }
 
   void printFailure(ComparisonRow row, ContenderKind kind, IOException problem) {

@@ -7,7 +7,9 @@ enum ContenderKind {
   /** Two clients and a server. */
   NATS("Nats"),
   /** Two ends of a TLS socket. */
-  SOCKET("Socket");
+  SOCKET("Socket"),
+  /** Two nodes of an earlier jar. */
+  RELEASE("Release");
 
   private final String label;
 
@@ -22,6 +24,7 @@ enum ContenderKind {
 
   /** The name of its {@link ContenderPort}, which only its agents can load. */
   String className() {
-    return ContenderPort.class.getPackageName() + "." + label + "Contender";
+    return ContenderPort.class.getPackageName() + "." + (this == RELEASE ? FENCEWIRE : this).label
+        + "Contender";
   }
 }

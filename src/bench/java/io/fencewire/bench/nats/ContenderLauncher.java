@@ -23,8 +23,12 @@ record ContenderLauncher(ContenderKind kind, ComparisonSettings settings) {
   AgentProcess agent(Path jar, String flags) throws IOException {
     boolean isFencewire = kind == ContenderKind.FENCEWIRE;
     String patch = isFencewire && !settings.patch().isEmpty() ? settings.patch() + ":" : "";
-    String libraries = kind == ContenderKind.NATS ? settings.natsJars() + "/*" : patch + jar;
-    String own = isFencewire ? settings.flags() : "-Djavax.net.ssl.trustStore=trust.jks";
+    String libraries = kind == ContenderKind.NATS
+        ? settings.natsJars() + "/*"
+        : kind == ContenderKind.RELEASE ? settings.release() : patch + jar;
+    String own = isFencewire || kind == ContenderKind.RELEASE
+        ? settings.flags()
+        : "-Djavax.net.ssl.trustStore=trust.jks";
     ProcessBuilder java = program(
         JAVA,
         "-cp",

@@ -29,6 +29,7 @@ final class FencewireContender implements ContenderPort {
   private Context context;
   private PeerNetwork network;
   private PeerId other;
+  private @Nullable KeyedTopic keyed;
 
   @Override
   public String open(@Nullable String peer, @Nullable String folder) {
@@ -106,6 +107,10 @@ final class FencewireContender implements ContenderPort {
 
   @Override
   public void subscribe(String topic, Consumer<byte[]> handler) {
+    if (topic.startsWith(KeyedTopic.PREFIX)) {
+      register(() -> keyed().subscribe(topic, handler));
+      return;
+    }
     register(() -> network
         .subscribe(topic)
         .gapHandler(FailureLatch::fail)
@@ -114,7 +119,18 @@ final class FencewireContender implements ContenderPort {
 
   @Override
   public void publish(String topic, byte[] body) {
-    network.publish(topic, Buffer.buffer(body)).onFailure(FailureLatch::fail);
+    if (topic.startsWith(KeyedTopic.PREFIX)) {
+      keyed().publish(topic, body);
+    } else {
+      network.publish(topic, Buffer.buffer(body)).onFailure(FailureLatch::fail);
+    }
+  }
+
+  private KeyedTopic keyed() {
+    if (keyed == null) {
+      keyed = new KeyedTopic(network);
+    }
+    return keyed;
   }
 
   @Override

@@ -81,6 +81,7 @@ public final class LoadAgent {
       }
       case "count" -> contender.subscribe(words[1], body -> arrivals.message());
       case "sink" -> stream.sink(parseInt(words[1]), parseInt(words[2]));
+      case "keys" -> stream.useKeys();
       case "source" -> stream.source();
       case "expect" -> arrivals.expect(parseInt(words[1]));
       case "allworked" -> arrivals.expectAllWorkers();

@@ -27,6 +27,7 @@ final class RowEntrant {
       case SINGLE -> traffic.single();
       case FLOOD -> traffic.flood();
       case TOPICS -> traffic.topics();
+      case KEYS -> traffic.keys();
       case DURABLE64 -> traffic.durable(side.folder(row), 64);
       case DURABLE1 -> traffic.durable(side.folder(row), 1);
       case READER -> history.reader();

@@ -26,24 +26,22 @@ final class RowResults {
     return sorted[sorted.length / 2];
   }
 
-  /** How many times Fencewire's median is better than that of NATS. */
-  double ratio(int line) {
-    return advantage(line, median(ContenderKind.FENCEWIRE, line), median(ContenderKind.NATS, line));
+  /** How many times Fencewire's median is better than the baseline's. */
+  double ratio(ContenderKind baseline, int line) {
+    return advantage(line, median(ContenderKind.FENCEWIRE, line), median(baseline, line));
   }
 
   /** The ratio of each round, from the lowest to the highest. */
-  double[] ratios(int line) {
+  double[] ratios(ContenderKind baseline, int line) {
     return eachRound()
         .mapToDouble(round -> advantage(
-            line,
-            value(ContenderKind.FENCEWIRE, round, line),
-            value(ContenderKind.NATS, round, line)))
+            line, value(ContenderKind.FENCEWIRE, round, line), value(baseline, round, line)))
         .sorted()
         .toArray();
   }
 
-  private double advantage(int line, double fencewire, double nats) {
-    return lines().get(line).isHigherBetter() ? fencewire / nats : nats / fencewire;
+  private double advantage(int line, double fencewire, double baseline) {
+    return lines().get(line).isHigherBetter() ? fencewire / baseline : baseline / fencewire;
   }
 
   private double value(ContenderKind kind, int round, int line) {

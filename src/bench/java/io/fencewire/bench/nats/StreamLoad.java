@@ -10,6 +10,7 @@ final class StreamLoad {
   private final LatencySampler latencies;
   private final ArrivalCounter arrivals;
   private final AtomicLong sent = new AtomicLong();
+  private String prefix = "t";
   private volatile Runnable onCredit = () -> {};
 
   StreamLoad(ContenderPort contender, LatencySampler latencies, ArrivalCounter arrivals) {
@@ -18,11 +19,16 @@ final class StreamLoad {
     this.arrivals = arrivals;
   }
 
+  /** The names are keys of one topic, for a contender that has keys. */
+  void useKeys() {
+    prefix = KeyedTopic.PREFIX;
+  }
+
   /** Makes this agent the sink. It checks the order on each topic. */
   void sink(int topics, int step) {
     for (int i = 0; i < topics; i++) {
       long[] next = {i};
-      contender.subscribe("t" + i, body -> {
+      contender.subscribe(prefix + i, body -> {
         BodyFormat.check(body, next[0]);
         next[0] += topics;
         if (arrivals.message() % step == 0) {
@@ -43,7 +49,7 @@ final class StreamLoad {
    */
   String run(int topics, int step, int steps, int millis) throws Exception {
     String[] names = new String[topics];
-    Arrays.setAll(names, i -> "t" + i);
+    Arrays.setAll(names, i -> prefix + i);
     CountDownLatch done = new CountDownLatch(steps);
     long start = System.nanoTime();
     long end = start + millis * 1_000_000L;

@@ -46,23 +46,31 @@ final class TrafficRows {
 
   /** Each message is answered by a credit, so two are counted. */
   RowRound single() throws IOException {
-    openStream(1, 1);
+    openStream(1, 1, false);
     return () ->
         byLatency("one message at a time: median", load(true, 2, "stream 1 1 1", MILLIS), b);
   }
 
   RowRound flood() throws IOException {
+    return flood("flat out, one topic", 1);
+  }
+
+  RowRound keys() throws IOException {
+    return flood("flat out, 1,000 keys or subjects", 1000);
+  }
+
+  private RowRound flood(String title, int keys) throws IOException {
     int step = 1024;
-    openStream(1, step);
+    openStream(keys, step, keys > 1);
     return () -> {
       // The first run uses up the burst that a rate limit allows after a pause.
-      sent += (int) a.ask("stream 1", step, STEPS_IN_FLIGHT, MILLIS)[0];
-      return flatOut("flat out, one topic", 1, step);
+      sent += (int) a.ask("stream", keys, step, STEPS_IN_FLIGHT, MILLIS)[0];
+      return flatOut(title, keys, step);
     };
   }
 
   RowRound topics() throws IOException {
-    openStream(1000, 256);
+    openStream(1000, 256, false);
     return () -> flatOut("flat out, 1,000 topics", 1000, 256);
   }
 
@@ -86,8 +94,12 @@ final class TrafficRows {
     a.tell("close");
   }
 
-  private void openStream(int topics, int step) throws IOException {
+  private void openStream(int topics, int step, boolean asKeys) throws IOException {
     a.tell("open", b.tell("open - -"), "-");
+    if (asKeys) {
+      a.tell("keys");
+      b.tell("keys");
+    }
     b.tell("sink", topics, step);
     a.tell("source");
   }
