@@ -302,6 +302,12 @@
       <artifactId>vertx-openapi</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- The real tracer and SDK, for TracingTest. -->
+    <dependency>
+      <groupId>io.vertx</groupId>
+      <artifactId>vertx-opentelemetry</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- Applies the mutants. -->
     <dependency>
       <groupId>io.github.java-diff-utils</groupId>

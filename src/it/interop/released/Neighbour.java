@@ -82,6 +82,8 @@ public class Neighbour {
   Object carryOut(String[] order) throws Exception {
     return switch (order[0]) {
       case "dial" -> await(network.connect(order[1])).peer();
+      case "call" ->
+        await(network.request(PeerId.parse(order[1]), order[2], Buffer.buffer(), PATIENCE));
       case "publish" -> publish(Integer.parseInt(order[1]));
       case "flood" -> flood(Integer.parseInt(order[1]));
       case "write" -> write(Integer.parseInt(order[1]));

@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 public final class Network {
   private static final int MESSAGES = 500;
   private static final int FLOOD = 300_000;
+  private static final int ENVELOPES = 10_000;
   private static final int REQUESTS = 50;
   private static final int PIECES = 64;
   private static final int OLD_MESSAGES = 5_000;
@@ -55,6 +56,9 @@ public final class Network {
     Version built = new Version("new", args[3] + ":" + args[4], "released.ThirdNeighbour");
     int status = 0;
     try {
+      network.headers(
+          List.of(first, second, third),
+          new Version("new", built.classPath, "released.HeaderNeighbour"));
       network.besideThird(third, built);
       if (!args[6].equals("third")) {
         network.besideAll(first, second, third, built);
@@ -68,6 +72,35 @@ public final class Network {
       }
     }
     System.exit(status);
+  }
+
+  /** Envelopes cross a chain with a node of each release. Those exchange bare requests and replies. */
+  private void headers(List<Version> releases, Version built) throws Exception {
+    Member author = start("headers-author", built);
+    List<Member> chain = new ArrayList<>(List.of(author));
+    for (Version version : releases) {
+      chain.add(start("headers-" + version.name, version));
+    }
+    Member reader = start("headers-reader", built);
+    chain.add(reader);
+    for (int i = 1; i < chain.size(); i++) {
+      chain.get(i).must("dial " + chain.get(i - 1).address, chain.get(i - 1).identity);
+    }
+    author.must("send " + ENVELOPES, ENVELOPES);
+    reader.must("receive " + ENVELOPES, ENVELOPES);
+    author.must("stamp", true);
+    for (Member old : chain.subList(1, chain.size() - 1)) {
+      if (old != chain.get(1)) {
+        old.must("dial " + author.address, author.identity);
+      }
+      old.must("call " + author.identity + " stamped", "order7");
+      author.must("echo " + old.identity, "order7 null []");
+    }
+    for (Member member : chain) {
+      member.stop();
+    }
+    System.out.println(
+        ENVELOPES + " envelopes have crossed the releases, which got bare requests and replies");
   }
 
   private void besideThird(Version third, Version built) throws Exception {

@@ -9,6 +9,7 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.fencewire.api.Asking;
 import io.fencewire.api.Codec;
 import io.fencewire.api.ConfiguredTable;
+import io.fencewire.api.Envelope;
 import io.fencewire.api.From;
 import io.fencewire.api.JsonCommands;
 import io.fencewire.api.JsonGateway;
@@ -107,6 +108,7 @@ class PublicMethodsTest {
             new PeerId[] {peer.identity()},
             network.reader("news", "audit"),
             Instant.EPOCH,
+            Envelope.of(Buffer.buffer()),
             Key.of("tea"),
             network.subscribe("news"),
             network.topic("prices", Codec.json()).latest(price -> Key.of("tea")),

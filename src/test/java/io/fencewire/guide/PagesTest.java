@@ -28,6 +28,7 @@ class PagesTest {
         "README.md",
         "docs/GUIDE.md",
         "docs/PERSISTENCE.md",
+        "docs/HEADERS.md",
         "docs/PEERS.md",
         "docs/MEMBERS.md",
         "docs/BUILD.md",

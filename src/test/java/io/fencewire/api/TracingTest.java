@@ -1,0 +1,261 @@
+package io.fencewire.api;
+
+import static io.fencewire.Ear.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.Fencewire;
+import io.fencewire.FencewireOptions;
+import io.fencewire.Node;
+import io.fencewire.storm.Patience;
+import io.opentelemetry.api.common.AttributeKey;
+import io.opentelemetry.api.trace.Span;
+import io.opentelemetry.api.trace.SpanKind;
+import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
+import io.opentelemetry.context.propagation.ContextPropagators;
+import io.opentelemetry.sdk.OpenTelemetrySdk;
+import io.opentelemetry.sdk.common.CompletableResultCode;
+import io.opentelemetry.sdk.trace.SdkTracerProvider;
+import io.opentelemetry.sdk.trace.data.SpanData;
+import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
+import io.opentelemetry.sdk.trace.export.SpanExporter;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.PoolOptions;
+import io.vertx.tracing.opentelemetry.OpenTelemetryTracingFactory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Traces of the real OpenTelemetry SDK. Each node has its own Vert.x, so only headers connect them. */
+@Tag("slow")
+class TracingTest {
+
+  @TempDir
+  private Path folder;
+
+  private final Queue<SpanData> spans = new ConcurrentLinkedQueue<>();
+  private final OpenTelemetrySdk sdk = OpenTelemetrySdk.builder()
+      .setTracerProvider(SdkTracerProvider.builder()
+          .addSpanProcessor(SimpleSpanProcessor.create(new QueueExporter()))
+          .build())
+      .setPropagators(ContextPropagators.create(W3CTraceContextPropagator.getInstance()))
+      .build();
+  private final List<Vertx> all = new ArrayList<>();
+
+  private final class QueueExporter implements SpanExporter {
+    @Override
+    public CompletableResultCode export(Collection<SpanData> ended) {
+      spans.addAll(ended);
+      return flush();
+    }
+
+    @Override
+    public CompletableResultCode flush() {
+      return CompletableResultCode.ofSuccess();
+    }
+
+    @Override
+    public CompletableResultCode shutdown() {
+      return flush();
+    }
+  }
+
+  @AfterEach
+  void close() {
+    await(Future.join(all.stream().map(Vertx::close).toList()));
+    sdk.close();
+  }
+
+  private Node start(String name) {
+    Vertx vertx = Vertx.builder()
+        .withTracer(new OpenTelemetryTracingFactory(sdk))
+        .build()
+        .exceptionHandler(expected -> {});
+    all.add(vertx);
+    return await(Fencewire.start(
+        vertx,
+        new FencewireOptions()
+            .setName(name)
+            .setKeyFile(folder.resolve(name + ".key").toString())
+            .setStorageDirectory(folder.resolve(name).toString())
+            .set("server.handshake", "20s")
+            .set("server.dial", "20s")));
+  }
+
+  private static String traceId() {
+    return Span.current().getSpanContext().getTraceId();
+  }
+
+  /** Runs an action in each of so many concurrent HTTP requests to the first Vert.x. */
+  private void overHttp(int count, Supplier<Future<?>> action) {
+    Vertx vertx = all.get(0);
+    int port = await(vertx
+            .createHttpServer()
+            .requestHandler(request ->
+                action.get().onComplete(end -> request.response().end(String.valueOf(end.cause()))))
+            .listen(0, "127.0.0.1"))
+        .actualPort();
+    HttpClient client = vertx.createHttpClient(new PoolOptions().setHttp1MaxSize(100));
+    List<Buffer> answers = await(Future.all(IntStream.range(0, count)
+            .mapToObj(i -> client
+                .request(HttpMethod.GET, port, "127.0.0.1", "/")
+                .compose(request -> request.send().compose(HttpClientResponse::body)))
+            .toList()))
+        .list();
+    assertThat(answers).containsOnly(Buffer.buffer("null"));
+    await(client.close());
+  }
+
+  private List<SpanData> awaitSpans(int count) {
+    Patience.until(
+        () -> spans.size() >= count,
+        () -> spans.stream()
+            .collect(Collectors.groupingBy(SpanData::getName, Collectors.counting()))
+            .toString());
+    return List.copyOf(spans);
+  }
+
+  @Test
+  void eachOfAThousandTracesCoversHttpPublishReaderAndRequest() {
+    Node shop = start("shop");
+    Node billing = start("billing");
+    Node stock = start("stock");
+    await(billing.network().connect(shop.address()));
+    await(billing.network().connect(stock.address()));
+    Queue<Boolean> isOwnTrace = new ConcurrentLinkedQueue<>();
+    await(stock.network().handle("stock", request -> {
+      isOwnTrace.add(request.body().toString().equals(traceId()));
+      return Future.succeededFuture(Buffer.buffer());
+    }));
+    await(billing
+        .network()
+        .read(
+            "orders",
+            "billing",
+            order -> all.get(1)
+                .timer(1)
+                .compose(later -> billing.network().request("stock", order.body()))
+                .mapEmpty()));
+    Topic<Envelope<Buffer>> orders = shop.network().topic("orders").withHeaders();
+
+    overHttp(1_000, () -> orders.publish(Envelope.of(Buffer.buffer(traceId()))));
+
+    var traces = awaitSpans(5_000).stream()
+        .collect(Collectors.groupingBy(
+            SpanData::getTraceId, Collectors.toMap(SpanData::getName, span -> span)));
+    assertThat(isOwnTrace).hasSize(1_000).containsOnly(true);
+    assertThat(traces).hasSize(1_000);
+    for (Map<String, SpanData> trace : traces.values()) {
+      List<SpanData> chain = Stream.of(
+              "GET", "send orders", "process orders", "send stock", "process stock")
+          .map(trace::get)
+          .toList();
+      assertThat(chain)
+          .extracting(SpanData::getKind)
+          .containsExactly(
+              SpanKind.SERVER,
+              SpanKind.PRODUCER,
+              SpanKind.CONSUMER,
+              SpanKind.CLIENT,
+              SpanKind.SERVER);
+      for (int i = 1; i < chain.size(); i++) {
+        assertThat(chain.get(i).getParentSpanId()).isEqualTo(chain.get(i - 1).getSpanId());
+        assertThat(tag(chain.get(i), "messaging.system")).isEqualTo("fencewire");
+      }
+      assertThat(tag(chain.get(1), "messaging.message.id"))
+          .isNotNull()
+          .isEqualTo(tag(chain.get(2), "messaging.message.id"));
+    }
+  }
+
+  private static String tag(SpanData span, String name) {
+    return span.getAttributes().get(AttributeKey.stringKey(name));
+  }
+
+  @Test
+  void callbacksOfSubscribersPublishersAndQueuedHandlersKeepTheirOwnTrace() {
+    PeerNetwork network = start("shop").network();
+    Vertx vertx = all.get(0);
+    Queue<Boolean> isOwnTrace = new ConcurrentLinkedQueue<>();
+    Function<Buffer, Future<Buffer>> check = id -> vertx
+        .timer(5)
+        .onSuccess(later -> isOwnTrace.add(id.toString().equals(traceId())))
+        .map(id);
+    network
+        .replay("orders")
+        .handler(order -> check.apply(order.body()).onFailure(problem -> isOwnTrace.add(false)));
+    await(network.handle("stock", 10, request -> check.apply(request.body())));
+
+    overHttp(20, () -> {
+      Buffer id = Buffer.buffer(traceId());
+      return network
+          .topic("orders")
+          .withHeaders()
+          .publish(Envelope.of(id))
+          .compose(sent -> network.request("stock", id))
+          .compose(check);
+    });
+
+    Patience.until(() -> isOwnTrace.size() == 60, isOwnTrace::toString);
+    assertThat(isOwnTrace).containsOnly(true);
+  }
+
+  @Test
+  void eachAttemptHasASpan() {
+    Topic<Envelope<Buffer>> orders = start("shop").network().topic("orders").withHeaders();
+    AtomicInteger attempts = new AtomicInteger();
+    await(orders.read(
+        "billing",
+        new ReaderOptions().setBackoff(Duration.ofMillis(1), Duration.ofMillis(1)),
+        order -> attempts.incrementAndGet() == 1
+            ? Future.failedFuture(new IOException("down"))
+            : Future.succeededFuture()));
+
+    overHttp(1, () -> orders.publish(Envelope.of(Buffer.buffer("1"))));
+
+    assertThat(awaitSpans(4))
+        .filteredOn(span -> span.getName().equals("process orders"))
+        .extracting(span -> tag(span, "error.type"))
+        .containsExactly("java.io.IOException", null);
+  }
+
+  @Test
+  void noTraceIsAddedWithoutOptInOrWithoutRoom() {
+    PeerNetwork network = start("shop").network();
+    Topic<Envelope<Buffer>> orders = network.topic("orders").withHeaders();
+    Queue<String> seen = new ConcurrentLinkedQueue<>();
+
+    overHttp(1, () -> {
+      orders
+          .replay()
+          .handler(order -> seen.add(order.body().headers().names() + " "
+              + Span.current().getSpanContext().isValid()));
+      return network
+          .publish("orders", Buffer.buffer("plain"))
+          .compose(sent -> orders.publish(Envelope.of(Buffer.buffer(new byte[128 * 1024]))));
+    });
+
+    Patience.until(() -> seen.size() == 2, seen::toString);
+    assertThat(seen).containsOnly("[] false");
+  }
+}
