@@ -27,6 +27,7 @@ final class AttemptRunner {
   private final Bookmark bookmark;
   private final ReaderHandler<?> handler;
   private final BooleanSupplier hasClaim;
+  private final ExpiryReporter expiry;
   private final AttemptLedger ledger;
   private final LongSupplier nanoTime;
   private final Map<PeerId, Runnable> waiting = new LinkedHashMap<>();
@@ -40,7 +41,9 @@ final class AttemptRunner {
       Bookmark bookmark,
       @Nullable Attempts saved,
       ReaderHandler<?> handler,
+      ExpiryReporter expiry,
       BooleanSupplier hasClaim) {
+    this.expiry = expiry;
     this.context = context;
     this.bookmark = bookmark;
     this.handler = handler;
@@ -80,11 +83,20 @@ final class AttemptRunner {
     return false;
   }
 
-  /** Makes an admitted attempt. */
-  Future<Void> attempt(Message<Buffer> message) {
-    return ledger.isExhausted(message.id())
-        ? Future.failedFuture(new HandlerCrashException())
-        : handler.attempt(context, message);
+  /** Makes an admitted attempt, or reports that the message has expired. */
+  Future<Void> attempt(Message<Buffer> message, long publishedAt) {
+    if (ledger.isExhausted(message.id())) {
+      return Future.failedFuture(new HandlerCrashException());
+    }
+    if (!expiry.isExpired(message.body(), publishedAt)) {
+      return handler.attempt(context, message);
+    }
+    try {
+      expiry.report(message);
+      return Future.succeededFuture();
+    } catch (Throwable problem) {
+      return Future.failedFuture(problem);
+    }
   }
 
   /** Ends an attempt that has failed, after so many known failures. */

@@ -2,12 +2,14 @@ package io.fencewire.api;
 
 import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
+import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderCommand.EndRetry;
 import io.fencewire.bus.message.ReaderCommand.NextRetry;
 import io.fencewire.bus.message.ReaderMessage.Done;
 import io.fencewire.bus.message.ReaderMessage.LetterList;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -144,7 +146,10 @@ final class DeadLetterRetrier {
 
   private void attempt(Letter letter) {
     then(
-        runner.attempt(new DeadLetter(handler.topic(), letter).message(EnvelopeCodec.RAW)), end -> {
+        runner.attempt(
+            new DeadLetter(handler.topic(), letter).message(EnvelopeCodec.RAW),
+            publishedAt(letter)),
+        end -> {
           if (isStopped && end.failed()) {
             return; // it stays marked, for the next reader
           }
@@ -164,6 +169,14 @@ final class DeadLetterRetrier {
             handler.reportAttempt(context, letter.id(), end.cause());
           }
         });
+  }
+
+  /** An earlier release has saved no age, so the author's clock must do. */
+  private long publishedAt(Letter letter) {
+    RuntimeEnvironment clocks = RuntimeEnvironment.of(context.owner());
+    Long published = letter.publishedMillis();
+    long age = published == null ? clocks.wallMillis().getAsLong() - letter.time() : -published;
+    return clocks.nanoTime().getAsLong() - Math.max(0, Math.min(age, Batch.AGE_MAX)) * 1_000_000;
   }
 
   private <R> void then(Future<R> step, Consumer<AsyncResult<R>> next) {

@@ -89,6 +89,7 @@ final class DurableReader<T> {
     private @Nullable Gap gap;
     private @Nullable LogRange batches;
     private @Nullable Batch source;
+    private long publishedAt;
     private long arrival;
     private int attempts;
 
@@ -135,7 +136,8 @@ final class DurableReader<T> {
     this.stream = stream;
     this.bookmark = bookmark;
     this.handler = handler;
-    this.runner = new AttemptRunner(context, bookmark, position.attempts(), handler, hasClaim);
+    this.runner = new AttemptRunner(
+        context, bookmark, position.attempts(), handler, stream.expiry(), hasClaim);
     this.retrier =
         new DeadLetterRetrier(context, bookmark, handler, runner, this::isBusy, this::resume);
     this.late = new LateMessageWatcher(
@@ -153,6 +155,7 @@ final class DurableReader<T> {
       Item item =
           new Item(message, new Position(message.id().log(), stream.batch(), message.number() + 1));
       item.source = stream.source();
+      item.publishedAt = stream.publishedAt();
       if (stream.archive().isBehindHorizon(message.id().log(), message.time().toEpochMilli())
           && !begun.contains(message.id().log())) {
         item.deadLetter = new Letter.Status(
@@ -262,12 +265,13 @@ final class DurableReader<T> {
           message.id(),
           message.time().toEpochMilli(),
           Bytes.wrap(message.body().getBytes()),
-          item.deadLetter));
+          item.deadLetter,
+          stream.expiry().ageMillis(item.publishedAt)));
     }
 
     return item.gap != null
         ? handler.report(item.gap, bookmark)
-        : runner.attempt(Objects.requireNonNull(message));
+        : runner.attempt(Objects.requireNonNull(message), item.publishedAt);
   }
 
   private void stepped(PeerId peer, AuthorQueue author, AsyncResult<?> step) {
@@ -291,7 +295,7 @@ final class DurableReader<T> {
         : handler.statusAfter(problem, item.attempts + 1);
     item.attempts = status.attempts();
     if (item.message == null || item.isDeadLetter || status.isRetrying()) {
-      backOff(peer, author, handler.policy().backoffMillis(item.attempts));
+      backOff(peer, author, backoffMillis(item));
     } else {
       item.deadLetter = status;
     }
@@ -299,6 +303,15 @@ final class DurableReader<T> {
       handler.reportAttempt(
           context, new MessageId(item.next.log(), first(item).message()), problem);
     }
+  }
+
+  /** A message blocks its author no longer than it lives. */
+  private long backoffMillis(Item item) {
+    long backoff = handler.policy().backoffMillis(item.attempts);
+    long remaining = item.message == null
+        ? 0
+        : stream.expiry().remainingMillis(item.message.body(), item.publishedAt);
+    return remaining > 0 ? Math.min(backoff, remaining) : backoff;
   }
 
   /** Without space for its dead letter, a message blocks its author. */

@@ -17,6 +17,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,13 +35,15 @@ final class LateMessageWatcher {
   private final ReaderHandler<?> handler;
   private final Runnable onAdded;
   private final UndeployHook hook;
-  private final ArrayDeque<Batch> waiting = new ArrayDeque<>();
+  private final ArrayDeque<LateBatch> waiting = new ArrayDeque<>();
   private List<LogRange> missing = List.of();
   private @Nullable SubscriptionClient feed;
-  private @Nullable Batch adding;
+  private @Nullable LateBatch adding;
   private boolean isRefreshDue;
   private boolean hasReportedFull;
   private volatile boolean over;
+
+  private record LateBatch(Batch batch, long publishedAt) {}
 
   LateMessageWatcher(
       Context context,
@@ -114,7 +117,7 @@ final class LateMessageWatcher {
   private void take(List<Delivery.Part> parts) {
     for (Delivery.Part part : parts) {
       if (part.batch() != null) {
-        waiting.add(part.batch());
+        waiting.add(new LateBatch(part.batch(), Objects.requireNonNull(feed).publishedAt(part)));
       }
     }
     addNext();
@@ -122,8 +125,8 @@ final class LateMessageWatcher {
 
   private void addNext() {
     if (adding == null && feed != null && !waiting.isEmpty()) {
-      Batch batch = waiting.remove();
-      adding = batch;
+      adding = waiting.remove();
+      Batch batch = adding.batch;
       feed.took(batch.size());
       feed.grantCredit();
       add(batch, 0);
@@ -137,8 +140,14 @@ final class LateMessageWatcher {
       refreshSoon(); // the gap stays open
       bus.run(context, this::addNext);
     } else if (!over) {
+      long age = RuntimeEnvironment.of(context.owner()).nanoTime().getAsLong()
+          - Objects.requireNonNull(adding).publishedAt;
       bookmark
-          .call(new AddLate(generation, batch, from, handler.policy().retriesLate()))
+          .call(new AddLate(
+              generation,
+              batch.aged(Math.max(0, age) / 1_000_000),
+              from,
+              handler.policy().retriesLate()))
           .onSuccess(reply -> bus.run(context, () -> added(batch, from, ((Done) reply).count())));
     }
   }

@@ -74,6 +74,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private final long id;
   private final long begun;
   private final SubscriptionClient feed;
+  private final ExpiryReporter expiry;
   private final UndeployHook hook;
   private final Map<LogId, Position> positions;
   private final Map<LogId, Position> starts = new BoundedMap<>(REPLAY_LOGS_MAX);
@@ -103,6 +104,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   private BiConsumer<PeerId, Throwable> unreadable = (author, problem) -> {};
   private long demand = Long.MAX_VALUE;
   private long batch;
+  private long publishedAt;
   private @Nullable LogRange gapBatches;
   private @Nullable Batch source;
   private @Nullable PolicyState policy;
@@ -162,6 +164,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     this.items = TopicMessage.isItem(topic) ? new BoundedMap<>(REMEMBERED_MAX, true) : null;
     this.feed =
         new SubscriptionClient(bus, context, id, this::subscribeCommand, this::take, nanoTime);
+    this.expiry = new ExpiryReporter(bus.addresses().node(), nanoTime, feed::countExpired);
     this.nextTask = task -> bus.run(context, task);
     // A slow handler must not keep the node from its sockets.
     this.waiting = new DispatchQueue<>(
@@ -195,7 +198,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       Instant time,
       Buffer body,
       int bytes,
-      @Nullable Batch source) {}
+      @Nullable Batch source,
+      long publishedAt) {}
 
   /** A queued gap, the first unread batch before it, and its batches. */
   private record WaitingGap(Gap gap, long batch, @Nullable LogRange batches) {}
@@ -243,7 +247,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     if (part.batch() != null) {
       take(
           part.batch(),
-          part.event() instanceof PublishTime published ? published.time() : Long.MAX_VALUE);
+          part.event() instanceof PublishTime published ? published.time() : Long.MAX_VALUE,
+          feed.publishedAt(part));
     }
     if (part.event() instanceof StartMoved moved) {
       starts.put(moved.start().log(), moved.start());
@@ -324,7 +329,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     }
   }
 
-  private void take(Batch batch, long publishTime) {
+  private void take(Batch batch, long publishTime, long publishedAt) {
     Position before = positions.computeIfAbsent(batch.log(), archive::get);
     if (before != null && batch.number() < before.batch()) {
       feed.took(batch.size());
@@ -355,12 +360,12 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       } else if (newest != null) {
         feed.took(bytes);
         newest.add(
-            new Waiting(name, batch.number(), time, body, 0, judged),
+            new Waiting(name, batch.number(), time, body, 0, judged, publishedAt),
             batch.log(),
             publishTime,
             body.length());
       } else {
-        waiting.add(new Waiting(name, batch.number(), time, body, bytes, judged));
+        waiting.add(new Waiting(name, batch.number(), time, body, bytes, judged, publishedAt));
       }
     }
   }
@@ -453,6 +458,15 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     return batch;
   }
 
+  /** When the message that is being delivered was published, on the monotonic clock. */
+  long publishedAt() {
+    return publishedAt;
+  }
+
+  ExpiryReporter expiry() {
+    return expiry;
+  }
+
   /** The batch of the message that is being delivered, if a policy may make that void. */
   @Nullable
   Batch source() {
@@ -539,6 +553,13 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     feed.took(next.bytes);
     batch = next.batch;
     source = next.source;
+    publishedAt = next.publishedAt;
+    // A reader checks before each of its attempts.
+    if (!codec.equals(EnvelopeCodec.RAW) && expiry.isExpired(next.body, publishedAt)) {
+      VertxInternals.dispatch(
+          context, new Message<>(next.name, topic, next.time, next.body), expiry::report);
+      return;
+    }
     T body;
     try {
       body = codec.decode(next.body);
@@ -583,6 +604,15 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
    */
   public MessageStream<T> gapHandler(@Nullable Handler<Gap> taker) {
     return inTurn(() -> gapHandler = taker);
+  }
+
+  /**
+   * Sets the handler for messages that are past their {@linkplain Envelope#setTimeToLive time to live} when
+   * their turn comes. They are not decoded, are no gap, and use up no demand. Without a handler, they are logged.
+   */
+  public MessageStream<T> expiredHandler(@Nullable Handler<Message<Envelope<Buffer>>> taker) {
+    expiry.setHandler(taker);
+    return this;
   }
 
   /**
@@ -675,6 +705,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       }
       handler = null; // a stream that is kept does not keep these
       gapHandler = null;
+      expiry.setHandler(null);
       caughtUpHandler = null;
       statusHandler = null;
       endHandler = null;

@@ -16,6 +16,7 @@ import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -47,6 +48,7 @@ final class ReaderClient {
       PeerNetwork.given(handler, "handler");
       boolean isFromNow = how.isFromNow();
       Handler<SyncStatus> statusHandler = how.statusHandler();
+      Handler<Message<Envelope<Buffer>>> expiredHandler = how.expiredHandler();
       ReaderHandler<T> application = new ReaderHandler<>(
           topic, name, codec, handler, how.gaps(), unreadable, how.retryPolicy());
       ReaderClaimExchange claims = new ReaderClaimExchange(vertx, bus, topic, name);
@@ -59,6 +61,7 @@ final class ReaderClient {
                   context,
                   bus,
                   new MessageStream<>(vertx, bus, topic, From.beginning(), EnvelopeCodec.RAW)
+                      .expiredHandler(expiredHandler)
                       .statusHandler(statusHandler),
                   bookmark,
                   application,

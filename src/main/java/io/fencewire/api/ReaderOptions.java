@@ -3,6 +3,7 @@ package io.fencewire.api;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.SyncStatus;
 import io.vertx.core.Handler;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,7 @@ public sealed class ReaderOptions permits Reading {
   private long maxBackoffMillis = 300_000;
   private long timeoutMillis;
   private @Nullable Handler<Gap> gaps;
+  private @Nullable Handler<Message<Envelope<Buffer>>> expiredHandler;
   private @Nullable Handler<SyncStatus> statusHandler;
 
   /** Creates the defaults. */
@@ -33,6 +35,15 @@ public sealed class ReaderOptions permits Reading {
    */
   public ReaderOptions setGapHandler(Handler<Gap> handler) {
     gaps = PeerNetwork.given(handler, "handler");
+    return this;
+  }
+
+  /**
+   * Sets the handler for messages that are past their {@linkplain Envelope#setTimeToLive time to live}. It is called
+   * in place of an attempt, which fails if it throws. Without a handler, they are logged.
+   */
+  public ReaderOptions setExpiredHandler(Handler<Message<Envelope<Buffer>>> handler) {
+    expiredHandler = PeerNetwork.given(handler, "handler");
     return this;
   }
 
@@ -111,5 +122,10 @@ public sealed class ReaderOptions permits Reading {
   @Nullable
   Handler<Gap> gaps() {
     return gaps;
+  }
+
+  @Nullable
+  Handler<Message<Envelope<Buffer>>> expiredHandler() {
+    return expiredHandler;
   }
 }

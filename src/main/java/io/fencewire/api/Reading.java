@@ -3,6 +3,7 @@ package io.fencewire.api;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.SyncStatus;
 import io.vertx.core.Handler;
+import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 
 /** The old name of {@link ReaderOptions}; use that in new code. */
@@ -51,6 +52,12 @@ public final class Reading extends ReaderOptions {
   @Override
   public Reading setDeliverLate(boolean deliverLate) {
     super.setDeliverLate(deliverLate);
+    return this;
+  }
+
+  @Override
+  public Reading setExpiredHandler(Handler<Message<Envelope<Buffer>>> handler) {
+    super.setExpiredHandler(handler);
     return this;
   }
 }

@@ -7,6 +7,7 @@ import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.CursorEvent.SummaryDue;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Deduplicated;
+import io.fencewire.bus.message.GossipCommand.MessagesExpired;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.GossipCommand.Took;
 import io.fencewire.bus.message.GossipCommand.Unsubscribe;
@@ -18,6 +19,7 @@ import io.fencewire.bus.message.ServerCommand.Hello;
 import io.fencewire.bus.message.TableSummary;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
+import io.fencewire.peer.ServerClock;
 import io.fencewire.peer.SyncStatus;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -69,6 +71,10 @@ final class SubscriptionClient {
   private long reported;
   private long reportBytes = REPORT_BYTES;
   private @Nullable Deduplicated repeats; // not reported yet
+  private int expired; // not reported yet
+  // The clock of an instance in another JVM.
+  private volatile @Nullable ServerClock remoteClock;
+  private long clockReadAt;
   private boolean begun;
   private boolean keepsRepeats;
   private boolean asking;
@@ -130,6 +136,7 @@ final class SubscriptionClient {
     if (record instanceof Hello hello && hello.instance().role() == Role.GOSSIP) {
       if (hello.instance().equals(source)) {
         announcedAt = now;
+        readClock(hello.instance(), now);
         if (now - reportedAt > REPORT_NANOS) {
           report(); // also checks that it still has the subscription
         }
@@ -151,10 +158,12 @@ final class SubscriptionClient {
     isToAttach = false;
     asking = true;
     attempt++;
+    remoteClock = null;
     sequence = 0;
     consumed = 0;
     reported = 0;
     reportedAt = nanoTime.getAsLong();
+    clockReadAt = reportedAt;
     RoleInstance before = source;
     subscribe(request.apply(attempt))
         .onComplete(answer -> context.runOnContext(turn -> {
@@ -165,6 +174,7 @@ final class SubscriptionClient {
           }
           announcedAt = nanoTime.getAsLong();
           reportRepeats();
+          reportExpired();
           if (!Objects.equals(before, source)) {
             unsubscribe(before); // it may still be running
           }
@@ -192,9 +202,33 @@ final class SubscriptionClient {
    */
   private Future<Here> subscribeRemotely(String gossip, Subscribe command) {
     return bus.ask(gossip, new AskInstance(), ANSWER_MILLIS, Here.class).compose(remote -> {
+      ServerClock clock = new ServerClock();
+      clock.read(remote.reading(), nanoTime.getAsLong());
+      remoteClock = clock;
       Subscribe shifted = command.forClock(remote.reading(), nanoTime.getAsLong());
       return bus.ask(remote.instance(), shifted, ANSWER_MILLIS, Here.class);
     });
+  }
+
+  /** The clocks of two machines drift apart. Without a reply, the last reading stays. */
+  private void readClock(RoleInstance instance, long now) {
+    ServerClock clock = remoteClock;
+    if (clock != null && !over && now - clockReadAt > REPORT_NANOS) {
+      clockReadAt = now;
+      bus.ask(instance, new AskInstance(), ANSWER_MILLIS, Here.class)
+          .onSuccess(
+              remote -> bus.run(context, () -> clock.read(remote.reading(), nanoTime.getAsLong())));
+    }
+  }
+
+  /** When a delivered batch was published, on this JVM's monotonic clock. */
+  long publishedAt(Delivery.Part part) {
+    Long time = part.publishedAt();
+    if (time == null) { // from a JVM of an earlier release
+      return nanoTime.getAsLong() - Objects.requireNonNull(part.batch()).age() * 1_000_000;
+    }
+    ServerClock clock = remoteClock;
+    return clock == null ? time : time - clock.at(0);
   }
 
   private void unsubscribe(@Nullable RoleInstance instance) {
@@ -232,6 +266,20 @@ final class SubscriptionClient {
   /** Counts a message that was dropped for its body. The node logs that. */
   void countRepeat(String topic) {
     repeats = new Deduplicated(topic, repeats == null ? 1 : repeats.count() + 1);
+  }
+
+  /** Counts a message that was past its time to live. */
+  void countExpired() {
+    if (expired++ == 0) {
+      context.runOnContext(turn -> reportExpired());
+    }
+  }
+
+  private void reportExpired() {
+    if (expired > 0 && source != null) {
+      bus.tell(source, new MessagesExpired(expired));
+      expired = 0;
+    }
   }
 
   /** Counts bytes that the application has consumed or discarded. */

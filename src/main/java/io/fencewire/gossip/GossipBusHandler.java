@@ -6,6 +6,7 @@ import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Deduplicated;
 import io.fencewire.bus.message.GossipCommand.Frames;
+import io.fencewire.bus.message.GossipCommand.MessagesExpired;
 import io.fencewire.bus.message.GossipCommand.Publish;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.GossipCommand.Took;
@@ -111,6 +112,7 @@ final class GossipBusHandler {
     on(
         Deduplicated.class,
         (report, message, now) -> gossip.items().dropped(report.topic(), report.count()));
+    on(MessagesExpired.class, (report, message, now) -> gossip.countExpired(report.count()));
     on(Unsubscribe.class, this::unsubscribe);
     on(HistoryMessage.Forget.class, this::forget);
 

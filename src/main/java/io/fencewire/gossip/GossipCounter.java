@@ -12,6 +12,8 @@ enum GossipCounter {
   DUPLICATES,
   /** Transactions and solutions that were not delivered, because an earlier one had their body. */
   DEDUPLICATED,
+  /** Messages that a subscriber skipped, because they were past their time to live. */
+  TTL_EXPIRED,
   /** Batches that were accepted, our own included. */
   ACCEPTED,
   /** Messages in them that were not here before in another log. */

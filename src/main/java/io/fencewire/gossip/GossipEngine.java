@@ -265,7 +265,8 @@ final class GossipEngine {
         Batch batch = replication.store().verdicts().apply(stored.batch());
         cache.restore(
             log,
-            new JournalRecord(batch, stored.time(), stored.order()),
+            new JournalRecord(
+                batch.aged(batch.age() + (last - at) / 1_000_000), stored.time(), stored.order()),
             items.use(batch),
             last,
             now);
@@ -460,5 +461,10 @@ final class GossipEngine {
     Map<String, Long> named = counters.byName();
     named.put("unreplicated_evicted", replication.copies().lostCount());
     return named;
+  }
+
+  /** A subscriber has skipped messages that were past their time to live. */
+  void countExpired(int messages) {
+    counters.add(GossipCounter.TTL_EXPIRED, messages);
   }
 }

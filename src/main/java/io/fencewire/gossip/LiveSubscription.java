@@ -328,7 +328,7 @@ final class LiveSubscription {
     Batch batch = stored.batch();
     if (batch.first() + batch.count() > offset.message) {
       reportGap(log.id(), batch.first(), offset, log.wasDropped(offset.batch - 1));
-      deliver(batch, stored.order());
+      deliver(batch, stored.order(), disk.publishedAt(stored));
       offset.message = batch.first() + batch.count();
     }
     disk.release(log.id(), offset.batch++);
@@ -352,7 +352,7 @@ final class LiveSubscription {
       reportGap(log.id(), batch.first(), offset, late);
     }
     if (entry.use().isForSubscribers()) {
-      deliver(batch, entry.order());
+      deliver(batch, entry.order(), entry.publishedAt());
     }
     offset.message = batch.first() + batch.count();
   }
@@ -369,10 +369,10 @@ final class LiveSubscription {
     }
   }
 
-  private void deliver(Batch batch, long order) {
+  private void deliver(Batch batch, long order, long publishedAt) {
     store.markDelivered(batch, order, highestOrder);
     highestOrder = Math.max(highestOrder, order);
-    add(Part.ofBatch(batch));
+    add(Part.ofBatch(batch, null, publishedAt));
   }
 
   /** Tells the store what it has yet to get, so that a replay after its last message has that. */

@@ -65,12 +65,14 @@ final class ValidationPipeline {
   private static final class Candidate {
     private final Batch batch;
     private final List<GossipLink> holders;
+    private final long arrivedAt;
 
     // The wait before its last retry; 0 before the first. From then on it takes none of its link's
     // credit.
     private long backoffNanos;
 
-    private Candidate(Batch batch, List<GossipLink> holders) {
+    private Candidate(Batch batch, List<GossipLink> holders, long arrivedAt) {
+      this.arrivedAt = arrivedAt;
       this.batch = batch;
       this.holders = holders;
     }
@@ -124,7 +126,7 @@ final class ValidationPipeline {
       }
       return true;
     }
-    Candidate candidate = new Candidate(batch, new ArrayList<>(List.of(link)));
+    Candidate candidate = new Candidate(batch, new ArrayList<>(List.of(link)), now);
     candidates.computeIfAbsent(candidate.id(), none -> new ArrayList<>(1)).add(candidate);
     link.addValidating(batch.size());
     if (link.isOurs()) {
@@ -220,7 +222,8 @@ final class ValidationPipeline {
     if (retries(candidate, attempt, arrivals, now)) {
       return;
     }
-    Batch batch = attempt.batch();
+    Batch batch =
+        attempt.batch().aged(candidate.batch.age() + (now - candidate.arrivedAt) / 1_000_000);
     withdraw(candidate);
     LogState log = logOf(candidate, now);
     if (log == null || log.isSettled(batch.number())) {

@@ -16,6 +16,7 @@ import io.fencewire.api.ReaderAdmin;
 import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.Topic;
 import io.fencewire.peer.Judgement;
+import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
@@ -83,6 +84,48 @@ class HeadersPageTest {
         .latest(value -> Key.of(value.getString("sku")))
         .onChange(change -> seen.add(change.value()));
     awaitSeen(order);
+  }
+
+  private void missed(MessageId id) {
+    seen.add("missed " + id.number());
+  }
+
+  private Future<Void> run(Buffer command) {
+    return command.length() == 0 ? Future.failedFuture("jammed") : book(command);
+  }
+
+  @Test
+  void anExpiredCommandIsReportedAndBlocksNoOther() {
+    Topic<Envelope<Buffer>> commands = network.topic("commands").withHeaders();
+    Buffer open = Buffer.buffer("open");
+    await(commands.publish(Envelope.of(Buffer.buffer()).setTimeToLive(Duration.ofMillis(300))));
+    commands.publish(Envelope.of(open));
+    ReaderOptions patient =
+        new ReaderOptions().setBackoff(Duration.ofHours(1), Duration.ofHours(1));
+    PeerNetwork.Subscription gate =
+        await(network.read("commands", "gate", patient, m -> run(m.body())));
+    awaitSeen(open);
+    await(gate.cancel());
+
+    commands.publish(Envelope.of(open).setTimeToLive(Duration.ofSeconds(30)));
+    commands.read(
+        "door",
+        new ReaderOptions().setExpiredHandler(m -> missed(m.id())),
+        m -> run(m.body().value()));
+    awaitSeen("missed 1", open, open);
+    assertThat(await(network.skipped("commands", "door"))).isEmpty();
+    assertThat(await(commands.reader("door").deadLetters())).isEmpty();
+
+    network
+        .replay("commands")
+        .gapHandler(seen::add)
+        .expiredHandler(m -> missed(m.id()))
+        .handler(m -> seen.add(m.body()));
+    awaitSeen("missed 1", open, open);
+    commands
+        .latest(command -> Key.of("size " + command.value().length()))
+        .onChange(change -> seen.add(change.key()));
+    Patience.until(() -> seen.contains("size 0"), seen::toString);
   }
 
   @Test

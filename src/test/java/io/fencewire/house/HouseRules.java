@@ -210,7 +210,7 @@ final class HouseRules {
   private static final Map<String, Set<String>> ADAPTERS = Map.ofEntries(
       room(
           "api",
-          "AnycastClient Asking PeerRequestOptions AssignmentGuard AttemptRunner Blocks ChangeListeners Codec CopyClient DeadLetter"
+          "AnycastClient Asking PeerRequestOptions AssignmentGuard AttemptRunner ExpiryReporter Blocks ChangeListeners Codec CopyClient DeadLetter"
               + " Envelope EnvelopeCodec MessageTracer"
               + " DeadLetterRetrier DialClient Discovery DurableReader From HandlerRegistration JobCaller"
               + " JsonCommandParser JsonCommands JsonGateway JsonHandlerCommands JsonReaderCommands JsonTableCommands"

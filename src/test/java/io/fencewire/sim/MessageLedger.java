@@ -5,6 +5,7 @@ import io.fencewire.api.Message;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.buffer.Buffer;
@@ -116,7 +117,7 @@ final class MessageLedger {
           new MessageId(batch.log(), batch.first() + i),
           batch.topic(),
           Instant.ofEpochMilli(batch.time()),
-          Buffer.buffer(batch.message(i))));
+          Buffer.buffer(EnvelopeFormat.strip(batch.message(i)))));
     }
   }
 

@@ -30,12 +30,24 @@ public record Delivery(
   /**
    * Messages that were published together, or what is missing before them, or a read error, after
    * which the node retries. An empty part says that the replay has caught up.
+   *
+   * @param publishedAt when the batch was published, by its age, on the monotonic clock of gossip
    */
   public record Part(
       @Nullable Batch batch,
       @Nullable Gap gap,
       @Nullable String error,
-      @Nullable CursorEvent event) {
+      @Nullable CursorEvent event,
+      @Nullable Long publishedAt) {
+
+    public Part(
+        @Nullable Batch batch,
+        @Nullable Gap gap,
+        @Nullable String error,
+        @Nullable CursorEvent event) {
+      this(batch, gap, error, event, null);
+    }
+
     /** The replay has caught up. */
     public static final Part CAUGHT_UP = new Part(null, null, null, null);
 
@@ -59,6 +71,10 @@ public record Delivery(
 
     public static Part ofBatch(Batch batch, @Nullable CursorEvent event) {
       return new Part(batch, null, null, event);
+    }
+
+    public static Part ofBatch(Batch batch, @Nullable CursorEvent event, long publishedAt) {
+      return new Part(batch, null, null, event, publishedAt);
     }
 
     public static Part ofGap(Gap gap) {

@@ -177,4 +177,7 @@ public sealed interface GossipCommand extends BusRecord {
 
   /** A subscriber has dropped so many messages, because their bodies were those of earlier ones. */
   record Deduplicated(String topic, int count) implements GossipCommand {}
+
+  /** A subscriber has skipped so many messages, because they were past their time to live. */
+  record MessagesExpired(int count) implements GossipCommand {}
 }

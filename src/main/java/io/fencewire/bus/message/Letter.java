@@ -3,14 +3,24 @@ package io.fencewire.bus.message;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Bytes;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A dead letter of a named reader, as the node stores it.
  *
  * @param revision grows with each change. Of two copies, the higher one counts
  * @param time the author's time of the message, in milliseconds
+ * @param publishedMillis when it was published, by its age; null without a time to live. In a store that is on the
+ *     monotonic clock, in a file on the wall clock, and on the bus relative to now
  */
-public record Letter(Key key, long revision, MessageId id, long time, Bytes body, Status status) {
+public record Letter(
+    Key key,
+    long revision,
+    MessageId id,
+    long time,
+    Bytes body,
+    Status status,
+    @Nullable Long publishedMillis) {
   /** How many dead letters one reader may have. */
   public static final int COUNT_MAX = 10_000;
 
@@ -56,6 +66,11 @@ public record Letter(Key key, long revision, MessageId id, long time, Bytes body
     /** No change. */
     public static final Changes NONE = new Changes(List.of(), List.of());
 
+    /** The same for a clock that is so far ahead. */
+    public Changes shifted(long millis) {
+      return new Changes(letters.stream().map(one -> one.shifted(millis)).toList(), removed);
+    }
+
     /** Whether nothing has changed. */
     public boolean isEmpty() {
       return letters.isEmpty() && removed.isEmpty();
@@ -64,6 +79,16 @@ public record Letter(Key key, long revision, MessageId id, long time, Bytes body
 
   /** The next revision. */
   public Letter with(Status next) {
-    return new Letter(key, revision + 1, id, time, body, next);
+    return new Letter(key, revision + 1, id, time, body, next, publishedMillis);
+  }
+
+  /** The same with this publish time. */
+  public Letter publishedAt(long millis) {
+    return new Letter(key, revision, id, time, body, status, millis);
+  }
+
+  /** The same for a clock that is so far ahead. */
+  public Letter shifted(long millis) {
+    return publishedMillis == null ? this : publishedAt(publishedMillis + millis);
   }
 }

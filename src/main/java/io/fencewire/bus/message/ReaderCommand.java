@@ -57,7 +57,7 @@ public sealed interface ReaderCommand {
    *
    * @param time the author's time of the message
    */
-  record AddLetter(MessageId id, long time, Bytes body, Letter.Status status)
+  record AddLetter(MessageId id, long time, Bytes body, Letter.Status status, long ageMillis)
       implements ReaderCommand {}
 
   /**

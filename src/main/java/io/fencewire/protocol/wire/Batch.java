@@ -35,6 +35,9 @@ public final class Batch implements WireMessage {
   /** The bytes of a certificate: an invitation key, and its signature over the author's key. */
   public static final int CERTIFICATE_SIZE = PeerId.SIZE + 64;
 
+  /** The highest age, in milliseconds. */
+  public static final long AGE_MAX = 0xffffffffL;
+
   private static final int SIGNATURE = 64;
   private static final int TOPIC = SIGNATURE + PeerId.SIZE + 4 * Long.BYTES;
   private static final int HEADER = TOPIC + 1 + Short.BYTES;
@@ -210,7 +213,7 @@ public final class Batch implements WireMessage {
 
   /** The same with another age. */
   public Batch aged(long millis) {
-    return new Batch(this, bytes, Math.min(millis, 0xffffffffL), verdicts);
+    return millis == age ? this : new Batch(this, bytes, Math.min(millis, AGE_MAX), verdicts);
   }
 
   /** Which messages no application of this node may get. It is not encoded, and such a batch is not forwarded. */

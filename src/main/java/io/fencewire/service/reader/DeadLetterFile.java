@@ -30,6 +30,7 @@ final class DeadLetterFile {
   private static final String HEAD = "fwletter";
   private static final int LETTER = 1;
   private static final int REMOVALS = 2;
+  private static final int PUBLISH_TIME = 3;
 
   /** A record's size without its body, with a cause of usual length. */
   private static final int OVERHEAD = 256;
@@ -72,13 +73,21 @@ final class DeadLetterFile {
   }
 
   private static void decode(ByteReader in, Changes into) throws WireException {
-    if (in.u8("kind") == REMOVALS) {
+    int kind = in.u8("kind");
+    if (kind == REMOVALS) {
       while (in.remaining() > 0) {
         into.removed().add(new KeyRange(in.u64("origin"), in.u64("first"), in.u64("last")));
       }
       return;
     }
     Letter.Key key = new Letter.Key(in.u64("origin"), in.u64("serial"));
+    if (kind == PUBLISH_TIME) {
+      int last = into.letters().size() - 1;
+      if (last >= 0 && into.letters().get(last).key().equals(key)) {
+        into.letters().set(last, into.letters().get(last).publishedAt(in.u64("publish time")));
+      }
+      return;
+    }
     long revision = in.u64("revision");
     MessageId id = new MessageId(in.log(), in.u64("message"));
     long time = in.u64("time");
@@ -92,7 +101,7 @@ final class DeadLetterFile {
         (int) in.u32("attempts"),
         in.flag("retry"));
     Bytes body = Bytes.wrap(in.array(in.remaining(), "body"));
-    into.letters().add(new Letter(key, revision, id, time, body, status));
+    into.letters().add(new Letter(key, revision, id, time, body, status, null));
   }
 
   /** Removals come first: a new letter of the same message must not meet the old one. */
@@ -122,6 +131,16 @@ final class DeadLetterFile {
           .u8(status.isRetrying() ? 1 : 0)
           .bytes(letter.body());
       frame(record, out);
+      Long published = letter.publishedMillis();
+      if (published != null) {
+        frame(
+            StateFileCodec.begin(HEAD)
+                .u8(PUBLISH_TIME)
+                .u64(letter.key().origin())
+                .u64(letter.key().serial())
+                .u64(published),
+            out);
+      }
     }
     return out.toArray();
   }

@@ -58,7 +58,7 @@ final class DeadLetterQueue {
   }
 
   /** Adds a letter, or renews that of the same message. False if there is no space. */
-  boolean add(MessageId id, long time, Bytes body, Status status) {
+  boolean add(MessageId id, long time, Bytes body, Status status, @Nullable Long publishedMillis) {
     Entry known = entries.get(id);
     if (known == null
         && (entries.size() >= Letter.COUNT_MAX || bytes + body.size() > Letter.BYTES_MAX)) {
@@ -66,7 +66,8 @@ final class DeadLetterQueue {
     }
     change(
         known == null
-            ? new Letter(new Letter.Key(origin, ++serial), 0, id, time, body, status)
+            ? new Letter(
+                new Letter.Key(origin, ++serial), 0, id, time, body, status, publishedMillis)
             : known.letter.with(status),
         Long.MIN_VALUE);
     return true;

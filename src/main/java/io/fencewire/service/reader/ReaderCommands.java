@@ -138,7 +138,7 @@ final class ReaderCommands {
       if (next == null && store.withLetters(letters -> letters.nextRetry(Long.MAX_VALUE) != null)) {
         return new Done(0);
       }
-      return new LetterList(next == null ? List.of() : List.of(next));
+      return new LetterList(next == null ? List.of() : List.of(next.shifted(-monotonicMillis())));
     }
     ReaderMessage reply;
     if (command instanceof AddLetter letter) {

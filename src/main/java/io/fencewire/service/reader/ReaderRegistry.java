@@ -147,7 +147,8 @@ public final class ReaderRegistry implements ReaderOffsets {
   /** A read error fails the start: a reader that started over could skip messages. */
   private void load(StorageDirectory disk, String name) throws IOException {
     try {
-      ReaderStore store = ReaderStore.load(disk, name, newOrigin(), failures);
+      ReaderStore store =
+          ReaderStore.load(disk, name, newOrigin(), failures, RuntimeEnvironment.of(vertx));
       // In a cluster, another JVM may have found the start.
       if (bus.isClustered() || store.query(state -> state.startsAfter(steadyMillis.getAsLong()))) {
         store.dropSavedAge();
@@ -253,7 +254,13 @@ public final class ReaderRegistry implements ReaderOffsets {
       if (isClosed) {
         throw new IllegalStateException("the node has stopped");
       }
-      store = ReaderStore.create(folder, first, newOrigin(), steadyMillis.getAsLong(), failures);
+      store = ReaderStore.create(
+          folder,
+          first,
+          newOrigin(),
+          steadyMillis.getAsLong(),
+          failures,
+          RuntimeEnvironment.of(vertx));
       all.put(key, store);
     }
     return store;

@@ -1,5 +1,6 @@
 package io.fencewire.service.reader;
 
+import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.Attempts;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
@@ -14,6 +15,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.journal.FailureLog;
@@ -56,6 +58,7 @@ final class ReaderStore {
   private final @Nullable DeadLetterFile letterFile;
   private final DeadLetterQueue letters;
   private final FailureLog failures;
+  private final RuntimeEnvironment clocks;
   // Held during an fsync, which must not block put.
   private final Object saveLock = new Object();
   private final Set<LogId> changedLogs = new LinkedHashSet<>();
@@ -79,7 +82,8 @@ final class ReaderStore {
       @Nullable StorageDirectory disk,
       ReaderState state,
       long origin,
-      FailureLog failures) {
+      FailureLog failures,
+      RuntimeEnvironment clocks) {
     this.topic = topic;
     this.name = name;
     this.disk = disk;
@@ -88,6 +92,7 @@ final class ReaderStore {
     this.state = state;
     this.letters = new DeadLetterQueue(origin);
     this.failures = failures;
+    this.clocks = clocks;
   }
 
   /**
@@ -101,10 +106,12 @@ final class ReaderStore {
       ReaderProgress first,
       long origin,
       long wallMillis,
-      FailureLog failures)
+      FailureLog failures,
+      RuntimeEnvironment clocks)
       throws IOException {
     ReaderState state = new ReaderState(first.generation(), first.start(), wallMillis);
-    ReaderStore store = new ReaderStore(first.topic(), first.name(), disk, state, origin, failures);
+    ReaderStore store =
+        new ReaderStore(first.topic(), first.name(), disk, state, origin, failures, clocks);
     store.loadLetters();
     store.merge(first, wallMillis);
     store.isStateUnsaved = !state.hasOnlyOffsets()
@@ -119,13 +126,19 @@ final class ReaderStore {
   /**
    * Opens the reader of this offset file. Offsets from before its last seek are ignored. Blocks.
    */
-  static ReaderStore load(StorageDirectory disk, String fileName, long origin, FailureLog failures)
+  static ReaderStore load(
+      StorageDirectory disk,
+      String fileName,
+      long origin,
+      FailureLog failures,
+      RuntimeEnvironment clocks)
       throws IOException, WireException {
     OffsetFile file = new OffsetFile(disk, fileName);
     try {
       ReaderState state =
           loadState(disk, fileName.replace(OffsetFile.ENDING, STATE_ENDING), file.generation());
-      ReaderStore store = new ReaderStore(file.topic(), file.name(), disk, state, origin, failures);
+      ReaderStore store =
+          new ReaderStore(file.topic(), file.name(), disk, state, origin, failures, clocks);
       store.file = file;
       store.loadLetters();
       if (state.generation() == file.generation()) {
@@ -179,7 +192,7 @@ final class ReaderStore {
 
   private void loadLetters() throws IOException {
     if (letterFile != null) {
-      letters.merge(letterFile.read());
+      letters.merge(letterFile.read().shifted(-wallOffsetMillis()));
       letters.takeUnsaved();
     }
   }
@@ -190,6 +203,14 @@ final class ReaderStore {
       disk.delete(stem(topic, name) + ending);
       disk.fsyncDirectory();
     }
+  }
+
+  private long monotonicMillis() {
+    return Math.floorDiv(clocks.nanoTime().getAsLong(), 1_000_000);
+  }
+
+  private long wallOffsetMillis() {
+    return clocks.wallMillis().getAsLong() - monotonicMillis();
   }
 
   private static String stem(String topic, String name) {
@@ -318,7 +339,14 @@ final class ReaderStore {
       mustReopen = true;
       return false;
     }
-    boolean isAdded = letters.add(letter.id(), letter.time(), letter.body(), letter.status());
+    boolean expires =
+        EnvelopeFormat.read(letter.body().toArray()).get(EnvelopeFormat.TIME_TO_LIVE) != null;
+    boolean isAdded = letters.add(
+        letter.id(),
+        letter.time(),
+        letter.body(),
+        letter.status(),
+        expires ? monotonicMillis() - letter.ageMillis() : null);
     if (isAdded) {
       hold(letter.id().log());
       Position before = state.before(letter.id());
@@ -346,7 +374,8 @@ final class ReaderStore {
       MessageId id = new MessageId(log, batch.first() + i);
       if (batch.verdicts().isAccepted(i)
           && state.skipped().wasMissing(log, id.number())
-          && !add(new AddLetter(id, batch.time(), Bytes.wrap(batch.message(i)), status))) {
+          && !add(
+              new AddLetter(id, batch.time(), Bytes.wrap(batch.message(i)), status, batch.age()))) {
         return i;
       }
     }
@@ -391,7 +420,9 @@ final class ReaderStore {
   }
 
   private void mergeLetters(Letter.Changes other) {
-    letters.merge(other).forEach(letter -> hold(letter.id().log()));
+    letters
+        .merge(other.shifted(monotonicMillis()))
+        .forEach(letter -> hold(letter.id().log()));
   }
 
   private void mergePosition(ReaderProgress other, long wallMillis) {
@@ -405,7 +436,7 @@ final class ReaderStore {
   }
 
   synchronized ReaderProgress progress(long wallMillis) {
-    return state.progress(topic, name, null, letters.all(), wallMillis);
+    return state.progress(topic, name, null, letters.all().shifted(-monotonicMillis()), wallMillis);
   }
 
   /** Whether another JVM could differ in a way that further offsets would not repair. */
@@ -415,7 +446,7 @@ final class ReaderStore {
 
   /** What this JVM has changed since the last call; null if nothing, unless it is forced. */
   synchronized @Nullable ReaderChanges takeChanges(String jvm, boolean isForced, long wallMillis) {
-    Letter.Changes unsent = letters.takeUnsent();
+    Letter.Changes unsent = letters.takeUnsent().shifted(-monotonicMillis());
     if (!isForced && isAnnounced && changedLogs.isEmpty() && unsent.isEmpty()) {
       return null;
     }
@@ -555,7 +586,7 @@ final class ReaderStore {
     }
     if (all != null) {
       try {
-        letterFile.rewrite(all);
+        letterFile.rewrite(all.shifted(wallOffsetMillis()));
         return;
       } catch (IOException problem) {
         if (letterFile.isMissing()) {
@@ -564,7 +595,7 @@ final class ReaderStore {
         failures.report("compact a reader's dead letters", problem);
       }
     }
-    letterFile.append(changes);
+    letterFile.append(changes.shifted(wallOffsetMillis()));
   }
 
   private void replaceOffsetFile(StorageDirectory folder, long generation, List<Position> offsets)

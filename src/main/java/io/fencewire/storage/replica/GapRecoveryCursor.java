@@ -124,7 +124,7 @@ final class GapRecoveryCursor extends StoreCursor {
     Batch batch = stored.batch();
     missing.remove(LogRange.of(batch));
     if (!node.gossip().isRepeat(batch)) {
-      send(Delivery.Part.ofBatch(batch));
+      send(Delivery.Part.ofBatch(batch, null, buffer.publishedAt(stored)));
     }
   }
 }

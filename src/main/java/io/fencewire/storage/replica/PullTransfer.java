@@ -264,7 +264,12 @@ final class PullTransfer {
       noteSizes(reply);
       noteMasks(reply);
       new FetchedBatchValidator(
-              clock, gossip, replica.peer(), reply.batches(), this::take, isWhole -> {
+              clock,
+              gossip,
+              replica.peer(),
+              reply.batches(),
+              (one, validity) -> take(withWait(one), validity),
+              isWhole -> {
                 if (isWhole) {
                   takeRanges(reply);
                 }
@@ -489,5 +494,10 @@ final class PullTransfer {
       port.report("fetch messages", cause);
       logs().stream().map(log -> log.topic).distinct().forEach(one -> one.report(cause));
     }
+  }
+
+  /** A batch has aged while its reply waited for earlier pulls and for the validator. */
+  private AgedBatch withWait(AgedBatch one) {
+    return new AgedBatch(one.batch(), one.age() + clock.now() - (sentAt + millis));
   }
 }

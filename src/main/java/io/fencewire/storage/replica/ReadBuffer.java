@@ -2,6 +2,7 @@ package io.fencewire.storage.replica;
 
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import java.util.LinkedHashMap;
@@ -61,6 +62,11 @@ public final class ReadBuffer {
             found.stored.batch(),
             found.stored.age() + clock.now() - found.since,
             found.stored.order());
+  }
+
+  /** When a batch of this turn was published, on the monotonic clock. Ages stop at 49 days. */
+  public long publishedAt(StoredBatch stored) {
+    return clock.nanos() - Math.min(stored.age(), Batch.AGE_MAX) * 1_000_000;
   }
 
   /** The first buffered batch from this one on; {@link RangeSet#NONE} if there is none. */

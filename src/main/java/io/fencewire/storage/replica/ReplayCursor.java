@@ -402,8 +402,10 @@ final class ReplayCursor extends StoreCursor {
       highestOrder = Math.max(highestOrder, stored.order());
       reportGap(track.log, offset, batch.number(), batch.first());
       if (!node.gossip().isRepeat(batch)) {
-        send(
-            Delivery.Part.ofBatch(batch, asked.newest() > 0 ? new PublishTime(publishedAt) : null));
+        send(Delivery.Part.ofBatch(
+            batch,
+            asked.newest() > 0 ? new PublishTime(publishedAt) : null,
+            buffer.publishedAt(stored)));
       }
       offset.hasBegun = true;
       if (!isCaughtUp()) {

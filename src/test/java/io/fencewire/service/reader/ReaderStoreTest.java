@@ -3,6 +3,7 @@ package io.fencewire.service.reader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.Attempts;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
@@ -77,7 +78,7 @@ class ReaderStoreTest {
   private ReaderStore create(@Nullable StorageDirectory on) throws IOException {
     ReaderProgress first = ReaderProgress.startingAt(
         "t", "billing", 0, new ReaderStart(NOW, 0), List.of(new Position(LOG, 3, 3)));
-    return ReaderStore.create(on, first, ++origins, NOW, failures);
+    return ReaderStore.create(on, first, ++origins, NOW, failures, clocks());
   }
 
   private String file(String ending) throws IOException {
@@ -85,7 +86,7 @@ class ReaderStoreTest {
   }
 
   private ReaderStore load() throws IOException, WireException {
-    return ReaderStore.load(disk, file(".reader"), ++origins, failures);
+    return ReaderStore.load(disk, file(".reader"), ++origins, failures, clocks());
   }
 
   private ReaderProgress afterCrash() throws IOException, WireException {
@@ -104,7 +105,8 @@ class ReaderStoreTest {
         new MessageId(LOG, number),
         NOW,
         Bytes.wrap(new byte[1_000]),
-        new Letter.Status(Letter.Reason.FAILED, "no such article", 3, false)));
+        new Letter.Status(Letter.Reason.FAILED, "no such article", 3, false),
+        0));
     store.put(0, new Position(LOG, number, number + 1));
     store.writeOffsets();
   }
@@ -268,7 +270,8 @@ class ReaderStoreTest {
     store.writeOffsets();
     ReaderProgress sent =
         Objects.requireNonNull(store.takeChanges("a", false, NOW + 500)).changes();
-    ReaderProgress there = ReaderStore.create(null, sent, 9, 1_000, failures).progress(1_000);
+    ReaderProgress there =
+        ReaderStore.create(null, sent, 9, 1_000, failures, clocks()).progress(1_000);
     assertThat(there.skipped()).containsExactly(lost(4, 8));
     assertThat(there.starts()).containsExactly(new Position(LOG, 3, 3));
     assertThat(Objects.requireNonNull(there.start()).age()).isBetween(500L, 502L);
@@ -337,5 +340,9 @@ class ReaderStoreTest {
     Attempts saved = Attempts.NONE.with(
         List.of(new Attempts.Count(new MessageId(LOG, 7), 2, 1, Attempts.Phase.ALONE)));
     assertThat(ReaderState.decode(Files.readAllBytes(sample)).attempts()).isEqualTo(saved);
+  }
+
+  private static RuntimeEnvironment clocks() {
+    return new RuntimeEnvironment(() -> 0, () -> NOW, () -> 0);
   }
 }

@@ -32,6 +32,7 @@ record ProofOptions(
             new Leg("company", node.seeds() / 10),
             new Leg("loops", node.seeds() / 10),
             new Leg("copies", node.seeds() / 10),
+            new Leg("expiry", node.seeds() / 10),
             new Leg("backpressure", node.seeds() / 10),
             new Leg("members", node.seeds() / 10),
             new Leg("drain", node.seeds() / 10),

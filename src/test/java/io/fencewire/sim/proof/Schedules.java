@@ -6,6 +6,7 @@ import io.fencewire.sim.CopySchedule;
 import io.fencewire.sim.CrowdSchedule;
 import io.fencewire.sim.DrainSchedule;
 import io.fencewire.sim.EdgeAuthorSchedule;
+import io.fencewire.sim.ExpirySchedule;
 import io.fencewire.sim.FleetSchedule;
 import io.fencewire.sim.HubSchedule;
 import io.fencewire.sim.LinkSchedule;
@@ -36,6 +37,7 @@ final class Schedules {
       Map.entry("replica", () -> new ReplicaSchedule(false)),
       Map.entry("released", () -> new ReplicaSchedule(true)),
       Map.entry("operations", OperationsSchedule::new),
+      Map.entry("expiry", ExpirySchedule::new),
       Map.entry("drain", DrainSchedule::new),
       Map.entry("reader", ReaderSchedule::new),
       Map.entry("backpressure", BackpressureSchedule::new),

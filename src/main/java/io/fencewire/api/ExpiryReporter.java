@@ -1,0 +1,75 @@
+package io.fencewire.api;
+
+import io.fencewire.protocol.wire.EnvelopeFormat;
+import io.vertx.core.Handler;
+import io.vertx.core.buffer.Buffer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Decides whether a message is past its time to live, and reports it. Each stream has one. */
+final class ExpiryReporter {
+
+  private static final Logger LOG = LoggerFactory.getLogger(ExpiryReporter.class);
+
+  private static final long LOG_NANOS = 60_000_000_000L;
+
+  private final String node;
+  private final LongSupplier nanoTime;
+  private final Runnable counter;
+  private volatile @Nullable Handler<Message<Envelope<Buffer>>> handler;
+  private long loggedAt;
+  private long count;
+
+  ExpiryReporter(String node, LongSupplier nanoTime, Runnable counter) {
+    this.node = node;
+    this.nanoTime = nanoTime;
+    this.counter = counter;
+    this.loggedAt = nanoTime.getAsLong() - LOG_NANOS;
+  }
+
+  void setHandler(@Nullable Handler<Message<Envelope<Buffer>>> next) {
+    handler = next;
+  }
+
+  /** The age of a message that was published at this time of the monotonic clock. */
+  long ageMillis(long publishedAt) {
+    return Math.max(0, nanoTime.getAsLong() - publishedAt) / 1_000_000;
+  }
+
+  /** For how long a message may still be handled. Without a time to live, no clock is read. */
+  long remainingMillis(Buffer body, long publishedAt) {
+    EnvelopeFormat.Head head = EnvelopeCodec.head(body);
+    long millis = head.size() == 0
+        ? 0
+        : EnvelopeFormat.timeToLiveMillis(head.get(EnvelopeFormat.TIME_TO_LIVE));
+    return millis == 0 ? Long.MAX_VALUE : millis - ageMillis(publishedAt);
+  }
+
+  boolean isExpired(Buffer body, long publishedAt) {
+    return remainingMillis(body, publishedAt) <= 0;
+  }
+
+  /** Counts an expired message, and tells the handler or else the log. Throws what the handler throws. */
+  void report(Message<Buffer> message) {
+    counter.run();
+    count++;
+    Handler<Message<Envelope<Buffer>>> taker = handler;
+    if (taker != null) {
+      taker.handle(new Message<>(
+          message.id(),
+          message.topic(),
+          message.time(),
+          EnvelopeCodec.ENVELOPES.decode(message.body())));
+    } else if (nanoTime.getAsLong() - loggedAt >= LOG_NANOS) {
+      loggedAt = nanoTime.getAsLong();
+      LOG.warn(
+          "{}: message {} of '{}' is past its time to live. Its consumer has no expired handler, and has skipped {} so far",
+          node,
+          message.id(),
+          Topic.printable(message.topic()),
+          count);
+    }
+  }
+}
