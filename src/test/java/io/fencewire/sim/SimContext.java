@@ -153,7 +153,9 @@ final class SimContext {
   private @Nullable Object invoke(Object self, Method method, Object[] args) throws Throwable {
     return switch (method.getName()) {
       case "isRunningOnContext", "inThread" -> world.current() == actor;
-      case "beginDispatch", "endDispatch" -> null;
+      case "beginDispatch", "endDispatch", "tracer" -> null;
+      case "unwrap", "duplicate" -> self;
+      case "equals" -> self == args[0];
       case "owner" -> jvm.vertx();
       case "promise" -> promise();
       case "isDeployment", "isEventLoopContext" -> true;
