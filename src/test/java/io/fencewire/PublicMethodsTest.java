@@ -22,6 +22,7 @@ import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.Reading;
+import io.fencewire.api.TopicPattern;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
@@ -108,6 +109,8 @@ class PublicMethodsTest {
             new PeerId[] {peer.identity()},
             network.reader("news", "audit"),
             Instant.EPOCH,
+            TopicPattern.of("news.*"),
+            network.topics(TopicPattern.of("news.*")),
             Envelope.of(Buffer.buffer()),
             Key.of("tea"),
             network.subscribe("news"),

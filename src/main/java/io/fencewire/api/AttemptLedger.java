@@ -3,9 +3,9 @@ package io.fencewire.api;
 import io.fencewire.bus.message.Attempts;
 import io.fencewire.bus.message.Attempts.Count;
 import io.fencewire.bus.message.Attempts.Phase;
+import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.MessageId;
-import io.fencewire.peer.PeerId;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -34,13 +34,13 @@ final class AttemptLedger {
 
   private final RetryPolicy policy;
   private final Map<MessageId, Count> counts = new BoundedMap<>(COUNTS_MAX);
-  private final Map<PeerId, Call> calls = new HashMap<>();
-  private final Set<PeerId> authorsSinceCrash = new HashSet<>();
+  private final Map<AuthorTopic, Call> calls = new HashMap<>();
+  private final Set<AuthorTopic> authorsSinceCrash = new HashSet<>();
   private final boolean hasCrashed;
   private final boolean isCrashUnexplained;
   private int callsToSave;
   private @Nullable MessageId alone;
-  private @Nullable PeerId isolated;
+  private @Nullable AuthorTopic isolated;
   private long isolatedUntil;
   private long version;
   private long savedVersion;
@@ -60,8 +60,7 @@ final class AttemptLedger {
   }
 
   /** Asks for a message's turn, after so many known failures. If false, ask again later. */
-  boolean admit(MessageId id, int failures, long now) {
-    PeerId author = id.log().author();
+  boolean admit(AuthorTopic author, MessageId id, int failures, long now) {
     Call call = calls.get(author);
     if (call != null && !call.id.equals(id)) {
       release(author);
@@ -74,13 +73,13 @@ final class AttemptLedger {
       if (!takeTurn(author, counts.get(id), now)) {
         return false;
       }
-      call = begin(id, failures);
+      call = begin(author, id, failures);
       calls.put(author, call);
     }
     return call.version <= savedVersion;
   }
 
-  private boolean takeTurn(PeerId author, @Nullable Count count, long now) {
+  private boolean takeTurn(AuthorTopic author, @Nullable Count count, long now) {
     if (isolated != null && !author.equals(isolated) && now - isolatedUntil < 0) {
       return false;
     }
@@ -98,13 +97,13 @@ final class AttemptLedger {
     return true;
   }
 
-  private Call begin(MessageId id, int failures) {
+  private Call begin(AuthorTopic author, MessageId id, int failures) {
     Count other = alone == null ? null : counts.get(alone);
     if (other != null) {
       put(other.in(Phase.SHARED));
     }
     alone = calls.isEmpty() ? id : null;
-    boolean isFirst = hasCrashed && authorsSinceCrash.add(id.log().author());
+    boolean isFirst = hasCrashed && authorsSinceCrash.add(author);
     Count count = counts.get(id);
     if (count == null && other == null && !isFirst && callsToSave == 0) {
       return new Call(id, barrier);
@@ -162,7 +161,7 @@ final class AttemptLedger {
   }
 
   /** An author's call has ended, or will not begin. That alone is no attempt. */
-  void release(PeerId author) {
+  void release(AuthorTopic author) {
     Call call = calls.remove(author);
     if (call != null) {
       alone = null;

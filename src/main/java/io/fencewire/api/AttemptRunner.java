@@ -3,9 +3,9 @@ package io.fencewire.api;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.Attempts;
+import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.peer.MessageId;
-import io.fencewire.peer.PeerId;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -30,7 +30,7 @@ final class AttemptRunner {
   private final ExpiryReporter expiry;
   private final AttemptLedger ledger;
   private final LongSupplier nanoTime;
-  private final Map<PeerId, Runnable> waiting = new LinkedHashMap<>();
+  private final Map<AuthorTopic, Runnable> waiting = new LinkedHashMap<>();
   private long sentVersion;
   private boolean isPollScheduled;
   private boolean hasFailedInShutdown;
@@ -54,19 +54,18 @@ final class AttemptRunner {
   }
 
   /** Whether the reader may take any step. If not, the author's latest {@code again} runs later. */
-  boolean admit(PeerId author, Runnable again) {
+  boolean admit(AuthorTopic author, Runnable again) {
     hasFailedInShutdown = hasFailedInShutdown && bookmark.isNodeDown();
     return (!hasFailedInShutdown && hasClaim.getAsBoolean()) || refuse(author, again);
   }
 
   /** The same for an attempt, after so many known failures. */
-  boolean admit(MessageId id, int failures, Runnable again) {
-    PeerId author = id.log().author();
+  boolean admit(AuthorTopic author, MessageId id, int failures, Runnable again) {
     return admit(author, again)
-        && (ledger.admit(id, failures, nanoTime.getAsLong()) || refuse(author, again));
+        && (ledger.admit(author, id, failures, nanoTime.getAsLong()) || refuse(author, again));
   }
 
-  private boolean refuse(PeerId author, Runnable again) {
+  private boolean refuse(AuthorTopic author, Runnable again) {
     waiting.put(author, again);
     save();
     if (!isPollScheduled && !isStopped) {
@@ -100,7 +99,7 @@ final class AttemptRunner {
   }
 
   /** Ends an attempt that has failed, after so many known failures. */
-  Letter.Status failed(MessageId id, int failures, Throwable problem) {
+  Letter.Status failed(AuthorTopic author, MessageId id, int failures, Throwable problem) {
     Letter.Status status;
     if (problem instanceof HandlerCrashException) {
       int attempts = ledger.crashed(id, failures);
@@ -113,7 +112,7 @@ final class AttemptRunner {
     } else {
       status = handler.statusAfter(problem, ledger.failed(id, failures));
     }
-    release(id.log().author());
+    release(author);
     return status;
   }
 
@@ -123,13 +122,13 @@ final class AttemptRunner {
   }
 
   /** The message is handled, or is a dead letter. */
-  void finished(MessageId id) {
+  void finished(AuthorTopic author, MessageId id) {
     ledger.forget(id);
-    release(id.log().author());
+    release(author);
   }
 
   /** An author no longer waits for an attempt. */
-  void release(PeerId author) {
+  void release(AuthorTopic author) {
     boolean wasIsolating = ledger.isIsolating();
     ledger.release(author);
     save();

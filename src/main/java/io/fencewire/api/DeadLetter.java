@@ -23,7 +23,7 @@ public final class DeadLetter {
   }
 
   DeadLetter(String topic, Letter letter) {
-    this.topic = topic;
+    this.topic = letter.topic().isEmpty() ? topic : letter.topic();
     this.letter = letter;
   }
 

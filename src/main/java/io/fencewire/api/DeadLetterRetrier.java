@@ -3,12 +3,12 @@ package io.fencewire.api;
 import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderCommand.EndRetry;
 import io.fencewire.bus.message.ReaderCommand.NextRetry;
 import io.fencewire.bus.message.ReaderMessage.Done;
 import io.fencewire.bus.message.ReaderMessage.LetterList;
-import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
@@ -32,11 +32,11 @@ final class DeadLetterRetrier {
   private final Bookmark bookmark;
   private final ReaderHandler<?> handler;
   private final AttemptRunner runner;
-  private final Predicate<PeerId> isInHandler;
-  private final Consumer<PeerId> onReleased;
-  private final Set<PeerId> reserved = new LinkedHashSet<>();
+  private final Predicate<AuthorTopic> isInHandler;
+  private final Consumer<AuthorTopic> onReleased;
+  private final Set<AuthorTopic> reserved = new LinkedHashSet<>();
   // Those of them whose retry runs, or waits for its turn.
-  private final Set<PeerId> retrying = new HashSet<>();
+  private final Set<AuthorTopic> retrying = new HashSet<>();
   private boolean isPolling;
   private boolean isPolledAgain;
   private boolean isPollQueued;
@@ -54,8 +54,8 @@ final class DeadLetterRetrier {
       Bookmark bookmark,
       ReaderHandler<?> handler,
       AttemptRunner runner,
-      Predicate<PeerId> isInHandler,
-      Consumer<PeerId> onReleased) {
+      Predicate<AuthorTopic> isInHandler,
+      Consumer<AuthorTopic> onReleased) {
     this.context = context;
     this.bookmark = bookmark;
     this.handler = handler;
@@ -65,7 +65,7 @@ final class DeadLetterRetrier {
   }
 
   /** The authors whose other messages wait for a retry. */
-  Set<PeerId> reserved() {
+  Set<AuthorTopic> reserved() {
     return reserved;
   }
 
@@ -74,7 +74,7 @@ final class DeadLetterRetrier {
     isPolledAgain = isPolling;
     if (!isPolling && !isStopped) {
       isPolling = true;
-      List<PeerId> busy =
+      List<AuthorTopic> busy =
           reserved.stream().filter(isInHandler.or(retrying::contains)).toList();
       then(bookmark.call(new NextRetry(busy)), reply -> {
         isPolling = false;
@@ -105,23 +105,23 @@ final class DeadLetterRetrier {
   }
 
   private void reserve(Letter letter) {
-    PeerId author = letter.id().log().author();
+    AuthorTopic author = letter.source();
     reserved.add(author);
     if (!isStopped && !isInHandler.test(author)) {
       retrying.add(author);
-      if (runner.admit(letter.id(), letter.status().attempts(), () -> ended(author))) {
+      if (runner.admit(author, letter.id(), letter.status().attempts(), () -> ended(author))) {
         attempt(letter);
       }
     }
   }
 
-  private void ended(PeerId author) {
+  private void ended(AuthorTopic author) {
     retrying.remove(author);
     pollSoon();
   }
 
-  private void releaseAllBut(Set<PeerId> busy) {
-    for (PeerId author : List.copyOf(reserved)) {
+  private void releaseAllBut(Set<AuthorTopic> busy) {
+    for (AuthorTopic author : List.copyOf(reserved)) {
       if (!busy.contains(author)) {
         reserved.remove(author);
         runner.release(author);
@@ -155,15 +155,16 @@ final class DeadLetterRetrier {
           }
           Letter.Status failure = end.succeeded()
               ? null
-              : runner.failed(letter.id(), letter.status().attempts(), end.cause());
+              : runner.failed(
+                  letter.source(), letter.id(), letter.status().attempts(), end.cause());
           long backoff = failure == null ? 0 : handler.policy().backoffMillis(failure.attempts());
           then(bookmark.call(new EndRetry(letter.id(), letter.key(), failure, backoff)), reply -> {
             if (failure == null || !failure.isRetrying()) {
-              runner.finished(letter.id());
+              runner.finished(letter.source(), letter.id());
             } else if (!isStopped) {
               context.owner().setTimer(backoff + 1, due -> context.runOnContext(turn -> poll()));
             }
-            ended(letter.id().log().author());
+            ended(letter.source());
           });
           if (failure != null && failure.reason() == Letter.Reason.FAILED) {
             handler.reportAttempt(context, letter.id(), end.cause());

@@ -4,6 +4,7 @@ import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderCommand.AddLetter;
@@ -12,16 +13,17 @@ import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
-import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +41,8 @@ import org.jspecify.annotations.Nullable;
  * messages are handled in order, and different authors concurrently. A failed message is retried
  * after a backoff, or becomes a dead letter. It blocks only its own author's later messages. If too
  * many of those queue up, they are dropped from memory and read again later.
+ *
+ * <p>Under a pattern, an author counts as a separate one in each topic.
  *
  * <p>No handler call begins while an offset is being written, so a crash repeats only the calls that ran.
  */
@@ -67,9 +71,9 @@ final class DurableReader<T> {
   private final DeadLetterRetrier retrier;
   private final LateMessageWatcher late;
   private final LongSupplier nanoTime;
-  private final Map<PeerId, AuthorQueue> authors = new LinkedHashMap<>();
+  private final Map<AuthorTopic, AuthorQueue> authors = new LinkedHashMap<>();
   // The authors that wait for an offset's write, by the arrival of their next item.
-  private final NavigableMap<Long, PeerId> ready = new TreeMap<>();
+  private final NavigableMap<Long, AuthorTopic> ready = new TreeMap<>();
   private long arrivals;
   private int writes;
   private long held;
@@ -145,11 +149,11 @@ final class DurableReader<T> {
     Set<LogId> begun = position.offsets().stream().map(Position::log).collect(Collectors.toSet());
     stream.goTo(position.offsets());
     stream.startAt(position.start(), bookmark::moveStart, bookmark::foundStart);
-    stream.gapHandler(gap -> {
+    stream.topicGapHandler((topic, gap) -> {
       Item item = new Item(null, new Position(gap.log(), stream.batch(), gap.to() + 1));
       item.gap = gap;
       item.batches = stream.gapBatches();
-      enqueue(gap.log(), item);
+      enqueue(topic, gap.log(), item);
     });
     stream.handler(message -> {
       Item item =
@@ -164,13 +168,18 @@ final class DurableReader<T> {
             0,
             handler.policy().retriesLate());
       }
-      enqueue(message.id().log(), item);
+      enqueue(message.topic(), message.id().log(), item);
     });
     late.refresh();
   }
 
-  private void enqueue(LogId log, Item item) {
-    AuthorQueue author = authors.computeIfAbsent(log.author(), none -> new AuthorQueue());
+  private AuthorTopic keyOf(String topic, LogId log) {
+    return new AuthorTopic(log.author(), topic.equals(handler.topic()) ? "" : topic);
+  }
+
+  private void enqueue(String topic, LogId log, Item item) {
+    AuthorTopic key = keyOf(topic, log);
+    AuthorQueue author = authors.computeIfAbsent(key, none -> new AuthorQueue());
     Map<LogId, Position> missed = author.missed;
     if (missed != null) {
       missed.putIfAbsent(log, first(item));
@@ -179,7 +188,7 @@ final class DurableReader<T> {
     item.arrival = arrivals++;
     author.waiting.add(item);
     held += item.size;
-    handle(log.author(), author);
+    handle(key, author);
     enforceLimit();
   }
 
@@ -191,46 +200,46 @@ final class DurableReader<T> {
   }
 
   /** Delivers an author's next items, unless one is in flight or backing off. */
-  private void handle(PeerId peer, AuthorQueue author) {
+  private void handle(AuthorTopic key, AuthorQueue author) {
     while (!isStopped
         && !author.isBusy
         && !author.isBackingOff
         && !author.waiting.isEmpty()
-        && !retrier.reserved().contains(peer)) {
+        && !retrier.reserved().contains(key)) {
       long arrival = author.waiting.element().arrival;
       if (writes > 0 || ready.lowerKey(arrival) != null) {
-        ready.put(arrival, peer);
+        ready.put(arrival, key);
         break;
       }
       if (EventLoopBudget.isSpent(context)) {
-        defer(peer, author);
+        defer(key, author);
         break;
       }
       Item item = author.waiting.element();
       if (stream.isVoid(item.source)) {
-        runner.release(peer);
+        runner.release(key);
         dropAll(author);
         break;
       }
-      if (!admit(peer, item)) {
+      if (!admit(key, item)) {
         break;
       }
       author.isBusy = true; // before the call: on a virtual thread it may wait, and more arrives
       author.busySince = nanoTime.getAsLong();
-      Future<?> step = call(item);
+      Future<?> step = call(key, item);
       if (step.succeeded()) {
-        stepped(peer, author, step);
+        stepped(key, author, step);
       } else {
         step.onComplete(end -> context.runOnContext(turn -> {
           if (!over) {
-            stepped(peer, author, end);
-            handle(peer, author);
+            stepped(key, author, end);
+            handle(key, author);
           }
         }));
       }
     }
     if (author.isIdle()) {
-      authors.remove(peer, author);
+      authors.remove(key, author);
     } else if (author.waiting.isEmpty() && author.missed != null) {
       scheduleRewind();
     }
@@ -240,25 +249,25 @@ final class DurableReader<T> {
     }
   }
 
-  private boolean admit(PeerId peer, Item item) {
-    Runnable again = () -> resume(peer);
+  private boolean admit(AuthorTopic key, Item item) {
+    Runnable again = () -> resume(key);
     return (item.message != null && item.gap == null && item.deadLetter == null)
-        ? runner.admit(item.message.id(), item.attempts, again)
-        : runner.admit(peer, again);
+        ? runner.admit(key, item.message.id(), item.attempts, again)
+        : runner.admit(key, again);
   }
 
-  private void defer(PeerId peer, AuthorQueue author) {
+  private void defer(AuthorTopic key, AuthorQueue author) {
     if (!author.isDeferred) {
       author.isDeferred = true;
       EventLoopBudget.run(context, () -> {
         author.isDeferred = false;
-        handle(peer, author);
+        handle(key, author);
       });
     }
   }
 
   /** Takes an item's next step: an attempt, its dead letter, or its gap. */
-  private Future<?> call(Item item) {
+  private Future<?> call(AuthorTopic key, Item item) {
     Message<Buffer> message = item.message;
     if (message != null && item.deadLetter != null) {
       return bookmark.call(new AddLetter(
@@ -266,36 +275,37 @@ final class DurableReader<T> {
           message.time().toEpochMilli(),
           Bytes.wrap(message.body().getBytes()),
           item.deadLetter,
-          stream.expiry().ageMillis(item.publishedAt)));
+          stream.expiry().ageMillis(item.publishedAt),
+          key.topic()));
     }
 
     return item.gap != null
-        ? handler.report(item.gap, bookmark)
+        ? handler.report(key, item.gap, bookmark)
         : runner.attempt(Objects.requireNonNull(message), item.publishedAt);
   }
 
-  private void stepped(PeerId peer, AuthorQueue author, AsyncResult<?> step) {
+  private void stepped(AuthorTopic key, AuthorQueue author, AsyncResult<?> step) {
     Item item = author.waiting.element();
     author.isBusy = false;
     if (item.deadLetter != null) {
-      added(peer, author, item, step);
+      added(key, author, item, step);
     } else if (step.succeeded()) {
-      finished(author, item);
+      finished(key, author, item);
     } else {
-      failed(peer, author, item, step.cause());
+      failed(key, author, item, step.cause());
     }
-    if (retrier.reserved().contains(peer)) {
+    if (retrier.reserved().contains(key)) {
       retrier.poll();
     }
   }
 
-  private void failed(PeerId peer, AuthorQueue author, Item item, Throwable problem) {
+  private void failed(AuthorTopic key, AuthorQueue author, Item item, Throwable problem) {
     Letter.Status status = item.message != null && item.gap == null
-        ? runner.failed(item.message.id(), item.attempts, problem)
+        ? runner.failed(key, item.message.id(), item.attempts, problem)
         : handler.statusAfter(problem, item.attempts + 1);
     item.attempts = status.attempts();
     if (item.message == null || item.isDeadLetter || status.isRetrying()) {
-      backOff(peer, author, backoffMillis(item));
+      backOff(key, author, backoffMillis(item));
     } else {
       item.deadLetter = status;
     }
@@ -315,11 +325,11 @@ final class DurableReader<T> {
   }
 
   /** Without space for its dead letter, a message blocks its author. */
-  private void added(PeerId peer, AuthorQueue author, Item item, AsyncResult<?> reply) {
+  private void added(AuthorTopic key, AuthorQueue author, Item item, AsyncResult<?> reply) {
     MessageId id = Objects.requireNonNull(item.message).id();
     Letter.Status status = Objects.requireNonNull(item.deadLetter);
     if (!(reply.result() instanceof Done done) || done.count() == 0) {
-      backOff(peer, author, ReaderHandler.FULL_RETRY_MILLIS);
+      backOff(key, author, ReaderHandler.FULL_RETRY_MILLIS);
       if (!bookmark.isStale() && !item.hasWaitedForSpace) { // else the reader restarts
 
         item.hasWaitedForSpace = true;
@@ -331,7 +341,7 @@ final class DurableReader<T> {
       item.attempts = 0;
       item.gap = new Gap(id.log(), id.number(), id.number(), Gap.Reason.UNREADABLE);
     } else if (status.reason() == Letter.Reason.LATE) {
-      finished(author, item);
+      finished(key, author, item);
       if (status.isRetrying()) {
         pollRetries();
       } else {
@@ -340,11 +350,11 @@ final class DurableReader<T> {
     } else {
       bookmark.logSkip("message " + id + " after " + status.attempts()
           + " failed attempts, and keeps it as a dead letter");
-      finished(author, item);
+      finished(key, author, item);
     }
   }
 
-  private void finished(AuthorQueue author, Item item) {
+  private void finished(AuthorTopic key, AuthorQueue author, Item item) {
     author.waiting.remove();
     release(item);
     if (item.gap != null) {
@@ -355,7 +365,7 @@ final class DurableReader<T> {
     }
     Future<?> written = bookmark.put(item.next);
     if (item.message != null) {
-      runner.finished(item.message.id());
+      runner.finished(key, item.message.id());
     }
     if (!written.succeeded()) {
       writes++;
@@ -374,18 +384,18 @@ final class DurableReader<T> {
   /** One author in each task: on a virtual thread its handler may wait, and the others must go on. */
   private void handleReady() {
     if (writes == 0 && !ready.isEmpty()) {
-      PeerId peer = ready.pollFirstEntry().getValue();
+      AuthorTopic key = ready.pollFirstEntry().getValue();
       if (!ready.isEmpty()) {
         context.runOnContext(turn -> handleReady());
       }
-      resume(peer);
+      resume(key);
     }
   }
 
-  private void resume(PeerId peer) {
-    AuthorQueue author = authors.get(peer);
+  private void resume(AuthorTopic key) {
+    AuthorQueue author = authors.get(key);
     if (author != null) {
-      handle(peer, author);
+      handle(key, author);
     }
   }
 
@@ -413,7 +423,7 @@ final class DurableReader<T> {
     author.missed = missed;
   }
 
-  private void backOff(PeerId peer, AuthorQueue author, long millis) {
+  private void backOff(AuthorTopic key, AuthorQueue author, long millis) {
     author.isBackingOff = true;
     context
         .owner()
@@ -421,7 +431,7 @@ final class DurableReader<T> {
             millis,
             due -> context.runOnContext(turn -> {
               author.isBackingOff = false;
-              handle(peer, author);
+              handle(key, author);
             }));
     countAsFailed(author.waiting.element());
   }
@@ -441,14 +451,14 @@ final class DurableReader<T> {
       handler.reportFailure(
           context,
           new IllegalStateException("reader '" + handler.name() + "' of '"
-              + handler.topic()
+              + TopicSelector.text(handler.topic())
               + "' may stop for all authors: its failed messages are at their limit"
               + " of " + FAILED_COUNT_MAX + " authors or " + (FAILED_BYTES_MAX >> 20) + " MiB"));
     }
   }
 
-  private boolean isBusy(PeerId peer) {
-    AuthorQueue author = authors.get(peer);
+  private boolean isBusy(AuthorTopic key) {
+    AuthorQueue author = authors.get(key);
     return author != null && author.isBusy;
   }
 
@@ -525,18 +535,18 @@ final class DurableReader<T> {
               due -> context.runOnContext(turn -> {
                 isRewindScheduled = false;
                 Map<LogId, Position> from = new LinkedHashMap<>();
-                authors.forEach((peer, author) -> {
+                Set<AuthorTopic> rewound = new HashSet<>();
+                authors.forEach((key, author) -> {
                   Map<LogId, Position> missed = author.missed;
                   if (missed != null && author.waiting.isEmpty()) {
                     from.putAll(missed);
-                    stream.waiting().forEach((log, offset) -> {
-                      if (log.author().equals(peer)) {
-                        from.putIfAbsent(log, offset);
-                      }
-                    });
+                    rewound.add(key);
                     author.missed = null;
                   }
                 });
+                stream
+                    .waiting((topic, log) -> rewound.contains(keyOf(topic, log)))
+                    .forEach(from::putIfAbsent);
                 if (!from.isEmpty() && !over) {
                   stream.readAgain(from);
                 }

@@ -5,6 +5,7 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.CursorEvent.BatchesMissed;
+import io.fencewire.bus.message.CursorEvent.GapTopic;
 import io.fencewire.bus.message.CursorEvent.PublishTime;
 import io.fencewire.bus.message.CursorEvent.StartMoved;
 import io.fencewire.bus.message.CursorEvent.StatusChanged;
@@ -25,6 +26,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -42,6 +44,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -49,8 +52,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A subscription to one topic, or a replay of it. Messages come without duplicates, and in order
- * per author. While the stream is paused, the node retains messages up to its capacity; lost ones
+ * A subscription to a topic or a pattern, or a replay of it. Messages come without duplicates, and in order
+ * per author and topic. While the stream is paused, the node retains messages up to its capacity; lost ones
  * are reported to the {@link #gapHandler}. The stream may be created before the node starts. All
  * handlers run on the context that created it.
  */
@@ -68,7 +71,9 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
 
   private final NodeBus bus;
   private final Context context;
+  // The name of a TopicSelector.
   private final String topic;
+  private String nextGapTopic;
   private final @Nullable From from;
   private final Codec<T> codec;
   private final long id;
@@ -90,7 +95,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   // own log. Null for other topics.
   private final @Nullable Map<Long, MessageId> items;
   private @Nullable Handler<Message<T>> handler;
-  private @Nullable Handler<Gap> gapHandler;
+  private @Nullable BiConsumer<String, Gap> gapHandler;
   private @Nullable Handler<Void> endHandler;
   private @Nullable Handler<Throwable> exceptionHandler;
   private @Nullable Handler<Void> caughtUpHandler;
@@ -157,11 +162,14 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     this.bus = bus;
     this.context = vertx.getOrCreateContext();
     this.topic = topic;
+    this.nextGapTopic = topic;
     this.from = from;
     this.positions = new BoundedMap<>(from == null ? REMEMBERED_MAX : REPLAY_LOGS_MAX, true);
     this.newest = from != null && from.last() > 0 ? new LastMessagesBuffer<>(from.last()) : null;
     this.codec = codec;
-    this.items = TopicMessage.isItem(topic) ? new BoundedMap<>(REMEMBERED_MAX, true) : null;
+    this.items = TopicMessage.isItem(topic) || TopicSelector.isPattern(topic)
+        ? new BoundedMap<>(REMEMBERED_MAX, true)
+        : null;
     this.feed =
         new SubscriptionClient(bus, context, id, this::subscribeCommand, this::take, nanoTime);
     this.expiry = new ExpiryReporter(bus.addresses().node(), nanoTime, feed::countExpired);
@@ -193,6 +201,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
    * @param source its batch, if a policy may make that void; else null
    */
   private record Waiting(
+      String topic,
       MessageId name,
       long batch,
       Instant time,
@@ -202,7 +211,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       long publishedAt) {}
 
   /** A queued gap, the first unread batch before it, and its batches. */
-  private record WaitingGap(Gap gap, long batch, @Nullable LogRange batches) {}
+  private record WaitingGap(
+      String topic, Gap gap, long batch, @Nullable LogRange batches) {}
 
   // From the node.
 
@@ -255,12 +265,15 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       startListener.accept(moved.start());
     } else if (part.event() instanceof StatusChanged changed) {
       setStatus(changed.status());
+    } else if (part.event() instanceof GapTopic named) {
+      nextGapTopic = named.topic();
     }
     // Without a handler, the node's own log line and counter report an error.
     if (part.error() != null && exceptionHandler != null) {
       VertxInternals.dispatch(
           context,
-          new IOException("stored messages of '" + topic + "' could not be read: " + part.error()),
+          new IOException("stored messages of '" + TopicSelector.text(topic)
+              + "' could not be read: " + part.error()),
           exceptionHandler);
     }
     if (part.kind() == Delivery.Part.Kind.CAUGHT_UP) {
@@ -292,7 +305,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       long start = firsts.getOrDefault(log, 0L);
       firsts.merge(log, gap.from(), Math::min);
       if (gap.to() < start) { // the log's start has turned up after later messages
-        waiting.add(new WaitingGap(gap, 1, null));
+        waiting.add(new WaitingGap(nextGapTopic, gap, 1, null));
         return;
       }
     }
@@ -304,7 +317,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     if (before != null || from != null) { // a live subscriber must not go back to batch 1
       positions.put(log, new Position(log, unread, gap.to() + 1));
     }
-    queue(new WaitingGap(new Gap(log, first, gap.to(), gap.reason()), unread, batches));
+    queue(
+        new WaitingGap(nextGapTopic, new Gap(log, first, gap.to(), gap.reason()), unread, batches));
   }
 
   /** Queues a gap for the messages without a verdict that end at this index. */
@@ -318,7 +332,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         Math.max(firstWanted, batch.first() + first),
         batch.first() + last,
         Gap.Reason.LOST);
-    queue(new WaitingGap(gap, batch.number(), LogRange.of(batch)));
+    queue(new WaitingGap(batch.topic(), gap, batch.number(), LogRange.of(batch)));
   }
 
   private void queue(WaitingGap lost) {
@@ -355,30 +369,34 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
           && (i == last || !batch.verdicts().isFailed(i + 1))) {
         takeUnjudged(batch, first, i);
       }
-      if (name.number() < first || !batch.verdicts().isAccepted(i) || isRepeat(name, body)) {
+      if (name.number() < first
+          || !batch.verdicts().isAccepted(i)
+          || isRepeat(batch.topic(), name, body)) {
         feed.took(bytes);
       } else if (newest != null) {
         feed.took(bytes);
         newest.add(
-            new Waiting(name, batch.number(), time, body, 0, judged, publishedAt),
+            new Waiting(batch.topic(), name, batch.number(), time, body, 0, judged, publishedAt),
             batch.log(),
             publishTime,
             body.length());
       } else {
-        waiting.add(new Waiting(name, batch.number(), time, body, bytes, judged, publishedAt));
+        waiting.add(new Waiting(
+            batch.topic(), name, batch.number(), time, body, bytes, judged, publishedAt));
       }
     }
   }
 
   /** Whether another message had this body. A message that is read again is no repeat of itself. */
-  private boolean isRepeat(MessageId name, Buffer body) {
-    if (items == null || feed.keepsRepeats()) {
+  private boolean isRepeat(String itemTopic, MessageId name, Buffer body) {
+    if (items == null || !TopicMessage.isItem(itemTopic) || feed.keepsRepeats()) {
       return false;
     }
-    MessageId first = items.putIfAbsent(TopicMessage.solutionId(Bytes.wrap(body.getBytes())), name);
+    MessageId first = items.putIfAbsent(
+        TopicMessage.solutionId(Bytes.wrap(body.getBytes())) ^ itemTopic.hashCode(), name);
     boolean isRepeat = first != null && !first.equals(name);
     if (isRepeat) {
-      feed.countRepeat(topic);
+      feed.countRepeat(itemTopic);
     }
     return isRepeat;
   }
@@ -438,14 +456,14 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     feed.resubscribe();
   }
 
-  /** For each log, the offset of its first queued message or gap. */
-  Map<LogId, Position> waiting() {
+  /** For some logs by topic and id, the offset of its first queued message or gap. */
+  Map<LogId, Position> waiting(BiPredicate<String, LogId> isWanted) {
     Map<LogId, Position> first = new LinkedHashMap<>();
     for (Object next : waiting) {
-      if (next instanceof Waiting message) {
+      if (next instanceof Waiting message && isWanted.test(message.topic, message.name.log())) {
         MessageId name = message.name;
         first.putIfAbsent(name.log(), new Position(name.log(), message.batch, name.number()));
-      } else if (next instanceof WaitingGap lost) {
+      } else if (next instanceof WaitingGap lost && isWanted.test(lost.topic, lost.gap.log())) {
         first.putIfAbsent(
             lost.gap.log(), new Position(lost.gap.log(), lost.batch, lost.gap.from()));
       }
@@ -489,7 +507,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     if (history == null) {
       Map<LogId, Position> offsets = new HashMap<>(starts);
       offsets.putAll(positions);
-      offsets.putAll(waiting());
+      offsets.putAll(waiting((anyTopic, log) -> true));
       if (next instanceof Waiting message) {
         offsets.put(
             message.name.log(),
@@ -529,12 +547,12 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     } else if (next instanceof WaitingGap lost && gapHandler != null) {
       batch = lost.batch;
       gapBatches = lost.batches;
-      VertxInternals.dispatch(context, lost.gap, gapHandler);
+      report(lost.topic, lost.gap, gapHandler);
     } else if (next instanceof WaitingGap lost) {
       LOG.warn(
           "{}: a stream of '{}' has no gapHandler, and has missed {}",
           bus.addresses().node(),
-          topic,
+          Topic.printable(lost.topic),
           lost.gap);
     }
   }
@@ -557,19 +575,19 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     // A reader checks before each of its attempts.
     if (!codec.equals(EnvelopeCodec.RAW) && expiry.isExpired(next.body, publishedAt)) {
       VertxInternals.dispatch(
-          context, new Message<>(next.name, topic, next.time, next.body), expiry::report);
+          context, new Message<>(next.name, next.topic, next.time, next.body), expiry::report);
       return;
     }
     T body;
     try {
       body = codec.decode(next.body);
     } catch (Throwable problem) { // in Kotlin it may be any
-      reportUndecodable(next.name, problem);
+      reportUndecodable(next.topic, next.name, problem);
       return;
     }
     demand -= demand == Long.MAX_VALUE ? 0 : 1;
     // If the handler throws, that is logged, and delivery continues.
-    Message<T> message = new Message<>(next.name, topic, next.time, body);
+    Message<T> message = new Message<>(next.name, next.topic, next.time, body);
     if (codec.equals(EnvelopeCodec.RAW)) { // a reader traces its own attempts
       VertxInternals.dispatch(context, message, taker);
     } else {
@@ -577,11 +595,14 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     }
   }
 
-  private void reportUndecodable(MessageId name, Throwable problem) {
+  private void report(String gapTopic, Gap gap, BiConsumer<String, Gap> taker) {
+    VertxInternals.dispatch(context, gap, same -> taker.accept(gapTopic, gap));
+  }
+
+  private void reportUndecodable(String gapTopic, MessageId name, Throwable problem) {
     if (gapHandler != null) {
       long number = name.number();
-      VertxInternals.dispatch(
-          context, new Gap(name.log(), number, number, Gap.Reason.UNREADABLE), gapHandler);
+      report(gapTopic, new Gap(name.log(), number, number, Gap.Reason.UNREADABLE), gapHandler);
     } else {
       unreadable.accept(name.log().author(), problem);
     }
@@ -603,6 +624,11 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
    * handler, gaps are logged.
    */
   public MessageStream<T> gapHandler(@Nullable Handler<Gap> taker) {
+    return topicGapHandler(taker == null ? null : (gapTopic, gap) -> taker.handle(gap));
+  }
+
+  /** Replaces the {@link #gapHandler} with one that also gets the gap's topic. */
+  public MessageStream<T> topicGapHandler(@Nullable BiConsumer<String, Gap> taker) {
     return inTurn(() -> gapHandler = taker);
   }
 

@@ -22,6 +22,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Rtt;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -345,8 +346,15 @@ public final class PeerNetwork {
 
   <T> MessageStream<T> stream(String topic, @Nullable From from, Codec<T> codec) {
     TopicMessage.check(topic);
-    MessageStream<T> stream =
-        bus.loops().asCaller(() -> new MessageStream<>(vertx, bus, topic, from, codec, resumes));
+    boolean isPattern = TopicSelector.isPattern(topic);
+    if (isPattern && from != null && (from.last() > 0 || from.after() != null)) {
+      throw new IllegalArgumentException("pattern '" + TopicSelector.text(topic)
+          + "' can be replayed only from the beginning, because its topics have no common order;"
+          + " to resume, use a durable reader");
+    }
+    MessageStream<T> stream = bus.loops()
+        .asCaller(
+            () -> new MessageStream<>(vertx, bus, topic, from, codec, isPattern ? null : resumes));
     if (UndeployHook.reportIfLate()) {
       stream.cancel().onFailure(bus.reporter());
     }
@@ -387,6 +395,16 @@ public final class PeerNetwork {
   /** A topic of bytes, for {@link Topic#withHeaders} or a table. */
   public Topic<Buffer> topic(String name) {
     return topic(name, EnvelopeCodec.RAW);
+  }
+
+  /** Returns all topics that match a pattern, to subscribe to, replay or read them with one codec. */
+  public <T> Topics<T> topics(TopicPattern pattern, Codec<T> codec) {
+    return new Topics<>(this, pattern, topic(given(pattern, "topic pattern").name(), codec));
+  }
+
+  /** The same for bytes. */
+  public Topics<Buffer> topics(TopicPattern pattern) {
+    return topics(pattern, EnvelopeCodec.RAW);
   }
 
   /** Sends a request to one peer, with a timeout of 5 s. */

@@ -2,13 +2,14 @@ package io.fencewire.api;
 
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.VertxInternals;
+import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.TimeoutException;
@@ -29,7 +30,7 @@ record ReaderHandler<T>(
     String name,
     Codec<T> codec,
     Function<Message<T>, Future<Void>> handler,
-    @Nullable Handler<Gap> gaps,
+    @Nullable BiConsumer<String, Gap> gaps,
     BiConsumer<PeerId, Throwable> unreadable,
     RetryPolicy policy) {
   private static final Logger LOG = LoggerFactory.getLogger(ReaderHandler.class);
@@ -75,9 +76,9 @@ record ReaderHandler<T>(
         .owner()
         .setTimer(
             policy.timeoutMillis(),
-            due -> attempt.tryFail(new TimeoutException("reader '" + name + "' of '" + topic
-                + "' has not handled message " + id + " within " + policy.timeoutMillis()
-                + " ms")));
+            due -> attempt.tryFail(new TimeoutException("reader '" + name + "' of '"
+                + TopicSelector.text(topic) + "' has not handled message " + id + " within "
+                + policy.timeoutMillis() + " ms")));
     done.onComplete(end -> {
       context.owner().cancelTimer(timer);
       if (end.succeeded()) {
@@ -106,16 +107,17 @@ record ReaderHandler<T>(
   }
 
   /** Reports a gap to the gap handler, or else to the log. */
-  Future<Void> report(Gap gap, Bookmark bookmark) {
+  Future<Void> report(AuthorTopic source, Gap gap, Bookmark bookmark) {
     try {
       if (gaps != null) {
-        gaps.handle(gap);
+        gaps.accept(source.topic().isEmpty() ? topic : source.topic(), gap);
       } else if (gap.reason() == Gap.Reason.UNREADABLE) {
         bookmark.logSkip("message " + new MessageId(gap.log(), gap.from())
             + ", which its codec can't decode, and keeps it as a dead letter");
       } else {
-        bookmark.logSkip("messages " + gap.from() + " to " + gap.to() + " of " + gap.log() + ": "
-            + gap.reason());
+        bookmark.logSkip("messages " + gap.from() + " to " + gap.to() + " of " + gap.log()
+            + (source.topic().isEmpty() ? "" : " on '" + Topic.printable(source.topic()) + "'")
+            + ": " + gap.reason());
       }
       return Future.succeededFuture();
     } catch (Throwable problem) {
@@ -126,7 +128,12 @@ record ReaderHandler<T>(
   /** An attempt has failed. Without an exception handler, the log names the reader and the message. */
   void reportAttempt(Context context, MessageId id, Throwable problem) {
     if (context.exceptionHandler() == null && context.owner().exceptionHandler() == null) {
-      LOG.error("reader '{}' of '{}' has failed to handle message {}", name, topic, id, problem);
+      LOG.error(
+          "reader '{}' of '{}' has failed to handle message {}",
+          name,
+          TopicSelector.text(topic),
+          id,
+          problem);
     } else {
       reportFailure(context, problem);
     }
@@ -140,7 +147,7 @@ record ReaderHandler<T>(
       LOG.warn(
           "reader '{}' of '{}' could not report {}: the exception handler has failed",
           name,
-          topic,
+          TopicSelector.text(topic),
           problem,
           thrown);
     }
@@ -148,8 +155,9 @@ record ReaderHandler<T>(
 
   /** The error for a message that finds no space among the dead letters. */
   IllegalStateException full(MessageId id) {
-    return new IllegalStateException("reader '" + name + "' of '" + topic + "' stops at message "
-        + id + ": its dead letters are at their limit of " + Letter.COUNT_MAX + " messages or "
-        + (Letter.BYTES_MAX >> 20) + " MiB; retry or discard some");
+    return new IllegalStateException(
+        "reader '" + name + "' of '" + TopicSelector.text(topic) + "' stops at message "
+            + id + ": its dead letters are at their limit of " + Letter.COUNT_MAX + " messages or "
+            + (Letter.BYTES_MAX >> 20) + " MiB; retry or discard some");
   }
 }

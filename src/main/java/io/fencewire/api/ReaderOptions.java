@@ -5,6 +5,7 @@ import io.fencewire.peer.SyncStatus;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Options of a durable consumer (a named reader). By default it starts at the oldest message. */
@@ -17,7 +18,7 @@ public sealed class ReaderOptions permits Reading {
   private long backoffMillis = 1_000;
   private long maxBackoffMillis = 300_000;
   private long timeoutMillis;
-  private @Nullable Handler<Gap> gaps;
+  private @Nullable BiConsumer<String, Gap> gaps;
   private @Nullable Handler<Message<Envelope<Buffer>>> expiredHandler;
   private @Nullable Handler<SyncStatus> statusHandler;
 
@@ -34,6 +35,12 @@ public sealed class ReaderOptions permits Reading {
    * Sets the handler for gaps: messages that will not be delivered. Called in the author's order.
    */
   public ReaderOptions setGapHandler(Handler<Gap> handler) {
+    PeerNetwork.given(handler, "handler");
+    return setTopicGapHandler((topic, gap) -> handler.handle(gap));
+  }
+
+  /** Replaces the {@linkplain #setGapHandler gap handler} with one that also gets the gap's topic. */
+  public ReaderOptions setTopicGapHandler(BiConsumer<String, Gap> handler) {
     gaps = PeerNetwork.given(handler, "handler");
     return this;
   }
@@ -120,7 +127,7 @@ public sealed class ReaderOptions permits Reading {
   }
 
   @Nullable
-  Handler<Gap> gaps() {
+  BiConsumer<String, Gap> gaps() {
     return gaps;
   }
 

@@ -5,6 +5,7 @@ import io.fencewire.peer.Gap;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Comparator;
@@ -56,7 +57,8 @@ public final class Topic<T> {
    */
   public Topic<Envelope<T>> withHeaders() {
     if (values == null) {
-      throw new IllegalStateException("topic '" + name + "' has headers already");
+      throw new IllegalStateException(
+          "topic '" + TopicSelector.text(name) + "' has headers already");
     }
     return new Topic<>(network, name, EnvelopeCodec.withHeaders(values), null);
   }
@@ -174,7 +176,7 @@ public final class Topic<T> {
       LOG.warn(
           "Skipping undecodable messages of {} on topic '{}': {}",
           author,
-          name,
+          TopicSelector.text(name),
           printable(String.valueOf(problem)));
     }
   }

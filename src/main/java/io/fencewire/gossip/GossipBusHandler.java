@@ -27,13 +27,16 @@ import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.JournalOptions;
 import io.vertx.core.eventbus.Message;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.ObjLongConsumer;
 import java.util.function.Supplier;
@@ -46,7 +49,9 @@ final class GossipBusHandler {
   private static final Logger LOG = LoggerFactory.getLogger(GossipVerticle.class);
 
   private static final long WARNING_SECONDS = 60;
+  private static final int WILDCARD_WARNINGS_MAX = 100;
 
+  private final Set<String> wildcardTopics = new HashSet<>();
   private final Budget warnings = new Budget(1, 1);
   private final Map<Class<?>, Route<BusRecord>> routes = new HashMap<>();
   private final String node;
@@ -222,7 +227,10 @@ final class GossipBusHandler {
   }
 
   private void subscribe(Subscribe asked, Message<BusRecord> message, long now) {
-    String problem = options.form().problem(asked.topic(), List.of());
+    warnOfWildcard(asked.topic());
+    String problem = TopicSelector.isPattern(asked.topic())
+        ? ""
+        : options.form().problem(asked.topic(), List.of());
     if (!problem.isEmpty()) {
       LOG.warn(
           "{}: the subscription to topic '{}' will receive no messages: {}",
@@ -232,6 +240,21 @@ final class GossipBusHandler {
     }
     gossip.subscribe(asked, now);
     NodeBus.answer(message, new RoleAnswer.Here(self, now, isPrivate));
+  }
+
+  private void warnOfWildcard(String topic) {
+    String pattern = TopicSelector.respell(topic);
+    if (pattern.contains("*")
+        && !TopicMessage.isInternal(topic)
+        && wildcardTopics.size() < WILDCARD_WARNINGS_MAX
+        && wildcardTopics.add(topic)) {
+      LOG.warn(
+          "{}: '{}' is read as one literal topic. To match several, use"
+              + " network.topics(TopicPattern.of(\"{}\")), or \"pattern\" in JSON",
+          node,
+          topic,
+          pattern);
+    }
   }
 
   private void grantCredit(Took took, Message<BusRecord> message, long now) {

@@ -239,7 +239,7 @@ final class GossipEngine {
   }
 
   private void comesIntoUse(String topic) {
-    cache.wants(logs.of(topic));
+    cache.wants(logs.select(topic));
     port.use(topic);
     replication.retained(topic);
   }

@@ -256,7 +256,7 @@ final class LiveSubscription {
     Offset offset = offset(log.id());
     Arrival owed = offset.owed;
     if (owed != null && owed.message() < offset.first && hasCredit()) { // too late for their turn
-      add(Part.ofGap(new Gap(log.id(), owed.message(), offset.first - 1, Gap.Reason.LOST)));
+      addGap(log, owed.message(), offset.first - 1, Gap.Reason.LOST);
       offset.first = owed.message();
     }
     long settled = offset.settled(log);
@@ -290,7 +290,7 @@ final class LiveSubscription {
       }
       for (LogState.Refused bad : log.refused(offset.batch, next)) {
         if (offset.message != 0) { // bad ones are stepped over in silence
-          reportGap(log.id(), bad.first(), offset, late);
+          reportGap(log, bad.first(), offset, late);
           offset.message = Math.max(offset.message, bad.behind());
         } else if (offset.skipped == 0 || bad.first() <= offset.skipped) {
           offset.skipped = Math.max(offset.skipped, bad.behind());
@@ -300,7 +300,7 @@ final class LiveSubscription {
       if (entry != null && next == entry.number()) {
         give(log, entry, offset, late);
       } else if (late && offset.message != 0 && !log.wasDropped(next)) { // nothing need follow
-        reportGap(log.id(), log.behindDropped(), offset, true);
+        reportGap(log, log.behindDropped(), offset, true);
         offset.message = Math.max(offset.message, log.behindDropped());
       }
     }
@@ -313,7 +313,7 @@ final class LiveSubscription {
         && offset.message != 0
         && offset.batch > last.batch()
         && uncachedEnd(log, offset) == last.batch()) {
-      reportGap(log.id(), last.nextMessage(), offset, true);
+      reportGap(log, last.nextMessage(), offset, true);
       offset.message = last.nextMessage();
     }
   }
@@ -327,7 +327,7 @@ final class LiveSubscription {
     }
     Batch batch = stored.batch();
     if (batch.first() + batch.count() > offset.message) {
-      reportGap(log.id(), batch.first(), offset, log.wasDropped(offset.batch - 1));
+      reportGap(log, batch.first(), offset, log.wasDropped(offset.batch - 1));
       deliver(batch, stored.order(), disk.publishedAt(stored));
       offset.message = batch.first() + batch.count();
     }
@@ -337,7 +337,7 @@ final class LiveSubscription {
 
   private void give(LogState log, CachedBatch entry, Offset offset, boolean late) {
     Batch batch = entry.batch();
-    reportGap(log.id(), batch.first(), offset, late);
+    reportGap(log, batch.first(), offset, late);
     offset.batch = batch.number() + 1;
     if (batch.first() + batch.count() <= offset.message) {
       return; // another instance has said that it is lost
@@ -349,7 +349,7 @@ final class LiveSubscription {
     }
     if (begins) {
       offset.startAt(batch.first());
-      reportGap(log.id(), batch.first(), offset, late);
+      reportGap(log, batch.first(), offset, late);
     }
     if (entry.use().isForSubscribers()) {
       deliver(batch, entry.order(), entry.publishedAt());
@@ -358,25 +358,30 @@ final class LiveSubscription {
   }
 
   /** Reports a gap up to this message, which is delivered next. */
-  private void reportGap(LogId log, long first, Offset offset, boolean late) {
+  private void reportGap(LogState log, long first, Offset offset, boolean late) {
     if (offset.message != 0 && first > offset.message) {
       Gap.Reason why = late ? Gap.Reason.TOO_LATE : Gap.Reason.LOST;
       store
           .verdicts()
-          .withoutRefused(log, offset.message, first - 1)
+          .withoutRefused(log.id(), offset.message, first - 1)
           .all()
-          .forEach((from, to) -> add(Part.ofGap(new Gap(log, from, to, why))));
+          .forEach((from, to) -> addGap(log, from, to, why));
     }
   }
 
   private void deliver(Batch batch, long order, long publishedAt) {
-    store.markDelivered(batch, order, highestOrder);
+    if (asked.isResumable()) {
+      store.markDelivered(batch, order, highestOrder);
+    }
     highestOrder = Math.max(highestOrder, order);
     add(Part.ofBatch(batch, null, publishedAt));
   }
 
   /** Tells the store what it has yet to get, so that a replay after its last message has that. */
   void markOvertaken() {
+    if (!asked.isResumable()) {
+      return;
+    }
     offsets.forEach((log, offset) -> {
       if (offset.message != 0) {
         store.markOvertaken(log, highestOrder, offset.batch);
@@ -384,6 +389,11 @@ final class LiveSubscription {
         store.markOvertaken(log, highestOrder, offset.owed.batch());
       }
     });
+  }
+
+  private void addGap(LogState log, long from, long to, Gap.Reason reason) {
+    out.addGap(log.topic(), Part.ofGap(new Gap(log.id(), from, to, reason)));
+    filled.accept(this);
   }
 
   private void add(Part part) {

@@ -5,6 +5,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRunNumber;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.LogInventory;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -66,6 +67,17 @@ final class LogRegistry {
   /** Those of one topic, in the order in which each author has written them. */
   NavigableSet<LogState> of(String topic) {
     return byTopic.getOrDefault(topic, Collections.emptyNavigableSet());
+  }
+
+  /** Those of a topic, or of all topics of a pattern. */
+  Collection<LogState> select(String name) {
+    if (!TopicSelector.isPattern(name)) {
+      return of(name);
+    }
+    return byTopic.keySet().stream()
+        .filter(TopicSelector.of(name)::matches)
+        .flatMap(topic -> of(topic).stream())
+        .toList();
   }
 
   /** The author's previous log on the same topic; null if none is known. */
@@ -142,7 +154,8 @@ final class LogRegistry {
     for (int left = 2 * emptied.size(); left > 0 && ownIdle.size() > OWN_IDLE_MAX; left--) {
       LogState oldest = ownIdle.iterator().next();
       ownIdle.remove(oldest);
-      if (isSubscribed.test(oldest.topic())) { // a slow subscriber is still owed its end, or a gap
+      // A slow subscriber is still owed its end, or a gap. But a pattern has any number of topics.
+      if (ownIdle.size() < IDLE_MAX && isSubscribed.test(oldest.topic())) {
         ownIdle.add(oldest);
       } else {
         forget(oldest);

@@ -4,6 +4,7 @@ import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.GossipCommand.Took;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.replica.ReplicationEngine;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,6 +33,7 @@ final class SubscriptionRegistry {
   private final ReplicationEngine replication;
   private final Map<Long, LiveSubscription> all = new LinkedHashMap<>();
   private final Map<String, List<LiveSubscription>> byTopic = new HashMap<>();
+  private final Map<LiveSubscription, TopicSelector> patterns = new LinkedHashMap<>();
   private final Set<LiveSubscription> unflushed = new LinkedHashSet<>();
   private final Set<LiveSubscription> waiting = new LinkedHashSet<>();
   private @Nullable Long pollAt;
@@ -64,7 +66,7 @@ final class SubscriptionRegistry {
     LiveSubscription one = new LiveSubscription(
         asked,
         cache,
-        logs.of(asked.topic()),
+        logs.select(asked.topic()),
         port,
         joinTracker,
         replication,
@@ -72,6 +74,9 @@ final class SubscriptionRegistry {
         unflushed::add,
         now);
     all.put(asked.id(), one);
+    if (TopicSelector.isPattern(asked.topic())) {
+      patterns.put(one, TopicSelector.of(asked.topic()));
+    }
     byTopic.computeIfAbsent(asked.topic(), none -> new ArrayList<>()).add(one);
     readAll(one, now);
   }
@@ -81,6 +86,7 @@ final class SubscriptionRegistry {
     if (gone != null) {
       gone.markOvertaken();
       gone.disk().close();
+      patterns.remove(gone);
       unflushed.remove(gone);
       waiting.remove(gone);
       byTopic.computeIfPresent(
@@ -98,22 +104,37 @@ final class SubscriptionRegistry {
 
   /** A batch is new in the store. */
   void added(Batch batch, long now) {
-    for (LiveSubscription one : byTopic.getOrDefault(batch.topic(), List.of())) {
+    for (LiveSubscription one : of(batch.topic())) {
       one.expect(batch.log(), new LogState.Arrival(batch, now));
     }
   }
 
   void markOvertaken(String topic) {
-    byTopic.getOrDefault(topic, List.of()).forEach(LiveSubscription::markOvertaken);
+    of(topic).forEach(LiveSubscription::markOvertaken);
   }
 
   boolean has(String topic) {
-    return byTopic.containsKey(topic);
+    return !of(topic).isEmpty();
+  }
+
+  /** The subscribers of a topic, by its name or by a pattern. */
+  private List<LiveSubscription> of(String topic) {
+    List<LiveSubscription> byName = byTopic.getOrDefault(topic, List.of());
+    if (patterns.isEmpty()) {
+      return byName;
+    }
+    List<LiveSubscription> found = new ArrayList<>(byName);
+    patterns.forEach((one, pattern) -> {
+      if (pattern.matches(topic)) {
+        found.add(one);
+      }
+    });
+    return found;
   }
 
   /** What was read ahead of a purged topic is not delivered. */
   void forget(String topic) {
-    byTopic.getOrDefault(topic, List.of()).forEach(one -> one.disk().clear());
+    of(topic).forEach(one -> one.disk().clear());
   }
 
   /** What was read ahead may be void. */
@@ -143,7 +164,7 @@ final class SubscriptionRegistry {
   }
 
   private void readAll(LiveSubscription one, long now) {
-    for (LogState log : logs.of(one.topic())) {
+    for (LogState log : logs.select(one.topic())) {
       if (isDue(one, log, now)) {
         read(one, log, now);
       }
@@ -171,8 +192,8 @@ final class SubscriptionRegistry {
   /** Ends the turn: delivers what is new in these logs. */
   void turn(List<LogState> advanced, long now) {
     for (LogState log : advanced) {
-      for (LiveSubscription one : byTopic.getOrDefault(log.topic(), List.of())) {
-        usage.use(log.topic(), now);
+      for (LiveSubscription one : of(log.topic())) {
+        usage.use(one.topic(), now);
         readOn(one, log, now);
       }
     }
@@ -217,13 +238,19 @@ final class SubscriptionRegistry {
   long neededFrom(LogId id) {
     LogState log = logs.get(id);
     if (log != null) {
-      return neededFrom(id, byTopic.getOrDefault(log.topic(), List.of()));
+      return neededFrom(id, of(log.topic()));
     }
     // Its topic is unknown, but only subscribers of that topic have an offset in it.
-    return byTopic.values().stream()
-        .mapToLong(some -> neededFrom(id, some))
-        .max()
-        .orElse(1);
+    return !patterns.isEmpty()
+        ? all.values().stream()
+            .mapToLong(one -> one.neededFrom(id))
+            .filter(batch -> batch > 1)
+            .min()
+            .orElse(1)
+        : byTopic.values().stream()
+            .mapToLong(some -> neededFrom(id, some))
+            .max()
+            .orElse(1);
   }
 
   private static long neededFrom(LogId log, List<LiveSubscription> subscribers) {

@@ -2,6 +2,7 @@ package io.fencewire.gossip;
 
 import io.fencewire.common.BoundedMap;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.journal.StorageRules;
 import io.fencewire.storage.journal.TopicUsePeriod;
@@ -21,6 +22,8 @@ final class TopicUsageTracker {
   private static final int TOPICS_MAX = 10_000;
 
   private final Map<String, Long> used = new BoundedMap<>(TOPICS_MAX, true);
+  private final Map<String, TopicSelector> patterns =
+      new BoundedMap<>(TopicUsePeriod.PATTERNS_MAX, true);
   private final Consumer<String> news;
   private boolean usesAll;
   private StorageRules rules = StorageRules.NONE;
@@ -44,13 +47,17 @@ final class TopicUsageTracker {
     usesAll = true;
   }
 
-  /** An application uses it now. */
+  /** An application uses a topic now, or all topics of a pattern. */
   void use(String topic, long now) {
-    if (rules.retentionClass(topic) != null) {
+    boolean isPattern = TopicSelector.isPattern(topic);
+    if (isPattern) {
+      patterns.computeIfAbsent(topic, TopicSelector::of);
+    } else if (rules.retentionClass(topic) != null) {
       return; // so its first use after the rule is removed is news
     }
     Long before = used.get(topic);
-    if ((before == null || now - before > DAY_NANOS) && !topic.startsWith(TopicMessage.OF_NODES)) {
+    if ((before == null || now - before > DAY_NANOS)
+        && (isPattern || !TopicMessage.isInternal(topic))) {
       used.put(topic, now);
       news.accept(topic);
     }
@@ -59,6 +66,9 @@ final class TopicUsageTracker {
   /** Restores a topic's last use before this start. */
   void wasUsed(String topic, long at) {
     used.put(topic, at);
+    if (TopicSelector.isPattern(topic)) {
+      patterns.computeIfAbsent(topic, TopicSelector::of);
+    }
   }
 
   /** The retention class of a topic. */
@@ -69,7 +79,19 @@ final class TopicUsageTracker {
         || (usesAll && !topic.startsWith(TopicMessage.OF_NODES))) {
       return ofRule != null ? ofRule : RetentionClass.WANTED;
     }
-    Long last = used.get(topic);
-    return last != null && now - last < KEPT_NANOS ? RetentionClass.WANTED : RetentionClass.OTHERS;
+    if (isInUse(topic, now)) {
+      return RetentionClass.WANTED;
+    }
+    for (TopicSelector pattern : patterns.values()) {
+      if (pattern.matches(topic) && isInUse(pattern.name(), now)) {
+        return RetentionClass.WANTED;
+      }
+    }
+    return RetentionClass.OTHERS;
+  }
+
+  private boolean isInUse(String name, long now) {
+    Long last = used.get(name);
+    return last != null && now - last < KEPT_NANOS;
   }
 }

@@ -3,6 +3,7 @@ package io.fencewire.gossip;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.journal.RetentionRule;
 import io.fencewire.storage.journal.StorageRules;
@@ -36,6 +37,8 @@ final class WantedTopics {
   private final Map<GossipLink, Long> leftAt = new HashMap<>();
   private final Map<String, Long> usedAt = new HashMap<>();
   private final Map<RoleInstance, TopicFilter> siblings = new LinkedHashMap<>();
+  // The patterns among the used and stored names.
+  private final Map<String, TopicFilter> patterns = new HashMap<>();
   private TopicFilter configured = TopicFilter.NONE;
   private Set<String> stored = Set.of();
 
@@ -86,14 +89,16 @@ final class WantedTopics {
         || usedAt.containsKey(topic)
         || stored.contains(topic)
         || configured.matches(topic)
+        || patterns.values().stream().anyMatch(filter -> filter.matches(topic))
         || (isGateway && own().matches(topic))
         || siblings.values().stream().anyMatch(filter -> filter.matches(topic));
   }
 
-  /** A subscriber or a cursor reads this topic. */
+  /** A subscriber or a cursor reads this topic or pattern. */
   void use(String topic, long now) {
-    if (isEdge && !topic.startsWith(TopicMessage.OF_NODES)) {
+    if (isEdge && (TopicSelector.isPattern(topic) || !TopicMessage.isInternal(topic))) {
       boolean isNew = !has(topic);
+      addIfPattern(topic);
       if (usedAt.put(topic, now) == null) {
         changed(isNew);
       }
@@ -116,7 +121,17 @@ final class WantedTopics {
     usedAt.replaceAll((topic, at) -> isInUse.test(topic) ? now : at);
     if (usedAt.values().removeIf(at -> now - at >= LINGER_NANOS) || !withState.equals(stored)) {
       stored = Set.copyOf(withState);
+      patterns.keySet().removeIf(name -> !usedAt.containsKey(name) && !stored.contains(name));
+      stored.forEach(this::addIfPattern);
       changed(isNew);
+    }
+  }
+
+  private void addIfPattern(String name) {
+    if (isEdge
+        && TopicSelector.isPattern(name)
+        && patterns.put(name, TopicSelector.of(name).filter()) == null) {
+      changed(true);
     }
   }
 
@@ -194,7 +209,7 @@ final class WantedTopics {
     Set<String> topics = new HashSet<>(usedAt.keySet());
     topics.addAll(stored);
     Set<String> prefixes = new HashSet<>();
-    Stream.of(List.of(configured), others, devices.values())
+    Stream.of(List.of(configured), patterns.values(), others, devices.values())
         .flatMap(Collection::stream)
         .forEach(filter -> {
           topics.addAll(filter.topics());

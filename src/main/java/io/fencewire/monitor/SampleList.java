@@ -13,6 +13,7 @@ import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.Histogram;
 import io.fencewire.peer.ServerId;
 import io.fencewire.peer.SyncStatus;
+import io.fencewire.protocol.wire.TopicSelector;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -138,7 +139,8 @@ public final class SampleList {
   /** A user's text as a label value. If it must change, a hash keeps it distinct. */
   private static String label(String text) {
     StringBuilder shown = new StringBuilder();
-    text.codePoints()
+    TopicSelector.text(text)
+        .codePoints()
         .limit(LABEL_CHARACTERS_MAX)
         .forEach(point -> shown.appendCodePoint(Character.isISOControl(point) ? '?' : point));
     return text.contentEquals(shown) && !text.isBlank() && !text.equals(OTHER)

@@ -3,6 +3,7 @@ package io.fencewire.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.bus.message.Attempts;
+import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
@@ -27,18 +28,18 @@ class AttemptLedgerTest {
 
   /** Saves only what a call waits for. */
   private boolean begin(MessageId id) {
-    if (!ledger.admit(id, 0, now)) {
+    if (!ledger.admit(source(id), id, 0, now)) {
       saved = saved.with(ledger.counts());
       ledger.saved(ledger.version());
     }
-    return ledger.admit(id, 0, now);
+    return ledger.admit(source(id), id, 0, now);
   }
 
   private void handle(MessageId id) {
     assertThat(begin(id)).isTrue();
     assertThat(ledger.isExhausted(id)).isFalse();
     ledger.forget(id);
-    ledger.release(id.log().author());
+    ledger.release(source(id));
   }
 
   private void restart() {
@@ -100,5 +101,9 @@ class AttemptLedgerTest {
       restart();
     }
     assertThat(ledger.failed(SOUND, 0)).isEqualTo(1);
+  }
+
+  private static AuthorTopic source(MessageId id) {
+    return new AuthorTopic(id.log().author(), "");
   }
 }

@@ -29,6 +29,7 @@ class PagesTest {
         "docs/GUIDE.md",
         "docs/PERSISTENCE.md",
         "docs/HEADERS.md",
+        "docs/PATTERNS.md",
         "docs/PEERS.md",
         "docs/MEMBERS.md",
         "docs/BUILD.md",

@@ -220,7 +220,7 @@ final class HouseRules {
               + " ReaderAdmin ReaderClaimExchange ReaderClient ReaderHandler ReaderRegistration ReaderOptions Reading RequestClient"
               + " RttCache ServerDirectory StatusListener StreamClient SubscriptionClient"
               + " KeyFieldProbe MissingValueMonitor TableHeapBudget"
-              + " TableAuditor TableDecoder TableSession TableSubscription Topic UndeployHook"
+              + " TableAuditor TableDecoder TableSession TableSubscription Topic Topics UndeployHook"
               + " ValidatorRegistration Work Membership PermissionCheck OwnerOptions Presence JsonPresenceCommands"),
       room("storage.table", "TablePolicyFilter TableProgress TableReplica TableServer"),
       room(

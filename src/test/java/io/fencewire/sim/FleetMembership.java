@@ -48,7 +48,7 @@ final class FleetMembership implements SimMembership {
     SigningIdentity owner = new ToyIdentity(101);
     List<String> stock = List.of("stock", "ping.*");
     return PolicyEditor.first(network, root, owner.peerId())
-        .setRole(new RoleRights("shop", List.of("busy", "quiet"), stock, stock))
+        .setRole(new RoleRights("shop", List.of("busy", "quiet", "orders.*"), stock, stock))
         .add(new ToyIdentity(INVITATION_KEY).peerId(), true, "fleet", "shop")
         .sign(owner);
   }

@@ -22,6 +22,9 @@ public sealed interface CursorEvent {
   /** Comes with a gap: its messages are in these batches. */
   record BatchesMissed(LogRange batches) implements CursorEvent {}
 
+  /** To the subscriber of a pattern: the next gap is in this topic. */
+  record GapTopic(String topic) implements CursorEvent {}
+
   /** To a table: the validator has refused these batches, so they are no hole. */
   record RangeRefused(LogRange range) implements CursorEvent {}
 

@@ -6,6 +6,7 @@ import io.fencewire.peer.MessageId;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ public sealed interface GossipCommand extends BusRecord {
    * @param id the subscriber's random id
    * @param attempt grows with each resubscription
    * @param jvm the subscriber's JVM
+   * @param topic the name of a {@link TopicSelector}
    * @param all whether it replays existing messages, or gets only new ones
    * @param age how long ago it began, in nanoseconds; for JVMs of a release
    * @param positions its offsets, from this instance or another
@@ -118,6 +120,11 @@ public sealed interface GossipCommand extends BusRecord {
         return Kind.TABLE;
       }
       return cursor == null || cursor.late().isEmpty() ? Kind.REPLAY : Kind.LATE;
+    }
+
+    /** Whether a replay may continue after one of its messages. The topics of a pattern have no common order. */
+    public boolean isResumable() {
+      return !TopicSelector.isPattern(topic);
     }
 
     /** When it began, by the clock that reads {@code now}. */

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param time the author's time of the message, in milliseconds
  * @param publishedMillis when it was published, by its age; null without a time to live. In a store that is on the
  *     monotonic clock, in a file on the wall clock, and on the bus relative to now
+ * @param topic empty unless the reader has a pattern
  */
 public record Letter(
     Key key,
@@ -20,7 +21,8 @@ public record Letter(
     long time,
     Bytes body,
     Status status,
-    @Nullable Long publishedMillis) {
+    @Nullable Long publishedMillis,
+    String topic) {
   /** How many dead letters one reader may have. */
   public static final int COUNT_MAX = 10_000;
 
@@ -79,16 +81,21 @@ public record Letter(
 
   /** The next revision. */
   public Letter with(Status next) {
-    return new Letter(key, revision + 1, id, time, body, next, publishedMillis);
+    return new Letter(key, revision + 1, id, time, body, next, publishedMillis, topic);
   }
 
   /** The same with this publish time. */
   public Letter publishedAt(long millis) {
-    return new Letter(key, revision, id, time, body, status, millis);
+    return new Letter(key, revision, id, time, body, status, millis, topic);
   }
 
   /** The same for a clock that is so far ahead. */
   public Letter shifted(long millis) {
     return publishedMillis == null ? this : publishedAt(publishedMillis + millis);
+  }
+
+  /** Whose other messages wait during its retry. */
+  public AuthorTopic source() {
+    return new AuthorTopic(id.log().author(), topic);
   }
 }

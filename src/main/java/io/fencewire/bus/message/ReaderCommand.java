@@ -3,7 +3,6 @@ package io.fencewire.bus.message;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.MessageId;
-import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
@@ -56,8 +55,10 @@ public sealed interface ReaderCommand {
    * Adds a dead letter. Counts 0 if there is no space for it.
    *
    * @param time the author's time of the message
+   * @param topic empty unless the reader has a pattern
    */
-  record AddLetter(MessageId id, long time, Bytes body, Letter.Status status, long ageMillis)
+  record AddLetter(
+      MessageId id, long time, Bytes body, Letter.Status status, long ageMillis, String topic)
       implements ReaderCommand {}
 
   /**
@@ -71,7 +72,7 @@ public sealed interface ReaderCommand {
    * Asks for the next dead letter whose retry is due. The reply is a {@code LetterList} of one or none,
    * or {@code Done} if all marked letters are in their backoff or of busy authors.
    */
-  record NextRetry(List<PeerId> busyAuthors) implements ReaderCommand {}
+  record NextRetry(List<AuthorTopic> busyAuthors) implements ReaderCommand {}
 
   /**
    * Ends one attempt of a retry.

@@ -5,6 +5,7 @@ import static io.fencewire.bus.message.DirectMessage.FindProviders.EDGE;
 import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
 import io.fencewire.common.Sha256;
 import io.fencewire.peer.Service;
+import io.fencewire.protocol.wire.TopicSelector;
 import java.nio.charset.StandardCharsets;
 import java.util.Collection;
 import java.util.HexFormat;
@@ -53,8 +54,11 @@ record EdgeOffer(Set<String> own, Set<String> others, String revision) {
         : new TreeSet<>(topics.stream().map(EdgeOffer::hash).toList());
   }
 
+  /** A hash can't be compared with a pattern, so that wants all. */
   static String hash(String topic) {
-    return HexFormat.of().formatHex(Sha256.of(topic.getBytes(StandardCharsets.UTF_8)), 0, 2);
+    return TopicSelector.isPattern(topic)
+        ? ALL
+        : HexFormat.of().formatHex(Sha256.of(topic.getBytes(StandardCharsets.UTF_8)), 0, 2);
   }
 
   Service service() {
@@ -68,6 +72,8 @@ record EdgeOffer(Set<String> own, Set<String> others, String revision) {
 
   /** Whether one of its two lists has a topic with one of these hashes. */
   static boolean matches(Set<String> offered, Collection<String> wanted) {
-    return offered.contains(ALL) ? !wanted.isEmpty() : offered.stream().anyMatch(wanted::contains);
+    return (offered.contains(ALL) || wanted.contains(ALL))
+        ? !wanted.isEmpty() && !offered.isEmpty()
+        : offered.stream().anyMatch(wanted::contains);
   }
 }

@@ -13,6 +13,7 @@ import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.service.history.legacy.LegacyDiscovery;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -310,7 +311,9 @@ public final class ReplicaDiscovery {
   /** A topic has got its first cursor, or lost its last. */
   public void useTopic(String topic, boolean isUsed) {
     usedHashes.merge(EdgeOffer.hash(topic), isUsed ? 1 : -1, (a, b) -> a + b == 0 ? null : a + b);
-    legacy.useTopic(topic, isUsed);
+    if (!TopicSelector.isPattern(topic)) {
+      legacy.useTopic(topic, isUsed);
+    }
     wake();
   }
 

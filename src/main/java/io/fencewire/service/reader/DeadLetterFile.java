@@ -9,6 +9,7 @@ import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.StateFileCodec;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.journal.StorageDirectory;
 import java.io.IOException;
@@ -31,6 +32,7 @@ final class DeadLetterFile {
   private static final int LETTER = 1;
   private static final int REMOVALS = 2;
   private static final int PUBLISH_TIME = 3;
+  private static final int LETTER_WITH_TOPIC = 4;
 
   /** A record's size without its body, with a cause of usual length. */
   private static final int OVERHEAD = 256;
@@ -100,8 +102,9 @@ final class DeadLetterFile {
         new String(in.array(in.u16("length"), "cause"), StandardCharsets.UTF_8),
         (int) in.u32("attempts"),
         in.flag("retry"));
+    String topic = kind == LETTER_WITH_TOPIC ? TopicMessage.decode(in) : "";
     Bytes body = Bytes.wrap(in.array(in.remaining(), "body"));
-    into.letters().add(new Letter(key, revision, id, time, body, status, null));
+    into.letters().add(new Letter(key, revision, id, time, body, status, null, topic));
   }
 
   /** Removals come first: a new letter of the same message must not meet the old one. */
@@ -116,7 +119,7 @@ final class DeadLetterFile {
       Letter.Status status = letter.status();
       byte[] cause = status.cause().getBytes(StandardCharsets.UTF_8);
       ByteWriter record = StateFileCodec.begin(HEAD)
-          .u8(LETTER)
+          .u8(letter.topic().isEmpty() ? LETTER : LETTER_WITH_TOPIC)
           .u64(letter.key().origin())
           .u64(letter.key().serial())
           .u64(letter.revision());
@@ -128,8 +131,11 @@ final class DeadLetterFile {
           .u16(cause.length)
           .bytes(cause)
           .u32(status.attempts())
-          .u8(status.isRetrying() ? 1 : 0)
-          .bytes(letter.body());
+          .u8(status.isRetrying() ? 1 : 0);
+      if (!letter.topic().isEmpty()) {
+        TopicMessage.encode(letter.topic(), record);
+      }
+      record.bytes(letter.body());
       frame(record, out);
       Long published = letter.publishedMillis();
       if (published != null) {

@@ -1,12 +1,12 @@
 package io.fencewire.service.reader;
 
+import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.Letter.Changes;
 import io.fencewire.bus.message.Letter.KeyRange;
 import io.fencewire.bus.message.Letter.Status;
 import io.fencewire.common.RangeMap;
 import io.fencewire.peer.MessageId;
-import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -58,7 +58,13 @@ final class DeadLetterQueue {
   }
 
   /** Adds a letter, or renews that of the same message. False if there is no space. */
-  boolean add(MessageId id, long time, Bytes body, Status status, @Nullable Long publishedMillis) {
+  boolean add(
+      String topic,
+      MessageId id,
+      long time,
+      Bytes body,
+      Status status,
+      @Nullable Long publishedMillis) {
     Entry known = entries.get(id);
     if (known == null
         && (entries.size() >= Letter.COUNT_MAX || bytes + body.size() > Letter.BYTES_MAX)) {
@@ -67,7 +73,7 @@ final class DeadLetterQueue {
     change(
         known == null
             ? new Letter(
-                new Letter.Key(origin, ++serial), 0, id, time, body, status, publishedMillis)
+                new Letter.Key(origin, ++serial), 0, id, time, body, status, publishedMillis, topic)
             : known.letter.with(status),
         Long.MIN_VALUE);
     return true;
@@ -111,12 +117,12 @@ final class DeadLetterQueue {
 
   /** The same among the letters of all other authors. */
   @Nullable
-  Letter nextRetry(long nowMillis, Set<PeerId> busyAuthors) {
+  Letter nextRetry(long nowMillis, Set<AuthorTopic> busyAuthors) {
     for (Entry entry : retries) {
       if (entry.dueMillis > nowMillis) {
         break;
       }
-      if (!busyAuthors.contains(entry.letter.id().log().author())) {
+      if (!busyAuthors.contains(entry.letter.source())) {
         return entry.letter;
       }
     }

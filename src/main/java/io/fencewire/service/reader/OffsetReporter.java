@@ -10,12 +10,14 @@ import io.fencewire.common.RangeSet;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.RetentionRule;
 import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Tells a node whose retention rule waits for a reader how far that reader is. */
 public final class OffsetReporter {
@@ -25,21 +27,26 @@ public final class OffsetReporter {
   public static Future<OffsetReply> report(ReaderRegistry readers, OffsetRequest request) {
     Set<ReaderStore> asked = new LinkedHashSet<>();
     List<OffsetReport> offsets = new ArrayList<>();
+    List<ReaderStore> named = readers.stores().stream()
+        .filter(one -> one.name().equals(request.reader()))
+        .toList();
+    List<ReaderStore> patterns =
+        named.stream().filter(one -> TopicSelector.isPattern(one.topic())).toList();
     for (OffsetQuery query : request.logs()) {
-      ReaderStore store = readers.find(query.topic(), request.reader());
-      offsets.add(
-          store == null
-              ? OffsetReport.none(query.log())
-              : store.query(state -> report(state, query.log())));
-      if (store != null) {
-        asked.add(store);
-      }
+      List<ReaderStore> stores = Stream.concat(
+              Stream.ofNullable(readers.find(query.topic(), request.reader())),
+              patterns.stream().filter(one -> one.reads(query.topic())))
+          .toList();
+      offsets.add(stores.stream()
+          .map(store -> store.query(state -> report(state, query.log())))
+          .reduce(OffsetReporter::slowest)
+          .orElse(OffsetReport.none(query.log())));
+      asked.addAll(stores);
     }
-    long deadLetters = readers.stores().stream()
-        .filter(one -> one.name().equals(request.reader())
-            && RetentionRule.matches(request.rule(), one.topic()))
-        .mapToLong(one -> one.withLetters(DeadLetterQueue::size))
-        .sum();
+    long deadLetters = named.stream()
+        .flatMap(one -> one.withLetters(DeadLetterQueue::letters).stream().map(one::topicOf))
+        .filter(topic -> RetentionRule.matches(request.rule(), topic))
+        .count();
     return Future.all(asked.stream().map(readers::flush).toList())
         .map(new OffsetReply(offsets, deadLetters));
   }
@@ -57,6 +64,25 @@ public final class OffsetReporter {
           .forEach(gap -> gaps.add(gap.from(), gap.to()));
     }
     return new OffsetReport(offset, last(log, missed), last(log, gaps));
+  }
+
+  /** Readers of one name may overlap. The rule then waits for all of them. */
+  private static OffsetReport slowest(OffsetReport one, OffsetReport other) {
+    LogId log = one.offset().log();
+    return new OffsetReport(
+        new Position(
+            log,
+            Math.min(one.offset().batch(), other.offset().batch()),
+            Math.min(one.offset().message(), other.offset().message())),
+        union(log, one.missed(), other.missed()),
+        union(log, one.gaps(), other.gaps()));
+  }
+
+  private static List<LogRange> union(LogId log, List<LogRange> some, List<LogRange> others) {
+    RangeSet numbers = new RangeSet();
+    Stream.concat(some.stream(), others.stream())
+        .forEach(range -> numbers.add(range.from(), range.to()));
+    return last(log, numbers);
   }
 
   private static List<LogRange> last(LogId log, RangeSet numbers) {

@@ -3,6 +3,7 @@ package io.fencewire.service.reader;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.Attempts;
+import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderCommand;
@@ -35,8 +36,8 @@ import io.fencewire.bus.message.SyncMessage.AskOffsetsAtTime;
 import io.fencewire.bus.message.SyncMessage.LogEnds;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.peer.MessageId;
-import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Instant;
@@ -123,7 +124,8 @@ final class ReaderCommands {
     ReaderStore store = readers.find(call.topic(), call.name());
     if (store == null) {
       throw new IllegalArgumentException(
-          "topic '" + call.topic() + "' has no reader '" + call.name() + "'");
+          (TopicSelector.isPattern(call.topic()) ? "pattern '" : "topic '")
+              + TopicSelector.text(call.topic()) + "' has no reader '" + call.name() + "'");
     }
     return store;
   }
@@ -159,7 +161,7 @@ final class ReaderCommands {
     return reply;
   }
 
-  private @Nullable Letter nextRetry(ReaderStore store, Set<PeerId> busyAuthors) {
+  private @Nullable Letter nextRetry(ReaderStore store, Set<AuthorTopic> busyAuthors) {
     return store.<@Nullable Letter>withLetters(
         letters -> letters.nextRetry(monotonicMillis(), busyAuthors));
   }
@@ -207,6 +209,10 @@ final class ReaderCommands {
   }
 
   private Future<List<Position>> offsetsAt(String topic, MessageId id) {
+    if (TopicSelector.isPattern(topic)) {
+      throw new IllegalArgumentException("a reader of pattern '" + TopicSelector.text(topic)
+          + "' can't seek to a message, because its topics have no common order; seek to a time");
+    }
     return offsets(new AskOffsets(topic, id), "message " + id).map(starts -> {
       if (starts.isEmpty()) {
         throw new IllegalArgumentException("can't seek to message " + id
@@ -237,7 +243,8 @@ final class ReaderCommands {
   /** Completes when a change is durable here, and the other JVMs have it. */
   private Future<ReaderMessage> publish(ReaderStore store, int count) {
     readers.changed(store);
-    String changed = "reader '" + store.name() + "' of '" + store.topic() + "' is changed, but ";
+    String changed = "reader '" + store.name() + "' of '" + TopicSelector.text(store.topic())
+        + "' is changed, but ";
     return Future.join(
             explain(readers.flush(store), changed + "the change is not saved yet"),
             explain(sync.send(store), changed + "another JVM has not confirmed the change"))

@@ -23,6 +23,7 @@ import io.fencewire.bus.message.ReaderMessage.Refusal;
 import io.fencewire.bus.message.RoleQuestion.AskStats;
 import io.fencewire.peer.Gap;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.journal.FailureLog;
 import io.fencewire.storage.journal.OffsetFile;
@@ -416,7 +417,8 @@ public final class ReaderRegistry implements ReaderOffsets {
   void logSkip(ReaderStore store, String messages) {
     failures.report(
         "deliver to a reader",
-        "reader '" + store.name() + "' of '" + store.topic() + "' skips " + messages);
+        "reader '" + store.name() + "' of '" + TopicSelector.text(store.topic()) + "' skips "
+            + messages);
   }
 
   /** A reader has passed these gaps. Unreadable messages are dead letters, and don't count. */
@@ -473,8 +475,8 @@ public final class ReaderRegistry implements ReaderOffsets {
   Future<Void> delete(String topic, String name) {
     Key key = new Key(topic, name);
     if (isRunning(key)) {
-      return Future.failedFuture(new IllegalStateException(
-          "reader '" + key.name + "' of topic '" + key.topic + "' is running; cancel that first"));
+      return Future.failedFuture(new IllegalStateException("reader '" + key.name + "' of topic '"
+          + TopicSelector.text(key.topic) + "' is running; cancel that first"));
     }
     ReaderStore store = all.remove(key);
     return diskThreads.executeBlocking(() -> {
@@ -497,8 +499,8 @@ public final class ReaderRegistry implements ReaderOffsets {
     Set<String> known = new HashSet<>();
     for (ReaderStore store : all.values()) {
       known.add(store.letterFileName());
-      if (store.topic().equals(topic)) {
-        store.purge(ends);
+      if (store.reads(topic)) {
+        store.purge(topic, ends);
       }
     }
     if (folder != null) {

@@ -17,6 +17,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.journal.FailureLog;
 import io.fencewire.storage.journal.LetterMarker;
@@ -53,6 +54,7 @@ final class ReaderStore {
   private static final String STATE_ENDING = ".cursor";
 
   private final String topic;
+  private final TopicSelector selector;
   private final String name;
   private final @Nullable StorageDirectory disk;
   private final @Nullable DeadLetterFile letterFile;
@@ -85,6 +87,7 @@ final class ReaderStore {
       FailureLog failures,
       RuntimeEnvironment clocks) {
     this.topic = topic;
+    this.selector = TopicSelector.of(topic);
     this.name = name;
     this.disk = disk;
     this.letterFile =
@@ -183,7 +186,7 @@ final class ReaderStore {
           "{}: reader '{}' of '{}' lacks {} dead letters, as after a restore; it goes back to their messages",
           folder,
           name,
-          topic,
+          TopicSelector.text(topic),
           missing.size());
       missing.forEach(state::rewind);
       replaceOffsetFile(folder, state.generation(), state.offsets());
@@ -220,6 +223,15 @@ final class ReaderStore {
 
   String topic() {
     return topic;
+  }
+
+  /** Whether this is its topic, or matches its pattern. */
+  boolean reads(String other) {
+    return selector.matches(other);
+  }
+
+  String topicOf(Letter letter) {
+    return letter.topic().isEmpty() ? topic : letter.topic();
   }
 
   String name() {
@@ -342,6 +354,7 @@ final class ReaderStore {
     boolean expires =
         EnvelopeFormat.read(letter.body().toArray()).get(EnvelopeFormat.TIME_TO_LIVE) != null;
     boolean isAdded = letters.add(
+        letter.topic(),
         letter.id(),
         letter.time(),
         letter.body(),
@@ -374,8 +387,13 @@ final class ReaderStore {
       MessageId id = new MessageId(log, batch.first() + i);
       if (batch.verdicts().isAccepted(i)
           && state.skipped().wasMissing(log, id.number())
-          && !add(
-              new AddLetter(id, batch.time(), Bytes.wrap(batch.message(i)), status, batch.age()))) {
+          && !add(new AddLetter(
+              id,
+              batch.time(),
+              Bytes.wrap(batch.message(i)),
+              status,
+              batch.age(),
+              TopicSelector.isPattern(topic) ? batch.topic() : ""))) {
         return i;
       }
     }
@@ -458,15 +476,21 @@ final class ReaderStore {
 
   // The files.
 
-  /** Removes all dead letters, and the bodies of removed ones. The next save writes their keys. Blocks. */
-  void purge(List<Position> ends) throws IOException {
+  /** Removes a topic's dead letters, and the bodies of removed ones. The next save writes their keys. Blocks. */
+  void purge(String purged, List<Position> ends) throws IOException {
     synchronized (saveLock) {
+      Letter.Changes rest;
       synchronized (this) {
         ends.forEach(end -> purgedEnds.merge(end.log(), end.message(), Math::max));
-        letters.discard(null);
-        letters.restoreUnsaved(letters.all());
+        letters.letters().stream()
+            .filter(one -> topicOf(one).equals(purged))
+            .forEach(one -> letters.discard(one.id()));
+        rest = letters.all();
+        letters.restoreUnsaved(rest);
       }
-      if (letterFile != null) {
+      if (letterFile != null && !rest.letters().isEmpty()) {
+        letterFile.rewrite(rest.shifted(wallOffsetMillis()));
+      } else if (letterFile != null) {
         letterFile.delete();
       }
     }

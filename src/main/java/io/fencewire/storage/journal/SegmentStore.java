@@ -6,6 +6,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.journal.BatchIndex.Removal;
 import java.io.IOException;
@@ -65,6 +66,9 @@ final class SegmentStore {
 
   // Guarded by the index.
   private final Map<String, Bytes> metadata;
+  // By the names of their metadata records.
+  private final Map<String, TopicSelector> usedPatterns =
+      new BoundedMap<>(TopicUsePeriod.PATTERNS_MAX, true);
   private final Set<SegmentInfo> toDelete = new LinkedHashSet<>();
   private long damaged;
   private Supplier<List<SegmentInfo>> awaitedVictims = List::of;
@@ -152,7 +156,7 @@ final class SegmentStore {
     if (summary.logs.isEmpty() && summary.metadata.isEmpty() && summary.foreign == 0) {
       toDelete.add(segment);
     } else {
-      metadata.putAll(summary.metadata); // each file begins with all that held then
+      summary.metadata.forEach(this::putMetadata); // each file begins with all that held then
       index.load(segment, summary, authors);
     }
   }
@@ -604,12 +608,24 @@ final class SegmentStore {
   void putMetadata(String name, Bytes value) {
     synchronized (index) {
       metadata.put(name, value);
+      String used = name.startsWith(TopicUsePeriod.PREFIX)
+          ? name.substring(TopicUsePeriod.PREFIX.length())
+          : "";
+      if (TopicSelector.isPattern(used)) {
+        usedPatterns.put(name, TopicSelector.of(used));
+      }
     }
   }
 
   TopicUsePeriod usePeriod(String topic) {
     synchronized (index) {
-      return TopicUsePeriod.of(metadata.get(TopicUsePeriod.PREFIX + topic));
+      TopicUsePeriod period = TopicUsePeriod.of(metadata.get(TopicUsePeriod.PREFIX + topic));
+      for (Map.Entry<String, TopicSelector> pattern : usedPatterns.entrySet()) {
+        if (pattern.getValue().matches(topic)) {
+          period = period.union(TopicUsePeriod.of(metadata.get(pattern.getKey())));
+        }
+      }
+      return period;
     }
   }
 }

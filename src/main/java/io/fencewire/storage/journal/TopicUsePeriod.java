@@ -14,6 +14,9 @@ public final class TopicUsePeriod {
   /** After this idle time a topic loses its reserved quota. */
   public static final long IDLE_MILLIS = 30 * 86_400_000L;
 
+  /** So many patterns reserve the quota for their topics. Each is compared with each batch. */
+  public static final int PATTERNS_MAX = 1_024;
+
   private final long first;
   private final long last;
 
@@ -47,5 +50,13 @@ public final class TopicUsePeriod {
   Bytes extended(long now) {
     long since = isInUse(now) ? Math.min(first, now) : now;
     return Bytes.wrap(new ByteWriter(2 * Long.BYTES).u64(now).u64(since).toArray());
+  }
+
+  /** Both as one period; the later one if the topic was idle between them. */
+  TopicUsePeriod union(TopicUsePeriod other) {
+    if (other.last > last) {
+      return other.union(this);
+    }
+    return other.isInUse(first) ? new TopicUsePeriod(Math.min(first, other.first), last) : this;
   }
 }

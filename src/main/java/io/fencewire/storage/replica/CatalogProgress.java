@@ -2,6 +2,7 @@ package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage.CatalogSection;
 import io.fencewire.common.BoundedMap;
+import java.util.function.Predicate;
 
 /** How far one replica's catalog was read, and when it is read next. Only events change it. */
 final class CatalogProgress {
@@ -74,8 +75,8 @@ final class CatalogProgress {
   }
 
   /** A cursor has opened. Returns whether the catalog is read again for it. */
-  boolean sectionNeeded(CatalogSection section) {
-    boolean isLacking = skipped.remove(section) != null || skipped.forgotten() > 0;
+  boolean sectionsNeeded(Predicate<CatalogSection> isNeeded) {
+    boolean isLacking = skipped.keySet().removeIf(isNeeded) || skipped.forgotten() > 0;
     if (isLacking) {
       widened();
     }

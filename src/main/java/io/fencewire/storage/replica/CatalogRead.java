@@ -77,7 +77,11 @@ final class CatalogRead {
     CatalogRequest request = new CatalogRequest(epoch, since, after, filter, skips);
     node.port.send(
         new SendRequest(
-            replica.address(), replica.store(), request, poll.topics(), poll.tableTopics()),
+            replica.address(),
+            replica.store(),
+            request,
+            store.expand(poll.topics()),
+            poll.tableTopics()),
         reply -> {
           if (!replica.isActive()) {
             replica.catalog().readAborted();
@@ -163,11 +167,11 @@ final class CatalogRead {
   }
 
   private boolean isNeeded(CatalogSection section) {
-    TopicIndex topic = store.findTopic(section.topic());
+
     return section.table() == null
         || store.backlogs().refuses(section.topic())
-        || (topic != null
-            && topic.cursors.stream().anyMatch(cursor -> cursor.section().equals(section.table())));
+        || store.cursors(section.topic()).stream()
+            .anyMatch(cursor -> cursor.section().equals(section.table()));
   }
 
   /** A hub would otherwise hold a listing for each edge node and each log of a table. */
@@ -225,8 +229,8 @@ final class CatalogRead {
   }
 
   private boolean hasSpace(CatalogEntry entry, boolean isKnown) {
-    boolean isUsed = node.usedTopics.contains(entry.topic());
-    int factor = isUsed ? 2 : 1;
+    List<StoreCursor> cursors = store.cursors(entry.topic());
+    int factor = cursors.isEmpty() ? 1 : 2;
     if (replica.catalog().ranges() < factor * rangesMax
         && (isKnown || store.unstoredLogs() < factor * UNSTORED_LOGS_MAX)) {
       return true;
@@ -236,9 +240,7 @@ final class CatalogRead {
       replica.catalog().truncated();
       node.port.report("read a replica's catalog", cause);
     }
-    if (isUsed) {
-      store.topic(entry.topic()).report(cause);
-    }
+    cursors.forEach(cursor -> cursor.report(cause));
     return false;
   }
 
@@ -263,7 +265,7 @@ final class CatalogRead {
   /** The replica is back. Its unchanged logs are on no page, and cursors may have given them up. */
   private void wakeCursors() {
     node.usedTopics.stream()
-        .flatMap(topic -> store.logs(topic).stream())
+        .flatMap(topic -> store.select(topic).stream())
         .filter(log -> log.listings.stream()
             .anyMatch(one ->
                 one.replica() == replica && !one.ranges().minus(log.stored).isEmpty()))

@@ -14,9 +14,10 @@ final class CursorLogState {
           track -> track.order)
       .thenComparing(track -> track.log.id);
 
-  /** By author, then in the order in which the author wrote them. */
+  /** By author and topic, then in the order in which the author wrote them. */
   static final Comparator<CursorLogState> BY_RUN = Comparator.<CursorLogState, PeerId>comparing(
           track -> track.log.id.author())
+      .thenComparing(track -> track.log.topic.name)
       .thenComparing(
           (one, other) -> LogRunNumber.compare(one.log.id, one.time, other.log.id, other.time));
 

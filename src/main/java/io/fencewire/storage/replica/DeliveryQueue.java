@@ -1,5 +1,6 @@
 package io.fencewire.storage.replica;
 
+import io.fencewire.bus.message.CursorEvent;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import java.util.ArrayList;
@@ -48,6 +49,14 @@ public final class DeliveryQueue {
   public void add(Delivery.Part part) {
     parts.add(part);
     given += part.batch() == null ? 0 : part.batch().size();
+  }
+
+  /** Queues a gap in this topic. */
+  public void addGap(String topic, Delivery.Part gap) {
+    if (!topic.equals(asked.topic())) {
+      add(Delivery.Part.ofEvent(new CursorEvent.GapTopic(topic)));
+    }
+    add(gap);
   }
 
   /** Sends what is queued. */

@@ -1,11 +1,11 @@
 package io.fencewire.storage.replica;
 
+import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
-import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
@@ -48,10 +48,11 @@ final class GapRecoveryCursor extends StoreCursor {
    * longest, and its catalog then shows the rest, also runs that no kept end proves.
    */
   private void findHolders() {
-    Map<PeerId, LogRange> newest = new LinkedHashMap<>();
+    Map<AuthorTopic, LogRange> newest = new LinkedHashMap<>();
     for (LogRange range : missing.list(LogRange::new)) {
+      LogIndex log = node.store().signedLog(range.log());
       newest.merge(
-          range.log().author(),
+          new AuthorTopic(range.log().author(), log == null ? topic.name : log.topic.name),
           range,
           (one, next) -> one.log().run() > next.log().run() ? one : next);
     }

@@ -10,6 +10,7 @@ import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicSelector;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -18,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -78,15 +80,26 @@ final class HolderServer {
     Query query = new Query(asker, request);
     if (node.replicas().isActive()) {
       if (request.lacking().isEmpty()) {
-        node.store().logs(request.topic()).forEach(query::findUnshown);
+        node.store().select(request.topic()).forEach(query::findUnshown);
         query.findUnlisted();
         query.findSkipped();
       } else {
-        request.lacking().forEach(query::findRange);
+        Map<LogId, LogIndex> logs = logsOf(request.topic());
+        request.lacking().forEach(range -> query.findRange(range, logs.get(range.log())));
       }
       query.findOtherHubs();
     }
     return new HolderReply(query.holders, query.isPending);
+  }
+
+  private Map<LogId, LogIndex> logsOf(String name) {
+    if (TopicSelector.isPattern(name)) {
+      return node.store().select(name).stream()
+          .collect(Collectors.toMap(
+              log -> log.id, log -> log, (one, other) -> other.highest > 0 ? other : one));
+    }
+    TopicIndex topic = node.store().findTopic(name);
+    return topic == null ? Map.of() : topic.logs;
   }
 
   private final class Query {
@@ -204,15 +217,14 @@ final class HolderServer {
       }
     }
 
-    private void findRange(LogRange range) {
+    private void findRange(LogRange range, @Nullable LogIndex log) {
       PeerId author = range.log().author();
       if (node.replicas().isFarEdge(author)
           && !author.equals(asker)
           && holders.size() < HolderReply.HOLDERS_MAX) {
         holders.putIfAbsent(author, 0L); // its gateway may have lost them
       }
-      TopicIndex topic = node.store().findTopic(request.topic());
-      LogIndex log = topic == null ? null : topic.logs.get(range.log());
+
       RangeSet rest = new RangeSet();
       rest.add(range.from(), range.to());
       if (log != null) {

@@ -10,6 +10,7 @@ import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.BatchStore.AddResult;
 import io.fencewire.storage.journal.BatchStore.Inventory;
@@ -19,16 +20,21 @@ import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.RetentionClass;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The index of all batches that this node has, in memory and on disk. */
@@ -60,6 +66,8 @@ public final class LocalStore {
   private final FinishedLogSweeper sweeper;
   private final Map<String, TopicIndex> topics = new LinkedHashMap<>();
 
+  private final NavigableMap<String, TopicIndex> sortedTopics = new TreeMap<>();
+  private final List<StoreCursor> patternCursors = new ArrayList<>();
   // A listing may name a wrong topic. Only a signed batch binds a log to one.
   private final Map<LogId, LogIndex> signed = new HashMap<>();
   private final Set<LogIndex> empty = new LinkedHashSet<>();
@@ -209,7 +217,78 @@ public final class LocalStore {
   }
 
   TopicIndex topic(String name) {
-    return topics.computeIfAbsent(name, TopicIndex::new);
+    TopicIndex topic = topics.get(name);
+    if (topic == null) {
+      topic = new TopicIndex(name);
+      topic.cursors.addAll(cursors(name));
+      topics.put(name, topic);
+      sortedTopics.put(name, topic);
+    }
+    return topic;
+  }
+
+  /** The cursors that read a topic, which need not be known yet. */
+  List<StoreCursor> cursors(String name) {
+    TopicIndex topic = topics.get(name);
+    return topic != null
+        ? topic.cursors
+        : patternCursors.stream()
+            .filter(cursor -> cursor.selector.matches(name))
+            .toList();
+  }
+
+  /** Has a cursor told of the changes of its topics. */
+  void attach(StoreCursor cursor) {
+    if (TopicSelector.isPattern(cursor.topic.name)) {
+      patternCursors.add(cursor);
+      cursor.topic.cursors.add(cursor);
+    }
+    for (TopicIndex topic : selectTopics(cursor.topic.name)) {
+      topic.cursors.add(cursor);
+      if (topic.cursors.size() == 1) {
+        writeEvictedFromMemory(topic);
+      }
+    }
+  }
+
+  void detach(StoreCursor cursor) {
+    patternCursors.remove(cursor);
+    cursor.topic.cursors.remove(cursor);
+    selectTopics(cursor.topic.name).forEach(topic -> topic.cursors.remove(cursor));
+  }
+
+  private List<TopicIndex> selectTopics(String name) {
+    if (!TopicSelector.isPattern(name)) {
+      return Stream.ofNullable(topics.get(name)).toList();
+    }
+    TopicSelector pattern = TopicSelector.of(name);
+    List<TopicIndex> found = new ArrayList<>();
+    for (TopicIndex topic : sortedTopics.tailMap(pattern.prefix()).values()) {
+      if (!topic.name.startsWith(pattern.prefix())) {
+        break;
+      }
+      if (pattern.matches(topic.name)) {
+        found.add(topic);
+      }
+    }
+    return found;
+  }
+
+  /** The logs of a topic, or of all topics of a pattern. */
+  List<LogIndex> select(String name) {
+    return selectTopics(name).stream()
+        .flatMap(topic -> topic.logs.values().stream())
+        .toList();
+  }
+
+  /** Replaces each pattern with its known topics, for a replica that is asked by topic. */
+  List<String> expand(Collection<String> names) {
+    return names.stream()
+        .flatMap(name -> TopicSelector.isPattern(name)
+            ? selectTopics(name).stream().map(topic -> topic.name)
+            : Stream.of(name))
+        .distinct()
+        .toList();
   }
 
   /** A copy of the list of a topic's logs. */
@@ -427,7 +506,7 @@ public final class LocalStore {
   }
 
   /** Stores a topic's evicted batches that are back in memory. A cursor would not fetch them. */
-  void writeEvictedFromMemory(TopicIndex topic) {
+  private void writeEvictedFromMemory(TopicIndex topic) {
     for (LogIndex log : topic.logs.values()) {
       long floor = floor(log);
       RangeSet unwritten =
@@ -842,8 +921,9 @@ public final class LocalStore {
 
   /** Drops a topic that has neither logs nor cursors. */
   void release(TopicIndex topic) {
-    if (topic.logs.isEmpty() && topic.cursors.isEmpty()) {
+    if (topic.logs.isEmpty() && !topic.hasOwnCursor()) {
       topics.remove(topic.name, topic);
+      sortedTopics.remove(topic.name, topic);
     }
   }
 }

@@ -97,6 +97,9 @@ final class ReplayCursor extends StoreCursor {
 
   @Override
   void markOvertaken() {
+    if (!asked.isResumable()) {
+      return;
+    }
     offsets.forEach((id, offset) -> node.store().markOvertaken(id, 0, offset.batch));
     logsBefore(highestOrder).forEach(log -> log.markOvertaken(highestOrder, offset(log.id).batch));
   }
@@ -398,7 +401,9 @@ final class ReplayCursor extends StoreCursor {
     long next = batch.first() + batch.count();
     if (!skipIfOld(offset, stored) && next > offset.message) {
       long publishedAt = node.clock().now() - stored.age();
-      node.store().markDelivered(batch, stored.order(), highestOrder);
+      if (asked.isResumable()) {
+        node.store().markDelivered(batch, stored.order(), highestOrder);
+      }
       highestOrder = Math.max(highestOrder, stored.order());
       reportGap(track.log, offset, batch.number(), batch.first());
       if (!node.gossip().isRepeat(batch)) {
@@ -420,15 +425,17 @@ final class ReplayCursor extends StoreCursor {
   private void reportGap(LogIndex log, LogOffset offset, long nextBatch, long nextMessage) {
     if (offset.message != 0 && nextMessage > offset.message) {
       boolean wasHere = offset.batch <= log.evicted && log.evictedAt >= openedAt;
-      send(Delivery.Part.ofGap(
-          new Gap(
-              log.id,
-              offset.message,
-              nextMessage - 1,
-              wasHere ? Gap.Reason.TOO_LATE : Gap.Reason.LOST),
-          asked.cursor() == null || nextBatch <= offset.batch
-              ? null
-              : new BatchesMissed(new LogRange(log.id, offset.batch, nextBatch - 1))));
+      sendGap(
+          log,
+          Delivery.Part.ofGap(
+              new Gap(
+                  log.id,
+                  offset.message,
+                  nextMessage - 1,
+                  wasHere ? Gap.Reason.TOO_LATE : Gap.Reason.LOST),
+              asked.cursor() == null || nextBatch <= offset.batch
+                  ? null
+                  : new BatchesMissed(new LogRange(log.id, offset.batch, nextBatch - 1))));
       offset.hasBegun = true;
     }
   }

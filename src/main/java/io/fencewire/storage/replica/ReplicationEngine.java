@@ -248,7 +248,7 @@ public final class ReplicationEngine {
 
   /** A topic has come into use, so copies of it count from now on. */
   public void retained(String topic) {
-    notifier.retained(store.logs(topic));
+    notifier.retained(store.select(topic));
   }
 
   /** This edge node wants more topics, so it reads all catalogs again. */
@@ -281,7 +281,7 @@ public final class ReplicationEngine {
   /** Whether a replay, a reader or a table reads this topic. */
   public boolean hasCursor(String name) {
     TopicIndex topic = store.findTopic(name);
-    return topic != null && !topic.cursors.isEmpty();
+    return topic != null && topic.hasOwnCursor();
   }
 
   /** A buffer through which a plain subscriber reads the disk. */
@@ -382,7 +382,7 @@ public final class ReplicationEngine {
 
   private LogEnds ends(String topic, Function<LogIndex, Position> end) {
     return new LogEnds(
-        store.logs(topic).stream().filter(log -> log.highest > 0).map(end).toList());
+        store.select(topic).stream().filter(log -> log.highest > 0).map(end).toList());
   }
 
   private void serve(
@@ -445,13 +445,10 @@ public final class ReplicationEngine {
       case REPLAY -> new ReplayCursor(context, asked);
       case LIVE -> throw new IllegalArgumentException("a live subscription has no cursor");
     };
-    if (cursor.topic.cursors.isEmpty()) {
+    if (!cursor.topic.hasOwnCursor()) {
       port.topicUse(new TopicUse(asked.topic(), true));
     }
-    cursor.topic.cursors.add(cursor);
-    if (cursor.topic.cursors.size() == 1) {
-      store.writeEvictedFromMemory(cursor.topic);
-    }
+    store.attach(cursor);
     unsubscribe(asked.id());
     cursors.put(asked.id(), cursor);
     replicas.setActive(true);
@@ -479,11 +476,11 @@ public final class ReplicationEngine {
     }
     TopicIndex topic = cursor.topic;
     cursor.close();
-    topic.cursors.remove(cursor);
+    store.detach(cursor);
     if (cursor instanceof TableCursor) {
       store.logs(topic.name).forEach(store::touch); // it may have been all that kept them
     }
-    if (topic.cursors.isEmpty()) {
+    if (!topic.hasOwnCursor()) {
       catalogs.release(topic.name);
       rounds.release(topic.name);
       store.release(topic);

@@ -265,7 +265,7 @@ final class RoundScheduler {
       isSearching = true;
       long tick = clock.tick();
       long changes = linkChanges;
-      port.search(new FindReplicas(List.copyOf(topics)), result -> {
+      port.search(new FindReplicas(store.expand(topics)), result -> {
         isSearching = false;
         if (changes == linkChanges) {
           searchedTick = result == null ? searchedTick : tick;

@@ -42,7 +42,7 @@ final class SeekResolver {
 
   void find(AskOffsetsAtTime ask) {
     refine(
-        node.store().logs(ask.topic()).stream()
+        node.store().select(ask.topic()).stream()
             .map(log -> new Position(log.id, 1, 1))
             .toList(),
         stored -> stored.age() > ask.ageMillis() && stored.batch().time() < ask.time());

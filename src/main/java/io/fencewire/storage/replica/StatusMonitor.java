@@ -52,10 +52,12 @@ final class StatusMonitor {
   SyncStatus ofTopic(TopicIndex topic, SyncStatus known) {
     double background = node.pulls().missing(topic).asDoubleStream().sum();
     double demanded = topic.cursors.stream()
-        .mapToLong(StoreCursor::missingBatches)
+        .mapToLong(cursor -> cursor.missingBatches(topic))
         .asDoubleStream()
         .sum();
-    boolean isFetching = background > 0 || topic.cursors.stream().anyMatch(StoreCursor::isFetching);
+    boolean isFetching = background > 0
+        || demanded > 0
+        || topic.cursors.stream().anyMatch(cursor -> cursor.topic == topic && cursor.isFetching());
     return new SyncStatus(
         known.state() == SyncStatus.State.IN_SYNC && isFetching
             ? SyncStatus.State.SYNCING

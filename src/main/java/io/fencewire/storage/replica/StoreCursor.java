@@ -5,13 +5,13 @@ import io.fencewire.bus.message.CursorEvent.StatusChanged;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.GossipCommand.Took;
-import io.fencewire.bus.message.SyncMessage.CatalogSection;
 import io.fencewire.bus.message.WaitReason;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -24,10 +24,11 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one topic from the local store for one subscriber. It merges the logs in arrival order,
+ * Reads a topic or a pattern from the local store for one subscriber. It merges the logs in arrival order,
  * has missing batches fetched, and reports "caught up" and the status. A subclass says which batch
  * of a log is next.
  */
@@ -46,6 +47,7 @@ abstract class StoreCursor {
   final CursorContext node;
   final Subscribe asked;
   final TopicIndex topic;
+  final TopicSelector selector;
   final ReadBuffer buffer;
   final long openedAt;
 
@@ -55,7 +57,8 @@ abstract class StoreCursor {
   private final DeliveryQueue out;
   private final TaskScheduler.Task task;
   private final boolean wasEmpty;
-  private final Map<LogId, CursorLogState> tracks = new LinkedHashMap<>();
+  // Not by id: a false listing may put a log into a second topic of a pattern.
+  private final Map<LogIndex, CursorLogState> tracks = new LinkedHashMap<>();
   private final TreeSet<CursorLogState> byRun = new TreeSet<>(CursorLogState.BY_RUN);
 
   // A track is in at most one of these. In none, it waits for an earlier run.
@@ -87,8 +90,9 @@ abstract class StoreCursor {
     this.node = node;
     this.asked = asked;
     this.topic = node.store().topic(asked.topic());
+    this.selector = TopicSelector.of(asked.topic());
     this.openedAt = node.clock().now();
-    this.wasEmpty = topic.logs.values().stream().allMatch(log -> log.stored.isEmpty());
+    this.wasEmpty = node.store().select(topic.name).stream().allMatch(log -> log.stored.isEmpty());
     this.out = new DeliveryQueue(asked, node.port()::deliver);
     this.buffer = new ReadBuffer(node.clock(), node.store(), this::loaded, this::report);
     this.task = node.clock().task(this::advance);
@@ -137,7 +141,7 @@ abstract class StoreCursor {
 
   /** Whether a log has to stay in the index. A replica that returns does not list an unchanged log again. */
   boolean isUsing(LogIndex log) {
-    return tracks.containsKey(log.id)
+    return tracks.containsKey(log)
         || log.listings.stream()
             .anyMatch(one -> section().equals(one.table()) && hasYetToRead(log, one));
   }
@@ -150,14 +154,16 @@ abstract class StoreCursor {
   // Events.
 
   void open() {
-    CatalogSection needed = new CatalogSection(topic.name, section());
+
     for (ReplicaState replica : node.replicas().all()) {
-      if (replica.catalog().sectionNeeded(needed)) {
+      if (replica
+          .catalog()
+          .sectionsNeeded(one -> selector.matches(one.topic()) && section().equals(one.table()))) {
         node.replicas().changed();
       }
     }
     startRound = node.rounds().after(node.clock().tick(), purpose(), topic.name);
-    topic.logs.values().forEach(this::changed);
+    node.store().select(topic.name).forEach(this::changed);
     task.soon();
   }
 
@@ -182,16 +188,16 @@ abstract class StoreCursor {
   void policyChanged(boolean mayVoid) {
     if (mayVoid) {
       buffer.clear();
-      topic.logs.values().forEach(this::changed);
+      node.store().select(topic.name).forEach(this::changed);
     }
   }
 
   /** What is stored or listed of a log has changed. */
   void changed(LogIndex log) {
-    CursorLogState track = tracks.get(log.id);
+    CursorLogState track = tracks.get(log);
     if (track == null) {
       track = new CursorLogState(log);
-      tracks.put(log.id, track);
+      tracks.put(log, track);
     }
     byRun.add(track);
     unqueue(track);
@@ -201,7 +207,7 @@ abstract class StoreCursor {
 
   /** A log has left the index. */
   void forgotten(LogIndex log) {
-    CursorLogState track = tracks.get(log.id);
+    CursorLogState track = tracks.get(log);
     if (track != null) {
       finish(track);
     }
@@ -213,7 +219,7 @@ abstract class StoreCursor {
   void offer(LogIndex log, StoredBatch stored) {
     changed(log);
     long number = stored.batch().number();
-    LogRange demand = Objects.requireNonNull(tracks.get(log.id)).demand;
+    LogRange demand = Objects.requireNonNull(tracks.get(log)).demand;
     boolean follows = (demand != null && demand.from() == number)
         || !needs(log, number - 1)
         || buffer.next(log.id, number - 1) == number - 1
@@ -225,11 +231,11 @@ abstract class StoreCursor {
 
   /** What it wants now of the batches that a replica lists. */
   List<LogRange> wanted(LogIndex log, LogIndex.Listing listing) {
-    if (isBacklogged() && !(hasCredit() && holding.contains(tracks.get(log.id)))) {
+    if (isBacklogged() && !(hasCredit() && holding.contains(tracks.get(log)))) {
       isThrottled = true;
       return List.of();
     }
-    CursorLogState track = tracks.get(log.id);
+    CursorLogState track = tracks.get(log);
     LogRange demand = track == null || listing.table() != null ? null : lacking(track);
     return demand == null || !listing.ranges().has(demand.from())
         ? List.of()
@@ -267,7 +273,7 @@ abstract class StoreCursor {
   }
 
   private void loaded(LogId id) {
-    CursorLogState track = tracks.get(id);
+    CursorLogState track = tracks.get(node.store().signedLog(id));
     if (track != null) {
       changed(track.log);
     }
@@ -322,6 +328,11 @@ abstract class StoreCursor {
   void send(Delivery.Part part) {
     deliveredAt = part.batch() == null ? deliveredAt : node.clock().now();
     out.add(part);
+    task.soon();
+  }
+
+  void sendGap(LogIndex log, Delivery.Part gap) {
+    out.addGap(log.topic.name, gap);
     task.soon();
   }
 
@@ -411,6 +422,7 @@ abstract class StoreCursor {
   void awaitInOrder(CursorLogState track, long from, CursorWait wait) {
     await(track, wait);
     if (!isCaughtUp
+        && asked.isResumable()
         && asked.positions().isEmpty()
         && (track.log.stored.next(from) != RangeSet.NONE
             || laterRun(track) != null
@@ -433,7 +445,11 @@ abstract class StoreCursor {
 
   private static @Nullable CursorLogState sameAuthor(
       CursorLogState track, @Nullable CursorLogState other) {
-    return other != null && other.log.id.author().equals(track.log.id.author()) ? other : null;
+    return other != null
+            && other.log.topic == track.log.topic
+            && other.log.id.author().equals(track.log.id.author())
+        ? other
+        : null;
   }
 
   /** Nothing waits for this log any more. The cursor may still be asking for a part of it. */
@@ -459,7 +475,7 @@ abstract class StoreCursor {
     settle(track);
     unqueue(track);
     changed.remove(track);
-    tracks.remove(track.log.id);
+    tracks.remove(track.log);
     buffer.release(track.log.id, RangeSet.NONE);
   }
 
@@ -486,6 +502,7 @@ abstract class StoreCursor {
     }
     if (comparedAt < 0 && round.await(recheck).isReady()) {
       comparedAt = node.clock().now();
+      reportUnlistedTopics();
       byRun.forEach(track -> targets.put(track, track.log.lastKnown()));
     }
     boolean isReached =
@@ -502,6 +519,18 @@ abstract class StoreCursor {
       recheck.after(POLL_MILLIS + waiting.size() / 10);
     }
     out.flush();
+  }
+
+  private void reportUnlistedTopics() {
+    for (ReplicaState replica :
+        TopicSelector.isPattern(topic.name) ? node.replicas().all() : List.<ReplicaState>of()) {
+      if (replica.source().isByTopic() && !replica.isDown()) {
+        String cause = replica.peer() + " runs a release that lists no topics, so pattern '"
+            + TopicSelector.text(topic.name) + "' misses those that only it stores";
+        node.port().report("find a pattern's topics", cause);
+        report(cause);
+      }
+    }
   }
 
   /** Delivers while the oldest batch is known. Returns whether all targets are passed. */
@@ -574,7 +603,7 @@ abstract class StoreCursor {
         targets.computeIfPresent(track, (same, last) -> number >= last ? null : last);
         missing.computeIfPresent(track, (same, last) -> number >= last ? null : last);
       }
-      topic.expose(head.order());
+      track.log.topic.expose(head.order());
       node.gossip().use(topic.name);
       deliver(track, head);
       track.waitingSince = track.isOvertaking ? track.waitingSince : Long.MAX_VALUE;
@@ -676,8 +705,16 @@ abstract class StoreCursor {
 
   /** How many listed batches it is waiting for. */
   long missingBatches() {
-    return (long) missing.keySet().stream()
-        .mapToDouble(track -> (double)
+    return countMissing(missing.keySet().stream());
+  }
+
+  /** The same in one of its topics. */
+  long missingBatches(TopicIndex one) {
+    return countMissing(one.logs.values().stream().map(tracks::get).filter(missing::containsKey));
+  }
+
+  private static long countMissing(Stream<CursorLogState> some) {
+    return (long) some.mapToDouble(track -> (double)
             track.log.missingFrom(track.demand == null ? track.number : track.demand.from()))
         .sum();
   }

@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** The logs and cursors of one topic, and its arrival order. */
+/**
+ * The logs and cursors of one topic, and its arrival order. A pattern has one too, without logs. Its
+ * cursors are also among those of each matching topic.
+ */
 final class TopicIndex {
   private static final int LISTED_TABLES_MAX = 64;
 
@@ -47,6 +50,11 @@ final class TopicIndex {
   void expose(long order) {
     exposedOrder = Math.max(exposedOrder, order);
     highestOrder = Math.max(highestOrder, order);
+  }
+
+  /** Whether a cursor has asked for this very name. */
+  boolean hasOwnCursor() {
+    return cursors.stream().anyMatch(cursor -> cursor.topic == this);
   }
 
   /** The open tables. */

@@ -2,6 +2,7 @@ package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.StoreMessage.WaitSummary;
 import io.fencewire.bus.message.WaitReason;
+import io.fencewire.protocol.wire.TopicSelector;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -62,7 +63,7 @@ final class WaitMonitor {
       Stall stall = before.getOrDefault(cursor, new Stall(now, EnumSet.noneOf(WaitReason.class)));
       stalls.put(cursor, stall);
       WaitSummary summary = new WaitSummary(
-          cursor.topic.name,
+          TopicSelector.text(cursor.topic.name),
           reason,
           wait.replica(),
           now - Math.max(stall.since, cursor.progressAt()),

@@ -106,7 +106,8 @@ class ReaderStoreTest {
         NOW,
         Bytes.wrap(new byte[1_000]),
         new Letter.Status(Letter.Reason.FAILED, "no such article", 3, false),
-        0));
+        0,
+        ""));
     store.put(0, new Position(LOG, number, number + 1));
     store.writeOffsets();
   }

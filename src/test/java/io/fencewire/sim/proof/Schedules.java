@@ -14,6 +14,7 @@ import io.fencewire.sim.LoopsSchedule;
 import io.fencewire.sim.MemberSchedule;
 import io.fencewire.sim.NodeSchedule;
 import io.fencewire.sim.OperationsSchedule;
+import io.fencewire.sim.PatternSchedule;
 import io.fencewire.sim.ReaderSchedule;
 import io.fencewire.sim.ReplicaSchedule;
 import io.fencewire.sim.Schedule;
@@ -47,6 +48,7 @@ final class Schedules {
       Map.entry("hubs", HubSchedule::new),
       Map.entry("authors", EdgeAuthorSchedule::new),
       Map.entry("tables", TableSchedule::new),
+      Map.entry("patterns", PatternSchedule::new),
       Map.entry("sites", SiteSchedule::new),
       Map.entry("fleet", FleetSchedule::new),
       Map.entry("loops", LoopsSchedule::new)));
