@@ -3,7 +3,10 @@ package io.fencewire.api;
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +22,7 @@ final class ExpiryReporter {
   private final LongSupplier nanoTime;
   private final Runnable counter;
   private volatile @Nullable Handler<Message<Envelope<Buffer>>> handler;
+  private @Nullable Consumer<Predicate<Envelope<?>>> delegate;
   private long loggedAt;
   private long count;
 
@@ -47,8 +51,25 @@ final class ExpiryReporter {
     return millis == 0 ? Long.MAX_VALUE : millis - ageMillis(publishedAt);
   }
 
+  /** Leaves the checks to a consumer that may send a message again. It gets a check just before each message. */
+  void setDelegate(@Nullable Consumer<Predicate<Envelope<?>>> taker) {
+    delegate = taker;
+  }
+
+  /** Whether a message is to be reported and not handled. */
   boolean isExpired(Buffer body, long publishedAt) {
-    return remainingMillis(body, publishedAt) <= 0;
+    if (delegate == null) {
+      return remainingMillis(body, publishedAt) <= 0;
+    }
+    delegate.accept(envelope -> {
+      Duration time = envelope.timeToLive();
+      boolean isExpired = time != null && ageMillis(publishedAt) >= time.toMillis();
+      if (isExpired) {
+        counter.run();
+      }
+      return isExpired;
+    });
+    return false;
   }
 
   /** Counts an expired message, and tells the handler or else the log. Throws what the handler throws. */

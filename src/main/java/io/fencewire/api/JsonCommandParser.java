@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.bus.JsonMapper;
 import io.fencewire.common.QuantityParser;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
@@ -13,6 +14,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -175,6 +177,47 @@ final class JsonCommandParser {
       return JsonMapper.bytes(base64);
     } catch (IllegalArgumentException problem) {
       throw new Fault("body", String.valueOf(problem.getMessage()));
+    }
+  }
+
+  /** A number of seconds, or a text such as {@code 500ms}. */
+  Duration duration(String key) {
+    if (!(json.getValue(key) instanceof String typed) || typed.strip().matches("[0-9]+")) {
+      return Duration.ofSeconds(number(key, 1, Duration.ofDays(365).toSeconds()));
+    }
+    return text(key, text -> {
+      Duration duration = QuantityParser.duration(text);
+      QuantityParser.durationWarning(text).ifPresent(why -> {
+        throw new IllegalArgumentException(why);
+      });
+      ReaderOptions.millis(duration, "duration");
+      return duration;
+    });
+  }
+
+  /** The body with its optional headers. */
+  Envelope<Buffer> envelope() {
+    Buffer body = Buffer.buffer(body());
+    return field("headers", () -> Envelope.of(body, JsonMapper.headers(json.getValue("headers"))));
+  }
+
+  /** The same with an optional key and time to live. Null means none. */
+  Envelope<Buffer> message() {
+    Envelope<Buffer> envelope = envelope().setKey(hasValue("key") ? text("key") : null);
+    Duration time = hasValue("timeToLive") ? duration("timeToLive") : null;
+    return field("timeToLive", () -> envelope.setTimeToLive(time));
+  }
+
+  private boolean hasValue(String key) {
+    return has(key) && json.getValue(key) != null;
+  }
+
+  private <T> T field(String key, Supplier<T> parser) {
+    knownKeys.add(key);
+    try {
+      return parser.get();
+    } catch (IllegalArgumentException problem) {
+      throw new Fault(key, String.valueOf(problem.getMessage()));
     }
   }
 

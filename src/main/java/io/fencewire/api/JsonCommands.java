@@ -5,6 +5,7 @@ import io.fencewire.common.EnumNames;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.Gap;
+import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
@@ -16,7 +17,9 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,11 +86,13 @@ public final class JsonCommands {
 
   private Future<JsonObject> publish(JsonCommandParser request) {
     String topic = request.text("topic", JsonCommands::topic);
-    byte[] body = request.body();
+    Envelope<Buffer> envelope = request.message();
     PublishOptions options = copies(request, request.has("replicas") ? 1 : 0);
     request.end();
+    // Without headers it gets no trace either: a released consumer would see that in the body.
     return network
-        .publish(topic, Buffer.buffer(body), options)
+        .call(() -> network.publish(
+            topic, EnvelopeCodec.ENVELOPES.encode(envelope), !envelope.toSend().isEmpty(), options))
         .map(id -> new JsonObject().put("id", id.toString()));
   }
 
@@ -128,8 +133,27 @@ public final class JsonCommands {
     JsonObject page = new JsonObject().put("messages", messages).put("gaps", gaps);
     JsonPage size = new JsonPage(most);
     Runnable full = () -> answer.tryComplete(page.put("isAll", false));
-    MessageStream<Buffer> stream = network.replay(topic, from);
+    JsonArray expired = new JsonArray();
+    Map<LogId, JsonObject> lastExpired = new HashMap<>();
+    MessageStream<Envelope<Buffer>> stream = network.stream(topic, from, EnvelopeCodec.ENVELOPES);
     stream
+        .expiredHandler(message -> {
+          if (answer.future().isComplete()) {
+            return;
+          }
+          JsonObject range = lastExpired.get(message.id().log());
+          if (range != null && range.getLong("to") + 1 == message.number()) {
+            range.put("to", message.number());
+            return;
+          }
+          range = expiredRange(message);
+          if (size.addBytes("", range) || messages.isEmpty()) {
+            lastExpired.put(message.id().log(), range);
+            page.put("expired", expired.add(range));
+          } else {
+            full.run();
+          }
+        })
         .exceptionHandler(answer::tryFail)
         .caughtUpHandler(all -> {
           if (!answer.future().isComplete()) {
@@ -149,7 +173,7 @@ public final class JsonCommands {
         })
         .handler(message -> {
           if (!answer.future().isComplete()) {
-            JsonObject json = message(message);
+            JsonObject json = messageWithHeaders(message);
             boolean fits = size.add(json) || messages.isEmpty();
             if (fits) {
               messages.add(json);
@@ -193,16 +217,17 @@ public final class JsonCommands {
   private Future<JsonObject> request(JsonCommandParser request) {
     PeerId peer = request.has("peer") ? request.text("peer", PeerId::parse) : null;
     String topic = request.text("topic", JsonCommands::topic);
-    Buffer body = Buffer.buffer(request.body());
+    Envelope<Buffer> body = request.envelope();
     Duration timeout =
         Duration.ofSeconds(request.number("seconds", 1, TIMEOUT_SECONDS_MAX, TIMEOUT_SECONDS));
     boolean isRepeatable = peer == null && request.flag("repeatable");
     request.end();
-    Future<Buffer> answer = peer == null
-        ? network.request(
+    Future<Envelope<Buffer>> answer = peer == null
+        ? network.requestWithHeaders(
             topic, body, new PeerRequestOptions().setTimeout(timeout).setIdempotent(isRepeatable))
-        : network.request(peer, topic, body, timeout);
-    return answer.map(given -> JsonMapper.withBody(new JsonObject(), given.getBytes()));
+        : network.requestWithHeaders(peer, topic, body, timeout);
+    return answer.map(given -> JsonMapper.withHeaders(
+        JsonMapper.withBody(new JsonObject(), given.value().getBytes()), given.toSend()));
   }
 
   private Future<JsonObject> peers(JsonCommandParser request) {
@@ -244,6 +269,41 @@ public final class JsonCommands {
         from == null ? network.subscribe(topic) : network.replay(topic, from);
     stream.setCredit(STREAM_CREDIT);
     return stream;
+  }
+
+  /** The same with headers. */
+  public static MessageStream<Envelope<Buffer>> streamWithHeaders(
+      PeerNetwork network, String topic, @Nullable From from) {
+    MessageStream<Envelope<Buffer>> stream = network.stream(topic, from, EnvelopeCodec.ENVELOPES);
+    stream.setCredit(STREAM_CREDIT);
+    return stream;
+  }
+
+  /** Converts a message to JSON, with its headers, key and time to live. */
+  public static JsonObject messageWithHeaders(Message<Envelope<Buffer>> message) {
+    Envelope<Buffer> envelope = message.body();
+    return JsonMapper.withHeaders(
+        message(new Message<>(message.id(), message.topic(), message.time(), envelope.value())),
+        envelope.toSend());
+  }
+
+  /** The notice of an expired message. It has a gap's fields and no id, so no client takes it for a message. */
+  public static JsonObject expired(Message<Envelope<Buffer>> message) {
+    return expiredRange(message).put("expired", messageWithHeaders(message));
+  }
+
+  private static JsonObject expiredRange(Message<?> message) {
+    return JsonObject.of(
+        "topic",
+        message.topic(),
+        "author",
+        message.author().toString(),
+        "from",
+        message.number(),
+        "to",
+        message.number(),
+        "reason",
+        "expired");
   }
 
   /** Converts a message to JSON. */

@@ -54,9 +54,10 @@ final class JsonConsumerCommands {
   }
 
   /** Starts a reader. One that runs is restarted, so that unacknowledged messages come again. */
-  Future<JsonObject> start(JsonCommandParser request, JsonObject command, String client) {
+  Future<JsonObject> start(JsonCommandParser request, String client) {
     Name name = new Name(request.text("topic", JsonCommands::topic), request.text("as"));
-    ReaderOptions how = JsonReaderCommands.options(request, command);
+    ReaderOptions how = JsonReaderCommands.options(request);
+    boolean acknowledgesExpired = request.flag("acknowledgeExpired");
     request.end();
     JsonReader reader = byName.computeIfAbsent(name, this::create);
     reader.clients.add(client);
@@ -70,9 +71,16 @@ final class JsonConsumerCommands {
             () -> stop(reader).compose(stopped -> {
               JsonDelivery delivery =
                   new JsonDelivery(vertx, json, reader.address, timeoutMillis, isLimited);
+
+              how.setExpiryDelegate(delivery::setExpiryCheck);
+              if (!acknowledgesExpired) { // other clients handle all that expects a reply
+                delivery.announceExpiry(notice -> bus.announce(reader.address, notice));
+              }
               reader.delivery = delivery;
               return network
-                  .read(name.topic, name.reader, how, message -> deliver(reader, delivery, message))
+                  .topic(name.topic)
+                  .withHeaders()
+                  .read(name.reader, how, message -> deliver(reader, delivery, message))
                   .andThen(started -> reader.running = started.result());
             }))
         .onFailure(problem -> end(reader).onFailure(bus.reporter()))
@@ -96,22 +104,28 @@ final class JsonConsumerCommands {
   }
 
   /** A message that no consumer got must not count as an attempt, so its future never completes. */
-  private Future<Void> deliver(JsonReader reader, JsonDelivery delivery, Message<Buffer> message) {
-    return delivery.deliver(JsonCommands.message(message)).transform(reply -> {
-      if (reply.succeeded()) {
-        return reply.result() instanceof JsonObject body && body.isEmpty()
-            ? Future.succeededFuture()
-            : Future.failedFuture("the reader did not acknowledge the message with {}; it replied: "
-                + reply.result());
-      }
-      if (JsonBus.code(reply.cause()) == JsonBus.CRASHED) {
-        return Future.failedFuture(new HandlerCrashException());
-      }
-      if (!delivery.isStopped() && NodeBus.isAbsence(reply.cause())) {
-        end(reader).onFailure(bus.reporter());
-      }
-      return delivery.isStopped() ? Future.future(never -> {}) : Future.failedFuture(reply.cause());
-    });
+  private Future<Void> deliver(
+      JsonReader reader, JsonDelivery delivery, Message<Envelope<Buffer>> message) {
+    return delivery
+        .deliver(JsonCommands.messageWithHeaders(message), delivery.expiryOf(message))
+        .transform(reply -> {
+          if (reply.succeeded()) {
+            return reply.result() instanceof JsonObject body && body.isEmpty()
+                ? Future.succeededFuture()
+                : Future.failedFuture(
+                    "the reader did not acknowledge the message with {}; it replied: "
+                        + reply.result());
+          }
+          if (JsonBus.code(reply.cause()) == JsonBus.CRASHED) {
+            return Future.failedFuture(new HandlerCrashException());
+          }
+          if (!delivery.isStopped() && NodeBus.isAbsence(reply.cause())) {
+            end(reader).onFailure(bus.reporter());
+          }
+          return delivery.isStopped()
+              ? Future.future(never -> {})
+              : Future.failedFuture(reply.cause());
+        });
   }
 
   /** Ends a reader of this gateway. Completes with whether there was one. */

@@ -6,8 +6,13 @@ import io.fencewire.bus.RuntimeEnvironment;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Delivers messages to the JSON consumer at one address. A message that a bridge hands back is sent
@@ -28,12 +33,15 @@ final class JsonDelivery {
   private final LongSupplier nanoTime;
   private final long startedAt;
   private final boolean countsCrashes;
+  private @Nullable Consumer<JsonObject> announcer;
+  private Predicate<Envelope<?>> expiryCheck = envelope -> false;
   private boolean hasConsumer;
   private boolean isStopped;
 
   /** With {@code countsCrashes}, a client's crash fails its messages. */
   JsonDelivery(
       Vertx vertx, JsonBus json, String address, long timeoutMillis, boolean countsCrashes) {
+
     this.countsCrashes = countsCrashes;
     this.vertx = vertx;
     this.json = json;
@@ -43,22 +51,54 @@ final class JsonDelivery {
     this.startedAt = nanoTime.getAsLong();
   }
 
-  /** Completes with the consumer's reply. */
-  Future<Object> deliver(JsonObject message) {
+  /** Notices of expiry go here, and wait for no reply. */
+  void announceExpiry(Consumer<JsonObject> taker) {
+    announcer = taker;
+  }
+
+  /** Takes the check for the next message. */
+  void setExpiryCheck(Predicate<Envelope<?>> check) {
+    expiryCheck = check;
+  }
+
+  /** Gives the notice for the current message once that has expired, and null until then. */
+  Supplier<@Nullable JsonObject> expiryOf(Message<Envelope<Buffer>> message) {
+    Predicate<Envelope<?>> check = expiryCheck;
+    return message.body().timeToLive() == null
+        ? () -> null
+        : () -> check.test(message.body()) ? JsonCommands.expired(message) : null;
+  }
+
+  /** Completes with the consumer's reply. Any reply to a notice of expiry acknowledges it. */
+  Future<Object> deliver(JsonObject message, Supplier<@Nullable JsonObject> expiry) {
     Promise<Object> reply = Promise.promise();
-    attempt(message, nanoTime.getAsLong(), reply);
+    attempt(message, expiry, nanoTime.getAsLong(), reply);
     return reply.future();
   }
 
-  private void attempt(JsonObject message, long since, Promise<Object> reply) {
+  private void attempt(
+      JsonObject message,
+      Supplier<@Nullable JsonObject> expiry,
+      long since,
+      Promise<Object> reply) {
     if (isStopped) {
       reply.fail("the consumer of " + address + " was cancelled");
       return;
     }
-    json.deliver(address, message, timeoutMillis).onComplete(result -> {
+    JsonObject notice = expiry.get();
+    if (notice != null && announcer != null) {
+      announcer.accept(notice);
+      reply.complete(new JsonObject());
+      return;
+    }
+    json.deliver(address, notice == null ? message : notice, timeoutMillis).onComplete(result -> {
       hasConsumer |= result.succeeded() || !NodeBus.isAbsence(result.cause());
       if (result.failed() && mayRetry(result.cause(), since)) {
-        vertx.setTimer(RETRY_MILLIS, due -> attempt(message, since, reply));
+        vertx.setTimer(
+            RETRY_MILLIS,
+            due -> attempt(message, notice == null ? expiry : () -> notice, since, reply));
+      } else if (notice != null && result.succeeded()) {
+        reply.complete(new JsonObject());
       } else {
         reply.handle(result);
       }

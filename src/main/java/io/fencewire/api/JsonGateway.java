@@ -68,7 +68,7 @@ public final class JsonGateway extends VerticleBase {
       String verb = String.valueOf(command.getValue("do"));
       return switch (verb) {
         case "subscribe" -> Future.succeededFuture(subscriptions.subscribe(request, client));
-        case "continue" -> readers.start(request, command, client);
+        case "continue" -> readers.start(request, client);
         case "latest" -> tables.read(command);
         case "handle" -> handlers.handle(request, client);
         case "unsubscribe", "cancel", "drain" -> endEverywhere(verb, request, client);

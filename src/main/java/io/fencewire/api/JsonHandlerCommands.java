@@ -43,8 +43,8 @@ final class JsonHandlerCommands {
 
     private JsonHandler(String topic) {
       this.topic = topic;
-      this.started =
-          tasks.run(topic, () -> network.handle(topic, limiter, request -> forward(this, request)));
+      this.started = tasks.run(
+          topic, () -> network.handleEncoded(topic, limiter, request -> forward(this, request)));
     }
 
     private void updateLimit() {

@@ -1,7 +1,6 @@
 package io.fencewire.api;
 
 import io.fencewire.common.EnumNames;
-import io.fencewire.common.QuantityParser;
 import io.fencewire.peer.MessageId;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
@@ -22,7 +21,6 @@ final class JsonReaderCommands {
   private static final int PAGE = 100;
   private static final int PAGE_MAX = 1_000;
 
-  private static final long SECONDS_MAX = Duration.ofDays(365).toSeconds();
   private static final Comparator<MessageId> BY_ID =
       Comparator.comparing(MessageId::log).thenComparingLong(MessageId::number);
 
@@ -33,19 +31,19 @@ final class JsonReaderCommands {
   }
 
   /** The options of the command {@code continue}. */
-  static ReaderOptions options(JsonCommandParser request, JsonObject json) {
+  static ReaderOptions options(JsonCommandParser request) {
     ReaderOptions how = new ReaderOptions()
         .setFromNow(request.flag("fromNow"))
         .setDeliverLate(request.flag("deliverLate"))
         .setMaxAttempts(
             (int) request.number("maxAttempts", 1, RetryPolicy.UNLIMITED, RetryPolicy.UNLIMITED));
     if (request.has("timeout")) {
-      how.setHandlerTimeout(duration(request, json, "timeout"));
+      how.setHandlerTimeout(request.duration("timeout"));
     }
     RetryPolicy usual = how.retryPolicy();
-    Duration first = request.has("backoff") ? duration(request, json, "backoff") : null;
+    Duration first = request.has("backoff") ? request.duration("backoff") : null;
     Duration max = request.has("maxBackoff")
-        ? duration(request, json, "maxBackoff")
+        ? request.duration("maxBackoff")
         : Duration.ofMillis(
             Math.max(usual.maxBackoffMillis(), first == null ? 0 : first.toMillis()));
     if (first == null) {
@@ -54,21 +52,6 @@ final class JsonReaderCommands {
       throw new JsonCommandParser.Fault("maxBackoff", "maxBackoff must not be less than backoff");
     }
     return how.setBackoff(first, max);
-  }
-
-  /** A number of seconds, or a text such as {@code 500ms}. */
-  private static Duration duration(JsonCommandParser request, JsonObject json, String key) {
-    if (!(json.getValue(key) instanceof String typed) || typed.strip().matches("[0-9]+")) {
-      return Duration.ofSeconds(request.number(key, 1, SECONDS_MAX));
-    }
-    return request.text(key, text -> {
-      Duration duration = QuantityParser.duration(text);
-      QuantityParser.durationWarning(text).ifPresent(why -> {
-        throw new IllegalArgumentException(why);
-      });
-      ReaderOptions.millis(duration, "duration");
-      return duration;
-    });
   }
 
   /** Executes {@code deadLetters}, {@code retry}, {@code discard} or {@code seek}. */
@@ -139,7 +122,7 @@ final class JsonReaderCommands {
     JsonArray page = new JsonArray();
     JsonPage size = new JsonPage(most);
     for (DeadLetter letter : rest) {
-      JsonObject json = JsonCommands.message(letter.message())
+      JsonObject json = JsonCommands.messageWithHeaders(letter.messageWithHeaders())
           .put("reason", EnumNames.of(letter.reason()))
           .put("cause", letter.cause())
           .put("attempts", letter.attempts())

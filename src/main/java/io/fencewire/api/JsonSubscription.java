@@ -5,8 +5,11 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayDeque;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A named subscription of one JSON consumer, with backpressure. It pauses while a window of messages
@@ -16,7 +19,7 @@ final class JsonSubscription {
   /** A smaller message counts as this much of the window. */
   private static final int MESSAGE_BYTES_MIN = 1024;
 
-  private final MessageStream<Buffer> stream;
+  private final MessageStream<Envelope<Buffer>> stream;
   private final int windowBytes;
   private final JsonDelivery delivery;
   private final Consumer<Throwable> onFailure;
@@ -26,7 +29,7 @@ final class JsonSubscription {
   // Until the first reply, one message is in flight: a retry must not change the order.
   private boolean hasReply;
 
-  private record Pending(JsonObject json, int bytes) {}
+  private record Pending(JsonObject json, Supplier<@Nullable JsonObject> expiry, int bytes) {}
 
   /**
    * Starts it.
@@ -37,20 +40,30 @@ final class JsonSubscription {
       PeerNetwork network,
       String topic,
       int windowBytes,
-      Function<Message<Buffer>, JsonObject> toJson,
+      Function<Message<Envelope<Buffer>>, JsonObject> toJson,
       JsonDelivery delivery,
       Consumer<Throwable> onFailure) {
     this.windowBytes = windowBytes;
     this.delivery = delivery;
     this.onFailure = onFailure;
-    this.stream = network.subscribe(topic);
+    this.stream = network.stream(topic, null, EnvelopeCodec.ENVELOPES)
+        .delegateExpiry(delivery::setExpiryCheck);
     stream.setCredit(windowBytes);
-    stream.gapHandler(gap -> add(JsonCommands.gap(topic, gap), 0));
-    stream.handler(message -> add(toJson.apply(message), message.body().length()));
+    stream.gapHandler(gap -> add(JsonCommands.gap(topic, gap), () -> null, 0));
+    stream.handler(
+        message -> add(toJson.apply(message), delivery.expiryOf(message), size(message.body())));
   }
 
-  private void add(JsonObject json, int bytes) {
-    unsent.add(new Pending(json, Math.max(MESSAGE_BYTES_MIN, bytes)));
+  private static int size(Envelope<Buffer> envelope) {
+    int size = envelope.value().length();
+    for (Map.Entry<String, String> header : envelope.toSend()) {
+      size += header.getKey().length() + header.getValue().length();
+    }
+    return size;
+  }
+
+  private void add(JsonObject json, Supplier<@Nullable JsonObject> expiry, int bytes) {
+    unsent.add(new Pending(json, expiry, Math.max(MESSAGE_BYTES_MIN, bytes)));
     send();
   }
 
@@ -59,7 +72,7 @@ final class JsonSubscription {
       Pending next = unsent.remove();
       int bytes = next.bytes;
       unacknowledgedBytes += bytes;
-      delivery.deliver(next.json).onComplete(reply -> replied(reply, bytes));
+      delivery.deliver(next.json, next.expiry).onComplete(reply -> replied(reply, bytes));
     }
     if (hasRoom()) {
       stream.resume();

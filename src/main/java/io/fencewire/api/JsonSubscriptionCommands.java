@@ -27,7 +27,7 @@ final class JsonSubscriptionCommands {
   private final JsonBus json;
   private final PeerNetwork network;
   private final String id;
-  private final Map<String, MessageStream<Buffer>> shared = new HashMap<>();
+  private final Map<String, MessageStream<Envelope<Buffer>>> shared = new HashMap<>();
   private final Map<String, JsonSubscription> named = new HashMap<>(); // by address
   private final Map<String, Set<String>> clients = new HashMap<>(); // of each named one
 
@@ -69,8 +69,8 @@ final class JsonSubscriptionCommands {
     String address = bus.addresses().jsonTopic(topic) + "." + id;
     shared.computeIfAbsent(
         topic,
-        none -> network
-            .subscribe(topic)
+        none -> network.stream(topic, null, EnvelopeCodec.ENVELOPES)
+            .expiredHandler(message -> bus.announce(address, JsonCommands.expired(message)))
             .handler(message -> bus.announce(address, toJson(message)))
             .gapHandler(gap -> bus.announce(address, JsonCommands.gap(topic, gap))));
     if (client.equals(JsonBus.NO_CLIENT)) {
@@ -79,8 +79,8 @@ final class JsonSubscriptionCommands {
     return address;
   }
 
-  private JsonObject toJson(Message<Buffer> message) {
-    return recent.computeIfAbsent(message.id(), id -> JsonCommands.message(message));
+  private JsonObject toJson(Message<Envelope<Buffer>> message) {
+    return recent.computeIfAbsent(message.id(), id -> JsonCommands.messageWithHeaders(message));
   }
 
   /** One that runs is replaced: its client has reconnected, and won't acknowledge old messages. */
@@ -124,7 +124,7 @@ final class JsonSubscriptionCommands {
       return Future.succeededFuture(false);
     }
     ofBus.remove(topic);
-    MessageStream<Buffer> stream = shared.remove(topic);
+    MessageStream<Envelope<Buffer>> stream = shared.remove(topic);
     return stream == null ? Future.succeededFuture(false) : stream.cancel().map(true);
   }
 

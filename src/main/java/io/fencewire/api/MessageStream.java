@@ -47,6 +47,7 @@ import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -479,6 +480,12 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   /** When the message that is being delivered was published, on the monotonic clock. */
   long publishedAt() {
     return publishedAt;
+  }
+
+  /** See {@link ExpiryReporter#setDelegate}. Must be called before the stream starts. */
+  MessageStream<T> delegateExpiry(@Nullable Consumer<Predicate<Envelope<?>>> taker) {
+    expiry.setDelegate(taker);
+    return this;
   }
 
   ExpiryReporter expiry() {

@@ -536,9 +536,9 @@ public final class PeerNetwork {
     return register(topic, () -> requests.handle(topic, atOnce, handler));
   }
 
-  Future<Subscription> handle(
+  Future<Subscription> handleEncoded(
       String topic, HandlerLimiter limiter, Function<PeerRequest, Future<Buffer>> handler) {
-    return register(topic, () -> requests.handle(topic, limiter, RequestClient.bare(handler)));
+    return register(topic, () -> requests.handle(topic, limiter, handler));
   }
 
   /**

@@ -62,6 +62,7 @@ final class ReaderClient {
                   bus,
                   new MessageStream<>(vertx, bus, topic, From.beginning(), EnvelopeCodec.RAW)
                       .expiredHandler(expiredHandler)
+                      .delegateExpiry(how.expiryDelegate())
                       .statusHandler(statusHandler),
                   bookmark,
                   application,

@@ -6,12 +6,15 @@ import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Options of a durable consumer (a named reader). By default it starts at the oldest message. */
 public sealed class ReaderOptions permits Reading {
   private static final Duration DURATION_MAX = Duration.ofDays(365);
 
+  private @Nullable Consumer<Predicate<Envelope<?>>> expiryDelegate;
   private boolean isFromNow;
   private boolean retriesLate;
   private int maxAttempts = RetryPolicy.UNLIMITED;
@@ -134,5 +137,15 @@ public sealed class ReaderOptions permits Reading {
   @Nullable
   Handler<Message<Envelope<Buffer>>> expiredHandler() {
     return expiredHandler;
+  }
+
+  /** See {@link ExpiryReporter#setDelegate}. */
+  void setExpiryDelegate(Consumer<Predicate<Envelope<?>>> taker) {
+    expiryDelegate = taker;
+  }
+
+  @Nullable
+  Consumer<Predicate<Envelope<?>>> expiryDelegate() {
+    return expiryDelegate;
   }
 }

@@ -12,6 +12,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonArray;
@@ -19,9 +20,13 @@ import io.vertx.core.json.JsonObject;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,7 +40,9 @@ public final class JsonMapper {
   static JsonObject of(BusRecord record) {
     if (record instanceof Judge question) {
       JsonArray messages = new JsonArray();
-      question.messages().forEach(body -> messages.add(base64(body.toArray())));
+      question
+          .messages()
+          .forEach(body -> messages.add(base64(EnvelopeFormat.strip(body.toArray()))));
       return new JsonObject()
           .put("topic", question.topic())
           .put("messages", messages)
@@ -47,7 +54,10 @@ public final class JsonMapper {
           .put("peer", asked.peer().toString())
           .put("topic", asked.topic())
           .put("call", HexFormat.of().toHexDigits(asked.call()));
-      return withBody(request, asked.body().toArray());
+      byte[] body = asked.body().toArray();
+      return withHeaders(
+          withBody(request, EnvelopeFormat.strip(body)),
+          EnvelopeFormat.read(body).headers());
     }
     if (record instanceof Announcement announcement) {
       return of(announcement.event());
@@ -100,12 +110,13 @@ public final class JsonMapper {
    * reports an error; the peer gets that message.
    */
   static Handled handled(Object answer) {
-    if (answer instanceof JsonObject json && json.size() == 1) {
+    if (answer instanceof JsonObject json && json.size() == (json.containsKey("headers") ? 2 : 1)) {
+      List<Map.Entry<String, String>> headers = headers(json.getValue("headers"));
       if (json.getValue("text") instanceof String text) {
-        return Handled.of(text.getBytes(StandardCharsets.UTF_8));
+        return Handled.of(EnvelopeFormat.wrap(headers, text.getBytes(StandardCharsets.UTF_8)));
       }
       if (json.getValue("body") instanceof String base64) {
-        return Handled.of(bytes(base64));
+        return Handled.of(EnvelopeFormat.wrap(headers, bytes(base64)));
       }
       if (json.getValue("error") instanceof String error) {
         throw new ReplyException(ReplyFailure.RECIPIENT_FAILURE, 500, error);
@@ -113,12 +124,61 @@ public final class JsonMapper {
     }
     throw new IllegalArgumentException(
         "a handler must reply {\"body\": \"<base64>\"}, {\"text\": \"...\"}"
-            + " or {\"error\": \"...\"}, and nothing else");
+            + " or {\"error\": \"...\"}, and nothing else but headers");
   }
 
   /** Adds the bytes of a message: {@code body} in base64, and {@code text} if it is UTF-8. */
   public static JsonObject withBody(JsonObject json, byte[] bytes) {
     return json.put("body", base64(bytes)).put("text", text(bytes));
+  }
+
+  /** Adds {@code headers}, {@code key} and {@code timeToLive}, each only if it is present. */
+  public static JsonObject withHeaders(
+      JsonObject json, Iterable<Map.Entry<String, String>> headers) {
+    Map<String, JsonArray> named = new TreeMap<>(String.CASE_INSENSITIVE_ORDER);
+    for (Map.Entry<String, String> header : headers) {
+      String name = header.getKey();
+      long millis = name.equals(EnvelopeFormat.TIME_TO_LIVE)
+          ? EnvelopeFormat.timeToLiveMillis(header.getValue())
+          : 0;
+      if (millis > 0) {
+        json.getMap()
+            .putIfAbsent("timeToLive", millis % 1_000 == 0 ? millis / 1_000 + "s" : millis + "ms");
+      } else if (name.equals(EnvelopeFormat.KEY)) {
+        json.getMap().putIfAbsent("key", header.getValue());
+      } else if (!EnvelopeFormat.isReserved(name)) {
+        named.computeIfAbsent(name, none -> new JsonArray()).add(header.getValue());
+      }
+    }
+    return named.isEmpty() ? json : json.put("headers", new JsonObject(new LinkedHashMap<>(named)));
+  }
+
+  /** Parses the field {@code headers}: a string or a list of strings for each name. Null means none. */
+  public static List<Map.Entry<String, String>> headers(@Nullable Object field) {
+    if (field == null) {
+      return List.of();
+    }
+    if (!(field instanceof JsonObject named)) {
+      throw new IllegalArgumentException(
+          "headers must be an object such as {\"tenant\": \"north\"}");
+    }
+    List<Map.Entry<String, String>> all = new ArrayList<>();
+    for (String name : named.fieldNames()) {
+      EnvelopeFormat.checkName(name);
+      if (EnvelopeFormat.isReserved(name)) {
+        throw new IllegalArgumentException(
+            "header '" + name + "': names that start with 'fw-' are reserved");
+      }
+      Object values = named.getValue(name);
+      for (Object value : values instanceof JsonArray list ? list : new JsonArray().add(values)) {
+        if (!(value instanceof String text)) {
+          throw new IllegalArgumentException(
+              "header '" + name + "' must be a string or a list of strings, not " + value);
+        }
+        all.add(Map.entry(name, text));
+      }
+    }
+    return all;
   }
 
   /** Decodes base64, of either alphabet. */

@@ -25,6 +25,8 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import io.vertx.tracing.opentelemetry.OpenTelemetryTracingFactory;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -186,6 +188,23 @@ class TracingTest {
           .isNotNull()
           .isEqualTo(tag(chain.get(2), "messaging.message.id"));
     }
+  }
+
+  @Test
+  void aJsonPublishCarriesATraceOnlyBesideHeaders() {
+    JsonCommands commands = new JsonCommands(start("shop").network());
+    JsonObject plain = JsonObject.of("do", "publish", "topic", "t", "text", "tea");
+    overHttp(
+        1,
+        () -> commands
+            .execute(plain)
+            .compose(sent -> commands.execute(plain.copy().put("key", "7"))));
+
+    JsonArray messages =
+        await(commands.execute(JsonObject.of("do", "read", "topic", "t"))).getJsonArray("messages");
+    assertThat(messages.getJsonObject(0).fieldNames()).doesNotContain("headers");
+    assertThat(messages.getJsonObject(1).getJsonObject("headers").fieldNames())
+        .contains("traceparent");
   }
 
   private static String tag(SpanData span, String name) {

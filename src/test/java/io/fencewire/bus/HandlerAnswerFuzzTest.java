@@ -1,6 +1,7 @@
 package io.fencewire.bus;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
@@ -17,7 +18,7 @@ class HandlerAnswerFuzzTest {
   void answer(byte[] input) {
     String text = new String(input, StandardCharsets.UTF_8);
     try {
-      if (JsonMapper.handled(Json.decodeValue(text)).body().size()
+      if (EnvelopeFormat.strip(JsonMapper.handled(Json.decodeValue(text)).body().toArray()).length
           > text.getBytes(StandardCharsets.UTF_8).length) {
         throw new AssertionError(text + " has become longer");
       }
@@ -36,6 +37,7 @@ class HandlerAnswerFuzzTest {
             "{\"error\":\"\"}",
             "{\"text\":\"\\ud800\"}",
             "[\"e5\"]",
+            "{\"text\":\"\",\"headers\":{\"a\":[\"1\",\"2\"]}}",
             "null")
         .map(text -> text.getBytes(StandardCharsets.UTF_8));
   }

@@ -1,5 +1,6 @@
 package io.fencewire.app.admin;
 
+import io.fencewire.api.Envelope;
 import io.fencewire.api.From;
 import io.fencewire.api.JsonCommands;
 import io.fencewire.api.Message;
@@ -138,7 +139,8 @@ final class SseRoutes {
 
   private void messages(RoutingContext routing, NodeClient node, String topic) {
     From from = resumeFrom(routing.request(), from(routing.request()));
-    MessageStream<Buffer> messages = JsonCommands.stream(node.network(), topic, from);
+    MessageStream<Envelope<Buffer>> messages =
+        JsonCommands.streamWithHeaders(node.network(), topic, from);
     SseClientRegistry.Client client = streams.open(
         routing,
         kind -> false,
@@ -148,7 +150,10 @@ final class SseRoutes {
     messages.exceptionHandler(client::fail);
     messages.caughtUpHandler(all -> client.send(
         SseClientRegistry.event("complete", new JsonObject().put("topic", topic)), messages));
-    messages.handler(message -> client.send(message(message), messages));
+    messages.handler(message ->
+        client.send(event("message", message, JsonCommands.messageWithHeaders(message)), messages));
+    messages.expiredHandler(
+        message -> client.send(event("expired", message, JsonCommands.expired(message)), messages));
     messages.gapHandler(
         gap -> client.send(SseClientRegistry.event("gap", JsonCommands.gap(topic, gap)), messages));
   }
@@ -188,9 +193,8 @@ final class SseRoutes {
     return start == null ? null : From.beginning();
   }
 
-  private static Buffer message(Message<Buffer> message) {
-    return SseClientRegistry.event(
-        "message", message.id().toString(), JsonCommands.message(message));
+  private static Buffer event(String kind, Message<?> message, JsonObject json) {
+    return SseClientRegistry.event(kind, message.id().toString(), json);
   }
 
   /**

@@ -42,4 +42,22 @@ final class ListFormatter {
   static String bytes(@Nullable Long count) {
     return count == null ? NONE : TerminalFormat.bytes(count);
   }
+
+  /** The key, time to live and headers of a message in one line; empty if it has none. */
+  static String headers(JsonObject message) {
+    List<String> all = new ArrayList<>();
+    for (String field : List.of("key", "timeToLive")) {
+      if (message.containsKey(field)) {
+        all.add(field + "=" + TerminalFormat.escaped(message.getString(field)));
+      }
+    }
+    JsonObject headers = message.getJsonObject("headers", new JsonObject());
+    for (String name : headers.fieldNames()) {
+      headers
+          .getJsonArray(name)
+          .forEach(value -> all.add(
+              TerminalFormat.escaped(name) + ": " + TerminalFormat.escaped((String) value)));
+    }
+    return String.join(", ", all);
+  }
 }

@@ -24,6 +24,7 @@ import picocli.CommandLine.Parameters;
     name = "publish",
     description = "Publishes a message through a running node and prints its id. The body is "
         + "TEXT, a file, or standard input, byte for byte, up to 128 KiB.",
+    preprocessor = HeaderMixin.ShortFormExpander.class,
     mixinStandardHelpOptions = true)
 public final class PublishCommand implements Callable<Integer> {
   /** The node reports the timeout itself, with the number of copies. */
@@ -31,6 +32,9 @@ public final class PublishCommand implements Callable<Integer> {
 
   @Mixin
   private final AdminPortMixin admin;
+
+  @Mixin
+  private final HeaderMixin headers = new HeaderMixin();
 
   @Parameters(
       index = "0",
@@ -63,19 +67,37 @@ public final class PublishCommand implements Callable<Integer> {
       description = "A node whose copy counts; may be repeated. Implies --copies 1.")
   private @Nullable List<String> replicas;
 
+  @Option(
+      names = "--key",
+      paramLabel = "KEY",
+      description = "The entity within the topic that the message is about.")
+  private @Nullable String key;
+
+  @Option(
+      names = {"--ttl", "--time-to-live"},
+      paramLabel = "DURATION",
+      description = "Consumers skip the message once it is this old, such as 30s or 5m.")
+  private @Nullable String timeToLive;
+
   PublishCommand(AdminPortMixin admin) {
     this.admin = admin;
   }
 
   @Override
   public Integer call() throws IOException {
+    JsonObject item = headers.addTo(new JsonObject());
     byte[] bytes = bytes();
     if (bytes.length > WireLimits.PRIVATE_BODY_MAX) {
       throw new IllegalArgumentException("the body is longer than " + WireLimits.PRIVATE_BODY_MAX
           + " bytes, the limit of a message");
     }
-    JsonObject item =
-        new JsonObject().put("topic", topic).put("body", Base64.getEncoder().encodeToString(bytes));
+    item.put("topic", topic).put("body", Base64.getEncoder().encodeToString(bytes));
+    if (key != null) {
+      item.put("key", key);
+    }
+    if (timeToLive != null) {
+      item.put("timeToLive", timeToLive);
+    }
     if (copies != null) {
       item.put("copies", copies);
     }

@@ -2,10 +2,15 @@ package io.fencewire.app.cli;
 
 import static io.fencewire.app.cli.ListFormatter.cell;
 
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -95,11 +100,7 @@ public final class ReadersCommand implements Callable<Integer> {
         + AdminClient.encode(reader.name) + "&most=" + PAGE;
     admin.print(
         admin.client().getAll(path, "deadLetters", "id"),
-        list -> ListFormatter.table(
-            list.getJsonArray("deadLetters"),
-            "no dead letters",
-            LETTER_HEAD,
-            ReadersCommand::letterRow));
+        list -> letterTable(list.getJsonArray("deadLetters")));
   }
 
   @Command(name = "seek", description = "Moves a reader.", mixinStandardHelpOptions = true)
@@ -151,6 +152,21 @@ public final class ReadersCommand implements Callable<Integer> {
         cell(reader, "lag"),
         cell(reader, "deadLetters"),
         cell(reader, "isReading"));
+  }
+
+  private static String letterTable(JsonArray letters) {
+    Map<String, Function<JsonObject, String>> more = new LinkedHashMap<>();
+    if (letters.stream()
+        .anyMatch(one -> !ListFormatter.headers((JsonObject) one).isEmpty())) {
+      more.put("HEADERS", one -> excerpt(ListFormatter.headers(one)));
+    }
+    return ListFormatter.table(
+        letters,
+        "no dead letters",
+        Stream.concat(LETTER_HEAD.stream(), more.keySet().stream()).toList(),
+        one -> Stream.concat(
+                letterRow(one).stream(), more.values().stream().map(cell -> cell.apply(one)))
+            .toList());
   }
 
   private static List<String> letterRow(JsonObject letter) {

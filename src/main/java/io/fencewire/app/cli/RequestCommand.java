@@ -3,6 +3,7 @@ package io.fencewire.app.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fencewire.api.DialException;
+import io.fencewire.api.Envelope;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.bus.JsonMapper;
@@ -49,6 +50,7 @@ import picocli.CommandLine.Parameters;
       "       fencewire request --peer IDENTITY --bootstrap ADDRESS TOPIC [TEXT]",
       "       fencewire request [OPTIONS] --topic TOPIC [--bootstrap ADDRESS] [TEXT]"
     },
+    preprocessor = HeaderMixin.ShortFormExpander.class,
     mixinStandardHelpOptions = true)
 public final class RequestCommand implements Callable<Integer> {
   /** What a running node needs beyond the time that the peer has. */
@@ -56,6 +58,9 @@ public final class RequestCommand implements Callable<Integer> {
 
   @Mixin
   private final AdminPortMixin admin;
+
+  @Mixin
+  private final HeaderMixin headers = new HeaderMixin();
 
   @Parameters(
       index = "0",
@@ -161,19 +166,19 @@ public final class RequestCommand implements Callable<Integer> {
     return 0;
   }
 
-  private Buffer askAny(String wanted) throws IOException {
+  private JsonObject askAny(String wanted) throws IOException {
     if (second != null) {
       throw new IllegalArgumentException("--topic names the topic: only TEXT may follow");
     }
     mustBeLeftOut("--topic", "--peer");
-    Buffer request = request(first);
+    Envelope<Buffer> request = request(first);
     if (usesRunningNode()) {
       mustBeLeftOut("--topic without --bootstrap", "--key", "--network-name", "--transport");
       return askByRunningNode(null, wanted, request);
     }
     mustNotNameRunningNode();
     PeerRequestOptions how = new PeerRequestOptions().setTimeout(admin.timeout());
-    return fromHere(bootstrap, (own, there) -> own.request(wanted, request, how));
+    return fromHere(bootstrap, (own, there) -> own.requestWithHeaders(wanted, request, how));
   }
 
   private MembershipOptions membership() {
@@ -204,32 +209,34 @@ public final class RequestCommand implements Callable<Integer> {
     }
   }
 
-  private Buffer askByRunningNode(@Nullable String who, String about, Buffer request)
+  private JsonObject askByRunningNode(@Nullable String who, String about, Envelope<Buffer> request)
       throws IOException {
     AdminClient client = admin.client(GRACE);
-    JsonObject question = new JsonObject()
+    JsonObject question = headers
+        .addTo(new JsonObject())
         .put("topic", about)
-        .put("body", Base64.getEncoder().encodeToString(request.getBytes()))
+        .put("body", Base64.getEncoder().encodeToString(request.value().getBytes()))
         .put("seconds", admin.timeout().plusMillis(999).toSeconds());
     if (who != null) {
       question.put("peer", client.explain(who).getString("peer"));
     }
-    return Buffer.buffer(JsonMapper.bytes(client.post("/request", question).getString("body")));
+    return client.post("/request", question);
   }
 
   /** Asks this peer, or if none is named the node at the address. */
-  private Buffer askFromHere(
-      @Nullable DialTarget target, @Nullable PeerId wanted, String about, Buffer request)
+  private JsonObject askFromHere(
+      @Nullable DialTarget target, @Nullable PeerId wanted, String about, Envelope<Buffer> request)
       throws IOException {
     return fromHere(
         target,
-        (own, there) -> own.request(
+        (own, there) -> own.requestWithHeaders(
             Objects.requireNonNullElse(wanted, there), about, request, admin.timeout()));
   }
 
   /** Without a target it dials the bootstrap addresses of the private network. */
-  private Buffer fromHere(
-      @Nullable DialTarget target, BiFunction<PeerNetwork, PeerId, Future<Buffer>> question)
+  private JsonObject fromHere(
+      @Nullable DialTarget target,
+      BiFunction<PeerNetwork, PeerId, Future<Envelope<Buffer>>> question)
       throws IOException {
     JsonObject network = new JsonObject().put("protocol", "fencewire").put("name", name);
     ServerOptions options = CrawlerNode.options(network, transport).server();
@@ -242,7 +249,9 @@ public final class RequestCommand implements Callable<Integer> {
       PeerId there = store == null
           ? connect(node, Objects.requireNonNull(target))
           : node.connectAny(target == null ? store.addresses() : List.of(target));
-      return node.await(own -> question.apply(own, there));
+      Envelope<Buffer> reply = node.await(own -> question.apply(own, there));
+      return JsonMapper.withHeaders(
+          JsonMapper.withBody(new JsonObject(), reply.value().getBytes()), reply.headers());
     }
   }
 
@@ -261,19 +270,20 @@ public final class RequestCommand implements Callable<Integer> {
     }
   }
 
-  private static Buffer request(@Nullable String text) throws IOException {
-    return Buffer.buffer(
+  private Envelope<Buffer> request(@Nullable String text) throws IOException {
+    return headers.wrap(Buffer.buffer(
         text == null
             ? System.in.readNBytes(WireLimits.PRIVATE_BODY_MAX + 1)
-            : text.getBytes(UTF_8));
+            : text.getBytes(UTF_8)));
   }
 
   /** Prints a text with a line end, and other bytes as they are. */
-  private void print(Buffer answer) {
+  private void print(JsonObject reply) {
     if (admin.json()) {
-      admin.print(JsonMapper.withBody(new JsonObject(), answer.getBytes()), JsonObject::encode);
+      admin.print(reply, JsonObject::encode);
       return;
     }
+    Buffer answer = Buffer.buffer(JsonMapper.bytes(reply.getString("body")));
     PrintWriter out = admin.line().getOut();
     String read = answer.toString(UTF_8);
     if (!Buffer.buffer(read.getBytes(UTF_8)).equals(answer)) {

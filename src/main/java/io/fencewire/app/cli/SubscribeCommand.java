@@ -43,6 +43,11 @@ public final class SubscribeCommand implements Callable<Integer> {
   @Option(names = "--once", description = "Exit when the replay has caught up.")
   private boolean once;
 
+  @Option(
+      names = "--headers",
+      description = "Print the key, time to live and headers before each body, in brackets.")
+  private boolean showsHeaders;
+
   SubscribeCommand(AdminPortMixin admin) {
     this.admin = admin;
   }
@@ -61,7 +66,7 @@ public final class SubscribeCommand implements Callable<Integer> {
     admin.client().events(path(), (kind, event) -> {
       if (kind.equals("message")) {
         out.println(admin.json() ? TerminalFormat.json(event.encode()) : line(event));
-      } else if (kind.equals("gap")) {
+      } else if (kind.equals("gap") || kind.equals("expired")) {
         gap(event, out);
       }
       out.flush();
@@ -78,14 +83,20 @@ public final class SubscribeCommand implements Callable<Integer> {
         : "/messages?topic=" + AdminClient.encode(topic) + (from.isEmpty() ? "" : "&" + from);
   }
 
-  private static String line(JsonObject message) {
+  private String line(JsonObject message) {
     String text = message.getString("text");
-    return text == null ? message.getString("body") : TerminalFormat.line(text);
+    return (showsHeaders ? "[" + ListFormatter.headers(message) + "] " : "")
+        + (text == null ? message.getString("body") : TerminalFormat.line(text));
   }
 
   private void gap(JsonObject gap, PrintWriter out) {
     if (admin.json()) {
       out.println(TerminalFormat.json(gap.encode()));
+    } else if (gap.containsKey("expired")) {
+      admin
+          .line()
+          .getErr()
+          .println("message " + gap.getJsonObject("expired").getString("id") + " has expired");
     } else {
       admin
           .line()

@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
+import io.fencewire.api.Envelope;
 import io.fencewire.api.Reading;
 import io.fencewire.app.admin.AdminVerticle;
 import io.fencewire.options.AdminOptions;
+import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -72,6 +75,64 @@ class ReadersCommandTest {
     isFixed.set(false);
     assertThat(done("readers", "seek", TOPIC, READER, "start")).startsWith("moved reader billing");
     awaitDeadLetters(2);
+  }
+
+  @Test
+  @Tag("slow")
+  void headersStayText() {
+    Node node = start();
+    done(
+        "publish",
+        "-H",
+        "Agent: 007",
+        "doors",
+        "-H",
+        "agent:http://a:1\u001b[2J",
+        "open",
+        "--HEADER=Empty;",
+        "--key",
+        "7",
+        "--ttl",
+        "5m");
+    CommandRun.of(Map.of(), "publish", "--admin=127.0.0.1:" + admin.port(), "doors", "--", "-H");
+    assertThat(done("subscribe", "doors", "--from-start", "--once").lines())
+        .containsExactly("open", "-H");
+    assertThat(done("subscribe", "doors", "--from-start", "--once", "--headers").lines())
+        .containsExactly(
+            "[key=7, timeToLive=300s, Agent: 007, Agent: 'http://a:1\\u001b[2J', Empty: ''] open",
+            "[] -H");
+    assertThat(run("publish", "doors", "-H", "Agent:", "007").err()).contains("in quotes");
+    assertThat(run("publish", "doors", "open", "-H", "Agent=007").err()).contains("Name: value");
+    assertThat(done("publish", "-h")).contains("-H");
+
+    node.network()
+        .read(
+            "doors",
+            READER,
+            new Reading().setMaxAttempts(1),
+            door -> Future.failedFuture("jammed"));
+    awaitDeadLetters(2);
+    assertThat(done("readers", "dead-letters", "doors", READER))
+        .contains("Agent: 007")
+        .doesNotContain("\u001b");
+
+    await(node.network()
+        .handleWithHeaders(
+            "who",
+            (request, headers) -> Future.succeededFuture(
+                Envelope.of(request.body()).addHeader("seen", "agent " + headers.get("agent")))));
+    assertThat(done("request", "--topic", "who", "me", "-H", "Agent: 007", "--json"))
+        .contains("agent 007");
+    assertThat(CommandRun.of(
+                Map.of(), "request", node.address(), "who", "me", "-H", "Agent: 007", "--json")
+            .out())
+        .contains("agent 007");
+
+    String id = done("publish", "brief", "open", "--ttl", "1ms");
+    Patience.until(
+        () ->
+            run("subscribe", "brief", "--from-start", "--once").err().contains(id + " has expired"),
+        () -> "no notice");
   }
 
   private Node start() {

@@ -59,6 +59,7 @@ export class Tail {
     on('failed', ({ error }) => reconnect(visible(error)));
     on('complete', () => set(find('tail-note'), `live, newest first, up to ${LINES_MAX}`));
     on('message', message => this.add(message.time, message.author, `${message.number}`, payload(message)));
+    on('expired', ({ expired }) => this.add(null, expired.author, `${expired.number}`, `expired: ${payload(expired)}`));
     on('gap', gap => this.add(null, gap.author, `${gap.from}–${gap.to}`, `gap: ${gap.reason}`));
   }
 

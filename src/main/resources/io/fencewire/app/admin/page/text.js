@@ -13,8 +13,17 @@ export function visible(text) {
     + (start.length < text.length ? '…' : '');
 }
 
+/** A message's body. Its key, time to live and headers are in a line before it. */
+export function payload(message) {
+  const all = [
+    ...['key', 'timeToLive'].filter(field => field in message).map(field => `${field}=${message[field]}`),
+    ...Object.entries(message.headers ?? {}).flatMap(([name, values]) => values.map(value => `${name}: ${value}`)),
+  ];
+  return (all.length > 0 ? `[${visible(all.join(', '))}]\n` : '') + content(message);
+}
+
 /** The text of a message, or the size and first bytes of a binary one. */
-export function payload({ text, body }) {
+function content({ text, body }) {
   if (typeof text === 'string') {
     return visible(text);
   }

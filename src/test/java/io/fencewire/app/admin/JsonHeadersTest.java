@@ -1,0 +1,138 @@
+package io.fencewire.app.admin;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.storm.Patience;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Test;
+
+/** Headers, keys and expiry for a WebSocket client, and over REST. */
+class JsonHeadersTest {
+
+  @AutoClose
+  private final BridgeFixture node = new BridgeFixture(Duration.ofSeconds(30));
+
+  private final BridgeClient client = node.connect();
+  private final Http http = new Http(node.vertx, node.port);
+
+  private static JsonObject json(String text) {
+    return new JsonObject(text.replace('\'', '"'));
+  }
+
+  private JsonObject call(String command) {
+    return client.call(json(command));
+  }
+
+  private JsonObject publish(String fields) {
+    return http.post("/api/v1/publish", json("{'topic':'t','text':'open'" + fields + "}"))
+        .json();
+  }
+
+  @Test
+  void everyConsumerGetsThem() {
+    String live = client.start(json("{'do':'subscribe','topic':'t'}"));
+    String reader = client.start(json("{'do':'continue','topic':'t','as':'r','maxAttempts':1}"));
+    publish(",'headers':{'id':'007','tag':['a','']},'key':'7','timeToLive':600");
+    JsonObject job = client.next(reader);
+    client.reply(job, json("{'error':'jammed'}"));
+    String letters = "{'do':'deadLetters','topic':'t','as':'r'}";
+    Patience.until(
+        () -> !call(letters).getJsonArray("deadLetters").isEmpty(), () -> "no dead letter");
+
+    assertThat(List.of(
+            client.nextBody(live),
+            job.getJsonObject("body"),
+            call(letters).getJsonArray("deadLetters").getJsonObject(0),
+            call("{'do':'read','topic':'t'}").getJsonArray("messages").getJsonObject(0),
+            http.events("/api/v1/topics/t/messages?from=start", Map.of()).next()))
+        .allSatisfy(message -> assertThat(message.getMap())
+            .containsAllEntriesOf(
+                json("{'text':'open','headers':{'id':['007'],'tag':['a','']},'key':'7','timeToLive':'600s'}")
+                    .getMap()));
+    publish(",'headers':{},'key':null");
+    assertThat(client.nextBody(live).fieldNames())
+        .containsExactly("id", "topic", "author", "number", "time", "body", "text");
+  }
+
+  @Test
+  void aValidatorGetsTheBodyAlone() {
+    String validator = BridgeClient.COMMANDS + ".validate.t";
+    client.register(validator);
+    client.send("id", json("{'do':'publish','topic':'t','text':'42','key':'7'}"));
+    assertThat(client.nextBody(validator).getJsonArray("messages")).containsExactly("NDI=");
+  }
+
+  @Test
+  void requestsAndRepliesHaveThem() {
+    String handler = client.start(json("{'do':'handle','topic':'t'}"));
+    client.send("answer", json("{'do':'request','topic':'t','text':'e4','headers':{'id':'007'}}"));
+    JsonObject job = client.next(handler);
+    assertThat(job.getJsonObject("body").getMap())
+        .containsAllEntriesOf(json("{'text':'e4','headers':{'id':['007']}}").getMap());
+    client.reply(job, json("{'text':'e5','headers':{'id':['8','9']}}"));
+    assertThat(client.nextBody("answer"))
+        .isEqualTo(json("{'body':'ZTU=','text':'e5','headers':{'id':['8','9']}}"));
+  }
+
+  @Test
+  void aMistakeIsNamed() {
+    Map.of(
+            "'headers':{'id':7}",
+            "must be a string",
+            "'headers':['id: 7']",
+            "must be an object",
+            "'headers':{'FW-ttl':'1'}",
+            "reserved",
+            "'timeToLive':'31d'",
+            "30 days",
+            "'ttl':5",
+            "timeToLive",
+            "'key':'" + "k".repeat(9_000) + "'",
+            "8192")
+        .forEach((field, cause) -> {
+          JsonObject problem = publish("," + field);
+          assertThat(problem.getInteger("status")).isEqualTo(400);
+          assertThat(problem.getString("detail")).contains(cause);
+        });
+  }
+
+  /** The first message expires while the gateway waits for its consumer.  */
+  @Test
+  void aClientThatRegistersLateLearnsWhatHasExpired() {
+    String reader = call("{'do':'continue','topic':'t','as':'r','acknowledgeExpired':true}")
+        .getString("address");
+    String live = call("{'do':'subscribe','topic':'t','as':'s'}").getString("address");
+    String id = publish(",'timeToLive':'300ms'").getString("id");
+    publish(",'timeToLive':'1ms'");
+    publish("");
+    Patience.until(
+        () -> http.get("/api/v1/figures").text().contains("\"ttl_expired\":2"),
+        () -> "not counted");
+
+    for (String address : List.of(live, reader)) {
+      client.register(address);
+      JsonObject notice = client.next(address);
+      assertThat(notice.getJsonObject("body").fieldNames()).doesNotContain("id", "text", "body");
+      assertThat(notice.getJsonObject("body").getJsonObject("expired").getString("id"))
+          .isEqualTo(id);
+      client.reply(notice, json("{'error':'what is this?'}"));
+      client.reply(client.next(address), new JsonObject());
+      assertThat(client.nextBody(address).getLong("number")).isEqualTo(3);
+    }
+    String usual = BridgeClient.COMMANDS + ".continue.t.usual";
+    client.register(usual);
+    call("{'do':'continue','topic':'t','as':'usual'}");
+    assertThat(client.next(usual).encode()).contains("expired").doesNotContain("replyAddress");
+
+    JsonObject page = call("{'do':'read','topic':'t','most':1}");
+    assertThat(page.getJsonArray("messages")).hasSize(1);
+    assertThat(page.getJsonArray("gaps")).isEmpty();
+    assertThat(page.getJsonArray("expired").getJsonObject(0).getMap())
+        .containsEntry("from", 1)
+        .containsEntry("to", 2);
+  }
+}
