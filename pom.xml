@@ -52,6 +52,7 @@
     <program>io/fencewire/app/**,io/fencewire/cli/**,io/fencewire/launcher/**</program>
     <test.forks>3</test.forks>
     <test.sources>${project.basedir}/src/test/java</test.sources>
+    <test.classes>${project.build.directory}/test-classes</test.classes>
     <!-- Tests provoke errors, which would bury the result. Their logs are in target/surefire-reports. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <!-- Tests with these tags have profiles of their own. -->
@@ -369,6 +370,7 @@
 
   <build>
     <testSourceDirectory>${test.sources}</testSourceDirectory>
+    <testOutputDirectory>${test.classes}</testOutputDirectory>
     <!-- Tests log as the runnable jar does. -->
     <testResources>
       <testResource>
@@ -583,6 +585,7 @@
               <include>src/bench/java/**/*.java</include>
               <include>docs/examples/src/**/*.java</include>
               <include>src/it/packaging/**/*.java</include>
+              <include>src/it/eventbus/**/*.java</include>
               <include>junit5/src/**/*.java</include>
               <include>src/it/interop/driver/**/*.java</include>
               <include>src/it/interop/released/**/*.java</include>
@@ -1160,7 +1163,7 @@
     <profile>
       <id>strict</id>
       <properties>
-        <strict.checks>-Xep:EnumOrdinal:OFF -Xep:StringSplitter:OFF -XepOpt:NullAway:OnlyNullMarked=true</strict.checks>
+        <strict.checks>-Xep:EnumOrdinal:OFF -Xep:StringSplitter:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/eventbus/generated/.*</strict.checks>
       </properties>
       <build>
         <plugins>
@@ -1232,6 +1235,90 @@
                 <id>format</id>
                 <phase>validate</phase>
                 <goals><goal>check</goal></goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <!--
+      Vert.x's own event-bus tests and a generated service proxy, over the bridge: mvn -Peventbus,
+      after a build. Vert.x's test-jar has service providers, which the other tests must not see.
+    -->
+    <profile>
+      <id>eventbus</id>
+      <properties>
+        <test.sources>${project.basedir}/src/it/eventbus</test.sources>
+        <test.classes>${project.build.directory}/eventbus/classes</test.classes>
+        <test.forks>1</test.forks>
+        <maven.test.additionalClasspath>src/main/runnable</maven.test.additionalClasspath>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-core</artifactId>
+          <version>${vertx.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-service-proxy</artifactId>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-codegen-api</artifactId>
+          <version>${vertx.version}</version>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
+          <groupId>org.junit.vintage</groupId>
+          <artifactId>junit-vintage-engine</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <defaultGoal>clean:clean compiler:testCompile@proxies compiler:testCompile@default-testCompile surefire:test</defaultGoal>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-clean-plugin</artifactId>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset><directory>${project.build.directory}/eventbus</directory></fileset>
+              </filesets>
+            </configuration>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <generatedTestSourcesDirectory>${project.build.directory}/eventbus/generated</generatedTestSourcesDirectory>
+              <useIncrementalCompilation>false</useIncrementalCompilation>
+            </configuration>
+            <executions>
+              <execution>
+                <!-- Apart from the compilation, because the generator warns of any Java after 11. -->
+                <id>proxies</id>
+                <configuration>
+                  <proc>only</proc>
+                  <compilerArgs combine.self="override"/>
+                  <annotationProcessors>io.vertx.codegen.processor.Processor</annotationProcessors>
+                  <annotationProcessorPaths combine.self="override">
+                    <path>
+                      <groupId>io.vertx</groupId>
+                      <artifactId>vertx-codegen-processor</artifactId>
+                      <version>${vertx.version}</version>
+                    </path>
+                    <path>
+                      <groupId>io.vertx</groupId>
+                      <artifactId>vertx-service-proxy</artifactId>
+                      <version>${vertx.version}</version>
+                    </path>
+                  </annotationProcessorPaths>
+                </configuration>
               </execution>
             </executions>
           </plugin>

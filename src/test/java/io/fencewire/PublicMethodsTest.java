@@ -10,6 +10,8 @@ import io.fencewire.api.Asking;
 import io.fencewire.api.Codec;
 import io.fencewire.api.ConfiguredTable;
 import io.fencewire.api.Envelope;
+import io.fencewire.api.EventBusBridge;
+import io.fencewire.api.EventBusBridgeOptions;
 import io.fencewire.api.From;
 import io.fencewire.api.JsonCommands;
 import io.fencewire.api.JsonGateway;
@@ -98,6 +100,8 @@ class PublicMethodsTest {
             new PeerRequestOptions(),
             new Asking(),
             new OwnerOptions(),
+            new EventBusBridgeOptions().addInbound("prices"),
+            await(EventBusBridge.start(network, new EventBusBridgeOptions().addOutbound("stock"))),
             new ProxyOptions(),
             network.membership(),
             network.presence(),

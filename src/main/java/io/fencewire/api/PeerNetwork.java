@@ -648,6 +648,10 @@ public final class PeerNetwork {
         .start();
   }
 
+  NodeBus bus() {
+    return bus;
+  }
+
   Vertx vertx() {
     return vertx;
   }

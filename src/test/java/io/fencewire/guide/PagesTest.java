@@ -19,8 +19,12 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class PagesTest {
   private static final Pattern JAVA = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
-  private static final List<String> SOURCES =
-      List.of("src/test/java/io/fencewire/guide", "docs/examples", "src/it/packaging", "junit5");
+  private static final List<String> SOURCES = List.of(
+      "src/test/java/io/fencewire/guide",
+      "docs/examples",
+      "src/it/packaging",
+      "src/it/eventbus",
+      "junit5");
 
   @ParameterizedTest
   @ValueSource(
@@ -34,6 +38,7 @@ class PagesTest {
         "docs/MEMBERS.md",
         "docs/BUILD.md",
         "docs/JSON.md",
+        "docs/EVENTBUS.md",
         "junit5/README.md"
       })
   void codeOnAPageIsCompiled(String page) throws IOException {

@@ -219,6 +219,7 @@ final class HouseRules {
               + " PeerException PeerNetwork PeerRequest PeerStream PublishClient PublishOptions"
               + " ReaderAdmin ReaderClaimExchange ReaderClient ReaderHandler ReaderRegistration ReaderOptions Reading RequestClient"
               + " RttCache ServerDirectory StatusListener StreamClient SubscriptionClient"
+              + " BridgedAddress EventBusBridge EventBusBridgeOptions EventBusFormat EventBusReceiver EventBusSender"
               + " KeyFieldProbe MissingValueMonitor TableHeapBudget"
               + " TableAuditor TableDecoder TableSession TableSubscription Topic Topics UndeployHook"
               + " ValidatorRegistration Work Membership PermissionCheck OwnerOptions Presence JsonPresenceCommands"),

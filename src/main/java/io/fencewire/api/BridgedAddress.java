@@ -1,0 +1,96 @@
+package io.fencewire.api;
+
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.VertxInternals;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.Lock;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One address of a bridge: its lock, its two directions, and its losses. */
+final class BridgedAddress {
+  private static final Logger LOG = LoggerFactory.getLogger(EventBusBridge.class);
+  private static final long LOG_INTERVAL_NANOS = 1_000_000_000L;
+
+  final PeerNetwork network;
+  final EventBusBridgeOptions options;
+  final String name;
+  final String topic;
+  final String origin;
+  final AtomicLong lost = new AtomicLong();
+  private final LongSupplier clock;
+  private long loggedAt;
+  private @Nullable Lock lock;
+  private @Nullable EventBusReceiver receiver;
+  private @Nullable EventBusSender sender;
+
+  BridgedAddress(PeerNetwork network, EventBusBridgeOptions options, String name) {
+    RuntimeEnvironment environment = RuntimeEnvironment.of(network.vertx());
+    this.network = network;
+    this.options = options;
+    this.name = name;
+    this.topic = EventBusFormat.topic(name);
+    this.origin = Long.toHexString(environment.random().nextLong());
+    this.clock = environment.nanoTime();
+    this.loggedAt = clock.getAsLong() - LOG_INTERVAL_NANOS;
+  }
+
+  /** Two bridges of one address on one event bus would forward each other's deliveries for ever. */
+  Future<Void> start(Context context) {
+    Vertx vertx = network.vertx();
+    return vertx
+        .sharedData()
+        .getLockWithTimeout("fencewire." + topic, vertx.isClustered() ? 5_000 : 500)
+        .recover(problem -> Future.failedFuture(new IllegalStateException(
+            "can't lock the address '" + name + "': only one bridge of an event bus may list it",
+            problem)))
+        .compose(held -> {
+          lock = held;
+          receiver = options.inbound.contains(name) ? new EventBusReceiver(this, context) : null;
+          sender = options.outbound.contains(name) ? new EventBusSender(this, receiver) : null;
+          return Future.join(
+                  receiver == null ? Future.succeededFuture() : receiver.start(),
+                  sender == null ? Future.succeededFuture() : sender.started())
+              .mapEmpty();
+        });
+  }
+
+  Future<?> close() {
+    return Future.join(
+            receiver == null ? Future.succeededFuture() : receiver.cancel(),
+            sender == null ? Future.succeededFuture() : sender.close())
+        .andThen(closed -> {
+          if (receiver != null) {
+            receiver.removeInterceptor();
+          }
+          if (lock != null) {
+            lock.release();
+          }
+        });
+  }
+
+  long nanoTime() {
+    return clock.getAsLong();
+  }
+
+  void reportLoss(long count, Throwable cause) {
+    long total = lost.addAndGet(count);
+    if (nanoTime() - loggedAt >= LOG_INTERVAL_NANOS) {
+      loggedAt = nanoTime();
+      LOG.warn(
+          "Messages for the address '{}' may be lost ({} so far): {}",
+          name,
+          total,
+          Topic.printable(cause.toString()));
+    }
+    VertxInternals.dispatch(
+        network.vertx().getOrCreateContext(),
+        cause,
+        problem -> options.lossHandler.accept(name, problem));
+  }
+}
