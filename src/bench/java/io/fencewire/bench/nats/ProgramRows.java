@@ -95,7 +95,7 @@ final class ProgramRows {
     }
     double jars = megabytes(library());
     double program = switch (side.kind()) {
-      case FENCEWIRE -> megabytes(settings.jar());
+      case FENCEWIRE, RELEASE -> megabytes(settings.jar());
       case NATS -> jars + megabytes(settings.natsServer());
       case SOCKET -> jars;
     };
@@ -111,7 +111,7 @@ final class ProgramRows {
   /** What an application of this contender needs: a jar, or a folder of jars. */
   private Path library() throws IOException {
     return switch (side.kind()) {
-      case FENCEWIRE -> LibraryExtractor.fencewire(settings.jar());
+      case FENCEWIRE, RELEASE -> LibraryExtractor.fencewire(settings.jar());
       case NATS -> settings.natsJars();
       case SOCKET -> LibraryExtractor.vertx(settings.jar());
     };
