@@ -195,6 +195,17 @@ final class JsonCommandParser {
     });
   }
 
+  /** A topic or a pattern, as the name of its selector. */
+  String selector() {
+    if (!has("pattern")) {
+      return text("topic", JsonCommands::topic);
+    }
+    if (has("topic")) {
+      throw new Fault("pattern", "topic and pattern can't be combined");
+    }
+    return text("pattern", TopicPattern::of).name();
+  }
+
   /** The body with its optional headers. */
   Envelope<Buffer> envelope() {
     Buffer body = Buffer.buffer(body());

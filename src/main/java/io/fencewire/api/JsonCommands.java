@@ -11,6 +11,7 @@ import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Rtt;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -116,7 +117,7 @@ public final class JsonCommands {
 
   /** Returns one page of history. The next page starts after its last message. */
   private Future<JsonObject> read(JsonCommandParser request) {
-    String topic = request.text("topic", JsonCommands::topic);
+    String topic = request.selector();
     int most = (int) request.number("most", 1, READ_MAX, READ);
     if (request.has("last") && request.has("after")) {
       throw new JsonCommandParser.Fault("last", "last and after can't be combined");
@@ -160,9 +161,9 @@ public final class JsonCommands {
             answer.complete(page.put("isAll", true));
           }
         })
-        .gapHandler(gap -> {
+        .topicGapHandler((gapTopic, gap) -> {
           if (!answer.future().isComplete()) {
-            JsonObject json = gap(topic, gap);
+            JsonObject json = gap(gapTopic, gap);
             // The next page starts after a message, so a page without one takes every gap.
             if (size.addBytes("", json) || messages.isEmpty()) {
               gaps.add(json);
@@ -190,7 +191,7 @@ public final class JsonCommands {
     request.end();
     return network.readerClient().known().map(all -> {
       JsonArray readers = new JsonArray();
-      all.forEach(one -> readers.add(new JsonObject()
+      all.forEach(one -> readers.add(JsonMapper.ofSelector(one.topic())
           .put("topic", one.topic())
           .put("as", one.name())
           .put("lag", one.lag())
@@ -202,13 +203,17 @@ public final class JsonCommands {
 
   /** Deletes the messages of a topic, or one durable consumer. */
   private Future<JsonObject> forget(JsonCommandParser request) {
-    String topic = request.text("topic", JsonCommands::topic);
+    String topic = request.selector();
     String reader = request.has("as") ? request.text("as") : null;
+    if (reader == null && TopicSelector.isPattern(topic)) {
+      throw new JsonCommandParser.Fault(
+          "as", "as is missing: a pattern names a reader to delete, and purges no topics");
+    }
     request.end();
     if (reader != null) {
       return network
           .deleteReader(topic, reader)
-          .map(done -> new JsonObject().put("topic", topic).put("as", reader));
+          .map(done -> JsonMapper.ofSelector(topic).put("as", reader));
     }
     return network.purge(topic).map(done -> new JsonObject().put("topic", topic));
   }
@@ -271,7 +276,12 @@ public final class JsonCommands {
     return stream;
   }
 
-  /** The same with headers. */
+  /** A command's topic, or the reserved name of its pattern. Throws unless it has one valid field of the two. */
+  public static String selector(JsonObject command) {
+    return JsonCommandParser.of(command).selector();
+  }
+
+  /** Like {@link #stream}, with headers. */
   public static MessageStream<Envelope<Buffer>> streamWithHeaders(
       PeerNetwork network, String topic, @Nullable From from) {
     MessageStream<Envelope<Buffer>> stream = network.stream(topic, from, EnvelopeCodec.ENVELOPES);

@@ -3,6 +3,7 @@ package io.fencewire.api;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -55,13 +56,14 @@ final class JsonConsumerCommands {
 
   /** Starts a reader. One that runs is restarted, so that unacknowledged messages come again. */
   Future<JsonObject> start(JsonCommandParser request, String client) {
-    Name name = new Name(request.text("topic", JsonCommands::topic), request.text("as"));
+    Name name = new Name(request.selector(), request.text("as"));
     ReaderOptions how = JsonReaderCommands.options(request);
     boolean acknowledgesExpired = request.flag("acknowledgeExpired");
     request.end();
     JsonReader reader = byName.computeIfAbsent(name, this::create);
     reader.clients.add(client);
-    how.setGapHandler(gap -> bus.announce(reader.address, JsonCommands.gap(name.topic, gap)));
+    how.setTopicGapHandler(
+        (topic, gap) -> bus.announce(reader.address, JsonCommands.gap(topic, gap)));
     boolean isLimited = how.retryPolicy().maxAttempts() != RetryPolicy.UNLIMITED;
     long given = how.retryPolicy().timeoutMillis();
     long timeoutMillis = given == 0 ? JsonDelivery.TIMEOUT_MILLIS : given + MARGIN_MILLIS;
@@ -90,8 +92,9 @@ final class JsonConsumerCommands {
   /** Dots make the usual address ambiguous: "a" as "b.c" has that of "a.b" as "c". */
   private JsonReader create(Name name) {
     if (byName.size() >= READERS_MAX) {
-      throw new IllegalStateException("can't start reader '" + name.reader + "' of '" + name.topic
-          + "': the gateway is at its limit of " + READERS_MAX + " readers");
+      throw new IllegalStateException(
+          "can't start reader '" + name.reader + "' of '" + TopicSelector.text(name.topic)
+              + "': the gateway is at its limit of " + READERS_MAX + " readers");
     }
     String usual = bus.addresses().jsonReader(name.topic, name.reader);
     JsonReader reader = new JsonReader(

@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.JsonBus;
+import io.fencewire.bus.JsonMapper;
 import io.fencewire.bus.NodeBus;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
@@ -90,19 +91,21 @@ public final class JsonGateway extends VerticleBase {
     /** In a cluster, another gateway may have got the command that started it. */
     private Future<JsonObject> endEverywhere(
         String verb, JsonCommandParser request, String client) {
-      String topic = request.text("topic", JsonCommands::topic);
-      JsonObject reply = new JsonObject().put("topic", topic);
+      String topic =
+          verb.equals("drain") ? request.text("topic", JsonCommands::topic) : request.selector();
+      JsonObject reply = JsonMapper.ofSelector(topic);
       if (verb.equals("cancel") || (verb.equals("unsubscribe") && request.has("as"))) {
         reply.put("as", request.text("as"));
       }
       request.end();
-      return json.askAll(reply.copy().put("do", verb).put("client", client)).map(isFound -> {
-        if (verb.equals("drain") && !isFound) {
-          throw new JsonCommandParser.Fault(
-              "topic", "can't drain '" + topic + "': it has no JSON handler");
-        }
-        return reply;
-      });
+      return json.askAll(reply.copy().put("topic", topic).put("do", verb).put("client", client))
+          .map(isFound -> {
+            if (verb.equals("drain") && !isFound) {
+              throw new JsonCommandParser.Fault(
+                  "topic", "can't drain '" + topic + "': it has no JSON handler");
+            }
+            return reply;
+          });
     }
 
     private void onEnd(Message<Object> message) {

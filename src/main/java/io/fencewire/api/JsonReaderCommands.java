@@ -57,8 +57,7 @@ final class JsonReaderCommands {
   /** Executes {@code deadLetters}, {@code retry}, {@code discard} or {@code seek}. */
   Future<JsonObject> execute(String command, JsonCommandParser request) {
     return network.call(() -> {
-      ReaderAdmin reader =
-          network.reader(request.text("topic", JsonCommands::topic), request.text("as"));
+      ReaderAdmin reader = network.reader(request.selector(), request.text("as"));
       return switch (command) {
         case "retry" -> change(request, reader::retry, reader::retryAll);
         case "discard" -> change(request, reader::discard, reader::discardAll);

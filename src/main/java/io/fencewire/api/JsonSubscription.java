@@ -49,7 +49,7 @@ final class JsonSubscription {
     this.stream = network.stream(topic, null, EnvelopeCodec.ENVELOPES)
         .delegateExpiry(delivery::setExpiryCheck);
     stream.setCredit(windowBytes);
-    stream.gapHandler(gap -> add(JsonCommands.gap(topic, gap), () -> null, 0));
+    stream.topicGapHandler((gapTopic, gap) -> add(JsonCommands.gap(gapTopic, gap), () -> null, 0));
     stream.handler(
         message -> add(toJson.apply(message), delivery.expiryOf(message), size(message.body())));
   }

@@ -1,10 +1,12 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.JsonBus;
+import io.fencewire.bus.JsonMapper;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -47,7 +49,7 @@ final class JsonSubscriptionCommands {
 
   /** Replies with the address at which messages arrive. */
   JsonObject subscribe(JsonCommandParser request, String client) {
-    String topic = request.text("topic", JsonCommands::topic);
+    String topic = request.selector();
     String name = request.has("as") ? request.text("as", JsonSubscriptionCommands::name) : null;
     request.end();
     return new JsonObject()
@@ -63,7 +65,7 @@ final class JsonSubscriptionCommands {
 
   private String share(String topic, String client) {
     if (shared.size() >= TOPICS_MAX && !shared.containsKey(topic)) {
-      throw new IllegalStateException("can't subscribe to '" + topic
+      throw new IllegalStateException("can't subscribe to '" + TopicSelector.text(topic)
           + "': the gateway is at its limit of " + TOPICS_MAX + " topics; unsubscribe from others");
     }
     String address = bus.addresses().jsonTopic(topic) + "." + id;
@@ -72,7 +74,8 @@ final class JsonSubscriptionCommands {
         none -> network.stream(topic, null, EnvelopeCodec.ENVELOPES)
             .expiredHandler(message -> bus.announce(address, JsonCommands.expired(message)))
             .handler(message -> bus.announce(address, toJson(message)))
-            .gapHandler(gap -> bus.announce(address, JsonCommands.gap(topic, gap))));
+            .topicGapHandler(
+                (gapTopic, gap) -> bus.announce(address, JsonCommands.gap(gapTopic, gap))));
     if (client.equals(JsonBus.NO_CLIENT)) {
       ofBus.add(topic);
     }
@@ -89,7 +92,7 @@ final class JsonSubscriptionCommands {
     Set<String> holders = clients.getOrDefault(address, new HashSet<>());
     cancel(address).onFailure(bus.reporter());
     if (named.size() >= NAMED_MAX) {
-      throw new IllegalStateException("can't subscribe to '" + topic
+      throw new IllegalStateException("can't subscribe to '" + TopicSelector.text(topic)
           + "': the gateway is at its limit of " + NAMED_MAX + " named subscriptions");
     }
     holders.add(client);
@@ -109,7 +112,7 @@ final class JsonSubscriptionCommands {
                 + (NodeBus.isTimeout(problem)
                     ? "a message was not taken for ten minutes"
                     : problem.getMessage());
-            bus.announce(address, new JsonObject().put("topic", topic).put("error", error));
+            bus.announce(address, JsonMapper.ofSelector(topic).put("error", error));
           }
         }));
     return address;

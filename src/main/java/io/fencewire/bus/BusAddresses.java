@@ -4,6 +4,9 @@ import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.TopicSelector;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The event-bus addresses of one logical node. All start with {@code fencewire.<node>.}, so that
@@ -160,6 +163,22 @@ public record BusAddresses(String node) {
     return prefix() + "json";
   }
 
+  /** A pattern's addresses differ from those of a topic with the same text. */
+  private String json(String kind, String selector) {
+    return json() + (TopicSelector.isPattern(selector) ? ".pattern." : ".") + kind + ".";
+  }
+
+  /** The selector's name in an address of {@link #jsonTopic}; null for any other address. */
+  public @Nullable String selectorOf(String address) {
+    for (String mark : List.of("", TopicSelector.MARK)) {
+      String prefix = jsonTopic(mark);
+      if (address.startsWith(prefix) && address.length() > prefix.length()) {
+        return mark + address.substring(prefix.length());
+      }
+    }
+    return null;
+  }
+
   /** Where connections and disconnections are announced in JSON. */
   public String jsonEvents() {
     return json() + ".events";
@@ -167,7 +186,7 @@ public record BusAddresses(String node) {
 
   /** The messages of a topic in JSON, if they were requested. */
   public String jsonTopic(String topic) {
-    return json() + ".topic." + topic;
+    return json("topic", topic) + TopicSelector.text(topic);
   }
 
   /** The JSON validator of a topic. */
@@ -182,17 +201,17 @@ public record BusAddresses(String node) {
 
   /** The JSON consumer of a named reader. */
   public String jsonReader(String topic, String name) {
-    return json() + ".continue." + topic + "." + name;
+    return json("continue", topic) + TopicSelector.text(topic) + "." + name;
   }
 
   /** The same without ambiguity, for a reader whose usual address belongs to another one. */
   public String jsonReaderEscaped(String topic, String name) {
-    return json() + ".reader." + escaped(topic) + "." + escaped(name);
+    return json("reader", topic) + escaped(TopicSelector.text(topic)) + "." + escaped(name);
   }
 
   /** The JSON consumer of a named subscription. */
   public String jsonSubscription(String topic, String name) {
-    return json() + ".subscription." + escaped(topic) + "." + escaped(name);
+    return json("subscription", topic) + escaped(TopicSelector.text(topic)) + "." + escaped(name);
   }
 
   private static String escaped(String part) {

@@ -13,6 +13,7 @@ import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.EnvelopeFormat;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonArray;
@@ -179,6 +180,12 @@ public final class JsonMapper {
       }
     }
     return all;
+  }
+
+  /** An object with the {@code topic} or the {@code pattern} that a {@link TopicSelector}'s name stands for. */
+  public static JsonObject ofSelector(String name) {
+    return JsonObject.of(
+        TopicSelector.isPattern(name) ? "pattern" : "topic", TopicSelector.text(name));
   }
 
   /** Decodes base64, of either alphabet. */

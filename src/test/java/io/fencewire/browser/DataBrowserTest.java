@@ -7,8 +7,10 @@ import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
 import io.fencewire.api.Codec;
+import io.fencewire.api.Envelope;
 import io.fencewire.api.Key;
 import io.fencewire.api.Reading;
+import io.fencewire.api.TopicPattern;
 import io.fencewire.app.admin.AdminVerticle;
 import io.fencewire.options.AdminOptions;
 import io.vertx.core.Future;
@@ -21,6 +23,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
@@ -179,6 +182,42 @@ class DataBrowserTest {
     assertThat(BROWSER.value("document.querySelectorAll('#tail-lines tbody tr').length"))
         .isEqualTo(200L);
     assertThat(BROWSER.complaints()).isEmpty();
+  }
+
+  @Test
+  void theTailShowsHeadersExpiryAndPatterns() throws IOException {
+    var doors = hub.network().topic("doors.north").withHeaders();
+    Envelope<Buffer> open =
+        Envelope.of(Buffer.buffer("open")).addHeader("<b>agent</b>", "007").setKey("<img src=x>");
+    await(doors.publish(open));
+    hub.network()
+        .topics(TopicPattern.of("doors.*"))
+        .read("audit", new Reading().setMaxAttempts(1), door -> Future.failedFuture("jammed"));
+    await(doors.publish(Envelope.of(Buffer.buffer("close")).setTimeToLive(Duration.ofMillis(1))));
+    BROWSER.open("http://127.0.0.1:" + openAdmin(AdminOptions.at(0)) + "/", 1280, 900);
+    awaitText("#topics tbody", "doors.north");
+    BROWSER.click("#topics tbody button");
+    awaitText("#tail-lines", "[key=<img src=x>, <b>agent</b>: 007]");
+    awaitText("#tail-lines", "expired: [timeToLive=1ms]");
+    assertThat(BROWSER.is("document.querySelector('main img, td b')")).isFalse();
+
+    tailPattern("doors.>");
+    awaitText("#tail-note", "NATS or MQTT");
+    tailPattern("doors.*");
+    awaitText("#tail-note", "live since");
+    await(doors.publish(open));
+    awaitText("#tail-lines", "doors.north: [key=");
+    awaitText("#readers tbody", "doors.* (pattern)");
+    BROWSER.screenshot(Path.of("target/screenshots/pattern.png"));
+    BROWSER.click("#readers tbody button");
+    awaitText("#letters", "doors.north: [key=");
+    BROWSER.click("#retry-all");
+    awaitText("#reader-result", "will be retried");
+  }
+
+  private static void tailPattern(String pattern) {
+    BROWSER.value("document.getElementById('tail-pattern').value = '" + pattern + "'");
+    BROWSER.click("#tail-form button");
   }
 
   @Test

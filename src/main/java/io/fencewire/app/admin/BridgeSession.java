@@ -2,6 +2,7 @@ package io.fencewire.app.admin;
 
 import io.fencewire.bus.BusAddresses;
 import io.fencewire.bus.JsonBus;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
@@ -173,7 +174,7 @@ final class BridgeSession {
 
   private Future<JsonObject> execute(
       BridgeConsumers node, String verb, JsonObject command, @Nullable Object body) {
-    String topic = String.valueOf(command.getValue("topic"));
+    String topic = String.valueOf(selector(command));
     String ending = endedAddress(node.bus().addresses(), verb, command);
     if (ending != null && node.isShared(ending, this)) {
       JsonObject reply = command.copy();
@@ -199,10 +200,16 @@ final class BridgeSession {
     });
   }
 
+  private static @Nullable Object selector(JsonObject command) {
+    return command.getValue("pattern") instanceof String pattern
+        ? TopicSelector.MARK + pattern
+        : command.getValue("topic");
+  }
+
   /** The address whose handler, reader or named subscription a valid command ends; or null. */
   private static @Nullable String endedAddress(
       BusAddresses addresses, String verb, JsonObject command) {
-    if (!(command.getValue("topic") instanceof String topic)) {
+    if (!(selector(command) instanceof String topic)) {
       return null;
     }
     if (!(command.getValue("as") instanceof String name)) {

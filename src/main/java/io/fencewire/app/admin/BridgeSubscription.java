@@ -1,5 +1,6 @@
 package io.fencewire.app.admin;
 
+import io.fencewire.bus.JsonMapper;
 import io.fencewire.bus.NodeBus;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
@@ -35,7 +36,7 @@ final class BridgeSubscription {
     NodeBus bus = node.bus();
     this.consumer = bus.listenInJson(bus.addresses().jsonSubscription(topic, name), this::forward);
     node.json()
-        .command(JsonObject.of("do", "subscribe", "topic", topic, "as", name), session.id())
+        .command(JsonMapper.ofSelector(topic).put("do", "subscribe").put("as", name), session.id())
         .otherwise(problem -> JsonObject.of("error", String.valueOf(problem.getMessage())))
         .onSuccess(reply -> {
           if (reply.containsKey("error")) {
@@ -47,11 +48,7 @@ final class BridgeSubscription {
 
   /** The topic of a shared address, which ends with its gateway's id; null for other addresses. */
   static @Nullable String topicOf(NodeBus bus, String address) {
-    String prefix = bus.addresses().jsonTopic("");
-    int end = address.lastIndexOf('.');
-    return address.startsWith(prefix) && end > prefix.length()
-        ? address.substring(prefix.length(), end)
-        : null;
+    return bus.addresses().selectorOf(address.substring(0, Math.max(0, address.lastIndexOf('.'))));
   }
 
   private void forward(Message<Object> message) {

@@ -148,12 +148,12 @@ final class RestRoutes {
   private static Future<JsonObject> deadLetters(NodeClient node, RoutingContext routing) {
     return node.command(
         "deadLetters",
-        parameters(routing, TOPIC, "as", "after")
+        parameters(routing, TOPIC, "pattern", "as", "after")
             .put(MOST, most(routing, DEAD_LETTERS_PAGE, DEAD_LETTERS_MAX)));
   }
 
   /** Those of these query parameters that are given. */
-  private static JsonObject parameters(RoutingContext routing, String... names) {
+  static JsonObject parameters(RoutingContext routing, String... names) {
     JsonObject given = new JsonObject();
     for (String name : names) {
       String value = routing.request().getParam(name);

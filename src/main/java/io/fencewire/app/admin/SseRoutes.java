@@ -6,8 +6,10 @@ import io.fencewire.api.JsonCommands;
 import io.fencewire.api.Message;
 import io.fencewire.api.MessageStream;
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.bus.JsonMapper;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerEvent;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServerRequest;
@@ -52,9 +54,13 @@ final class SseRoutes {
     router
         .get("/api/v1/topics/:topic/messages")
         .handler(routing -> messages(routing, rest.node(routing), routing.pathParam("topic")));
+    // A path can't carry every name: clients and proxies resolve "." and "..".
     router
         .get("/api/v1/messages")
-        .handler(routing -> messages(routing, rest.node(routing), topic(routing.request())));
+        .handler(routing -> messages(
+            routing,
+            rest.node(routing),
+            JsonCommands.selector(RestRoutes.parameters(routing, "topic", "pattern"))));
   }
 
   /** Subscribes to the nodes' events. */
@@ -128,15 +134,6 @@ final class SseRoutes {
     }
   }
 
-  /** A path can't carry every name: clients and proxies resolve "." and "..". */
-  private static String topic(HttpServerRequest request) {
-    @Nullable String topic = request.getParam("topic");
-    if (topic == null) {
-      throw HttpProblem.of(400, "topic is missing").with("key", "topic");
-    }
-    return topic;
-  }
-
   private void messages(RoutingContext routing, NodeClient node, String topic) {
     From from = resumeFrom(routing.request(), from(routing.request()));
     MessageStream<Envelope<Buffer>> messages =
@@ -148,14 +145,14 @@ final class SseRoutes {
             .cancel()
             .onFailure(problem -> LOG.warn("can't unsubscribe from '{}'", topic, problem)));
     messages.exceptionHandler(client::fail);
-    messages.caughtUpHandler(all -> client.send(
-        SseClientRegistry.event("complete", new JsonObject().put("topic", topic)), messages));
-    messages.handler(message ->
-        client.send(event("message", message, JsonCommands.messageWithHeaders(message)), messages));
-    messages.expiredHandler(
-        message -> client.send(event("expired", message, JsonCommands.expired(message)), messages));
-    messages.gapHandler(
-        gap -> client.send(SseClientRegistry.event("gap", JsonCommands.gap(topic, gap)), messages));
+    messages.caughtUpHandler(all ->
+        client.send(SseClientRegistry.event("complete", JsonMapper.ofSelector(topic)), messages));
+    messages.handler(message -> client.send(
+        event("message", topic, message, JsonCommands.messageWithHeaders(message)), messages));
+    messages.expiredHandler(message ->
+        client.send(event("expired", topic, message, JsonCommands.expired(message)), messages));
+    messages.topicGapHandler((gapTopic, gap) ->
+        client.send(SseClientRegistry.event("gap", JsonCommands.gap(gapTopic, gap)), messages));
   }
 
   /** An {@code EventSource} reconnects with its first URL, so its last id takes precedence. */
@@ -193,8 +190,11 @@ final class SseRoutes {
     return start == null ? null : From.beginning();
   }
 
-  private static Buffer event(String kind, Message<?> message, JsonObject json) {
-    return SseClientRegistry.event(kind, message.id().toString(), json);
+  /** A pattern can't resume after an id, so its events have none. */
+  private static Buffer event(String kind, String topic, Message<?> message, JsonObject json) {
+    return TopicSelector.isPattern(topic)
+        ? SseClientRegistry.event(kind, json)
+        : SseClientRegistry.event(kind, message.id().toString(), json);
   }
 
   /**

@@ -56,8 +56,15 @@ public final class ReadersCommand implements Callable<Integer> {
         description = "The reader's name.")
     private String name = "";
 
+    @Option(names = "--pattern", description = "TOPIC is the reader's pattern, such as 'orders.*'.")
+    private boolean isPattern;
+
+    private String field() {
+      return isPattern ? "pattern" : "topic";
+    }
+
     JsonObject json() {
-      return new JsonObject().put("topic", topic).put("as", name);
+      return new JsonObject().put(field(), topic).put("as", name);
     }
 
     String label() {
@@ -96,11 +103,11 @@ public final class ReadersCommand implements Callable<Integer> {
           "Lists the dead letters of a reader. Long causes and bodies are cut; --json has them whole.",
       mixinStandardHelpOptions = true)
   void deadLetters(@Mixin ReaderArguments reader) throws IOException {
-    String path = "/readers/dead-letters?topic=" + AdminClient.encode(reader.topic) + "&as="
-        + AdminClient.encode(reader.name) + "&most=" + PAGE;
+    String path = "/readers/dead-letters?" + reader.field() + "=" + AdminClient.encode(reader.topic)
+        + "&as=" + AdminClient.encode(reader.name) + "&most=" + PAGE;
     admin.print(
         admin.client().getAll(path, "deadLetters", "id"),
-        list -> letterTable(list.getJsonArray("deadLetters")));
+        list -> letterTable(reader.isPattern, list.getJsonArray("deadLetters")));
   }
 
   @Command(name = "seek", description = "Moves a reader.", mixinStandardHelpOptions = true)
@@ -147,15 +154,20 @@ public final class ReadersCommand implements Callable<Integer> {
 
   private static List<String> row(JsonObject reader) {
     return List.of(
-        reader.getString("topic"),
+        reader.containsKey("pattern")
+            ? "--pattern " + reader.getString("pattern")
+            : reader.getString("topic"),
         reader.getString("as"),
         cell(reader, "lag"),
         cell(reader, "deadLetters"),
         cell(reader, "isReading"));
   }
 
-  private static String letterTable(JsonArray letters) {
+  private static String letterTable(boolean isPattern, JsonArray letters) {
     Map<String, Function<JsonObject, String>> more = new LinkedHashMap<>();
+    if (isPattern) {
+      more.put("TOPIC", one -> one.getString("topic"));
+    }
     if (letters.stream()
         .anyMatch(one -> !ListFormatter.headers((JsonObject) one).isEmpty())) {
       more.put("HEADERS", one -> excerpt(ListFormatter.headers(one)));

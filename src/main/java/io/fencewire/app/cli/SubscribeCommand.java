@@ -1,5 +1,7 @@
 package io.fencewire.app.cli;
 
+import io.fencewire.common.InvisibleCharacters;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -48,6 +50,11 @@ public final class SubscribeCommand implements Callable<Integer> {
       description = "Print the key, time to live and headers before each body, in brackets.")
   private boolean showsHeaders;
 
+  @Option(
+      names = "--pattern",
+      description = "TOPIC is a pattern, such as 'orders.*'. Each line starts with its topic.")
+  private boolean isPattern;
+
   SubscribeCommand(AdminPortMixin admin) {
     this.admin = admin;
   }
@@ -61,6 +68,15 @@ public final class SubscribeCommand implements Callable<Integer> {
     if (once && !fromStart && last == null) {
       throw new IllegalArgumentException(
           "--once needs --from-start or --last: otherwise there is nothing to replay");
+    }
+    if (!isPattern && TopicSelector.respell(topic).contains("*")) {
+      admin
+          .line()
+          .getErr()
+          .println(
+              InvisibleCharacters.quoted(topic) + " is one topic; to match many, use --pattern "
+                  + InvisibleCharacters.quoted(TopicSelector.respell(topic)));
+      admin.line().getErr().flush();
     }
     PrintWriter out = admin.line().getOut();
     admin.client().events(path(), (kind, event) -> {
@@ -78,15 +94,22 @@ public final class SubscribeCommand implements Callable<Integer> {
   /** A path can't carry every name. Plain names use it, because older nodes have no other route. */
   private String path() {
     String from = fromStart ? "from=start" : last == null ? "" : "last=" + last;
-    return topic.matches("\\w[\\w.-]*")
+    return !isPattern && topic.matches("\\w[\\w.-]*")
         ? "/topics/" + topic + "/messages" + (from.isEmpty() ? "" : "?" + from)
-        : "/messages?topic=" + AdminClient.encode(topic) + (from.isEmpty() ? "" : "&" + from);
+        : (isPattern ? "/messages?pattern=" : "/messages?topic=")
+            + AdminClient.encode(topic)
+            + (from.isEmpty() ? "" : "&" + from);
   }
 
   private String line(JsonObject message) {
     String text = message.getString("text");
-    return (showsHeaders ? "[" + ListFormatter.headers(message) + "] " : "")
+    return prefix(message)
+        + (showsHeaders ? "[" + ListFormatter.headers(message) + "] " : "")
         + (text == null ? message.getString("body") : TerminalFormat.line(text));
+  }
+
+  private String prefix(JsonObject event) {
+    return isPattern ? TerminalFormat.escaped(event.getString("topic")) + ": " : "";
   }
 
   private void gap(JsonObject gap, PrintWriter out) {
@@ -96,13 +119,14 @@ public final class SubscribeCommand implements Callable<Integer> {
       admin
           .line()
           .getErr()
-          .println("message " + gap.getJsonObject("expired").getString("id") + " has expired");
+          .println(prefix(gap) + "message " + gap.getJsonObject("expired").getString("id")
+              + " has expired");
     } else {
       admin
           .line()
           .getErr()
-          .println("messages " + gap.getLong("from") + " to " + gap.getLong("to") + " of "
-              + gap.getString("author") + " are missing: " + gap.getString("reason"));
+          .println(prefix(gap) + "messages " + gap.getLong("from") + " to " + gap.getLong("to")
+              + " of " + gap.getString("author") + " are missing: " + gap.getString("reason"));
     }
   }
 }

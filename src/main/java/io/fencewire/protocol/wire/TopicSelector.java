@@ -14,7 +14,9 @@ public final class TopicSelector {
   /** The longest pattern, in bytes of UTF-8. */
   public static final int PATTERN_MAX = 240;
 
-  private static final String MARK = TopicMessage.OF_NODES + "*";
+  /** What precedes a pattern in its name. */
+  public static final String MARK = TopicMessage.OF_NODES + "*";
+
   private static final Pattern FOREIGN_WILDCARD = Pattern.compile("(?<![^./])[>#+](?![^./])");
 
   private final String name;

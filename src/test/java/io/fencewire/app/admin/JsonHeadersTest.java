@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.Test;
 
-/** Headers, keys and expiry for a WebSocket client, and over REST. */
+/** Headers, keys, expiry and patterns for a WebSocket client, and over REST. */
 class JsonHeadersTest {
 
   @AutoClose
@@ -134,5 +134,41 @@ class JsonHeadersTest {
     assertThat(page.getJsonArray("expired").getJsonObject(0).getMap())
         .containsEntry("from", 1)
         .containsEntry("to", 2);
+  }
+
+  @Test
+  void aPatternStandsWhereATopicDoes() {
+    String literal = client.start(json("{'do':'subscribe','topic':'t*'}"));
+    String live = client.start(json("{'do':'subscribe','pattern':'t*'}"));
+    String reader = client.start(json("{'do':'continue','pattern':'t*','as':'r'}"));
+    assertThat(reader).isEqualTo("fencewire.alpha.json.pattern.continue.t*.r");
+    publish(",'key':'7'");
+    assertThat(List.of(
+            client.nextBody(live),
+            client.nextBody(reader),
+            call("{'do':'read','pattern':'t*'}").getJsonArray("messages").getJsonObject(0)))
+        .allSatisfy(message ->
+            assertThat(message.getMap()).containsEntry("topic", "t").containsEntry("key", "7"));
+
+    JsonObject listed = call("{'do':'readers'}").getJsonArray("readers").getJsonObject(0);
+    assertThat(listed.getString("pattern")).isEqualTo("t*");
+    assertThat(client.call(
+            json("{'do':'retry','as':'r','all':true}").put("topic", listed.getString("topic"))))
+        .isEqualTo(json("{'count':0}"));
+    assertThat(call("{'do':'forget','pattern':'t*'}").getString("key")).isEqualTo("as");
+    assertThat(call("{'do':'read','pattern':'t*','topic':'t'}").getString("key"))
+        .isEqualTo("pattern");
+    assertThat(http.get("/api/v1/messages").json().getMap())
+        .containsEntry("status", 400)
+        .containsEntry("key", "topic");
+    for (String verb : List.of("cancel", "forget")) {
+      assertThat(call("{'do':'" + verb + "','pattern':'t*','as':'r'}"))
+          .isEqualTo(json("{'pattern':'t*','as':'r'}"));
+    }
+    call("{'do':'unsubscribe','pattern':'t*'}");
+    node.publish("t*", "literal");
+    assertThat(client.nextBody(literal).getString("text")).isEqualTo("literal");
+    assertThat(call("{'do':'readers'}").getJsonArray("readers")).isEmpty();
+    assertThat(client.at(live)).isEmpty();
   }
 }

@@ -8,6 +8,7 @@ import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.Reading;
+import io.fencewire.api.TopicPattern;
 import io.fencewire.app.admin.AdminVerticle;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.storm.Patience;
@@ -133,6 +134,34 @@ class ReadersCommandTest {
         () ->
             run("subscribe", "brief", "--from-start", "--once").err().contains(id + " has expired"),
         () -> "no notice");
+  }
+
+  @Test
+  @Tag("slow")
+  void aPatternIsFollowedAndItsReaderIsManaged() {
+    Node node = start();
+    List.of("orders.eu", "orders.us", "other").forEach(topic -> done("publish", topic, "tea"));
+    assertThat(
+            done("subscribe", "--pattern", "orders.*", "--from-start", "--once").lines())
+        .containsExactlyInAnyOrder("orders.eu: tea", "orders.us: tea");
+    assertThat(run("subscribe", "orders.>", "--from-start", "--once").err())
+        .contains("--pattern 'orders.*'");
+    assertThat(run("subscribe", "--pattern", "orders.>").err()).contains("write 'orders.*'");
+    assertThat(run("subscribe", "--pattern", "orders.*", "--last", "1").err())
+        .contains("only from the beginning");
+
+    node.network()
+        .topics(TopicPattern.of("orders.*"))
+        .read(READER, new Reading().setMaxAttempts(1), order -> Future.failedFuture("no paper"));
+    awaitDeadLetters(2);
+    assertThat(done("readers")).contains("--pattern orders.*");
+    assertThat(done("topics")).doesNotContain("fencewire");
+    assertThat(done("readers", "dead-letters", "--pattern", "orders.*", READER))
+        .contains("orders.eu", "orders.us");
+    assertThat(done("readers", "discard", "--pattern", "orders.*", READER, "--all"))
+        .startsWith("2 ");
+    done("readers", "seek", "--pattern", "orders.*", READER, "start");
+    awaitDeadLetters(2);
   }
 
   private Node start() {

@@ -17,7 +17,11 @@ const bytes = new Chart(find('c-bytes'), ['in', 'out']);
 const story = new Story();
 const tail = new Tail();
 const reader = new ReaderDialog(() => data.refresh());
-const data = new Data((name, topic) => tail.open(name, topic), (name, chosen) => reader.open(name, chosen));
+const data = new Data((name, topic) => tail.open(name, { topic }), (name, chosen) => reader.open(name, chosen));
+document.getElementById('tail-form').addEventListener('submit', event => {
+  event.preventDefault();
+  tail.open(data.node, { pattern: document.getElementById('tail-pattern').value });
+});
 const CLOSES_MAX = 50;
 const courses = new Map();
 const SILENCE_MILLIS = 10000; // figures come every second

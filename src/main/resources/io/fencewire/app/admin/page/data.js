@@ -144,11 +144,11 @@ export class Data {
     find('t-letters').classList.toggle('error', total('deadLetters') > 0);
     const byKey = new Map(all.map(reader => [JSON.stringify([reader.topic, reader.as]), reader]));
     const made = rows(find('readers'), [...byKey.keys()], key => {
-      const { topic, as } = byKey.get(key);
+      const { topic, pattern, as } = byKey.get(key);
       const one = row(6);
-      name(one.cells[0], topic);
+      name(one.cells[0], pattern ? `${pattern} (pattern)` : topic);
       name(one.cells[1], as);
-      one.cells[5].append(button('Manage', () => this.onReader(this.node, { topic, as })));
+      one.cells[5].append(button('Manage', () => this.onReader(this.node, pattern ? { pattern, as } : { topic, as })));
       return one;
     });
     byKey.forEach((reader, key) => {

@@ -31,7 +31,7 @@ export class ReaderDialog {
     this.node = node;
     this.reader = reader;
     set(find('reader-name'), visible(reader.as));
-    set(find('reader-topic'), visible(reader.topic));
+    set(find('reader-topic'), visible(reader.pattern ?? reader.topic));
     set(find('reader-result'), '');
     find('seek').reset();
     this.showInput();
@@ -84,7 +84,7 @@ export class ReaderDialog {
     for (const letter of all) {
       const { cells } = made.get(letter.id);
       set(cells[0], new Date(letter.time).toLocaleString());
-      set(cells[1], payload(letter));
+      set(cells[1], (this.reader.pattern ? `${visible(letter.topic)}: ` : '') + payload(letter));
       set(cells[2], visible([letter.reason, letter.cause.replace(WRAPPER, '')].filter(Boolean).join(': ')));
       set(cells[3], `${letter.attempts}${letter.isRetrying ? ', retrying' : ''}`);
     }

@@ -1,5 +1,5 @@
-// The live tail of one topic. It holds the newest messages, each cut to a limit.
-import { access, url } from './api.js';
+// The live tail of one topic or pattern. It holds the newest messages, each cut to a limit.
+import { access, call, url } from './api.js';
 import { row, rows, set, words } from './tables.js';
 import { payload, visible } from './text.js';
 
@@ -17,12 +17,12 @@ export class Tail {
     find('tail-pause').addEventListener('click', () => this.pause(!this.isPaused));
   }
 
-  open(node, topic) {
+  open(node, selector) {
     this.close();
     this.pause(false);
     find('tail').hidden = false;
-    set(find('tail-topic'), visible(topic));
-    this.connect(node, topic);
+    set(find('tail-topic'), visible(selector.pattern ?? selector.topic));
+    this.connect(node, selector);
     find('tail').scrollIntoView({ block: 'nearest' });
   }
 
@@ -40,27 +40,38 @@ export class Tail {
     this.drawSoon();
   }
 
-  /** Each stream starts with the newest stored messages, so a reconnect replaces the lines. */
-  connect(node, topic) {
-    const parameters = { node, last: REPLAYED };
-    const source = new EventSource(/^\.\.?$/.test(topic) // a browser removes these from a path
-      ? url('messages', { topic, ...parameters })
-      : url(`topics/${encodeURIComponent(topic)}/messages`, parameters));
+  /** A topic starts with its newest stored messages, and a pattern now. A reconnect replaces the lines. */
+  connect(node, selector) {
+    const { pattern } = selector;
+    const parameters = pattern ? { node, pattern } : { node, ...selector, last: REPLAYED };
+    const source = new EventSource(url('messages', parameters));
+    const prefix = ({ topic }) => pattern ? `${visible(topic)}: ` : '';
     const on = (kind, handler) => source.addEventListener(kind, event => handler(JSON.parse(event.data)));
     const reconnect = why => {
       source.close();
       set(find('tail-note'), `${why}; reconnecting`);
-      this.retry = setTimeout(() => access.isDenied || this.connect(node, topic), RETRY_MILLIS);
+      this.retry = setTimeout(() => access.isDenied || this.connect(node, selector), RETRY_MILLIS);
     };
     this.source = source;
     set(find('tail-note'), 'loading the newest messages');
-    source.addEventListener('open', () => { this.lines = []; });
-    source.addEventListener('error', () => reconnect('the stream is lost'));
+    source.addEventListener('open', () => {
+      this.lines = [];
+      if (pattern) {
+        set(find('tail-note'), `live since ${words.time(Date.now())}, newest first, up to ${LINES_MAX}`);
+      }
+    });
+    source.addEventListener('error', () => {
+      if (pattern && source.readyState === EventSource.CLOSED) { // refused; an EventSource hides the cause
+        call('messages', parameters).catch(error => this.source === source && set(find('tail-note'), visible(error.message)));
+      } else {
+        reconnect('the stream is lost');
+      }
+    });
     on('failed', ({ error }) => reconnect(visible(error)));
     on('complete', () => set(find('tail-note'), `live, newest first, up to ${LINES_MAX}`));
-    on('message', message => this.add(message.time, message.author, `${message.number}`, payload(message)));
-    on('expired', ({ expired }) => this.add(null, expired.author, `${expired.number}`, `expired: ${payload(expired)}`));
-    on('gap', gap => this.add(null, gap.author, `${gap.from}–${gap.to}`, `gap: ${gap.reason}`));
+    on('message', message => this.add(message.time, message.author, `${message.number}`, prefix(message) + payload(message)));
+    on('expired', ({ expired }) => this.add(null, expired.author, `${expired.number}`, `${prefix(expired)}expired: ${payload(expired)}`));
+    on('gap', gap => this.add(null, gap.author, `${gap.from}–${gap.to}`, `${prefix(gap)}gap: ${gap.reason}`));
   }
 
   add(time, author, number, text) {
