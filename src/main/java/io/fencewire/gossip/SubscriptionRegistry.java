@@ -62,7 +62,7 @@ final class SubscriptionRegistry {
       return; // this command is stale, or a duplicate
     }
     unsubscribe(asked.id());
-    usage.use(asked.topic(), now);
+    use(asked, now);
     LiveSubscription one = new LiveSubscription(
         asked,
         cache,
@@ -79,6 +79,12 @@ final class SubscriptionRegistry {
     }
     byTopic.computeIfAbsent(asked.topic(), none -> new ArrayList<>()).add(one);
     readAll(one, now);
+  }
+
+  private void use(Subscribe asked, long now) {
+    if (asked.reservesQuota()) {
+      usage.use(asked.topic(), now);
+    }
   }
 
   void unsubscribe(long id) {
@@ -193,7 +199,7 @@ final class SubscriptionRegistry {
   void turn(List<LogState> advanced, long now) {
     for (LogState log : advanced) {
       for (LiveSubscription one : of(log.topic())) {
-        usage.use(one.topic(), now);
+        use(one.asked(), now);
         readOn(one, log, now);
       }
     }

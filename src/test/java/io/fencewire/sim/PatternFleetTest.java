@@ -62,13 +62,15 @@ class PatternFleetTest {
   }
 
   @Test
-  void aStoppedReaderKeepsNewTopicsFromBeingCrowdedOut() {
+  void aStoppedReaderReservesTheQuotaForNewTopicsAndAStreamDoesNot() {
     ReplicaHost hub = start(false, folder.keeping(128 << 10));
     read(hub, "orders.*");
     hub.stop(hub::start);
     ReplicaHost author = start(true, JournalOptions.NONE);
     run(20);
     publish(author, "orders.eu");
+    onApp(hub, () -> app(hub).peers().topics(TopicPattern.of("*")).subscribe().handler(any -> {}));
+    onApp(hub, () -> app(hub).peers().topics(TopicPattern.of("*")).replay().handler(any -> {}));
     publish(author, "prices");
     flood(author, "noise");
 

@@ -127,6 +127,11 @@ public sealed interface GossipCommand extends BusRecord {
       return !TopicSelector.isPattern(topic);
     }
 
+    /** Whether its topics come into use. Else one look at {@code *} would let every topic crowd out the node's own. */
+    public boolean reservesQuota() {
+      return !TopicSelector.isPattern(topic) || (cursor != null && cursor.startTime() != null);
+    }
+
     /** When it began, by the clock that reads {@code now}. */
     public long begunAt(long now) {
       return since != null ? since : now - age;

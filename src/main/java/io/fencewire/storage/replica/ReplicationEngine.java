@@ -436,7 +436,9 @@ public final class ReplicationEngine {
       return;
     }
     store.applyRemovals();
-    gossip.use(asked.topic());
+    if (asked.reservesQuota()) {
+      gossip.use(asked.topic());
+    }
     CursorOptions wanted = Objects.requireNonNullElse(asked.cursor(), CursorOptions.NONE);
     StoreCursor cursor = switch (asked.kind()) {
       case TABLE ->

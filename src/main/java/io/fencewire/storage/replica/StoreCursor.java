@@ -604,7 +604,9 @@ abstract class StoreCursor {
         missing.computeIfPresent(track, (same, last) -> number >= last ? null : last);
       }
       track.log.topic.expose(head.order());
-      node.gossip().use(topic.name);
+      if (asked.reservesQuota()) {
+        node.gossip().use(topic.name);
+      }
       deliver(track, head);
       track.waitingSince = track.isOvertaking ? track.waitingSince : Long.MAX_VALUE;
       buffer.release(track.log.id, number);
