@@ -5,6 +5,7 @@ import static io.fencewire.sim.AgedFleet.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.ReaderOptions;
+import io.fencewire.api.TopicPattern;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.OffsetArchive;
 import io.fencewire.peer.Gap;
@@ -13,6 +14,7 @@ import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRunNumber;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.OffsetFile;
 import io.fencewire.storage.journal.StorageDirectory;
 import io.vertx.core.Future;
@@ -25,6 +27,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Finished runs cost a device nothing, and none of their messages is skipped. See G1 and G2 in docs/TESTING.md. */
@@ -119,6 +122,27 @@ class FleetAgeTest {
   }
 
   @Test
+  void aLaterPatternLearnsOfThoseEndsToo() throws IOException {
+    AgedFleet fleet = new AgedFleet(1, 2);
+    fleet.start(fleet.newcomer);
+    List<Gap> gaps = new ArrayList<>();
+    ReplicaApp app = FleetSchedule.app(fleet.newcomer);
+    // The subscriber widens the filter first, which has the catalog read anyway.
+    app.after(0, () -> app.peers().topics(TopicPattern.of("*")).subscribe());
+    fleet.run(10);
+    app.after(
+        0,
+        () -> app.peers()
+            .topics(TopicPattern.of("*"))
+            .replay()
+            .gapHandler(gaps::add)
+            .handler(any -> {}));
+    fleet.run(30);
+
+    assertThat(gaps).hasSize(2 * AUTHORS);
+  }
+
+  @Test
   void aTableWithTheTailOfAFinishedRunGetsItsStartCovered() throws IOException {
     AgedFleet fleet = new AgedFleet(1, 4);
     fleet.store(
@@ -165,9 +189,10 @@ class FleetAgeTest {
     fleet.checkTable(fleet.newcomer, fleet.table(fleet.hub).keys().toArray(String[]::new));
   }
 
-  @ParameterizedTest(name = "on an edge node: {0}")
-  @ValueSource(booleans = {true, false})
-  void aReaderGetsTheRunsThatOnlyTheirReturningAuthorKnows(boolean isEdge) throws IOException {
+  @ParameterizedTest(name = "on an edge node: {0}, by pattern: {1}")
+  @CsvSource({"true, false", "false, false", "true, true"})
+  void aReaderGetsTheRunsThatOnlyTheirReturningAuthorKnows(boolean isEdge, boolean isPattern)
+      throws IOException {
     AgedFleet fleet = new AgedFleet(1, 1);
     List<Batch> own = new ArrayList<>();
     for (int start = 1; start < 6; start++) {
@@ -190,10 +215,14 @@ class FleetAgeTest {
     reader.plan = new ReplicaApp.Plan(List.of(), List.of(), List.of());
     Set<LogId> handled = new HashSet<>();
     reader.onStart = app -> app.peers()
-        .read(AgedFleet.TOPIC, "archive", new ReaderOptions().setDeliverLate(true), message -> {
-          handled.add(message.id().log());
-          return Future.succeededFuture();
-        })
+        .read(
+            isPattern ? TopicSelector.ofPattern("*").name() : AgedFleet.TOPIC,
+            "archive",
+            new ReaderOptions().setDeliverLate(true),
+            message -> {
+              handled.add(message.id().log());
+              return Future.succeededFuture();
+            })
         .onFailure(problem -> fleet.world.fail("crash", problem.toString()));
     fleet.start(reader);
     fleet.run(90);
