@@ -13,7 +13,6 @@ import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.Histogram;
 import io.fencewire.peer.ServerId;
 import io.fencewire.peer.SyncStatus;
-import io.fencewire.protocol.wire.TopicSelector;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -115,7 +114,7 @@ public final class SampleList {
     for (KnownReader reader : readers) {
       series.merge(
           series.size() <= READERS_MAX
-              ? readerLabels(jvm, label(reader.topic()), label(reader.name()))
+              ? readerLabels(jvm, label(reader.topic(), reader.topicText()), label(reader.name()))
               : other,
           readerStats(reader.lag(), reader.deadLetters(), reader.isReading()),
           RoleStats::plus);
@@ -138,8 +137,12 @@ public final class SampleList {
 
   /** A user's text as a label value. If it must change, a hash keeps it distinct. */
   private static String label(String text) {
+    return label(text, text);
+  }
+
+  private static String label(String text, String readable) {
     StringBuilder shown = new StringBuilder();
-    TopicSelector.text(text)
+    readable
         .codePoints()
         .limit(LABEL_CHARACTERS_MAX)
         .forEach(point -> shown.appendCodePoint(Character.isISOControl(point) ? '?' : point));

@@ -50,6 +50,27 @@ class PatternFleetTest {
   }
 
   @Test
+  void aHubNamesTheHolderOfATopicThatItHasNeverStored() {
+    network.isPrivate = true;
+    ReplicaHost hub = start(false, FleetSchedule.expiring(folder));
+    ReplicaHost archive = start(false, folder);
+    hub.stop(() -> {});
+    run(5);
+    publish(archive, "orders.eu");
+    run(1);
+    archive.memoryBytes = 32 << 10; // so that gossip does not bring it
+    flood(archive, "busy");
+    archive.stop(archive::start);
+    run(30);
+    hub.start();
+    run(90);
+    read(start(true, folder), "orders.*");
+    run(15);
+
+    assertThat(handled).containsExactly("orders.eu");
+  }
+
+  @Test
   void eachEvictedTopicIsAGap() {
     ReplicaHost hub = start(false, FleetSchedule.expiring(folder));
     List<String> topics = IntStream.range(0, 200).mapToObj(i -> "orders." + i).toList();

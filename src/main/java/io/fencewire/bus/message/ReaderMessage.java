@@ -3,6 +3,7 @@ package io.fencewire.bus.message;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.peer.Gap;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicSelector;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -115,7 +116,12 @@ public sealed interface ReaderMessage extends BusRecord {
    *
    * @param lag how many known messages it has not handled
    */
-  record KnownReader(String topic, String name, long lag, long deadLetters, boolean isReading) {}
+  record KnownReader(String topic, String name, long lag, long deadLetters, boolean isReading) {
+    /** Its topic or pattern, as the application wrote it. */
+    public String topicText() {
+      return TopicSelector.text(topic);
+    }
+  }
 
   /** All named readers that one JVM knows. */
   record KnownReaders(List<KnownReader> readers) implements ReaderMessage {}
