@@ -22,6 +22,7 @@ import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
+import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Batches;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.TopicMessage;
@@ -246,9 +247,8 @@ class MessageStreamTest {
         .subscribe(TopicMessage.TRANSACTIONS)
         .handler(message -> runs.add(message.id().log().run())));
     Subscribe asked = answered();
-    List<Delivery.Part> parts = Stream.of(1, 2)
-        .map(run -> Delivery.Part.ofBatch(Batches.of(new LogId(Batches.LOG.author(), run))))
-        .toList();
+    List<Delivery.Part> parts =
+        Stream.of(1, 2).map(run -> Delivery.Part.ofBatch(transaction(run))).toList();
 
     Delivery both = new Delivery(asked.id(), asked.attempt(), 1, parts);
     loop.turn(() -> bus.tell(bus.addresses().subscriber(asked.id()), both));
@@ -309,5 +309,17 @@ class MessageStreamTest {
           .containsExactly(5L, 10L);
       assertThat(warnings.lines()).anyMatch(line -> line.endsWith("has missed " + gap));
     }
+  }
+
+  private static Batch transaction(int run) {
+    return Batch.signed(
+        Bytes.EMPTY,
+        new LogId(Batches.LOG.author(), run),
+        1,
+        1,
+        1,
+        TopicMessage.TRANSACTIONS,
+        List.of(Bytes.EMPTY),
+        digest -> Bytes.wrap(new byte[64]));
   }
 }
