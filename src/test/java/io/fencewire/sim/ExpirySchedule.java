@@ -87,6 +87,10 @@ public final class ExpirySchedule implements Schedule {
             hasLate ? Math.max(0, 12 * SECOND - world.now()) : 0, () -> consume(host, app));
         world.after(host.address * MILLI, host::start);
       }
+      network.hosts.stream()
+          .filter(host -> host.node.cluster().isClustered())
+          .limit(1)
+          .forEach(host -> world.after(12 * SECOND, () -> startClient(host)));
       if (hasLate) {
         planLateMessages();
       }
@@ -103,6 +107,18 @@ public final class ExpirySchedule implements Schedule {
       network.markHealed();
       network.hosts.forEach(host -> host.folder.beforeFsync(null));
       converge();
+    }
+
+    /** An application in a JVM without the node, and with clocks of its own. */
+    private void startClient(ReplicaHost host) {
+      SimContext context = new SimJvm(
+              world, host.node.cluster(), "client", () -> world.now() / MILLI)
+          .newContext("app");
+      context.post(() -> {
+        ReplicaApp app = new ReplicaApp(network, host, context);
+        watch("the client's subscriber", app, app.peers().subscribe(TOPIC), body -> body);
+        watch("the client's replay", app, app.peers().replay(TOPIC), body -> body);
+      });
     }
 
     /** The only replica of a log's start is off when the readers begin. */
