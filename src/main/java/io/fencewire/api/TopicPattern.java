@@ -21,12 +21,18 @@ public final class TopicPattern {
    * @throws IllegalArgumentException if it is malformed, or has a wildcard of NATS or MQTT
    */
   public static TopicPattern of(String text) {
-    return new TopicPattern(TopicSelector.ofPattern(PeerNetwork.given(text, "topic pattern")));
+    if (text == null) {
+      throw new IllegalArgumentException("topic pattern must not be null");
+    }
+    return new TopicPattern(TopicSelector.ofPattern(text));
   }
 
   /** Whether the topic is in this set. */
   public boolean matches(String topic) {
-    return selector.matches(PeerNetwork.given(topic, "topic"));
+    if (topic == null) {
+      throw new IllegalArgumentException("topic must not be null");
+    }
+    return selector.matches(topic);
   }
 
   /** Stands for the topic in each call that subscribes, replays or concerns a reader. */

@@ -221,7 +221,7 @@ final class HouseRules {
               + " RttCache ServerDirectory StatusListener StreamClient SubscriptionClient"
               + " BridgedAddress EventBusBridge EventBusBridgeOptions EventBusFormat EventBusReceiver EventBusSender"
               + " KeyFieldProbe MissingValueMonitor TableHeapBudget"
-              + " TableAuditor TableDecoder TableSession TableSubscription Topic TopicPattern Topics UndeployHook"
+              + " TableAuditor TableDecoder TableSession TableSubscription Topic Topics UndeployHook"
               + " ValidatorRegistration Work Membership PermissionCheck OwnerOptions Presence JsonPresenceCommands"),
       room("storage.table", "TablePolicyFilter TableProgress TableReplica TableServer"),
       room(
