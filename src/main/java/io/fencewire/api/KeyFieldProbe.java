@@ -7,15 +7,18 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out whether a key function depends on more than another table's key field. A function has no
- * definition to compare, so it gets copies of messages in which one other field is changed.
+ * definition to compare, so it gets copies of messages in which one other field or header is changed.
  */
 final class KeyFieldProbe {
   /** One comparison decodes changed copies of this many bytes at most. */
@@ -36,14 +39,16 @@ final class KeyFieldProbe {
   String coarserField(int keyTag, List<Version> samples) {
     for (Version sample : samples) {
       JsonObject message = parse(sample.body());
+      List<Map.Entry<String, String>> headers =
+          EnvelopeFormat.read(sample.body()).headers();
       for (String field : message.fieldNames()) {
         Object value = message.getValue(field);
         if (TableRevision.keyTagOf(field) == keyTag
             && value != null
-            && (filtersByOtherField(message, field)
+            && (filtersByOtherField(message, headers, field)
                 || (!value.toString().equals(sample.key())
-                    && new Trial(message, sample.key(), value.toString())
-                        .usesFields(message, field)))) {
+                    && new Trial(message, headers, sample.key(), value.toString())
+                        .usesMoreThan(field)))) {
           return field;
         }
       }
@@ -52,9 +57,13 @@ final class KeyFieldProbe {
   }
 
   /** Whether a message that is left out can replace a value at the other table, as another shop's price does. */
-  private boolean filtersByOtherField(JsonObject message, String field) {
+  private boolean filtersByOtherField(
+      JsonObject message, List<Map.Entry<String, String>> headers, String field) {
     Object value = leftOut.getValue(field);
-    return value != null && keyFunction.apply(message.copy().put(field, value).toBuffer()) != null;
+    return value != null
+        && keyFunction.apply(
+                EnvelopeCodec.wrap(headers, message.copy().put(field, value).toBuffer()))
+            != null;
   }
 
   private static JsonObject parse(byte[] body) {
@@ -74,20 +83,44 @@ final class KeyFieldProbe {
       return number.longValue() + 1;
     }
     String text = value.toString();
-    return text.substring(0, Math.max(0, text.length() - 1)) + (text.endsWith("1") ? "2" : "1");
+    return text.substring(0, text.isEmpty() ? 0 : text.offsetByCodePoints(text.length(), -1))
+        + (text.endsWith("1") ? "2" : "1");
   }
 
   /** Changes the fields of one message in turn. */
   private final class Trial {
     private final JsonObject message;
+    private final List<Map.Entry<String, String>> headers;
+    private final String fieldValue;
     private final String key;
     private final String restOfKey;
 
-    private Trial(JsonObject message, String key, String fieldValue) {
+    private Trial(
+        JsonObject message,
+        List<Map.Entry<String, String>> headers,
+        String key,
+        String fieldValue) {
+      this.headers = new ArrayList<>(headers);
+      this.fieldValue = fieldValue;
       this.message = message;
       this.key = key;
       this.restOfKey =
           key.toLowerCase(Locale.ROOT).replace(fieldValue.toLowerCase(Locale.ROOT), "");
+    }
+
+    private boolean usesMoreThan(String field) {
+      return IntStream.range(0, headers.size()).anyMatch(this::usesHeader)
+          || usesFields(message, field);
+    }
+
+    /** A header that repeats the field is no finer. An empty one may have no room to change. */
+    private boolean usesHeader(int index) {
+      Map.Entry<String, String> header = headers.get(index);
+      return !header.getValue().isEmpty()
+          && !header.getValue().equals(fieldValue)
+          && uses(
+              header.getValue(),
+              value -> headers.set(index, Map.entry(header.getKey(), value.toString())));
     }
 
     private boolean usesFields(JsonObject object, @Nullable String except) {
@@ -107,7 +140,7 @@ final class KeyFieldProbe {
         return !array.isEmpty() && uses(array.getValue(0), first -> array.set(0, first));
       }
       setter.accept(changed(value));
-      Buffer copy = message.toBuffer();
+      Buffer copy = EnvelopeCodec.wrap(headers, message.toBuffer());
       setter.accept(value);
       bytesLeft -= copy.length();
       Key other = keyFunction.apply(copy);

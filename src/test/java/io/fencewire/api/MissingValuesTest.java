@@ -14,11 +14,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A table is incomplete while it lacks a value. */
 @Tag("slow")
@@ -75,11 +78,15 @@ class MissingValuesTest {
 
   /** Only its table has prices: that of the second shop. */
   private Node hubWithoutLogs() throws IOException {
+    return hubWithoutLogs(MissingValuesTest::publish);
+  }
+
+  private Node hubWithoutLogs(BiConsumer<Node, JsonObject> publisher) throws IOException {
     FencewireOptions options =
         stored("hub").set("tables.definitions", "{\"topic\": \"prices\", \"key\": \"sku\"}");
     Node hub = start(options);
-    publish(hub, JsonObject.of("shop", "north", "sku", "tea", "cents", 1));
-    publish(hub, JsonObject.of("shop", "south", "sku", "tea", "cents", 2));
+    publisher.accept(hub, JsonObject.of("shop", "north", "sku", "tea", "cents", 1));
+    publisher.accept(hub, JsonObject.of("shop", "south", "sku", "tea", "cents", 2));
     table(hub, MissingValuesTest::bySku);
     await(hub.close());
     try (var segments = Files.newDirectoryStream(folder.resolve("hub"), "*.{log,idx}")) {
@@ -195,5 +202,23 @@ class MissingValuesTest {
     await(table.rebuild());
 
     assertThat(table.isComplete()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"shop, false", "sku, true"})
+  void anEnvelopeKeyIsComparedWithTheHubsField(String key, boolean isComplete) throws IOException {
+    Node hub = hubWithoutLogs((node, price) -> await(node.network()
+        .topic("prices", Codec.json())
+        .withHeaders()
+        .publish(Envelope.of(JsonObject.of("sku", "tea")).setKey(price.getString(key)))));
+    var table = start(new FencewireOptions().setBootstrap(hub.address()))
+        .network()
+        .topic("prices")
+        .withHeaders()
+        .latest(price -> Key.of("price/".concat(price.key())));
+    await(table.complete());
+
+    assertThat(table.keys()).hasSize(1);
+    assertThat(table.isComplete()).isEqualTo(isComplete);
   }
 }
