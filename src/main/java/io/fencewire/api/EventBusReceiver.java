@@ -17,9 +17,7 @@ import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.tracing.TracingPolicy;
-import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,6 +34,9 @@ final class EventBusReceiver {
   private static final String MARKER = "fw-bridged";
   private static final int REQUESTS_MAX = 4_096;
 
+  /** Vert.x has no event for a consumer that comes or goes. */
+  private static final long POLL_MILLIS = 100;
+
   /** Consumers take turns. If the bridge's own gets a message this often, there is no other. */
   private static final int ATTEMPTS_MAX = 32;
 
@@ -45,7 +46,11 @@ final class EventBusReceiver {
   private final boolean isTwoWay;
   private final Handler<DeliveryContext<Object>> interceptor = this::intercept;
   private final Set<String> openMarkers = new HashSet<>();
-  private final List<Subscription> subscriptions = new ArrayList<>();
+  private Subscription publishes = Future::succeededFuture;
+  private @Nullable Future<Subscription> handler;
+  private String lastRefusal = "";
+  private long timer = -1;
+  private boolean lacksConsumer;
   private long markers;
   private Future<Void> resumed = Future.succeededFuture();
 
@@ -71,21 +76,46 @@ final class EventBusReceiver {
             .network
             .call(() -> publish(message.body()))
             .onFailure(problem -> address.reportLoss(1, problem)));
-    subscriptions.add(stream::cancel);
-    return address
-        .network
-        .handleEncoded(address.topic, REQUESTS_MAX, request -> deliver(request.body()))
-        .map(subscriptions::add)
-        .recover(problem -> {
-          if (!(problem instanceof PermissionDeniedException)) {
-            return Future.failedFuture(problem);
-          }
-          LOG.info(
-              "The inbound address '{}' gets only publishes: {}",
-              address.name,
-              problem.getMessage());
-          return Future.succeededFuture();
-        });
+    publishes = stream::cancel;
+    timer = context
+        .owner()
+        .setPeriodic(POLL_MILLIS, tick -> updateHandler().onFailure(this::logRefusal));
+    return updateHandler()
+        .recover(problem -> problem instanceof PermissionDeniedException
+            ? Future.succeededFuture()
+            : Future.failedFuture(problem));
+  }
+
+  /** Gives up the topic while a consumer is missed, or callers would wait for this node. A refusal is retried: roles change. */
+  private Future<Void> updateHandler() {
+    lacksConsumer = lacksConsumer
+        && !VertxInternals.mayHaveMoreConsumers(context.owner(), address.name, isTwoWay ? 1 : 0);
+    if (lacksConsumer) {
+      return cancelHandler();
+    }
+    if (handler == null || handler.failed()) {
+      handler = address.network.handleEncoded(
+          address.topic, REQUESTS_MAX, request -> deliver(request.body()));
+    }
+    return handler.mapEmpty();
+  }
+
+  private Future<Void> cancelHandler() {
+    Future<Subscription> old = handler;
+    handler = null;
+    return old == null
+        ? Future.succeededFuture()
+        : old.compose(Subscription::cancel, refused -> Future.succeededFuture());
+  }
+
+  private void logRefusal(Throwable problem) {
+    if (!problem.toString().equals(lastRefusal)) {
+      lastRefusal = problem.toString();
+      LOG.info(
+          "The inbound address '{}' gets only publishes for now: {}",
+          address.name,
+          problem.getMessage());
+    }
   }
 
   private Future<Void> publish(Envelope<Buffer> envelope) {
@@ -158,6 +188,7 @@ final class EventBusReceiver {
   }
 
   private <T> Future<T> noConsumer() {
+    lacksConsumer = true;
     return Future.failedFuture(
         new RequestClient.NotDelivered(NodeBus.ABSENT, "no consumer of '" + address.name + "'"));
   }
@@ -200,8 +231,8 @@ final class EventBusReceiver {
   }
 
   Future<Void> cancel() {
-    return Future.join(subscriptions.stream().map(Subscription::cancel).toList())
-        .mapEmpty();
+    context.owner().cancelTimer(timer);
+    return Future.join(publishes.cancel(), cancelHandler()).mapEmpty();
   }
 
   /** To be called when the bridge's consumer is gone. */

@@ -18,11 +18,17 @@ import org.jspecify.annotations.Nullable;
 final class EventBusSender {
   private static final long DRAIN_MILLIS = 2_000;
 
+  /** An attempt gives up after 2 s, but a node whose consumer is back may be backed off for 3 s more. */
+  private static final int ATTEMPTS_MAX = 3;
+
   private final BridgedAddress address;
   private final @Nullable EventBusReceiver local;
   private final OutboundQueue<Outgoing> queue;
   private final MessageConsumer<Object> consumer;
   private @Nullable Promise<Void> drained;
+
+  /** When the last search began that found no consumer. */
+  private long absentAt;
 
   /** A message, with a context that has its trace. */
   private record Outgoing(Message<Object> message, Buffer body, Context context, long queuedAt) {}
@@ -31,6 +37,7 @@ final class EventBusSender {
   EventBusSender(BridgedAddress address, @Nullable EventBusReceiver local) {
     this.address = address;
     this.local = local;
+    this.absentAt = address.nanoTime();
     this.queue = new OutboundQueue<>(address.options.maxQueuedBytes, one -> isSend(one.message));
     this.consumer = address.network.bus().listenInJson(address.name, this::accept);
   }
@@ -52,8 +59,12 @@ final class EventBusSender {
           .encode(message.body(), message.headers())
           .setReserved(EventBusFormat.SEND, isSend(message) ? "" : null)
           .setReserved(EventBusFormat.ORIGIN, message.isSend() ? null : address.origin));
+      Context current = Vertx.currentContext();
       one = new Outgoing(
-          message, body, VertxInternals.copy(Vertx.currentContext()), address.nanoTime());
+          message,
+          body,
+          VertxInternals.copyLocals(current, VertxInternals.duplicate(current)),
+          address.nanoTime());
       queue.add(one, body.length(), message.isSend());
     } catch (Throwable problem) { // a codec may throw anything
       fail(message, problem);
@@ -95,11 +106,11 @@ final class EventBusSender {
       throw new PeerException(Failure.TIMEOUT, "the request timed out behind earlier sends");
     }
     Future<Buffer> reply = local == null
-        ? request(one, left)
+        ? request(one, left, 1)
         : local
             .deliver(one.body)
             .recover(problem -> problem instanceof RequestClient.NotDelivered
-                ? request(one, left)
+                ? request(one, left, 1)
                 : Future.failedFuture(problem));
     return reply.compose(bytes -> {
       EventBusFormat.Decoded decoded =
@@ -109,9 +120,29 @@ final class EventBusSender {
     });
   }
 
-  private Future<Buffer> request(Outgoing one, Duration timeout) {
-    return address.network.requestEncoded(
-        address.topic, one.body, new PeerRequestOptions().setTimeout(timeout));
+  /** A search also answers for the messages that were waiting when it began. Each would take seconds. */
+  private Future<Buffer> request(Outgoing one, Duration timeout, int attempt) {
+    if (one.queuedAt - absentAt < 0) {
+      return Future.failedFuture(
+          new PeerException(Failure.NO_HANDLER, "none was found while the message was queued"));
+    }
+    long began = address.nanoTime();
+    return address
+        .network
+        .requestEncoded(address.topic, one.body, new PeerRequestOptions().setTimeout(timeout))
+        .recover(problem -> {
+          Failure failure = problem instanceof PeerException failed ? failed.failure() : null;
+          if (failure == Failure.NO_HANDLER) {
+            absentAt = began;
+          }
+          Duration left = timeout.minusNanos(address.nanoTime() - began);
+          return failure == Failure.NOT_CONNECTED
+                  && attempt < ATTEMPTS_MAX
+                  && left.toMillis() > 0
+                  && drained == null
+              ? request(one, left, attempt + 1)
+              : Future.failedFuture(problem);
+        });
   }
 
   private void fail(Message<?> message, Throwable problem) {

@@ -70,9 +70,9 @@ final class HandlerRegistration implements Subscription {
     return all.deployed;
   }
 
-  /** Vert.x gives each message a duplicate of the context, by which its job is recognised. */
+  /** Each job has its own duplicate of the context, by which it is recognised. */
   private void arrived(Message<Asked> message) {
-    Context context = vertx.getOrCreateContext();
+    Context context = VertxInternals.duplicate(vertx.getOrCreateContext());
     if (jobs.isOpen()) {
       limiter.take(
           () -> bus.run(context, () -> run(message, context)),

@@ -64,30 +64,37 @@ final class MessageTracer {
       return sender.apply(body);
     }
     List<Map.Entry<String, String>> trace = new ArrayList<>();
-    Object span = tracer.sendRequest(
+    Object span = startSpan(
         context,
-        kind,
-        TracingPolicy.PROPAGATE,
-        tags("send", topic),
-        "send " + topic,
-        (name, value) -> trace.add(Map.entry(name, value)),
-        TAGS);
+        () -> tracer.sendRequest(
+            context,
+            kind,
+            TracingPolicy.PROPAGATE,
+            tags("send", topic),
+            "send " + topic,
+            (name, value) -> trace.add(Map.entry(name, value)),
+            TAGS));
     return attempt(
             () -> sender.apply(hasHeaders && !trace.isEmpty() ? withTrace(body, trace) : body))
-        .onComplete(end -> tracer.receiveResponse(
+        .onComplete(end -> endSpan(
             context,
-            end.result() instanceof MessageId id
-                ? List.of(Map.entry(MESSAGE_ID, id.toString()))
-                : tags(end.cause()),
-            span,
-            end.cause(),
-            TAGS));
+            () -> tracer.receiveResponse(
+                context,
+                end.result() instanceof MessageId id
+                    ? List.of(Map.entry(MESSAGE_ID, id.toString()))
+                    : tags(end.cause()),
+                span,
+                end.cause(),
+                TAGS)));
   }
 
   /** Replaces the trace of a forwarded envelope. A header that does not fit is left out. */
   private static Buffer withTrace(Buffer body, List<Map.Entry<String, String>> trace) {
     EnvelopeFormat.Head head = EnvelopeCodec.head(body);
     List<Map.Entry<String, String>> headers = new ArrayList<>(head.headers());
+    if (trace.stream().anyMatch(header -> header.getKey().equals("traceparent"))) {
+      headers.removeIf(old -> old.getKey().equalsIgnoreCase("tracestate"));
+    }
     for (Map.Entry<String, String> header : trace) {
       headers.removeIf(old -> old.getKey().equalsIgnoreCase(header.getKey()));
       headers.add(header);
@@ -115,7 +122,7 @@ final class MessageTracer {
   /**
    * Calls a handler. Its span ends with its future. It throws nothing.
    *
-   * @param id null for a request
+   * @param id null for a request, which keeps the context of its job
    */
   static <R> Future<R> process(
       Context context,
@@ -123,7 +130,7 @@ final class MessageTracer {
       @Nullable MessageId id,
       Buffer body,
       Supplier<Future<R>> handler) {
-    Context own = VertxInternals.duplicate(context);
+    Context own = id == null ? context : VertxInternals.duplicate(context);
     VertxTracer<Object, Object> tracer = VertxInternals.tracer(context);
     if (tracer == null || TopicMessage.isInternal(topic)) {
       return VertxInternals.callAs(own, () -> attempt(handler));
@@ -133,10 +140,11 @@ final class MessageTracer {
       tags.add(Map.entry(MESSAGE_ID, id.toString()));
     }
     // A tracer may read the current context, which must not be that of an earlier message.
-    Object span = VertxInternals.callAs(
-        own,
+    Context traced = VertxInternals.duplicate(context);
+    Object span = startSpan(
+        traced,
         () -> tracer.receiveRequest(
-            own,
+            traced,
             id == null ? SpanKind.RPC : SpanKind.MESSAGING,
             TracingPolicy.PROPAGATE,
             tags,
@@ -144,9 +152,25 @@ final class MessageTracer {
             EnvelopeCodec.head(body).headers(),
             TAGS));
     // The end of a span clears its context. With a copy, later callbacks stay in the trace.
-    Future<R> result = VertxInternals.callAs(VertxInternals.copy(own), () -> attempt(handler));
-    result.onComplete(end -> tracer.sendResponse(own, tags(end.cause()), span, end.cause(), TAGS));
+    VertxInternals.copyLocals(traced, own);
+    Future<R> result = VertxInternals.callAs(own, () -> attempt(handler));
+    result.onComplete(end -> endSpan(
+        traced, () -> tracer.sendResponse(traced, tags(end.cause()), span, end.cause(), TAGS)));
     return result;
+  }
+
+  /** A tracer's failure is reported, and costs only its span. */
+  private static @Nullable Object startSpan(Context context, Supplier<Object> start) {
+    try {
+      return VertxInternals.callAs(context, start);
+    } catch (Throwable problem) {
+      VertxInternals.reportException(context, problem);
+      return null;
+    }
+  }
+
+  private static void endSpan(Context context, Runnable end) {
+    VertxInternals.dispatch(context, end, Runnable::run);
   }
 
   private static <R> Future<R> attempt(Supplier<Future<R>> call) {

@@ -18,6 +18,7 @@ import io.vertx.core.internal.logging.Logger;
 import io.vertx.core.internal.logging.LoggerFactory;
 import io.vertx.core.spi.VertxThreadFactory;
 import io.vertx.core.spi.cluster.ClusterManager;
+import io.vertx.core.spi.context.storage.ContextLocal;
 import io.vertx.core.spi.tracing.VertxTracer;
 import io.vertx.core.spi.transport.Transport;
 import java.lang.reflect.Field;
@@ -30,6 +31,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import java.util.stream.StreamSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -147,9 +149,14 @@ public final class VertxInternals {
     return ((ContextInternal) context).unwrap().duplicate();
   }
 
-  /** A duplicate with a copy of the local data. */
-  public static Context copy(Context context) {
-    return ((ContextInternal) context).duplicate(true);
+  /** Gives a duplicate the local data of another context. Vert.x 5.0.0 lacks {@code duplicate(true)}. */
+  public static Context copyLocals(Context from, Context to) {
+    ((VertxInternal) from.owner()).contextLocals().forEach(local -> copyLocal(local, from, to));
+    return to;
+  }
+
+  private static <T> void copyLocal(ContextLocal<T> local, Context from, Context to) {
+    local.put(to, local.get(from));
   }
 
   /** The tracer of the context's Vert.x, or null. */
@@ -232,6 +239,18 @@ public final class VertxInternals {
   static boolean mayHaveConsumer(Vertx vertx, String address) {
     return !(read(CONSUMERS, vertx.eventBus()) instanceof Map<?, ?> consumers)
         || consumers.containsKey(address);
+  }
+
+  /** False if an address certainly has no more consumers than these, in any JVM. */
+  public static boolean mayHaveMoreConsumers(Vertx vertx, String address, int known) {
+    if (vertx.isClustered()
+        || !(read(CONSUMERS, vertx.eventBus()) instanceof Map<?, ?> consumers)) {
+      return true;
+    }
+    Object all = consumers.get(address);
+    return all instanceof Iterable<?> each
+        ? StreamSupport.stream(each.spliterator(), false).count() > known
+        : all != null;
   }
 
   private static @Nullable Object read(@Nullable Field field, Object owner) {

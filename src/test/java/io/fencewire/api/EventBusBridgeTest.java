@@ -301,6 +301,11 @@ class EventBusBridgeTest {
       var prices = consume(till.vertx, "prices");
       net.vertx.eventBus().publish("prices", 7);
       assertThat(next(prices).body()).isEqualTo(7);
+
+      await(net.owner.setRole(
+          new RoleRights("till", List.of(), List.of("eventbus/prices"), List.of())));
+      net.vertx.eventBus().send("prices", 8);
+      assertThat(next(prices).body()).isEqualTo(8);
     }
   }
 
@@ -334,6 +339,56 @@ class EventBusBridgeTest {
         distinct.add(pair.get(0));
       }
       assertThat(distinct).hasSize(10);
+    }
+  }
+
+  @Test
+  void withoutAConsumerABacklogFailsLongBeforeTheTimeout() throws Exception {
+    Site port = site(in().addOutbound("a"));
+    Site ferry = site(in().addOutbound("a").setTimeout(Duration.ofMinutes(5)));
+    IntStream.range(0, 1_000).forEach(i -> ferry.bus.send("a", i));
+    assertThat(failure(ferry.bus.request("a", 1, new DeliveryOptions().setSendTimeout(18_000))))
+        .contains("(NO_HANDLERS");
+    assertThat(ferry.bridge.lostCount()).isEqualTo(1_000);
+
+    var got = consume(port.vertx, "a");
+    ferry.bus.send("a", "new");
+    assertThat(next(got).body()).isEqualTo("new");
+  }
+
+  @Test
+  void aBridgeOutlivesARestartOfItsNodeAndOfItsConsumer() throws Exception {
+    FencewireOptions settings = new FencewireOptions().setName("port").set("peers.dialled", 0);
+    Site port = site(in(), settings);
+    var old = port.bus.consumer("a", message -> message.reply("old"));
+    Site ferry = site(out());
+    await(ferry.bus.request("a", 0));
+    await(old.unregister());
+    await(nodes.get(0).close());
+    await(await(Fencewire.start(port.vertx, settings))
+        .network()
+        .connect(nodes.get(1).address()));
+
+    ferry.bus.send("a", "sent");
+    var got = consume(port.vertx, "a");
+    assertThat(next(got).body()).isEqualTo("sent");
+    ferry.bus.publish("a", "published");
+    assertThat(next(got).body()).isEqualTo("published");
+  }
+
+  @Test
+  void aBridgeMayStartBeforeItsNodeIsAdmitted(@TempDir Path folder) throws Exception {
+    try (PrivateNetworkFixture net = new PrivateNetworkFixture(folder)) {
+      await(
+          net.owner.setRole(new RoleRights("ferry", List.of(), List.of("eventbus/a"), List.of())));
+      String invitation = await(net.owner.invite("anna", "ferry"));
+      await(net.hub.close());
+      var got = consume(site(in(), net.options("anna").setInvitation(invitation)).vertx, "a");
+      Node hub = net.start(net.hubOptions());
+      net.connect(nodes.get(0), hub);
+      await(EventBusBridge.start(hub.network(), out()));
+      net.vertx.eventBus().send("a", 1);
+      assertThat(next(got).body()).isEqualTo(1);
     }
   }
 }

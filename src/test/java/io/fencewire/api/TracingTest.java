@@ -2,23 +2,31 @@ package io.fencewire.api;
 
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
+import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.storm.Patience;
+import io.opentelemetry.api.baggage.Baggage;
+import io.opentelemetry.api.baggage.propagation.W3CBaggagePropagator;
 import io.opentelemetry.api.common.AttributeKey;
 import io.opentelemetry.api.trace.Span;
 import io.opentelemetry.api.trace.SpanKind;
 import io.opentelemetry.api.trace.propagation.W3CTraceContextPropagator;
 import io.opentelemetry.context.propagation.ContextPropagators;
+import io.opentelemetry.context.propagation.TextMapPropagator;
 import io.opentelemetry.sdk.OpenTelemetrySdk;
 import io.opentelemetry.sdk.common.CompletableResultCode;
 import io.opentelemetry.sdk.trace.SdkTracerProvider;
 import io.opentelemetry.sdk.trace.data.SpanData;
 import io.opentelemetry.sdk.trace.export.SimpleSpanProcessor;
 import io.opentelemetry.sdk.trace.export.SpanExporter;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpClient;
@@ -27,8 +35,11 @@ import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.PoolOptions;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.spi.VertxTracerFactory;
+import io.vertx.core.spi.tracing.VertxTracer;
 import io.vertx.tracing.opentelemetry.OpenTelemetryTracingFactory;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -47,6 +58,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Traces of the real OpenTelemetry SDK. Each node has its own Vert.x, so only headers connect them. */
 @Tag("slow")
@@ -60,9 +74,11 @@ class TracingTest {
       .setTracerProvider(SdkTracerProvider.builder()
           .addSpanProcessor(SimpleSpanProcessor.create(new QueueExporter()))
           .build())
-      .setPropagators(ContextPropagators.create(W3CTraceContextPropagator.getInstance()))
+      .setPropagators(ContextPropagators.create(TextMapPropagator.composite(
+          W3CTraceContextPropagator.getInstance(), W3CBaggagePropagator.getInstance())))
       .build();
   private final List<Vertx> all = new ArrayList<>();
+  private VertxTracerFactory tracers = new OpenTelemetryTracingFactory(sdk);
 
   private final class QueueExporter implements SpanExporter {
     @Override
@@ -89,10 +105,7 @@ class TracingTest {
   }
 
   private Node start(String name) {
-    Vertx vertx = Vertx.builder()
-        .withTracer(new OpenTelemetryTracingFactory(sdk))
-        .build()
-        .exceptionHandler(expected -> {});
+    Vertx vertx = Vertx.builder().withTracer(tracers).build().exceptionHandler(expected -> {});
     all.add(vertx);
     return await(Fencewire.start(
         vertx,
@@ -276,5 +289,97 @@ class TracingTest {
 
     Patience.until(() -> seen.size() == 2, seen::toString);
     assertThat(seen).containsOnly("[] false");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"sendRequest", "receiveRequest", "sendResponse", "receiveResponse"})
+  void aTracerThatThrowsIsReportedAndStopsNothing(String broken) {
+    tracers = options -> (VertxTracer<?, ?>) Proxy.newProxyInstance(
+        getClass().getClassLoader(), new Class<?>[] {VertxTracer.class}, (self, method, args) -> {
+          if (method.getName().equals(broken) && Stream.of(args).anyMatch(List.class::isInstance)) {
+            throw new IllegalStateException(broken);
+          }
+          return null;
+        });
+    PeerNetwork network = start("port").network();
+    Queue<String> reported = new ConcurrentLinkedQueue<>();
+    all.get(0).exceptionHandler(problem -> reported.add(problem.getMessage()));
+    Queue<Object> seen = new ConcurrentLinkedQueue<>();
+    network.replay("bookings").handler(seen::add);
+    await(network.read(
+        "bookings",
+        "purser",
+        booking -> Future.succeededFuture(seen.add(booking)).mapEmpty()));
+    await(network.handle("seats", 1, request -> Future.succeededFuture(request.body())));
+
+    for (int i = 0; i < 2; i++) {
+      await(network.publish("bookings", Buffer.buffer("car")));
+      await(network.request("seats", Buffer.buffer("car")));
+    }
+
+    Patience.until(() -> seen.size() == 4, seen::toString);
+    assertThat(reported).containsOnly(broken);
+  }
+
+  private static Envelope<Buffer> tracedByHand() {
+    return Envelope.of(Buffer.buffer())
+        .addHeader("traceparent", "00-" + "a".repeat(32) + "-" + "b".repeat(16) + "-01")
+        .addHeader("tracestate", "vendor=old")
+        .addHeader("baggage", "deck=3");
+  }
+
+  @Test
+  void aForwardedEnvelopeLosesTheStateOfItsOldTrace() {
+    PeerNetwork network = start("port").network();
+    Queue<String> seen = new ConcurrentLinkedQueue<>();
+    await(network.handleWithHeaders("seats", (request, headers) -> {
+      seen.addAll(headers.names());
+      return Future.succeededFuture(Envelope.of(request.body()));
+    }));
+
+    overHttp(1, () -> network.requestWithHeaders("seats", tracedByHand()));
+
+    assertThat(seen).containsExactlyInAnyOrder("traceparent", "baggage");
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"EVENT_LOOP", "WORKER", "VIRTUAL_THREAD"})
+  void aPlainThreadsHeadersContinueInAnyVerticle(ThreadingModel model) {
+    assumeTrue(model != ThreadingModel.VIRTUAL_THREAD || Runtime.version().feature() >= 21);
+    PeerNetwork network = start("port").network();
+    await(network.handle(
+        "seats",
+        request -> Future.succeededFuture(
+            Buffer.buffer(traceId() + Baggage.current().getEntryValue("deck")))));
+    await(all.get(0)
+        .deployVerticle(
+            context -> network.handle("book", request -> {
+              if (model == ThreadingModel.VIRTUAL_THREAD) {
+                context.owner().timer(1).await();
+              }
+              return network
+                  .request("seats", request.body())
+                  .compose(first -> network.request("seats", first));
+            }),
+            new DeploymentOptions().setThreadingModel(model)));
+
+    assertThat(await(network.requestWithHeaders("book", tracedByHand())).value())
+        .hasToString("a".repeat(32) + "3");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aJobThatCancelsItsHandlerDoesNotWaitForItself(boolean isTraced) {
+    tracers = isTraced ? tracers : null;
+    PeerNetwork network = start("port").network();
+    Promise<Subscription> handler = Promise.promise();
+    handler.complete(await(network.handle(
+        "last",
+        request -> all.get(0)
+            .timer(1)
+            .compose(later -> handler.future().result().cancel())
+            .map(request.body()))));
+
+    assertThat(await(network.request("last", Buffer.buffer("seat")))).hasToString("seat");
   }
 }

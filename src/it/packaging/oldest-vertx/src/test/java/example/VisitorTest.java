@@ -2,6 +2,8 @@ package example;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.fencewire.api.EventBusBridge;
+import io.fencewire.api.EventBusBridgeOptions;
 import io.fencewire.junit5.FencewireTest;
 import io.fencewire.junit5.Net;
 import io.vertx.core.Future;
@@ -20,5 +22,17 @@ class VisitorTest {
     Buffer name = Buffer.buffer("Ada");
     assertEquals(
         name, net.await(net.node(1).network().request(net.node(0).identity(), "greet", name)));
+  }
+
+  /** The bridge uses internals of Vert.x. */
+  @FencewireTest
+  void isGreetedOverTheEventBus(Net net) {
+    net.await(
+        net.node(0).network().handle("eventbus/greet", who -> Future.succeededFuture(who.body())));
+    net.await(EventBusBridge.start(
+        net.node(1).network(), new EventBusBridgeOptions().addOutbound("greet")));
+
+    Buffer name = Buffer.buffer("Ada");
+    assertEquals(name, net.await(net.vertx(1).eventBus().request("greet", name)).body());
   }
 }
