@@ -73,7 +73,7 @@ class PatternFleetTest {
   @Test
   void eachEvictedTopicIsAGap() {
     ReplicaHost hub = start(false, FleetSchedule.expiring(folder));
-    List<String> topics = IntStream.range(0, 200).mapToObj(i -> "orders." + i).toList();
+    List<String> topics = IntStream.range(0, 600).mapToObj(i -> "orders." + i).toList();
     topics.forEach(topic -> publish(hub, topic));
     run(120);
     read(start(true, folder), "orders.*");

@@ -82,25 +82,24 @@ final class LogEndFetcher {
 
   private final class EndPull {
     private final ReplicaState replica;
-    private final Map<LogId, LogIndex> logs = new LinkedHashMap<>();
-    private final Map<LogId, LogIndex> queue;
+    private final Map<LogId, LogIndex> logs;
     private final Map<LogId, LogRange> asked = new LinkedHashMap<>();
     private final long sentAt = clock.now();
     private int open = 1;
     private boolean hasProof;
 
-    private EndPull(ReplicaState replica, Map<LogId, LogIndex> queue) {
+    private EndPull(ReplicaState replica, Map<LogId, LogIndex> logs) {
       this.replica = replica;
-      this.queue = queue;
+      this.logs = logs;
     }
 
     private void send() {
-      String topic = queue.values().iterator().next().topic.name;
-      queue.values().stream()
-          .filter(log -> log.topic.name.equals(topic))
+      // The replica ignores the topic, so the logs of a pattern share one request.
+      String topic = logs.values().iterator().next().topic.name;
+      logs.values().stream()
           .limit(LOGS_MAX)
           .forEach(log -> asked.put(log.id, new LogRange(log.id, 1, Math.max(1, log.lastKnown()))));
-      asked.keySet().forEach(id -> logs.put(id, Objects.requireNonNull(queue.remove(id))));
+      logs.keySet().retainAll(asked.keySet());
       PullRequest request = new PullRequest(
           List.copyOf(asked.values()), Batch.SIZE_MAX, Long.MAX_VALUE, new TableName(topic, TABLE));
       busy.add(replica);
@@ -166,10 +165,6 @@ final class LogEndFetcher {
         busy.remove(replica);
         if (!hasProof) {
           replica.score().waste(Math.max(MISS_MILLIS, clock.now() - sentAt), clock.now());
-        } else if (!queue.isEmpty() && !replica.isDown() && replicas.mayAsk(replica)) {
-          // Else each topic of a pattern would wait for a poll.
-          demanded.put(replica, queue);
-          task.soon();
         }
         replicas.changed();
       }
