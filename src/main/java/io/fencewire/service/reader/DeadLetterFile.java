@@ -32,7 +32,6 @@ final class DeadLetterFile {
   private static final int LETTER = 1;
   private static final int REMOVALS = 2;
   private static final int PUBLISH_TIME = 3;
-  private static final int LETTER_WITH_TOPIC = 4;
 
   /** A record's size without its body, with a cause of usual length. */
   private static final int OVERHEAD = 256;
@@ -50,14 +49,21 @@ final class DeadLetterFile {
     this.name = name;
   }
 
-  /** Reads all intact records. The next append overwrites an incomplete last one. */
-  Changes read() throws IOException {
+  /**
+   * Reads all intact records. The next append overwrites an incomplete last one.
+   *
+   * @param hasTopics whether the reader has a pattern. No record says so: the third release would drop that mark
+   */
+  Changes read(boolean hasTopics) throws IOException {
     byte[] content = disk.has(name) ? disk.readAll(name) : new byte[0];
     Changes all = new Changes(new ArrayList<>(), new ArrayList<>());
     long damaged = content.length;
     for (RecordScanner.Span span : new RecordScanner(content, HEAD).intactRecords()) {
       try {
-        decode(StateFileCodec.open(Arrays.copyOfRange(content, span.from(), span.to()), HEAD), all);
+        decode(
+            StateFileCodec.open(Arrays.copyOfRange(content, span.from(), span.to()), HEAD),
+            hasTopics,
+            all);
         size = span.to();
         damaged -= Integer.BYTES + span.to() - span.from();
       } catch (WireException unknown) {
@@ -74,7 +80,7 @@ final class DeadLetterFile {
     return all;
   }
 
-  private static void decode(ByteReader in, Changes into) throws WireException {
+  private static void decode(ByteReader in, boolean hasTopics, Changes into) throws WireException {
     int kind = in.u8("kind");
     if (kind == REMOVALS) {
       while (in.remaining() > 0) {
@@ -102,7 +108,7 @@ final class DeadLetterFile {
         new String(in.array(in.u16("length"), "cause"), StandardCharsets.UTF_8),
         (int) in.u32("attempts"),
         in.flag("retry"));
-    String topic = kind == LETTER_WITH_TOPIC ? TopicMessage.decode(in) : "";
+    String topic = hasTopics ? TopicMessage.decode(in) : "";
     Bytes body = Bytes.wrap(in.array(in.remaining(), "body"));
     into.letters().add(new Letter(key, revision, id, time, body, status, null, topic));
   }
@@ -119,7 +125,7 @@ final class DeadLetterFile {
       Letter.Status status = letter.status();
       byte[] cause = status.cause().getBytes(StandardCharsets.UTF_8);
       ByteWriter record = StateFileCodec.begin(HEAD)
-          .u8(letter.topic().isEmpty() ? LETTER : LETTER_WITH_TOPIC)
+          .u8(LETTER)
           .u64(letter.key().origin())
           .u64(letter.key().serial())
           .u64(letter.revision());

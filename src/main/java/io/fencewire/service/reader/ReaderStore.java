@@ -195,7 +195,7 @@ final class ReaderStore {
 
   private void loadLetters() throws IOException {
     if (letterFile != null) {
-      letters.merge(letterFile.read().shifted(-wallOffsetMillis()));
+      letters.merge(letterFile.read(TopicSelector.isPattern(topic)).shifted(-wallOffsetMillis()));
       letters.takeUnsaved();
     }
   }

@@ -17,6 +17,8 @@ import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Batches;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.StateFileCodec;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.journal.FailureLog;
 import io.fencewire.storage.journal.StorageDirectory;
@@ -341,6 +343,42 @@ class ReaderStoreTest {
     Attempts saved = Attempts.NONE.with(
         List.of(new Attempts.Count(new MessageId(LOG, 7), 2, 1, Attempts.Phase.ALONE)));
     assertThat(ReaderState.decode(Files.readAllBytes(sample)).attempts()).isEqualTo(saved);
+  }
+
+  /** The third release takes the topic for a part of the body, and writes each letter as kind 1. */
+  @Test
+  void aDeadLetterKeepsItsTopicThroughARollback() throws Exception {
+    patternReaderWithALetter().close(true);
+    byte[] saved = disk.readAll(file(".letters"));
+    var in =
+        StateFileCodec.open(Arrays.copyOfRange(saved, Integer.BYTES, saved.length), "fwletter");
+    in.u8("kind");
+    byte[] record = StateFileCodec.finish(
+        StateFileCodec.begin("fwletter").u8(1).bytes(in.array(in.remaining(), "letter")));
+    System.arraycopy(record, 0, saved, Integer.BYTES, record.length);
+    disk.write(file(".letters"), saved);
+    assertThat(afterCrash().letters().letters())
+        .extracting(one -> one.topic() + " " + one.body().size())
+        .containsExactly("house.1 10");
+  }
+
+  private ReaderStore patternReaderWithALetter() throws IOException {
+    ReaderProgress first = ReaderProgress.startingAt(
+        TopicSelector.ofPattern("house.*").name(), "climate", 0, null, List.of());
+    ReaderStore store = ReaderStore.create(disk, first, ++origins, NOW, failures, clocks());
+    store.add(letterOn("house.1", 3));
+    store.save();
+    return store;
+  }
+
+  private static AddLetter letterOn(String topic, long number) {
+    return new AddLetter(
+        new MessageId(LOG, number),
+        NOW,
+        Bytes.wrap(new byte[10]),
+        new Letter.Status(Letter.Reason.FAILED, "down", 1, false),
+        0,
+        topic);
   }
 
   private static RuntimeEnvironment clocks() {
