@@ -328,6 +328,10 @@ public final class PeerNetwork {
   public Future<Void> purge(String topic) {
     return bus.call(() -> {
       TopicMessage.check(topic);
+      if (TopicSelector.isPattern(topic)) {
+        throw new IllegalArgumentException(
+            "can't purge pattern '" + TopicSelector.text(topic) + "'; purge each of its topics");
+      }
       return Future.all(bus.members().stream()
               .map(jvm -> bus.ask(
                   new NodeBus.RemoteListener(jvm, bus.addresses().history(jvm)),

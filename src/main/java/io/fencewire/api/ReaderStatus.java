@@ -19,4 +19,11 @@ public record ReaderStatus(String topic, String name, long lag, boolean isReadin
         .map(TopicSelector::of)
         .map(TopicPattern::new);
   }
+
+  @Override
+  public String toString() {
+    return "ReaderStatus[" + (TopicSelector.isPattern(topic) ? "pattern=" : "topic=")
+        + TopicSelector.text(topic) + ", name=" + name + ", lag=" + lag + ", isReading=" + isReading
+        + "]";
+  }
 }

@@ -3,6 +3,7 @@ package io.fencewire.guide;
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertAll;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
@@ -173,6 +174,16 @@ class PatternsPageTest {
     assertThat(await(orders().skipped("billing"))).isEmpty();
     await(orders().deleteReader("billing"));
     assertThat(lags()).containsExactly("literal 0");
+  }
+
+  @Test
+  void aReservedNameIsNeitherPrintedNorPurged() {
+    await(orders().read("billing", this::book));
+    var status = await(network.readers()).get(0);
+    assertAll(
+        () -> assertThat(status.toString()).contains("pattern=orders.*").doesNotContain("\0"),
+        () -> assertThatThrownBy(() -> await(network.purge(status.topic())))
+            .hasMessageContaining("can't purge pattern 'orders.*'"));
   }
 
   private List<String> lags() {
