@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A set of topics, for {@link PeerNetwork#topics}. {@code *} matches any characters, also none, dots and
- * slashes. A backslash makes the next character a literal: one of {@code \ * > # +}.
+ * slashes. A backslash makes a literal of itself, of {@code *}, or of a character that {@link #of} refuses.
  */
 public final class TopicPattern {
   private final TopicSelector selector;
@@ -18,7 +18,7 @@ public final class TopicPattern {
    * Parses a pattern such as {@code orders.*}.
    *
    * @param text 1 to 240 bytes of UTF-8
-   * @throws IllegalArgumentException if it is malformed, or has a wildcard of NATS or MQTT
+   * @throws IllegalArgumentException if it is malformed, or in the syntax of NATS, MQTT, a glob or a regular expression
    */
   public static TopicPattern of(String text) {
     if (text == null) {

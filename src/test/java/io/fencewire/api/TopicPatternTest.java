@@ -24,7 +24,11 @@ class TopicPatternTest {
     "a\\*, ab, false",
     "a\\\\*, a\\b, true",
     "a/\\#, a/#, true",
-    "c++.*, c++.x, true"
+    "c++.*, c++.x, true",
+    "$SYS/*, $SYS/a, true",
+    "a\\[*], a[1], true",
+    "a b*, a b, true",
+    "a$\\*, a$*, true"
   })
   void aStarMatchesAnyCharacters(String pattern, String topic, boolean matches) {
     assertThat(TopicPattern.of(pattern).matches(topic)).isEqualTo(matches);
@@ -42,7 +46,16 @@ class TopicPatternTest {
     ">, write '*'",
     "a\\, backslash",
     "a\\.b, backslash",
-    "'', 1 to 240"
+    "'', 1 to 240",
+    "'a.{eu,us}', only wildcard",
+    "a.[0-9], only wildcard",
+    "a.?, only wildcard",
+    "^a.*, only wildcard",
+    "a.*$, only wildcard",
+    "a.(eu|us), only wildcard",
+    "'a.*,b.*', only wildcard",
+    "'a.* ', only wildcard",
+    "' a.*', only wildcard"
   })
   void aRefusalSaysWhatWorks(String pattern, String advice) {
     assertThatIllegalArgumentException()

@@ -19,6 +19,11 @@ public final class TopicSelector {
 
   private static final Pattern FOREIGN_WILDCARD = Pattern.compile("(?<![^./])[>#+](?![^./])");
 
+  // Signs of a regular expression, a glob, a list or a stray space. Such a pattern would match
+  // nothing.
+  private static final Pattern FOREIGN_SYNTAX = Pattern.compile("[?\\[{|,]|^[\\^\\s]|[$\\s]\\z");
+  private static final Pattern ESCAPE = Pattern.compile("\\\\[\\\\*>#+?\\[\\]{}|,^$\\s]");
+
   private final String name;
   // The text around the wildcards.
   private final List<String> literals;
@@ -68,9 +73,16 @@ public final class TopicSelector {
               + "'. '*' matches any characters, also '.' and '/'. For the character itself, write '\\"
               + foreign.group() + "'");
     }
-    if (text.replaceAll("\\\\[\\\\*>#+]", "").contains("\\")) {
-      throw new IllegalArgumentException(
-          "in topic pattern '" + text + "', a backslash must precede one of \\ * > # +");
+    String unescaped = ESCAPE.matcher(text).replaceAll("_");
+    if (unescaped.contains("\\")) {
+      throw new IllegalArgumentException("in topic pattern '" + text
+          + "', a backslash must precede a space or one of \\ * > # + ? [ ] { } | , ^ $");
+    }
+    Matcher sign = FOREIGN_SYNTAX.matcher(unescaped);
+    if (sign.find()) {
+      throw new IllegalArgumentException("topic pattern '" + text + "' has '" + sign.group()
+          + "', but the only wildcard is '*'. For the character itself, write '\\" + sign.group()
+          + "'");
     }
     return of(MARK + text);
   }
