@@ -39,7 +39,7 @@ public final class ReplicaDiscovery {
   /** A node that has heard of this many replicas lately does not ask for more. */
   static final int ENOUGH = 2 * FindProviders.REPLICA_OFFERS;
 
-  /** So many edge nodes are asked for what other authors have written. Most have the same. */
+  /** So many edge nodes are asked for what other authors have written on a topic. Most have the same. */
   private static final int COPIES_MAX = 3;
 
   private static final long RECENT_MILLIS = 30_000;
@@ -293,19 +293,27 @@ public final class ReplicaDiscovery {
   /** The edge nodes that the cursors don't need: not the authors, nor the first few with copies. */
   private List<PeerId> redundant(long since) {
     List<PeerId> unneeded = new ArrayList<>();
-    int copies = 0;
+    Map<String, Integer> copies = new HashMap<>();
     for (Map.Entry<PeerId, Offer> one : offers.entrySet()) {
       EdgeOffer offer = one.getValue().edge;
       boolean isNeeded = offer == null
           || (one.getValue().at >= since
-              && (isAuthor(one.getValue())
-                  || (EdgeOffer.matches(offer.others(), usedHashes.keySet())
-                      && copies++ < COPIES_MAX)));
+              && (isAuthor(one.getValue()) || countCopies(offer, copies)));
       if (!isNeeded) {
         unneeded.add(one.getKey());
       }
     }
     return unneeded;
+  }
+
+  /** Returns whether the offer is among the first few for one of the topics in use. */
+  private boolean countCopies(EdgeOffer offer, Map<String, Integer> copies) {
+    boolean isNeeded = false;
+    for (String hash : offer.others()) {
+      isNeeded |= EdgeOffer.matches(Set.of(hash), usedHashes.keySet())
+          && copies.merge(hash, 1, Integer::sum) <= COPIES_MAX;
+    }
+    return isNeeded;
   }
 
   /** A topic has got its first cursor, or lost its last. */

@@ -12,6 +12,7 @@ import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
 import io.fencewire.peer.Budget;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Service;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.service.history.ReplicaDiscovery;
 import io.fencewire.service.history.ReplicaDiscovery.Topology;
 import java.nio.ByteBuffer;
@@ -142,6 +143,20 @@ class ReplicaDiscoveryTest {
     List<PeerId> replicas(String... topics) {
       return ((SearchResult) find(topics)).replicas();
     }
+  }
+
+  @Test
+  void copiesOfOtherTopicsDoNotStandInForAPatternsOnlyCopy() {
+    Member reader = new Member(false);
+    reader.discovery.useTopic(TopicSelector.ofPattern("house.*").name(), true);
+    for (String topic : List.of("house.1", "house.1", "house.1", "house.1", "house.2")) {
+      Member holder = new Member(true);
+      holder.discovery.setUnmirrored(new UnmirroredTopics(List.of(), List.of(topic)));
+      holder.find();
+    }
+    SearchResult result = (SearchResult) reader.find();
+    assertThat(result.replicas()).contains(members.get(5).id);
+    assertThat(result.redundant()).hasSize(1).doesNotContain(members.get(5).id);
   }
 
   private void publish(Consumer<Member> delivery) {
