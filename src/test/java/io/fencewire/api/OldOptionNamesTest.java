@@ -3,10 +3,13 @@ package io.fencewire.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.peer.Gap;
+import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
 import io.vertx.core.Handler;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -25,11 +28,11 @@ class OldOptionNamesTest {
 
   @Test
   void readingSetsReaderOptions() {
-    Handler<Gap> gaps = gap -> {};
+    List<Gap> gaps = new ArrayList<>();
     Handler<SyncStatus> status = now -> {};
     ReaderOptions how = new Reading()
         .setFromNow(true)
-        .setGapHandler(gaps)
+        .setGapHandler(gaps::add)
         .setStatusHandler(status)
         .setMaxAttempts(2)
         .setBackoff(Duration.ofMillis(3), Duration.ofMillis(4))
@@ -37,7 +40,9 @@ class OldOptionNamesTest {
         .setDeliverLate(true);
 
     assertThat(how.isFromNow()).isTrue();
-    assertThat(how.gaps()).isSameAs(gaps);
+    Gap gap = new Gap(new LogId(PeerId.of(new byte[32]), 1), 1, 1, Gap.Reason.LOST);
+    how.gaps().accept("orders", gap);
+    assertThat(gaps).containsExactly(gap);
     assertThat(how.statusHandler()).isSameAs(status);
     assertThat(how.retryPolicy()).isEqualTo(new RetryPolicy(2, 3, 4, 5, true));
   }

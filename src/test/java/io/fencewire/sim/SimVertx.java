@@ -67,7 +67,8 @@ final class SimVertx {
       }
       case "owner" -> vertx;
       case "isDeployment", "isWorkerContext" -> false;
-      case "deploymentID" -> null;
+      case "deploymentID", "tracer" -> null;
+      case "unwrap", "duplicate" -> proxy;
       case "inThread" -> true;
       case "promise" -> Promise.promise();
       case "reportException" -> throw (Throwable) args[0]; // and ends the schedule
