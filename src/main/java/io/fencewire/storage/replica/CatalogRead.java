@@ -75,13 +75,11 @@ final class CatalogRead {
   private void ask(long after) {
     long sentAt = node.clock.now();
     CatalogRequest request = new CatalogRequest(epoch, since, after, filter, skips);
+    // Only the second release needs them, and a hub's pattern may have topics for each device.
+    List<String> topics =
+        node.replicas.isEdgePeer(replica) ? List.of() : store.expand(poll.topics());
     node.port.send(
-        new SendRequest(
-            replica.address(),
-            replica.store(),
-            request,
-            store.expand(poll.topics()),
-            poll.tableTopics()),
+        new SendRequest(replica.address(), replica.store(), request, topics, poll.tableTopics()),
         reply -> {
           if (!replica.isActive()) {
             replica.catalog().readAborted();
