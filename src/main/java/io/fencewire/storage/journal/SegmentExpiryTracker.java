@@ -18,6 +18,9 @@ final class SegmentExpiryTracker {
   /** A larger step of the wall clock is a jump. */
   private static final long JUMP_MILLIS = 600_000;
 
+  /** A larger step closes the open segments: ages within one are differences of its timestamps. */
+  private static final long STEP_MILLIS = 1_000;
+
   /** 1 January 2026. An earlier timestamp comes from a clock that was not set. */
   private static final long EARLIEST_MILLIS = 1_767_225_600_000L;
 
@@ -94,11 +97,11 @@ final class SegmentExpiryTracker {
     return wall - steady > JUMP_MILLIS ? steady : wall;
   }
 
-  /** Whether a segment begun at these times must be closed: it is old, or the clock has jumped. */
+  /** Whether a segment begun at these times must be closed: it is old, or the clock has stepped. */
   boolean isToRoll(SegmentInfo segment, long begunMillis, long begunUptimeMillis) {
     long age = uptimeMillis() - begunUptimeMillis;
     return age > keepMillis(segment) / 10
-        || Math.abs(wallMillis.getAsLong() - begunMillis - age) > JUMP_MILLIS;
+        || Math.abs(wallMillis.getAsLong() - begunMillis - age) > STEP_MILLIS;
   }
 
   /** Records a write to a segment. */
@@ -119,7 +122,11 @@ final class SegmentExpiryTracker {
     if (written != null) {
       return sinceWrite + Math.max(0, written - time);
     }
-    long age = now(startMillis) - time;
+    long now = now(startMillis);
+    long steady = startMillis + uptimeMillis();
+    // A jump back corrects a start with a wrong clock. A smaller step must not make a message
+    // younger.
+    long age = (steady - now > JUMP_MILLIS ? now : Math.max(now, steady)) - time;
     return segment.isBackdated && age > keepMillis(segment)
         ? sinceWrite
         : Math.max(sinceWrite, age);
