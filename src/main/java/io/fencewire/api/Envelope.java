@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class Envelope<T> {
 
   /** The age of a message stops at 49 days. */
-  private static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(30);
+  static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(30);
 
   private final T value;
   private final List<Map.Entry<String, String>> reserved = new ArrayList<>(0);

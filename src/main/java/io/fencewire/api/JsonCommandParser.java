@@ -182,8 +182,12 @@ final class JsonCommandParser {
 
   /** A number of seconds, or a text such as {@code 500ms}. */
   Duration duration(String key) {
+    return duration(key, Duration.ofDays(365));
+  }
+
+  private Duration duration(String key, Duration numberMax) {
     if (!(json.getValue(key) instanceof String typed) || typed.strip().matches("[0-9]+")) {
-      return Duration.ofSeconds(number(key, 1, Duration.ofDays(365).toSeconds()));
+      return Duration.ofSeconds(number(key, 1, numberMax.toSeconds()));
     }
     return text(key, text -> {
       Duration duration = QuantityParser.duration(text);
@@ -215,7 +219,8 @@ final class JsonCommandParser {
   /** The same with an optional key and time to live. Null means none. */
   Envelope<Buffer> message() {
     Envelope<Buffer> envelope = envelope().setKey(hasValue("key") ? text("key") : null);
-    Duration time = hasValue("timeToLive") ? duration("timeToLive") : null;
+    Duration time =
+        hasValue("timeToLive") ? duration("timeToLive", Envelope.TIME_TO_LIVE_MAX) : null;
     return field("timeToLive", () -> envelope.setTimeToLive(time));
   }
 

@@ -44,6 +44,9 @@ public final class JsonCommands {
 
   private static final int STREAM_CREDIT = 64 * 1024;
 
+  /** Leaves room for a page's first message, after which the next page starts. */
+  private static final int EXPIRED_RANGES_MAX = 500;
+
   private final PeerNetwork network;
   private final JsonPresenceCommands presence;
 
@@ -148,11 +151,11 @@ public final class JsonCommands {
             return;
           }
           range = expiredRange(message);
-          if (size.addBytes("", range) || messages.isEmpty()) {
+          if (expired.size() < EXPIRED_RANGES_MAX && size.addBytes("", range)) {
             lastExpired.put(message.id().log(), range);
             page.put("expired", expired.add(range));
           } else {
-            full.run();
+            page.put("moreExpired", page.getLong("moreExpired", 0L) + 1);
           }
         })
         .exceptionHandler(answer::tryFail)

@@ -76,7 +76,8 @@ final class JsonConsumerCommands {
 
               how.setExpiryDelegate(delivery::setExpiryCheck);
               if (!acknowledgesExpired) { // other clients handle all that expects a reply
-                delivery.announceExpiry(notice -> bus.announce(reader.address, notice));
+                delivery.setNoticeSender(
+                    notice -> sendNotice(client, reader.address, notice, timeoutMillis));
               }
               reader.delivery = delivery;
               return network
@@ -87,6 +88,16 @@ final class JsonConsumerCommands {
             }))
         .onFailure(problem -> end(reader).onFailure(bus.reporter()))
         .map(started -> new JsonObject().put("address", reader.address));
+  }
+
+  /** A backlog of notices must not overflow a WebSocket. A consumer on the bus gives no such feedback. */
+  private Future<Object> sendNotice(
+      String client, String address, JsonObject notice, long timeoutMillis) {
+    if (!client.equals(JsonBus.NO_CLIENT)) {
+      return json.deliverNotice(address, notice, timeoutMillis);
+    }
+    bus.announce(address, notice);
+    return Future.succeededFuture();
   }
 
   /** Dots make the usual address ambiguous: "a" as "b.c" has that of "a.b" as "c". */

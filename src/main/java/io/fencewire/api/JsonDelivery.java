@@ -8,7 +8,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -33,7 +33,7 @@ final class JsonDelivery {
   private final LongSupplier nanoTime;
   private final long startedAt;
   private final boolean countsCrashes;
-  private @Nullable Consumer<JsonObject> announcer;
+  private Function<JsonObject, Future<Object>> noticeSender;
   private Predicate<Envelope<?>> expiryCheck = envelope -> false;
   private boolean hasConsumer;
   private boolean isStopped;
@@ -49,11 +49,12 @@ final class JsonDelivery {
     this.timeoutMillis = timeoutMillis;
     this.nanoTime = RuntimeEnvironment.of(vertx).nanoTime();
     this.startedAt = nanoTime.getAsLong();
+    this.noticeSender = notice -> json.deliver(address, notice, timeoutMillis);
   }
 
-  /** Notices of expiry go here, and wait for no reply. */
-  void announceExpiry(Consumer<JsonObject> taker) {
-    announcer = taker;
+  /** By default, a notice of expiry is sent like a message. */
+  void setNoticeSender(Function<JsonObject, Future<Object>> sender) {
+    noticeSender = sender;
   }
 
   /** Takes the check for the next message. */
@@ -86,12 +87,9 @@ final class JsonDelivery {
       return;
     }
     JsonObject notice = expiry.get();
-    if (notice != null && announcer != null) {
-      announcer.accept(notice);
-      reply.complete(new JsonObject());
-      return;
-    }
-    json.deliver(address, notice == null ? message : notice, timeoutMillis).onComplete(result -> {
+    Future<Object> sent =
+        notice == null ? json.deliver(address, message, timeoutMillis) : noticeSender.apply(notice);
+    sent.onComplete(result -> {
       hasConsumer |= result.succeeded() || !NodeBus.isAbsence(result.cause());
       if (result.failed() && mayRetry(result.cause(), since)) {
         vertx.setTimer(

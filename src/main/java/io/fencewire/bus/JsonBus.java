@@ -23,6 +23,7 @@ public final class JsonBus {
   public static final String NO_CLIENT = "";
 
   private static final String CLIENT_HEADER = "fencewire-client";
+  private static final String NOTICE_HEADER = "fencewire-notice";
   private static final String TIMEOUT_HEADER = "fencewire-timeout";
 
   /** Longer than any command takes: a request or a drain ends within an hour. */
@@ -91,13 +92,27 @@ public final class JsonBus {
 
   /** Sends a message to a JSON consumer. Completes with the body of its reply. */
   public Future<Object> deliver(String address, JsonObject message, long timeoutMillis) {
+    return deliver(address, message, new DeliveryOptions().setSendTimeout(timeoutMillis));
+  }
+
+  private Future<Object> deliver(String address, JsonObject message, DeliveryOptions options) {
     return vertx
         .eventBus()
-        .request(
-            address,
-            message,
-            withTimeoutHeader(new DeliveryOptions().setSendTimeout(timeoutMillis)))
+        .request(address, message, withTimeoutHeader(options))
         .map(Message::body);
+  }
+
+  /** Sends a WebSocket client a message that needs no reply. Completes when its socket has taken it. */
+  public Future<Object> deliverNotice(String address, JsonObject notice, long timeoutMillis) {
+    return deliver(
+        address,
+        notice,
+        new DeliveryOptions().setSendTimeout(timeoutMillis).addHeader(NOTICE_HEADER, "true"));
+  }
+
+  /** Whether the bridge replies to this message in place of its client. */
+  public static boolean isNotice(Message<?> message) {
+    return message.headers().contains(NOTICE_HEADER);
   }
 
   /** Tells a bridge how long it has to keep the message for a reply. */

@@ -264,6 +264,14 @@ final class BridgeSession {
     JsonObject envelope = envelope(message.address(), message.body());
     if (replyAddress == null) {
       send(envelope.toBuffer());
+    } else if (JsonBus.isNotice(message)) {
+      Buffer frame = envelope.toBuffer();
+      replies.add(replyAddress, message, frame.length(), System.nanoTime());
+      send(frame, () -> {
+        if (replies.take(replyAddress) != null) {
+          message.reply(null);
+        }
+      });
     } else {
       Buffer frame = envelope.put("replyAddress", replyAddress).toBuffer();
       send(frame, replies.add(replyAddress, message, frame.length(), System.nanoTime()));

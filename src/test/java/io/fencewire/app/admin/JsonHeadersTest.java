@@ -1,13 +1,19 @@
 package io.fencewire.app.admin;
 
+import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.api.Envelope;
+import io.fencewire.peer.MessageId;
 import io.fencewire.storm.Patience;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Headers, keys, expiry and patterns for a WebSocket client, and over REST. */
@@ -89,6 +95,8 @@ class JsonHeadersTest {
             "reserved",
             "'timeToLive':'31d'",
             "30 days",
+            "'timeToLive':86400000",
+            "2592000",
             "'ttl':5",
             "timeToLive",
             "'key':'" + "k".repeat(9_000) + "'",
@@ -170,5 +178,42 @@ class JsonHeadersTest {
     assertThat(client.nextBody(literal).getString("text")).isEqualTo("literal");
     assertThat(call("{'do':'readers'}").getJsonArray("readers")).isEmpty();
     assertThat(client.at(live)).isEmpty();
+  }
+
+  private Future<MessageId> publishExpired(String topic) {
+    return node.network
+        .topic(topic)
+        .withHeaders()
+        .publish(Envelope.of(Buffer.buffer()).setTimeToLive(Duration.ofMillis(1)));
+  }
+
+  @Test
+  void aReaderPassesNoNoticeThatItsSocketHasNotTaken() {
+    await(publishExpired("t"));
+    publish("");
+    String reader = call("{'do':'continue','topic':'t','as':'r'}").getString("address");
+    Patience.until(
+        () -> http.get("/api/v1/figures").text().contains("\"ttl_expired\":1"),
+        () -> "not counted");
+
+    client.register(reader);
+
+    assertThat(client.next(reader).encode()).contains("expired").doesNotContain("replyAddress");
+    assertThat(client.nextBody(reader).getLong("number")).isEqualTo(2);
+  }
+
+  @Test
+  @Tag("slow")
+  void aPageCountsTheExpiredMessagesThatItCannotList() {
+    for (int i = 0; i < 510; i++) {
+      await(publishExpired("t" + i));
+    }
+    publish("");
+
+    JsonObject page = call("{'do':'read','pattern':'t*'}");
+
+    assertThat(page.getJsonArray("expired").size()).isEqualTo(500);
+    assertThat(page.getMap()).containsEntry("moreExpired", 10).containsEntry("isAll", true);
+    assertThat(page.getJsonArray("messages")).hasSize(1);
   }
 }
