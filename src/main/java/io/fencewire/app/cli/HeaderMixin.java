@@ -29,8 +29,8 @@ final class HeaderMixin {
     public boolean preprocess(
         Stack<String> words, CommandSpec command, ArgSpec none, Map<String, Object> info) {
       for (int i = words.size() - 1; i >= 0 && !words.get(i).equals("--"); i--) {
-        if (words.get(i).equals("-H")) {
-          words.set(i, "--header");
+        if (words.get(i).equals("-H") || words.get(i).startsWith("-H=")) {
+          words.set(i, "--header" + words.get(i).substring(2));
         }
       }
       return false;
@@ -43,7 +43,7 @@ final class HeaderMixin {
     for (String line : lines == null ? List.<String>of() : lines) {
       int end =
           line.contains(":") ? line.indexOf(':') : line.endsWith(";") ? line.length() - 1 : -1;
-      if (end <= 0) {
+      if (end <= 0 || line.substring(0, end).contains("=")) { // as in url=http://host
         throw new IllegalArgumentException(
             "-H takes 'Name: value', in quotes, not " + InvisibleCharacters.quoted(line));
       }

@@ -84,8 +84,7 @@ class ReadersCommandTest {
     Node node = start();
     done(
         "publish",
-        "-H",
-        "Agent: 007",
+        "-H=Agent: 007",
         "doors",
         "-H",
         "agent:http://a:1\u001b[2J",
@@ -104,6 +103,7 @@ class ReadersCommandTest {
             "[] -H");
     assertThat(run("publish", "doors", "-H", "Agent:", "007").err()).contains("in quotes");
     assertThat(run("publish", "doors", "open", "-H", "Agent=007").err()).contains("Name: value");
+    assertThat(run("publish", "doors", "open", "-H", "url=http://a").err()).contains("Name: value");
     assertThat(done("publish", "-h")).contains("-H");
 
     node.network()
