@@ -21,9 +21,13 @@ import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
@@ -213,6 +217,33 @@ class DataBrowserTest {
     awaitText("#letters", "doors.north: [key=");
     BROWSER.click("#retry-all");
     awaitText("#reader-result", "will be retried");
+  }
+
+  @Test
+  void aPatternsTailReconnectsAfterABusyPortHasRefusedIt() throws IOException {
+    int port = openAdmin(AdminOptions.at(0));
+    publish(hub, "doors", 1, one -> "open");
+    BROWSER.open("http://127.0.0.1:" + port + "/", 1280, 900);
+    awaitText("#topics tbody", "doors");
+    List<Socket> others = new ArrayList<>();
+    try {
+      while (others.size() < 32) {
+        Socket other = new Socket(InetAddress.getLoopbackAddress(), port);
+        others.add(other);
+        other
+            .getOutputStream()
+            .write("GET /api/v1/events HTTP/1.1\r\nHost: localhost\r\n\r\n"
+                .getBytes(StandardCharsets.US_ASCII));
+        assertThat(other.getInputStream().read()).isPositive();
+      }
+      tailPattern("door*");
+      awaitText("#tail-note", "which is the limit");
+    } finally {
+      for (Socket other : others) {
+        other.close();
+      }
+    }
+    awaitText("#tail-note", "live since");
   }
 
   private static void tailPattern(String pattern) {

@@ -28,7 +28,7 @@ export async function call(path, parameters, body) {
   }
   const reply = await response.json().catch(() => null);
   if (!response.ok || !reply) {
-    throw new Error(reply?.detail ?? `status ${response.status}`);
+    throw Object.assign(new Error(reply?.detail ?? `status ${response.status}`), { status: response.status });
   }
   return reply;
 }

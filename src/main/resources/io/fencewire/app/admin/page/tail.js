@@ -28,6 +28,7 @@ export class Tail {
 
   close() {
     this.source?.close();
+    this.source = null;
     clearTimeout(this.retry);
     this.lines = [];
     this.draw();
@@ -62,7 +63,13 @@ export class Tail {
     });
     source.addEventListener('error', () => {
       if (pattern && source.readyState === EventSource.CLOSED) { // refused; an EventSource hides the cause
-        call('messages', parameters).catch(error => this.source === source && set(find('tail-note'), visible(error.message)));
+        call('messages', parameters).catch(error => {
+          if (this.source === source && error.status === 400) {
+            set(find('tail-note'), visible(error.message));
+          } else if (this.source === source) {
+            reconnect(visible(error.message));
+          }
+        });
       } else {
         reconnect('the stream is lost');
       }
