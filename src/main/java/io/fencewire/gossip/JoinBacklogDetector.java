@@ -30,14 +30,30 @@ final class JoinBacklogDetector {
   private @Nullable Long begin;
   private long lastMet;
   private long end;
+  private boolean isAlone;
+  private @Nullable Long reconnectedAt;
 
   /** A peer has connected. */
   void met(long now) {
     lastMet = now;
+    if (isAlone) {
+      isAlone = false;
+      reconnectedAt = now;
+    }
     if (begin == null) {
       begin = now;
       end = now + QUIET_NANOS;
     }
+  }
+
+  /** The last peer has left. */
+  void lostAllPeers() {
+    isAlone = true;
+  }
+
+  /** Whether the node has come back from an outage since that time. */
+  boolean hasReconnectedSince(long time) {
+    return reconnectedAt != null && reconnectedAt - time > 0;
   }
 
   /** An edge node wants a new topic. Its old messages arrive as they do after a start. */

@@ -180,6 +180,9 @@ final class LinkRegistry {
     link.end();
     if (links.remove(link)) {
       replication.disconnected(link.replica(writer.self()));
+      if (links.all().stream().allMatch(GossipLink::isOurs) && !link.isOurs()) {
+        joinTracker.lostAllPeers();
+      }
     }
     repair.left(link, now);
     singleCopies.left(link, now);

@@ -250,6 +250,18 @@ final class LiveSubscription {
     offset.hasBegun = true;
   }
 
+  /** A log's missing start is a gap if it is newer than the subscription, or may be after an outage. */
+  void expectStart(LogState log, LogRegistry logs) {
+    Arrival lowest = log.lowest();
+    if (lowest == null || lowest.batch() == 1 || !isNew(lowest)) {
+      return;
+    }
+    Arrival earlier = logs.earlierStart(log.id());
+    if (joinTracker.hasReconnectedSince(since) || (earlier != null && isNew(earlier))) {
+      offset(log.id()).skipped = 1;
+    }
+  }
+
   /** Reads on in a log that it has begun, as far as that is settled and there is credit. */
   void read(LogState log) {
     expect(log.id(), log.lowest());

@@ -35,6 +35,9 @@ final class LogRegistry {
   /** The same for the logs that this instance writes, besides those with a subscriber. */
   static final int OWN_IDLE_MAX = 4_096;
 
+  /** How many of an author's logs {@link #earlierStart} searches. */
+  private static final int EARLIER_MAX = 64;
+
   /** By author, and then in the order in which the author wrote them. */
   private static final Comparator<LogState> ORDER = Comparator.<LogState, PeerId>comparing(
           log -> log.id().author())
@@ -90,6 +93,18 @@ final class LogRegistry {
   @Nullable
   LogState after(LogState log) {
     return sameAuthor(log, of(log.topic()).higher(log));
+  }
+
+  /** The first batch of the nearest log, on any topic, that this run of the author began earlier. */
+  LogState.@Nullable Arrival earlierStart(LogId log) {
+    for (int back = 1; back <= EARLIER_MAX; back++) {
+      LogState other = all.get(new LogId(log.author(), log.run() - back));
+      LogState.Arrival lowest = other == null ? null : other.lowest();
+      if (lowest != null && lowest.batch() == 1) {
+        return lowest;
+      }
+    }
+    return null;
   }
 
   private static @Nullable LogState sameAuthor(LogState log, @Nullable LogState other) {

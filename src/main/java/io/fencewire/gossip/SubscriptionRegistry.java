@@ -180,6 +180,7 @@ final class SubscriptionRegistry {
   private void read(LiveSubscription one, LogState log, long now) {
     if (!one.hasBegun(log)) {
       one.begin(log, logs.before(log));
+      one.expectStart(log, logs);
     }
     one.read(log);
     if (one.isAtHole(log)) {

@@ -70,6 +70,7 @@ class LogStartTest {
 
   @Test
   void theLostStartOfAKnownAuthorsNextRunIsAGap() {
+    world.connect(world.node(CACHE), node); // so the node has no outage
     world.connect(author, node);
     Reader reader = subscribe();
     publish("earlier run");
