@@ -281,6 +281,7 @@ final class GossipEngine {
 
   /** Handles one event, and then runs each stage once for its consequences. */
   void turn(Runnable event, long now) {
+    receiver.turnBegan(now - turnAt, now);
     turnAt = now;
     replication.setTime(now);
     applyPolicy(now);

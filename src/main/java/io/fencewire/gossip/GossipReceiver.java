@@ -3,6 +3,7 @@ package io.fencewire.gossip;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.BatchesGoneMessage;
+import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.fencewire.protocol.wire.HaveBatchesMessage;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.StopPushMessage;
@@ -11,9 +12,16 @@ import io.fencewire.protocol.wire.WantBatchesMessage;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.Collection;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** Takes each message from a link to the stages of gossip that it concerns. */
 final class GossipReceiver {
+  /** Announcements and snapshots cause turns more often. So a longer pause was one of the process. */
+  private static final long FROZEN_NANOS = 6_000_000_000L;
+
+  /** After that, the sockets are read within this time. */
+  private static final long DRAIN_NANOS = 3_000_000_000L;
+
   private final Collection<GossipLink> links;
   private final LogRegistry logs;
   private final MissingBatchIndex missing;
@@ -28,6 +36,7 @@ final class GossipReceiver {
   private final BatchWriter writer;
   private final PolicyEnforcer policy;
   private final GossipCounters counters;
+  private @Nullable Long resumedAt;
 
   GossipReceiver(
       Collection<GossipLink> links,
@@ -58,6 +67,12 @@ final class GossipReceiver {
     this.plain = plain;
     this.writer = writer;
     this.counters = counters;
+  }
+
+  void turnBegan(long pauseNanos, long now) {
+    if (pauseNanos > FROZEN_NANOS) {
+      resumedAt = now;
+    }
   }
 
   void received(GossipLink link, WireMessage message, long now) {
@@ -107,6 +122,10 @@ final class GossipReceiver {
       sources.second(null, link, batch);
       return;
     }
+    if (needsFreshAge(link, batch, now)) {
+      announced(link, LogRange.of(batch), true, now); // so it is requested
+      return;
+    }
     if (isFarAhead(batch) && repair.defers(link, batch.log(), batch.number(), now)) {
       link.brought(batch.log(), batch.number());
       return;
@@ -116,6 +135,17 @@ final class GossipReceiver {
       link.brought(batch.log(), batch.number());
       sources.second(logs.get(batch.log()), link, batch);
     }
+  }
+
+  /** Whether a push with a time to live may have waited in the socket. Its age lacks that time. */
+  private boolean needsFreshAge(GossipLink link, Batch batch, long now) {
+    return resumedAt != null
+        && now - resumedAt < DRAIN_NANOS
+        && batch.number() > link.mayHaveTo(batch.log())
+        && !link.isOurs()
+        && batch.messages().stream()
+            .anyMatch(body ->
+                EnvelopeFormat.read(body.unwrap()).get(EnvelopeFormat.TIME_TO_LIVE) != null);
   }
 
   /** Whether this batch may move the window past batches that subscribers wait for. */

@@ -126,4 +126,16 @@ class DoorLockTest {
     read(lock);
     assertThat(seen).containsExactly("opened 1", "opened 2", "expired 1", "opened 2");
   }
+
+  @ParameterizedTest
+  @ValueSource(ints = {40, 150})
+  void aFrozenLockCountsTheTimeInItsSocket(int seconds) {
+    ReplicaHost lock = read(fleet.start(true, fleet.folder, hub));
+    lock.skewClock(-3_600_000);
+    lock.freeze(seconds * ReplicaNetwork.SECOND);
+    twoCommands();
+    fleet.run(seconds);
+
+    assertThat(seen).containsExactly("expired 1", "opened 2");
+  }
 }
