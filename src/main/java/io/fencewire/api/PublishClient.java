@@ -17,6 +17,7 @@ import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireLimits;
+import io.vertx.core.Completable;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -82,9 +83,9 @@ final class PublishClient {
     this.nanoTime = nanoTime;
   }
 
-  /** A queued message, the copies that it needs, and the promise of its id. */
+  /** A queued message, the copies that it needs, and the taker of its id. */
   private record PendingMessage(
-      Bytes body, @Nullable AwaitCopies wanted, Promise<MessageId> result) {}
+      Bytes body, @Nullable AwaitCopies wanted, Completable<MessageId> result) {}
 
   /** Publishes a message, and completes with its id. */
   Future<MessageId> publish(String topic, Buffer body, @Nullable AwaitCopies wanted) {
@@ -96,14 +97,18 @@ final class PublishClient {
               + " bytes in flight is reached; retry when earlier publishes have completed"));
     }
     Promise<MessageId> result = Promise.promise();
-    PendingMessage message = new PendingMessage(Bytes.wrap(body.getBytes()), wanted, result);
+    PendingMessage message =
+        new PendingMessage(Bytes.wrap(body.getBytes()), wanted, (id, problem) -> {
+          inFlight.addAndGet(-size);
+          result.complete(id, problem);
+        });
     submitted.add(() -> add(topic, message));
     if (Context.isOnEventLoopThread() && !VertxInternals.inThread(context)) {
       bus.afterTurn(this::wake); // so that the messages of the caller's task share a batch
     } else {
       wake();
     }
-    result.future().onComplete(done -> inFlight.addAndGet(-size));
+
     return result.future();
   }
 
@@ -177,7 +182,10 @@ final class PublishClient {
   private Future<Published> sendBatch(String topic, List<PendingMessage> waiting) {
     List<PendingMessage> messages = List.copyOf(waiting);
     waiting.clear();
-    List<Bytes> bodies = messages.stream().map(PendingMessage::body).toList();
+    List<Bytes> bodies = new ArrayList<>(messages.size());
+    for (PendingMessage message : messages) {
+      bodies.add(message.body);
+    }
     Future<Published> written = sendToGossip(topic, bodies);
     writing.add(written);
     written.onComplete(end -> writing.remove(written));
@@ -205,7 +213,7 @@ final class PublishClient {
     awaitFsync(published).onComplete(stored -> {
       for (int i = 0; i < messages.size(); i++) {
         MessageId id = new MessageId(published.log(), published.numbers().get(i));
-        Promise<MessageId> result = messages.get(i).result;
+        Completable<MessageId> result = messages.get(i).result;
         AwaitCopies wanted = messages.get(i).wanted;
         if (i >= messages.size() - published.timedOut()) {
           result.fail(
@@ -221,7 +229,7 @@ final class PublishClient {
         } else if (stored.failed()) {
           result.fail(new NotStoredException(id, stored.cause()));
         } else if (wanted == null) {
-          result.complete(id);
+          result.succeed(id);
         } else {
           Objects.requireNonNull(results.get(wanted))
               .compose(copied -> CopyClient.resultFor(id, wanted, copied))

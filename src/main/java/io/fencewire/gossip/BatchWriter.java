@@ -266,7 +266,11 @@ final class BatchWriter {
   }
 
   private static long size(List<Bytes> messages) {
-    return messages.stream().mapToLong(body -> OVERHEAD + body.size()).sum();
+    long size = 0;
+    for (Bytes body : messages) {
+      size += OVERHEAD + body.size();
+    }
+    return size;
   }
 
   /** Numbers the next messages of the draft that {@link #peek} has returned. */

@@ -139,7 +139,11 @@ public enum ItemFormat {
   }
 
   private static int longest(List<Bytes> messages) {
-    return messages.stream().mapToInt(Bytes::size).max().orElse(0);
+    int longest = 0;
+    for (Bytes body : messages) {
+      longest = Math.max(longest, body.size());
+    }
+    return longest;
   }
 
   private static AleoGossipItem item(String topic, ByteWriter whole, WireMessage message) {
