@@ -36,6 +36,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
@@ -71,6 +72,8 @@ final class PublishClient {
   private final Queue<Runnable> submitted = new ConcurrentLinkedQueue<>();
   private final AtomicLong inFlight = new AtomicLong();
   private final AtomicInteger pauses = new AtomicInteger();
+  private final AtomicBoolean isWaking = new AtomicBoolean();
+  private volatile @Nullable CallerTask openTask;
 
   // The next batch of each topic that has a write in flight.
   private final Map<String, List<PendingMessage>> waiting = new HashMap<>();
@@ -85,7 +88,13 @@ final class PublishClient {
 
   /** A queued message, the copies that it needs, and the taker of its id. */
   private record PendingMessage(
-      Bytes body, @Nullable AwaitCopies wanted, Completable<MessageId> result) {}
+      Bytes body,
+      @Nullable AwaitCopies wanted,
+      @Nullable CallerTask caller,
+      Completable<MessageId> result) {}
+
+  /** A task on another event loop. Its messages change threads together, and so do their results. */
+  private record CallerTask(Thread thread, Context context) {}
 
   /** Publishes a message, and completes with its id. */
   Future<MessageId> publish(String topic, Buffer body, @Nullable AwaitCopies wanted) {
@@ -97,19 +106,34 @@ final class PublishClient {
               + " bytes in flight is reached; retry when earlier publishes have completed"));
     }
     Promise<MessageId> result = Promise.promise();
+    CallerTask caller = Context.isOnEventLoopThread()
+            && VertxInternals.inThread(context.owner().getOrCreateContext())
+            && !VertxInternals.inThread(context)
+        ? callerTask()
+        : null;
     PendingMessage message =
-        new PendingMessage(Bytes.wrap(body.getBytes()), wanted, (id, problem) -> {
+        new PendingMessage(Bytes.wrap(body.getBytes()), wanted, caller, (id, problem) -> {
           inFlight.addAndGet(-size);
           result.complete(id, problem);
         });
     submitted.add(() -> add(topic, message));
-    if (Context.isOnEventLoopThread() && !VertxInternals.inThread(context)) {
-      bus.afterTurn(this::wake); // so that the messages of the caller's task share a batch
-    } else {
+    if (caller == null) {
       wake();
     }
-
     return result.future();
+  }
+
+  private CallerTask callerTask() {
+    CallerTask task = openTask;
+    if (task == null || !task.thread.equals(Thread.currentThread())) {
+      task = new CallerTask(Thread.currentThread(), context.owner().getOrCreateContext());
+      openTask = task;
+      bus.afterTurn(() -> {
+        openTask = null;
+        wake();
+      });
+    }
+    return task;
   }
 
   /** Waits for the copies of all that was published, also if its future is still open. */
@@ -140,8 +164,11 @@ final class PublishClient {
   }
 
   private void wake() {
-    if (!submitted.isEmpty()) {
-      context.runOnContext(turn -> addSubmitted());
+    if (!submitted.isEmpty() && !isWaking.getAndSet(true)) {
+      context.runOnContext(turn -> {
+        isWaking.set(false);
+        addSubmitted();
+      });
     }
   }
 
@@ -210,7 +237,8 @@ final class PublishClient {
     }
     Map<AwaitCopies, Future<CopyResult>> results = new HashMap<>();
     spans.forEach((wanted, span) -> results.put(wanted, copies.await(published, span, wanted)));
-    awaitFsync(published).onComplete(stored -> {
+    Future<Taken> fsync = awaitFsync(published);
+    (spans.isEmpty() ? onCallerThread(messages, fsync) : fsync).onComplete(stored -> {
       for (int i = 0; i < messages.size(); i++) {
         MessageId id = new MessageId(published.log(), published.numbers().get(i));
         Completable<MessageId> result = messages.get(i).result;
@@ -237,6 +265,19 @@ final class PublishClient {
         }
       }
     });
+  }
+
+  /** The same result on the event loop that has published all these, if there is one. */
+  private static <T> Future<T> onCallerThread(List<PendingMessage> messages, Future<T> result) {
+    CallerTask first = messages.get(0).caller;
+    for (PendingMessage message : messages) {
+      if (first == null || message.caller == null || !message.caller.thread.equals(first.thread)) {
+        return result;
+      }
+    }
+    Promise<T> passed = VertxInternals.promise(Objects.requireNonNull(first).context);
+    result.onComplete(passed);
+    return passed.future();
   }
 
   /** Waits for the fsync, if the node has a journal on disk. */
