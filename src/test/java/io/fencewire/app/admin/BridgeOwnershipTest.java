@@ -292,9 +292,10 @@ class BridgeOwnershipTest {
     }
     Patience.until(() -> !await(node.network.readers()).get(0).isReading(), () -> "it still reads");
 
-    assertThat(await(node.network.reader("orders", "billing").deadLetters())).hasSize(letters);
     assertThat(client(ORDERS, CONTINUE).nextBody(ORDERS).getString("text"))
         .isEqualTo(letters == 0 ? "first" : "second");
+    // On a busy loop the first reader only saves the attempt, and the next one adds the letter.
+    assertThat(await(node.network.reader("orders", "billing").deadLetters())).hasSize(letters);
   }
 
   @Test
