@@ -253,7 +253,8 @@ final class LiveSubscription {
   /** A log's missing start is a gap if it is newer than the subscription, or may be after an outage. */
   void expectStart(LogState log, LogRegistry logs) {
     Arrival lowest = log.lowest();
-    if (lowest == null || lowest.batch() == 1 || !isNew(lowest)) {
+    boolean isOwn = log.introducer() == null; // no outage hides its batches
+    if (isOwn || lowest == null || lowest.batch() == 1 || !isNew(lowest)) {
       return;
     }
     Arrival earlier = logs.earlierStart(log.id());
