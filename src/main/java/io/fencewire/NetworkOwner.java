@@ -5,6 +5,7 @@ import static io.fencewire.FencewireOptions.given;
 import io.fencewire.api.NetworkReport;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
+import io.fencewire.api.RoleOptions;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleRights;
@@ -12,6 +13,7 @@ import io.fencewire.policy.Invitation;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
 import io.fencewire.policy.PrivateNetwork;
+import io.fencewire.policy.RightPattern;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.refresh.RefreshOptions;
@@ -47,13 +49,27 @@ public final class NetworkOwner {
   }
 
   /**
-   * Creates a network and its folder. Move {@code root.key} from there to a safe place.
+   * Creates a network of policy format 1, and its folder. Move {@code root.key} from there to a safe place.
    *
    * @param bootstrap where members will listen, as {@code ip:port} or {@code name:port}; 1 to 16
    * @return the first invitation: member {@code first}, with all rights. It carries the policy
    */
   public static Future<String> create(
       Vertx vertx, String folder, String name, String... bootstrap) {
+    return create(vertx, folder, name, 1, bootstrap);
+  }
+
+  /**
+   * The same, in a policy format.
+   *
+   * @param format 2 has read rights and templates. 1 also admits nodes of the third release
+   */
+  public static Future<String> create(
+      Vertx vertx, String folder, String name, int format, String... bootstrap) {
+    if (format != 1 && format != 2) {
+      return Future.failedFuture(
+          new IllegalArgumentException("the policy format must be 1 or 2, not " + format));
+    }
     return OwnerFolder.call(
         vertx,
         folder,
@@ -66,7 +82,8 @@ public final class NetworkOwner {
           SigningIdentity owner = OwnerFolder.key(ownerSeed);
           PrivateNetwork network = new PrivateNetwork(
               PolicyEditor.name("the network name", given(name, "name")), root.peerId());
-          Policy policy = PolicyEditor.first(network, root, owner.peerId())
+          PolicyEditor draft = PolicyEditor.first(network, root, owner.peerId());
+          Policy policy = (format == 1 ? draft : draft.upgrade(addresses))
               .add(OwnerFolder.key(seed).peerId(), true, FIRST, PolicyEditor.MEMBER_ROLE)
               .sign(owner);
           return files
@@ -185,17 +202,56 @@ public final class NetworkOwner {
 
   /**
    * Adds or replaces a role. A new right to publish also covers earlier messages. Those that lose
-   * their permission stay valid, unless they are purged.
+   * their permission stay valid, unless they are purged. It keeps its read list; a new role reads everything.
    */
   public Future<OwnerReport> setRole(RoleRights role) {
+    return folder.run(
+        options, (store, session) -> setRole(store.policy(), session, given(role, "role"), null));
+  }
+
+  /** The same, with a read list. A network of format 1 refuses read lists and templates. */
+  public Future<OwnerReport> setRole(RoleOptions role) {
     return folder.run(options, (store, session) -> {
-      UnaryOperator<PolicyEditor> change = draft -> draft.setRole(given(role, "role"));
-      String name = PolicyEditor.name("the role name", given(role, "role").name());
-      return store.policy().content().entries().stream()
-              .anyMatch(entry -> entry.member().role().equals(name))
-          ? session.change(change)
-          : session.add(change);
+      RoleRights rights = given(role, "role").getRights();
+      if (store.policy().format() == 1 && RightPattern.hasTemplate(rights)) {
+        throw PolicyEditor.needsUpgrade("a template");
+      }
+      return setRole(store.policy(), session, rights, role.getRead().orElse(null));
     });
+  }
+
+  private Future<OwnerReport> setRole(
+      Policy policy, OwnerSession session, RoleRights role, @Nullable List<String> read) {
+    String name = PolicyEditor.name("the role name", role.name());
+    UnaryOperator<PolicyEditor> change =
+        draft -> read == null ? draft.setRole(role) : draft.setRole(role).setReads(name, read);
+    boolean isNew =
+        policy.content().roles().stream().noneMatch(one -> one.name().equals(name));
+    boolean isInUse = policy.content().entries().stream()
+        .anyMatch(entry -> entry.member().role().equals(name));
+    return (isInUse ? session.change(change) : session.add(change)).map(report -> {
+      if (policy.format() == 1 && RightPattern.hasTemplate(role)) {
+        options
+            .getWarningHandler()
+            .handle(
+                "in policy format 1, {id} and {name} are plain text; for templates, upgrade the network");
+      } else if (policy.format() > 1 && isNew && read == null) {
+        options
+            .getWarningHandler()
+            .handle("role '" + name + "' may read every topic; give it a read list");
+      }
+      return report;
+    });
+  }
+
+  /** The roles with their read lists. It needs no network. */
+  public Future<List<RoleOptions>> roles() {
+    return folder
+        .read()
+        .map(content -> content.store().policy())
+        .map(policy -> policy.content().roles().stream()
+            .map(role -> RoleOptions.of(role).setRead(policy.reads(role.name())))
+            .toList());
   }
 
   /** Removes a role that no member has. */
@@ -205,6 +261,12 @@ public final class NetworkOwner {
   }
 
   // The network.
+
+  /** Changes the policy to format 2. Nodes of the third release are refused from then on. */
+  public Future<OwnerReport> upgrade() {
+    return folder.run(
+        options, (store, session) -> session.change(draft -> draft.upgrade(store.addresses())));
+  }
 
   /** Lists the roles and members, and asks all nodes that it can reach for their policy versions. */
   public Future<NetworkReport> list() {

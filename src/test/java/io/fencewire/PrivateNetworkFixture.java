@@ -43,9 +43,14 @@ public final class PrivateNetworkFixture implements AutoCloseable {
 
   /** Creates the network in this folder, and starts its hub. */
   public PrivateNetworkFixture(Path folder) {
+    this(folder, 1);
+  }
+
+  /** The same, in a policy format. */
+  public PrivateNetworkFixture(Path folder, int format) {
     this.folder = folder;
     firstInvitation =
-        await(NetworkOwner.create(vertx, ownerFolder(), "shops", "127.0.0.1:" + hubPort));
+        await(NetworkOwner.create(vertx, ownerFolder(), "shops", format, "127.0.0.1:" + hubPort));
     owner = await(NetworkOwner.open(vertx, ownerFolder()));
     hub = start(hubOptions().setInvitation(firstInvitation));
   }

@@ -24,6 +24,7 @@ import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.Reading;
+import io.fencewire.api.RoleOptions;
 import io.fencewire.api.TopicPattern;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
@@ -100,6 +101,8 @@ class PublicMethodsTest {
             new PeerRequestOptions(),
             new Asking(),
             new OwnerOptions(),
+            new RoleOptions("till"),
+            new RoleOptions("till").getRights(),
             new EventBusBridgeOptions().addInbound("prices"),
             await(EventBusBridge.start(network, new EventBusBridgeOptions().addOutbound("stock"))),
             new ProxyOptions(),

@@ -1,10 +1,16 @@
 package io.fencewire.api;
 
 import io.fencewire.peer.DialTarget;
+import io.vertx.core.Handler;
 import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** How the commands of a private network's owner run. */
 public final class OwnerOptions {
+  private static final Logger LOG = LoggerFactory.getLogger(OwnerOptions.class);
+
+  private Handler<String> warningHandler = warning -> LOG.warn("{}", warning);
   private List<String> peers = List.of();
   private boolean isForced;
   private boolean isPurging;
@@ -75,5 +81,16 @@ public final class OwnerOptions {
   /** The approved fingerprint; empty if there is none. */
   public String getApproval() {
     return approval;
+  }
+
+  /** Sets the handler for effects of a command that its caller may not expect. By default they are logged. */
+  public OwnerOptions setWarningHandler(Handler<String> handler) {
+    warningHandler = PeerNetwork.given(handler, "handler");
+    return this;
+  }
+
+  /** The handler for warnings. */
+  public Handler<String> getWarningHandler() {
+    return warningHandler;
   }
 }

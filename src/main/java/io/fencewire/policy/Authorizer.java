@@ -5,6 +5,7 @@ import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.TopicSelector;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -102,10 +103,31 @@ public final class Authorizer {
       return null;
     }
     MemberStatus member = member(node, issuer);
-    if (policy != null && member.isActive() && policy.grants(member, right, topic)) {
+    if (policy != null && member.isActive() && policy.grants(node, member, right, topic)) {
       return null;
     }
-    String action = "may not " + EnumNames.of(right) + " on '" + topic + "'";
+    return denial(node, member, "may not " + EnumNames.of(right) + " on '" + topic + "'");
+  }
+
+  /** What may be sent to a node. Compute it once for each peer and policy. */
+  public ReadScope readScope(PeerId node, @Nullable PeerId issuer) {
+    if (isOpen() || (policy != null && policy.format() == 1)) {
+      return ReadScope.ALL;
+    }
+    MemberStatus member = member(node, issuer);
+    return policy == null || !member.isActive()
+        ? ReadScope.NONE
+        : ReadScope.of(policy.reads(member.role()), node, member.name());
+  }
+
+  /** Why a node may not read a topic, or any topic of a pattern; null if it may. */
+  public @Nullable String readDenial(PeerId node, @Nullable PeerId issuer, String selector) {
+    return readScope(node, issuer).overlaps(TopicSelector.of(selector))
+        ? null
+        : denial(node, member(node, issuer), "may not read '" + TopicSelector.text(selector) + "'");
+  }
+
+  private String denial(PeerId node, MemberStatus member, String action) {
     return switch (member.state()) {
       case ACTIVE -> "role '" + member.role() + "' of member '" + member.name() + "' " + action;
       case SUSPENDED, REMOVED ->

@@ -1,6 +1,7 @@
 package io.fencewire.policy;
 
 import io.fencewire.common.Sha256;
+import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
@@ -22,6 +23,12 @@ public final class Policy {
   /** The name and the role of a node that the owner key or the root key has certified. */
   public static final MemberStatus OWNER = new MemberStatus("owner", "owner", MemberState.ACTIVE);
 
+  /** The patterns of a right to all topics. */
+  public static final List<String> EVERYTHING = List.of("*");
+
+  /** The first version of the wire extensions whose nodes know format 2. */
+  public static final int FORMAT_2_EXTENSIONS = 5;
+
   private static final RoleRights NO_RIGHTS =
       new RoleRights(OWNER.role(), List.of(), List.of(), List.of());
 
@@ -32,13 +39,35 @@ public final class Policy {
   private final Map<String, RoleRights> roles = new HashMap<>();
   private final Map<PeerId, PolicyEntry> entries = new HashMap<>();
 
-  /** What the owner signs. */
+  /**
+   * What the owner signs.
+   *
+   * @param extension null in format 1
+   */
   public record Content(
       OwnerCertificate owner,
       long number,
       List<RoleRights> roles,
       List<PolicyEntry> entries,
-      List<Manifest.Name> manifests) {}
+      List<Manifest.Name> manifests,
+      @Nullable Extension extension) {
+    /** In format 1. */
+    public Content(
+        OwnerCertificate owner,
+        long number,
+        List<RoleRights> roles,
+        List<PolicyEntry> entries,
+        List<Manifest.Name> manifests) {
+      this(owner, number, roles, entries, manifests, null);
+    }
+  }
+
+  /**
+   * What format 2 adds.
+   *
+   * @param reads the patterns that each role may read
+   */
+  public record Extension(Map<String, List<String>> reads, List<DialTarget> bootstrap) {}
 
   private Policy(PrivateNetwork network, Content content, Bytes bytes) {
     this.network = network;
@@ -74,6 +103,7 @@ public final class Policy {
     }
     byte[] fields = bytes.slice(0, end).unwrap();
     ByteReader in = new ByteReader(fields, 0, end);
+    int format = PolicyCodec.format(in);
     OwnerCertificate owner = PolicyCodec.owner(in);
     if (!owner.isAuthentic(network, check)) {
       throw new WireException(
@@ -83,7 +113,7 @@ public final class Policy {
         owner.key(), network.digest("policy", fields), bytes.slice(end, bytes.size()))) {
       throw new WireException("the owner key has not signed the policy");
     }
-    return new Policy(network, PolicyCodec.content(owner, in), bytes);
+    return new Policy(network, PolicyCodec.content(format, owner, in), bytes);
   }
 
   public PrivateNetwork network() {
@@ -101,6 +131,23 @@ public final class Policy {
 
   public PolicyVersion version() {
     return version;
+  }
+
+  /** 1 or 2. */
+  public int format() {
+    return content.extension == null ? 1 : 2;
+  }
+
+  /** Where the members find the network. Empty in format 1. */
+  public List<DialTarget> bootstrap() {
+    return content.extension == null ? List.of() : content.extension.bootstrap;
+  }
+
+  /** The patterns that a role may read. */
+  public List<String> reads(String role) {
+    return content.extension == null || role.equals(OWNER.role())
+        ? EVERYTHING
+        : content.extension.reads.getOrDefault(role, List.of());
   }
 
   /** Whether a node has an entry of its own, so that its certificate does not count. */
@@ -134,8 +181,13 @@ public final class Policy {
   }
 
   /** Whether a member's role has a right, whatever the member's state. */
-  boolean grants(MemberStatus member, Right right, String topic) {
-    return right.isGranted(role(member), topic);
+  boolean grants(PeerId node, MemberStatus member, Right right, String topic) {
+    return right.isGranted(
+        role(member),
+        topic,
+        pattern -> content.extension == null
+            ? RightPattern.matches(pattern, topic)
+            : RightPattern.matches(pattern, topic, node, member.name()));
   }
 
   private RoleRights role(MemberStatus member) {
@@ -146,7 +198,7 @@ public final class Policy {
   public boolean permits(PeerId author, @Nullable PeerId issuer, String topic) {
     MemberStatus member = member(author, issuer);
     return (member.isActive() || member.state() == MemberState.SUSPENDED)
-        && grants(member, Right.PUBLISH, topic);
+        && grants(author, member, Right.PUBLISH, topic);
   }
 
   /** Whether this batch is valid without a manifest. */
@@ -166,9 +218,13 @@ public final class Policy {
 
   private boolean keepsRights(PolicyEntry old, Policy before) {
     PolicyEntry entry = entries.get(old.key());
+    List<String> patterns = before.role(old.member()).publish();
     return entry != null
         && !entry.isRemoved()
         && entry.isInvitation() == old.isInvitation()
-        && role(entry.member()).publish().containsAll(before.role(old.member()).publish());
+        && role(entry.member()).publish().containsAll(patterns)
+        && (patterns.stream().noneMatch(RightPattern::hasTemplate)
+            || (format() == before.format()
+                && entry.member().name().equals(old.member().name())));
   }
 }

@@ -1,5 +1,6 @@
 package io.fencewire.policy;
 
+import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
@@ -11,6 +12,7 @@ import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,7 +31,6 @@ final class PolicyCodec {
   /** Of a network, a role or a member. */
   static final int NAME_BYTES_MAX = 64;
 
-  private static final int FORMAT = 1;
   private static final Pattern NAME = Pattern.compile("[\\p{L}\\p{N}][\\p{L}\\p{M}\\p{N}._@-]*");
 
   /** JDKs know different letters, so a reader refuses only what could forge a line of a log. */
@@ -43,8 +44,9 @@ final class PolicyCodec {
 
   static byte[] encode(Policy.Content content) {
     OwnerCertificate owner = content.owner();
+    Policy.Extension extension = content.extension();
     ByteWriter out = new ByteWriter(1_024)
-        .u8(FORMAT)
+        .u8(extension == null ? 1 : 2)
         .u32(owner.epoch())
         .bytes(owner.key().toBytes())
         .bytes(owner.signature())
@@ -53,8 +55,7 @@ final class PolicyCodec {
     for (RoleRights role : content.roles()) {
       TopicMessage.encode(role.name(), out);
       for (Right right : Right.values()) {
-        out.u8(right.patterns(role).size());
-        right.patterns(role).forEach(pattern -> TopicMessage.encode(pattern, out));
+        encode(right.patterns(role), out);
       }
     }
     List<String> roles = content.roles().stream().map(RoleRights::name).toList();
@@ -69,24 +70,57 @@ final class PolicyCodec {
     }
     out.u16(content.manifests().size());
     content.manifests().forEach(name -> out.bytes(name.hash()).u32(name.count()));
+    if (extension != null) {
+      roles.forEach(role -> encode(extension.reads().getOrDefault(role, List.of()), out));
+      Invitation.encodeAddresses(extension.bootstrap(), out);
+    }
     return out.toArray();
   }
 
-  /** Reads the start of a policy. */
-  static OwnerCertificate owner(ByteReader in) throws WireException {
+  private static void encode(List<String> patterns, ByteWriter out) {
+    out.u8(patterns.size());
+    patterns.forEach(pattern -> TopicMessage.encode(pattern, out));
+  }
+
+  /** Reads the first byte. */
+  static int format(ByteReader in) throws WireException {
     int format = in.u8("format");
-    require(format == FORMAT, "has format " + format + "; this version reads format " + FORMAT);
+    require(
+        format == 1 || format == 2,
+        "has format " + format + "; this version reads formats 1 and 2");
+    return format;
+  }
+
+  /** Reads the certificate that follows it. */
+  static OwnerCertificate owner(ByteReader in) throws WireException {
     return new OwnerCertificate(in.u32("epoch"), key(in), in.bytes(SIGNATURE_SIZE, "signature"));
   }
 
   /** Reads the rest. */
-  static Policy.Content content(OwnerCertificate owner, ByteReader in) throws WireException {
+  static Policy.Content content(int format, OwnerCertificate owner, ByteReader in)
+      throws WireException {
     long number = in.u32("version");
     List<RoleRights> roles = roles(in);
-    Policy.Content content =
-        new Policy.Content(owner, number, roles, entries(in, roles), manifests(in));
+    Policy.Content content = new Policy.Content(
+        owner,
+        number,
+        roles,
+        entries(in, roles),
+        manifests(in),
+        format == 1 ? null : extension(in, roles));
     require(in.remaining() == 0, "has trailing bytes");
     return content;
+  }
+
+  private static Policy.Extension extension(ByteReader in, List<RoleRights> roles)
+      throws WireException {
+    Map<String, List<String>> reads = new HashMap<>();
+    for (RoleRights role : roles) {
+      reads.put(role.name(), List.copyOf(patterns(in)));
+    }
+    List<DialTarget> bootstrap = Invitation.decodeAddresses(in);
+    count(bootstrap.size(), Invitation.ADDRESSES_MAX, "bootstrap addresses");
+    return new Policy.Extension(Map.copyOf(reads), List.copyOf(bootstrap));
   }
 
   private static List<RoleRights> roles(ByteReader in) throws WireException {

@@ -1,21 +1,23 @@
 package io.fencewire.policy;
 
 import io.fencewire.common.InvisibleCharacters;
+import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleRights;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.PolicyMessage;
-import io.fencewire.protocol.wire.TopicMessage;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +29,9 @@ import org.jspecify.annotations.Nullable;
 public final class PolicyEditor {
   /** The built-in role with all rights. */
   public static final String MEMBER_ROLE = "member";
+
+  /** The built-in role that only forwards and stores. */
+  public static final String RELAY_ROLE = "relay";
 
   /** Additions stop here. The rest of a policy is left for manifests and removals. */
   static final int ADDED_BYTES_MAX = 112 * 1024;
@@ -41,6 +46,7 @@ public final class PolicyEditor {
   private final Map<String, RoleRights> roles = new LinkedHashMap<>();
   private final Map<PeerId, PolicyEntry> entries = new LinkedHashMap<>();
   private final List<Manifest.Name> manifests;
+  private Policy.@Nullable Extension extension;
   private boolean hasAdded;
 
   private PolicyEditor(
@@ -51,6 +57,7 @@ public final class PolicyEditor {
     from.roles().forEach(role -> roles.put(role.name(), role));
     from.entries().forEach(entry -> entries.put(entry.key(), entry));
     this.manifests = new ArrayList<>(from.manifests());
+    this.extension = from.extension();
   }
 
   /** The first version: the built-in roles, and no member. */
@@ -58,7 +65,7 @@ public final class PolicyEditor {
     List<String> all = List.of("*");
     List<RoleRights> roles = List.of(
         new RoleRights(MEMBER_ROLE, all, all, all),
-        new RoleRights("relay", List.of(), List.of(), List.of()));
+        new RoleRights(RELAY_ROLE, List.of(), List.of(), List.of()));
     OwnerCertificate owner = OwnerCertificate.issue(network, root, 1, ownerKey);
     return new PolicyEditor(
         network, owner, 1, new Policy.Content(owner, 0, roles, List.of(), List.of()));
@@ -112,9 +119,70 @@ public final class PolicyEditor {
     return Normalizer.normalize(typed.strip(), Normalizer.Form.NFC);
   }
 
+  // Format 2.
+
+  /** Changes to format 2. Every role may read everything, as before. */
+  public PolicyEditor upgrade(List<DialTarget> bootstrap) {
+    if (extension == null) {
+      Map<String, List<String>> reads = new HashMap<>();
+      for (RoleRights role : roles.values()) {
+        if (RightPattern.hasTemplate(role)) {
+          throw new IllegalStateException(
+              "role '" + role.name()
+                  + "' has a pattern with {id} or {name}, which would become a template. Take it out, upgrade, and set it again");
+        }
+        reads.put(role.name(), Policy.EVERYTHING);
+      }
+      extension = new Policy.Extension(Map.copyOf(reads), List.copyOf(bootstrap));
+    }
+    return this;
+  }
+
+  /** The refusal of what format 1 lacks. */
+  public static IllegalStateException needsUpgrade(String what) {
+    return new IllegalStateException(what + " needs policy format 2; upgrade the network first");
+  }
+
+  private Policy.Extension extension(String what) {
+    if (extension == null) {
+      throw needsUpgrade(what);
+    }
+    return extension;
+  }
+
+  /** Tells the members where to find the network. */
+  public PolicyEditor setBootstrap(List<DialTarget> bootstrap) {
+    extension = new Policy.Extension(
+        extension("an address for the members").reads(), List.copyOf(bootstrap));
+    return this;
+  }
+
+  /** Replaces the patterns that a role may read. */
+  public PolicyEditor setReads(String typedRole, List<String> typed) {
+    String role = role(typedRole);
+    List<String> patterns =
+        patterns(typed, extension("a right to read").reads().getOrDefault(role, List.of()));
+    if (role.equals(RELAY_ROLE) && !patterns.contains("*")) {
+      throw new IllegalArgumentException(
+          "the role '" + RELAY_ROLE + "' must read everything; add another role");
+    }
+    int before = size();
+    changeReads(reads -> reads.put(role, patterns));
+    hasAdded |= size() > before;
+    return this;
+  }
+
+  private void changeReads(Consumer<Map<String, List<String>>> change) {
+    if (extension != null) {
+      Map<String, List<String>> reads = new HashMap<>(extension.reads());
+      change.accept(reads);
+      extension = new Policy.Extension(Map.copyOf(reads), extension.bootstrap());
+    }
+  }
+
   // Roles.
 
-  /** Adds or replaces a role. */
+  /** Adds a role that reads everything, or replaces a role's other rights. */
   public PolicyEditor setRole(RoleRights role) {
     String name = unreserved("the role name", role.name());
     if (!roles.containsKey(name) && roles.size() == PolicyCodec.ROLES_MAX) {
@@ -122,25 +190,31 @@ public final class PolicyEditor {
           + PolicyCodec.ROLES_MAX + " roles is reached");
     }
     int before = size();
+    RoleRights old =
+        roles.getOrDefault(name, new RoleRights(name, List.of(), List.of(), List.of()));
     roles.put(
         name,
         new RoleRights(
-            name, patterns(role.publish()), patterns(role.handle()), patterns(role.request())));
+            name,
+            patterns(role.publish(), old.publish()),
+            patterns(role.handle(), old.handle()),
+            patterns(role.request(), old.request())));
+    changeReads(reads -> reads.putIfAbsent(name, Policy.EVERYTHING));
     hasAdded |= size() > before;
     return this;
   }
 
-  private static List<String> patterns(List<String> typed) {
+  /** A pattern from format 1 may keep its braces. */
+  private List<String> patterns(List<String> typed, List<String> old) {
     List<String> patterns = typed.stream().distinct().toList();
     if (patterns.size() > PolicyCodec.PATTERNS_MAX) {
       throw new IllegalArgumentException(
           "a right has at most " + PolicyCodec.PATTERNS_MAX + " patterns, not " + patterns.size());
     }
     for (String pattern : patterns) {
-      TopicMessage.check(pattern);
-      if (pattern.substring(0, pattern.length() - 1).contains("*")) {
-        throw new IllegalArgumentException("the pattern '" + pattern
-            + "' is wrong: expected a topic, or a prefix with * at its end");
+      RightPattern.check(pattern);
+      if (extension != null && !old.contains(pattern)) {
+        RightPattern.checkTemplates(pattern);
       }
     }
     return patterns;
@@ -157,6 +231,7 @@ public final class PolicyEditor {
       }
     }
     roles.remove(name);
+    changeReads(reads -> reads.remove(name));
     return this;
   }
 
@@ -388,7 +463,8 @@ public final class PolicyEditor {
         number,
         List.copyOf(roles.values()),
         List.copyOf(entries.values()),
-        List.copyOf(manifests));
+        List.copyOf(manifests),
+        extension);
   }
 
   /** The size without manifests. */
@@ -402,8 +478,8 @@ public final class PolicyEditor {
   public boolean isSameAs(Policy policy) {
     Policy.Content old = policy.content();
     return content()
-        .equals(
-            new Policy.Content(old.owner(), number, old.roles(), old.entries(), old.manifests()));
+        .equals(new Policy.Content(
+            old.owner(), number, old.roles(), old.entries(), old.manifests(), old.extension()));
   }
 
   /** Signs the draft. */

@@ -79,6 +79,16 @@ public final class PolicyState {
     return current.denial(self.identity(), ownIssuer, right, topic);
   }
 
+  /** What peers may send to this node. */
+  public ReadScope readScope() {
+    return current.readScope(self.identity(), ownIssuer);
+  }
+
+  /** See {@link Authorizer#readDenial}. */
+  public @Nullable String readDenial(String selector) {
+    return current.readDenial(self.identity(), ownIssuer, selector);
+  }
+
   /** Why a node may not handle a topic; null if it may, or if its certificate is not known. */
   public @Nullable String handlerDenial(PeerId node, String topic) {
     Authorizer authorizer = current;

@@ -4,10 +4,11 @@ import io.fencewire.peer.RoleRights;
 import io.fencewire.protocol.wire.TopicMessage;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** What a role grants on a topic. */
+/** What a role grants on a topic, in the order of the policy's bytes. Reading is a {@link ReadScope}. */
 public enum Right {
   PUBLISH,
   /** To receive requests and streams. */
@@ -43,14 +44,12 @@ public enum Right {
   }
 
   /** Whether a role has this right. No pattern matches an internal topic. */
-  boolean isGranted(RoleRights role, String topic) {
+  boolean isGranted(RoleRights role, String topic, Predicate<String> matches) {
     if (TopicMessage.isInternal(topic)) {
       return this == PUBLISH ? topic.equals(LOOKUPS) : SERVICES.contains(topic);
     }
     for (String pattern : patterns(role)) {
-      if (pattern.endsWith("*")
-          ? topic.regionMatches(0, pattern, 0, pattern.length() - 1)
-          : topic.equals(pattern)) {
+      if (matches.test(pattern)) {
         return true;
       }
     }

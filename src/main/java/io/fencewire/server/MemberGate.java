@@ -138,15 +138,24 @@ final class MemberGate {
     if (!MessageType.POLICY.isIn(proven.traits().extensions())) {
       return "it lacks the extensions of a private network";
     }
+    Policy policy = authorizer.policy();
+    if (policy != null && !knowsFormat(connection, policy)) {
+      return "the network has policy format 2, which needs a newer release of Fencewire";
+    }
     return switch (member.state()) {
       case ACTIVE -> null;
       case SUSPENDED, REMOVED ->
         "member '" + member.name() + "' is " + EnumNames.of(member.state());
       case UNKNOWN ->
-        authorizer.policy() == null
+        policy == null
             ? "this node has no policy yet, and the peer has none that knows our invitation"
             : "policy " + authorizer.version() + " has neither its key nor its invitation";
     };
+  }
+
+  private static boolean knowsFormat(ServerConnection connection, Policy policy) {
+    return policy.format() == 1
+        || connection.handshake().proven().traits().extensions() >= Policy.FORMAT_2_EXTENSIONS;
   }
 
   /** A peer is admitted. */
@@ -171,7 +180,9 @@ final class MemberGate {
   void sendPolicy(ServerConnection connection) {
     Policy policy = state == null ? null : state.current().policy();
     PeerMembership peer = connection.membership();
-    if (policy != null && policy.version().isAfter(peer.version)) {
+    if (policy != null
+        && policy.version().isAfter(peer.version)
+        && knowsFormat(connection, policy)) {
       peer.version = policy.version();
       peer.sentBytes = policy.bytes().size();
       sender.policy(connection, Frame.encode(new PolicyMessage(policy.bytes())));

@@ -222,7 +222,7 @@ final class HouseRules {
               + " BridgedAddress EventBusBridge EventBusBridgeOptions EventBusFormat EventBusReceiver EventBusSender"
               + " KeyFieldProbe MissingValueMonitor TableHeapBudget"
               + " TableAuditor TableDecoder TableSession TableSubscription Topic Topics UndeployHook"
-              + " ValidatorRegistration Work Membership PermissionCheck OwnerOptions Presence JsonPresenceCommands"),
+              + " ValidatorRegistration Work Membership PermissionCheck OwnerOptions RoleOptions Presence JsonPresenceCommands"),
       room("storage.table", "TablePolicyFilter TableProgress TableReplica TableServer"),
       room(
           "bus",

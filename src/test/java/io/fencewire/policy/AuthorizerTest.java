@@ -62,7 +62,8 @@ class AuthorizerTest {
   })
   void aPatternIsATopicOrAPrefix(String pattern, String topic, boolean isGranted) {
     RoleRights role = new RoleRights("r", List.of("other", pattern), List.of(), List.of());
-    assertThat(Right.PUBLISH.isGranted(role, topic)).isEqualTo(isGranted);
+    assertThat(Right.PUBLISH.isGranted(role, topic, one -> RightPattern.matches(one, topic)))
+        .isEqualTo(isGranted);
   }
 
   @Test
@@ -100,7 +101,8 @@ class AuthorizerTest {
     String topic = TopicMessage.OF_NODES + name;
     for (List<String> patterns : List.of(List.<String>of(), List.of("*"), List.of(topic))) {
       RoleRights role = new RoleRights("r", patterns, patterns, patterns);
-      assertThat(Stream.of(Right.values()).map(right -> right.isGranted(role, topic)))
+      assertThat(Stream.of(Right.values())
+              .map(right -> right.isGranted(role, topic, one -> RightPattern.matches(one, topic))))
           .containsExactly(mayPublish, mayAsk, mayAsk);
     }
     for (Right right : Right.values()) {

@@ -57,13 +57,21 @@ public final class NetworkCommand {
               paramLabel = "DIR",
               description = "The folder to create. Default: ./NAME.")
           @Nullable
-          Path named)
+          Path named,
+      @Option(
+              names = "--format",
+              paramLabel = "N",
+              defaultValue = "1",
+              description =
+                  "The policy format. Choose 2, for read rights. The default, 1, also admits nodes of the third release.")
+          int format)
       throws IOException {
     CommandLine line = Objects.requireNonNull(spec).commandLine();
     Path folder = named == null ? Path.of(PolicyEditor.name("the network name", name)) : named;
     String absolute = Path.of(directory).resolve(folder).toString();
     String invitation = OwnerRunner.await(
-        line, vertx -> NetworkOwner.create(vertx, absolute, name, OwnerRunner.texts(bootstrap)));
+        line,
+        vertx -> NetworkOwner.create(vertx, absolute, name, format, OwnerRunner.texts(bootstrap)));
     line.getOut().println(invitation);
     line.getErr()
         .println(

@@ -26,6 +26,12 @@ final class OwnerPeersMixin extends OwnerFolderMixin {
 
   /** New options with these peers. */
   OwnerOptions options() {
-    return new OwnerOptions().setPeers(OwnerRunner.texts(peers));
+    return new OwnerOptions()
+        .setPeers(OwnerRunner.texts(peers))
+        .setWarningHandler(warning -> line()
+            .getErr()
+            .println("warning: "
+                + OwnerRunner.withHints(
+                    TerminalFormat.lines(warning), System.lineSeparator() + "hint: ", line())));
   }
 }

@@ -4,6 +4,7 @@ import io.fencewire.api.NetworkReport;
 import io.fencewire.api.NetworkReport.MemberReport;
 import io.fencewire.api.NetworkReport.NodeReport;
 import io.fencewire.api.OwnerReport;
+import io.fencewire.api.RoleOptions;
 import io.fencewire.common.EnumNames;
 import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.peer.MemberStatus;
@@ -21,7 +22,8 @@ import java.util.stream.Collectors;
 final class OwnerReportFormatter {
   private static final List<String> MEMBER_HEAD =
       List.of("MEMBER", "ROLE", "STATE", "INVITATION", "NODE", "REPLICA", "POLICY");
-  private static final List<String> ROLE_HEAD = List.of("ROLE", "PUBLISH", "HANDLE", "REQUEST");
+  private static final List<String> ROLE_HEAD =
+      List.of("ROLE", "PUBLISH", "HANDLE", "REQUEST", "READ");
   private static final String NONE = ListFormatter.NONE;
 
   private OwnerReportFormatter() {}
@@ -126,15 +128,14 @@ final class OwnerReportFormatter {
   }
 
   /** One row for each role. */
-  static String roles(NetworkReport network) {
+  static String roles(List<RoleOptions> roles) {
     List<List<String>> rows = new ArrayList<>(List.of(ROLE_HEAD));
-    network
-        .roles()
-        .forEach(role -> rows.add(List.of(
-            role.name(),
-            patterns(role.publish()),
-            patterns(role.handle()),
-            patterns(role.request()))));
+    roles.forEach(role -> rows.add(List.of(
+        role.getRights().name(),
+        patterns(role.getRights().publish()),
+        patterns(role.getRights().handle()),
+        patterns(role.getRights().request()),
+        patterns(role.getRead().orElseThrow()))));
     return TerminalFormat.table(rows);
   }
 
@@ -150,15 +151,14 @@ final class OwnerReportFormatter {
   }
 
   /** The same as JSON. */
-  static String rolesJson(NetworkReport network) {
+  static String rolesJson(NetworkReport network, List<RoleOptions> all) {
     JsonArray roles = new JsonArray();
-    network
-        .roles()
-        .forEach(role -> roles.add(new JsonObject()
-            .put("name", role.name())
-            .put("publish", new JsonArray(role.publish()))
-            .put("handle", new JsonArray(role.handle()))
-            .put("request", new JsonArray(role.request()))));
+    all.forEach(role -> roles.add(new JsonObject()
+        .put("name", role.getRights().name())
+        .put("publish", new JsonArray(role.getRights().publish()))
+        .put("handle", new JsonArray(role.getRights().handle()))
+        .put("request", new JsonArray(role.getRights().request()))
+        .put("read", new JsonArray(role.getRead().orElseThrow()))));
     return TerminalFormat.json(json(network).put("roles", roles).encodePrettily());
   }
 

@@ -1,6 +1,8 @@
 package io.fencewire.app.cli;
 
-import io.fencewire.api.NetworkReport;
+import io.fencewire.NetworkOwner;
+import io.fencewire.api.OwnerOptions;
+import io.fencewire.api.RoleOptions;
 import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.peer.RoleRights;
 import java.io.IOException;
@@ -21,7 +23,7 @@ public final class RoleCommand {
   @Command(
       name = "set",
       description =
-          "Adds a role, or replaces all its rights. A PATTERN is a topic, or a prefix and *, in quotes: 'orders.*'. What no pattern matches is denied.",
+          "Adds a role, or replaces its rights. A PATTERN is a topic, or a prefix and *, in quotes: 'orders.*'. {id} is a node's identity, and {name} its member name. What no pattern matches is denied.",
       mixinStandardHelpOptions = true)
   void set(
       @Mixin OwnerPeersMixin owner,
@@ -45,18 +47,33 @@ public final class RoleCommand {
                   "Topics on which it may send requests and open streams; may be repeated.")
           @Nullable
           List<String> request,
+      @Option(
+              names = "--read",
+              paramLabel = "PATTERN",
+              description =
+                  "Topics that it may read; may be repeated. Without it, a role keeps its list, and a new one reads everything.")
+          @Nullable
+          List<String> read,
+      @Option(names = "--no-read", description = "It may read no topic.") boolean readsNothing,
       @Option(names = "--force", description = OwnerPeersMixin.FORCE) boolean force,
       @Option(names = "--purge", description = OwnerPeersMixin.PURGE) boolean purge,
       @Option(names = "--offline", description = OwnerPeersMixin.OFFLINE) boolean offline)
       throws IOException {
+    if (readsNothing && read != null) {
+      throw new IllegalArgumentException("give --read or --no-read, not both");
+    }
+    List<String> reads = read == null && !readsNothing ? null : patterns(owner, read);
     RoleRights role = new RoleRights(
         name, patterns(owner, publish), patterns(owner, handle), patterns(owner, request));
     owner.change(
         "role " + name + ": publish " + OwnerReportFormatter.patterns(role.publish()) + "; handle "
             + OwnerReportFormatter.patterns(role.handle()) + "; request "
-            + OwnerReportFormatter.patterns(role.request()),
+            + OwnerReportFormatter.patterns(role.request())
+            + (reads == null ? "" : "; read " + OwnerReportFormatter.patterns(reads)),
         owner.options().setForce(force).setPurge(purge).setOffline(offline),
-        network -> network.setRole(role));
+        network -> reads == null
+            ? network.setRole(role)
+            : network.setRole(RoleOptions.of(role).setRead(reads)));
   }
 
   /** A topic may have a comma, so a pattern is not split. */
@@ -95,7 +112,10 @@ public final class RoleCommand {
       @Mixin OwnerFolderMixin owner,
       @Option(names = "--json", description = "Print it as JSON.") boolean json)
       throws IOException {
-    NetworkReport report = owner.stored();
-    owner.print(json ? OwnerReportFormatter.rolesJson(report) : OwnerReportFormatter.roles(report));
+    List<RoleOptions> roles = owner.run(new OwnerOptions(), NetworkOwner::roles);
+    owner.print(
+        json
+            ? OwnerReportFormatter.rolesJson(owner.stored(), roles)
+            : OwnerReportFormatter.roles(roles));
   }
 }

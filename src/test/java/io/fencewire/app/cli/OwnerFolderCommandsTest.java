@@ -68,7 +68,9 @@ class OwnerFolderCommandsTest {
             "handle",
             JsonArray.of("*"),
             "request",
-            JsonArray.of("在庫", "${user.dir}")));
+            JsonArray.of("在庫", "${user.dir}"),
+            "read",
+            JsonArray.of("*")));
     assertThat(invite.out()).matches("fwinv1[\\w-]+\\R");
     assertThat(invite.err()).contains("the invitation carries it");
     assertThat(run("member list --offline").out()).containsPattern("Zoë +kässe +active +open");

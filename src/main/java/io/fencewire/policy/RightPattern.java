@@ -1,0 +1,83 @@
+package io.fencewire.policy;
+
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.RoleRights;
+import io.fencewire.protocol.wire.TopicMessage;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The patterns of a right: a topic, or a prefix and {@code *}. In policy format 2, {@code {id}} stands for a node's
+ * identity, and {@code {name}} for its member name.
+ */
+public final class RightPattern {
+  private static final String ID = "{id}";
+  private static final String NAME = "{name}";
+  private static final Pattern BRACES = Pattern.compile("\\$?\\{+[^{}/]*}+");
+
+  private RightPattern() {}
+
+  public static boolean hasTemplate(RoleRights role) {
+    return Stream.of(Right.values())
+        .flatMap(right -> right.patterns(role).stream())
+        .anyMatch(RightPattern::hasTemplate);
+  }
+
+  static boolean hasTemplate(String pattern) {
+    return pattern.contains(ID) || pattern.contains(NAME);
+  }
+
+  static boolean isPrefix(String pattern) {
+    return pattern.endsWith("*");
+  }
+
+  /** The topic or the prefix of a pattern of format 2, for one node. */
+  static String expand(String pattern, PeerId node, String name) {
+    String text = isPrefix(pattern) ? pattern.substring(0, pattern.length() - 1) : pattern;
+    return (text.contains(ID) ? text.replace(ID, node.toString()) : text).replace(NAME, name);
+  }
+
+  /** In format 1, where braces are text. */
+  static boolean matches(String pattern, String topic) {
+    return isPrefix(pattern)
+        ? topic.regionMatches(0, pattern, 0, pattern.length() - 1)
+        : topic.equals(pattern);
+  }
+
+  /** In format 2. */
+  static boolean matches(String pattern, String topic, PeerId node, String name) {
+    if (!hasTemplate(pattern)) {
+      return matches(pattern, topic);
+    }
+    String text = expand(pattern, node, name);
+    return isPrefix(pattern) ? topic.startsWith(text) : topic.equals(text);
+  }
+
+  /** Refuses what no format has. */
+  static void check(String pattern) {
+    TopicMessage.check(pattern);
+    if (pattern.substring(0, pattern.length() - 1).contains("*")) {
+      throw wrong(pattern, "expected a topic, or a prefix with * at its end");
+    }
+  }
+
+  /** Refuses a misspelt template, and one by which a member could match another's topics. */
+  static void checkTemplates(String pattern) {
+    for (Matcher found = BRACES.matcher(pattern); found.find(); ) {
+      if (!found.group().equals(ID) && !found.group().equals(NAME)) {
+        throw wrong(pattern, "the templates are " + ID + " and " + NAME);
+      }
+      if (found.end() < pattern.length() && pattern.charAt(found.end()) != '/') {
+        throw wrong(
+            pattern,
+            found.group()
+                + " must end it or precede '/'. Otherwise 'till1' would match the topics of 'till10'");
+      }
+    }
+  }
+
+  private static IllegalArgumentException wrong(String pattern, String rule) {
+    return new IllegalArgumentException("the pattern '" + pattern + "' is wrong: " + rule);
+  }
+}
