@@ -268,7 +268,7 @@ class PublicMethodsTest {
   }
 
   private Object sample(Class<?> type) {
-    Object sample = samples.get(type);
+    Object sample = type == List.class ? List.of() : samples.get(type);
     return sample != null
         ? sample
         : Proxy.newProxyInstance(

@@ -39,7 +39,8 @@ final class JsonTableCommands {
   private final Map<Name, Integer> waitingQueries = new ConcurrentHashMap<>();
 
   /** Identifies a table. A topic may have several. */
-  private record Name(String topic, @Nullable String table, String key, String removed) {}
+  private record Name(
+      String topic, @Nullable String table, String key, String removed, boolean isByAuthor) {}
 
   JsonTableCommands(Vertx vertx, String node, PeerNetwork network) {
     this.vertx = vertx;
@@ -55,7 +56,8 @@ final class JsonTableCommands {
           request.text("topic", JsonCommands::topic),
           request.has("table") ? request.text("table") : null,
           request.text("key"),
-          request.has("removed") ? request.text("removed") : "");
+          request.has("removed") ? request.text("removed") : "",
+          request.flag("byAuthor"));
       int most = (int) request.number("most", 1, READ_MAX, READ);
       String after = request.has("after") ? request.text("after") : "";
       String of = request.has("of") ? request.text("of") : null;
@@ -109,8 +111,9 @@ final class JsonTableCommands {
   }
 
   private Latest<Buffer> table(Name name) {
-    Latest<Buffer> configured =
-        ConfiguredTable.find(vertx, node, name.topic, name.table, name.key, name.removed);
+    Latest<Buffer> configured = name.isByAuthor
+        ? null
+        : ConfiguredTable.find(vertx, node, name.topic, name.table, name.key, name.removed);
     Latest<Buffer> table = configured != null ? configured : tables.get(name);
     if (table == null) {
       if (tables.size() >= TABLES_MAX) {
@@ -118,10 +121,15 @@ final class JsonTableCommands {
       }
       table = network
           .topic(name.topic, EnvelopeCodec.RAW)
-          .latest(
-              name.table != null ? name.table : "json " + name.key + " " + name.removed,
-              message -> key(message, name.key, name.removed));
-      table.setKeyField(name.key);
+          .latestByMessage(
+              name.table != null
+                  ? name.table
+                  : (name.isByAuthor ? "json-by-author " : "json ") + name.key + " " + name.removed,
+              message -> key(message.body(), name.key, name.removed)
+                  .withPrefix(name.isByAuthor ? message.author() + "/" : ""));
+      if (!name.isByAuthor) {
+        table.setKeyField(name.key);
+      }
       tables.put(name, table);
     }
     return table;

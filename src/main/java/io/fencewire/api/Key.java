@@ -30,6 +30,10 @@ public final class Key {
     return new Key(key, true);
   }
 
+  Key withPrefix(String prefix) {
+    return new Key(prefix + text, isRemoved);
+  }
+
   boolean isUnknown() {
     return this == UNKNOWN;
   }

@@ -11,8 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -24,13 +24,13 @@ final class KeyFieldProbe {
   /** One comparison decodes changed copies of this many bytes at most. */
   private static final long BYTES_MAX = 1 << 20;
 
-  private final Function<Buffer, @Nullable Key> keyFunction;
-  private final JsonObject leftOut;
+  private final BiFunction<Version, Buffer, @Nullable Key> keyFunction;
+  private final @Nullable Version leftOut;
   private long bytesLeft = BYTES_MAX;
 
-  /** The function returns null for a message without a key, such as {@code leftOut}. */
-  KeyFieldProbe(Function<Buffer, @Nullable Key> keyFunction, @Nullable Version leftOut) {
-    this.leftOut = leftOut == null ? new JsonObject() : parse(leftOut.body());
+  /** The function gets a message with another body. It returns null for a message without a key, such as {@code leftOut}. */
+  KeyFieldProbe(BiFunction<Version, Buffer, @Nullable Key> keyFunction, @Nullable Version leftOut) {
+    this.leftOut = leftOut;
     this.keyFunction = keyFunction;
   }
 
@@ -47,7 +47,7 @@ final class KeyFieldProbe {
             && value != null
             && (filtersByOtherField(message, headers, field)
                 || (!value.toString().equals(sample.key())
-                    && new Trial(message, headers, sample.key(), value.toString())
+                    && new Trial(message, headers, sample, value.toString())
                         .usesMoreThan(field)))) {
           return field;
         }
@@ -59,9 +59,13 @@ final class KeyFieldProbe {
   /** Whether a message that is left out can replace a value at the other table, as another shop's price does. */
   private boolean filtersByOtherField(
       JsonObject message, List<Map.Entry<String, String>> headers, String field) {
-    Object value = leftOut.getValue(field);
+    if (leftOut == null) {
+      return false;
+    }
+    Object value = parse(leftOut.body()).getValue(field);
     return value != null
         && keyFunction.apply(
+                leftOut,
                 EnvelopeCodec.wrap(headers, message.copy().put(field, value).toBuffer()))
             != null;
   }
@@ -92,20 +96,20 @@ final class KeyFieldProbe {
     private final JsonObject message;
     private final List<Map.Entry<String, String>> headers;
     private final String fieldValue;
-    private final String key;
+    private final Version sample;
     private final String restOfKey;
 
     private Trial(
         JsonObject message,
         List<Map.Entry<String, String>> headers,
-        String key,
+        Version sample,
         String fieldValue) {
       this.headers = new ArrayList<>(headers);
       this.fieldValue = fieldValue;
       this.message = message;
-      this.key = key;
+      this.sample = sample;
       this.restOfKey =
-          key.toLowerCase(Locale.ROOT).replace(fieldValue.toLowerCase(Locale.ROOT), "");
+          sample.key().toLowerCase(Locale.ROOT).replace(fieldValue.toLowerCase(Locale.ROOT), "");
     }
 
     private boolean usesMoreThan(String field) {
@@ -143,9 +147,9 @@ final class KeyFieldProbe {
       Buffer copy = EnvelopeCodec.wrap(headers, message.toBuffer());
       setter.accept(value);
       bytesLeft -= copy.length();
-      Key other = keyFunction.apply(copy);
+      Key other = keyFunction.apply(sample, copy);
       if (other != null) {
-        return !other.text().equals(key);
+        return !other.text().equals(sample.key());
       }
       // The copy is invalid, as with an enum. Then the key's text decides.
       String text = value.toString().toLowerCase(Locale.ROOT);

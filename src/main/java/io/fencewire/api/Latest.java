@@ -38,7 +38,7 @@ public final class Latest<T> {
       String topic,
       String name,
       Codec<T> codec,
-      Function<T, Key> reader,
+      Function<Message<T>, Key> reader,
       @Nullable Comparator<Message<T>> rule,
       Supplier<@Nullable TableService> localNode,
       LongSupplier wallMillis) {

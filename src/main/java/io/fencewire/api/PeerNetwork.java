@@ -255,7 +255,7 @@ public final class PeerNetwork {
       String topic,
       String name,
       Codec<T> codec,
-      Function<T, Key> read,
+      Function<Message<T>, Key> read,
       @Nullable Comparator<Message<T>> rule) {
     Latest<T> table = new Latest<>(
         bus,

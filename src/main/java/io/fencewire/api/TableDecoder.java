@@ -27,12 +27,12 @@ final class TableDecoder<T> {
 
   private final String topic;
   private final Codec<T> codec;
-  private final Function<T, Key> reader;
+  private final Function<Message<T>, Key> reader;
   private String lastFailure = "";
   // The last message for which the function has returned null.
   private @Nullable Version leftOut;
 
-  TableDecoder(String topic, Codec<T> codec, Function<T, Key> reader) {
+  TableDecoder(String topic, Codec<T> codec, Function<Message<T>, Key> reader) {
     this.topic = topic;
     this.codec = codec;
     this.reader = reader;
@@ -58,11 +58,15 @@ final class TableDecoder<T> {
   }
 
   Message<T> message(Version version) {
+    return message(version.batch(), version.index(), value(version));
+  }
+
+  private Message<T> message(Batch batch, int index, T value) {
     return new Message<>(
-        new MessageId(version.batch().log(), version.number()),
+        new MessageId(batch.log(), batch.first() + index),
         topic,
-        Instant.ofEpochMilli(version.batch().time()),
-        value(version));
+        Instant.ofEpochMilli(batch.time()),
+        value);
   }
 
   /** Why the codec has failed last. */
@@ -157,7 +161,7 @@ final class TableDecoder<T> {
     }
     Key key;
     try {
-      key = reader.apply(value);
+      key = reader.apply(message(batch, index, value));
     } catch (Throwable noKey) { // it is no part of the table
       return null;
     }
@@ -180,9 +184,9 @@ final class TableDecoder<T> {
     return new KeyFieldProbe(this::keyOfCopy, leftOut).coarserField(keyTag, samples);
   }
 
-  private @Nullable Key keyOfCopy(Buffer body) {
+  private @Nullable Key keyOfCopy(Version original, Buffer body) {
     try {
-      return reader.apply(codec.decode(body));
+      return reader.apply(message(original.batch(), original.index(), codec.decode(body)));
     } catch (Throwable invalid) {
       return null;
     }

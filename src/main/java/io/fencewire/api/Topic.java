@@ -134,7 +134,7 @@ public final class Topic<T> {
 
   /** Opens a named last-value table. A topic can have several. */
   public Latest<T> latest(String table, Function<T, Key> read) {
-    return network.latest(name, PeerNetwork.given(table, "table name"), codec, read, null);
+    return table(table, byBody(read), null);
   }
 
   /**
@@ -143,8 +143,26 @@ public final class Topic<T> {
    * @param rule the greater message wins; on a tie, the later one
    */
   public Latest<T> latest(String table, Function<T, Key> read, Comparator<Message<T>> rule) {
-    return network.latest(
-        name, PeerNetwork.given(table, "table name"), codec, read, PeerNetwork.given(rule, "rule"));
+    return table(table, byBody(read), PeerNetwork.given(rule, "rule"));
+  }
+
+  /**
+   * Opens a named last-value table whose key function sees the whole message. With {@link Message#author} in the key,
+   * no node can overwrite another's value.
+   *
+   * @param read it must depend on nothing but the message
+   */
+  public Latest<T> latestByMessage(String table, Function<Message<T>, Key> read) {
+    return table(table, read, null);
+  }
+
+  private Function<Message<T>, Key> byBody(Function<T, Key> read) {
+    return PeerNetwork.given(read, "key function").compose(Message::body);
+  }
+
+  private Latest<T> table(
+      String table, Function<Message<T>, Key> read, @Nullable Comparator<Message<T>> rule) {
+    return network.latest(name, PeerNetwork.given(table, "table name"), codec, read, rule);
   }
 
   /** Like {@link PeerNetwork#validate}. */
