@@ -68,8 +68,8 @@ public final class ConfiguredTable extends VerticleBase {
   /** Waits until the table is listed: a peer that came earlier would take its absence as final. */
   @Override
   public Future<?> start() {
-    Latest<Buffer> opened =
-        PeerNetwork.of(vertx, node).topic(topic, EnvelopeCodec.RAW).latest(name, this::key);
+    Latest<Buffer> opened = PeerNetwork.of(vertx, node)
+        .latest(topic, name, PeerNetwork.BYTES, message -> key(message.body()), null);
     table = opened;
     opened.serveOnlyWhole();
     opened.setKeyField(keyField);

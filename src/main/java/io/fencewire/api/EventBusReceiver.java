@@ -67,9 +67,11 @@ final class EventBusReceiver {
     }
     MessageStream<Envelope<Buffer>> stream = address
         .network
-        .topic(address.topic)
-        .withHeaders()
-        .subscribe()
+        .streamWhenPermitted(address.topic, null, EnvelopeCodec.ENVELOPES)
+        .exceptionHandler(problem -> LOG.warn(
+            "The inbound address '{}' gets no publishes for now: {}",
+            address.name,
+            problem.getMessage()))
         .gapHandler(gap -> address.reportLoss(
             gap.to() - gap.from() + 1, new IllegalStateException("missed " + gap)))
         .handler(message -> address

@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.JsonMapper;
+import io.fencewire.bus.NodeBus;
 import io.fencewire.common.EnumNames;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
@@ -13,6 +14,7 @@ import io.fencewire.peer.Rtt;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -340,6 +342,19 @@ public final class JsonCommands {
         .put("reason", EnumNames.of(gap.reason()));
   }
 
+  /** Tells the clients at an address of a lost right to read. The node logs and retries a failed disk read. */
+  static Handler<Throwable> denialAnnouncer(NodeBus bus, String address, String selector) {
+    return problem -> {
+      if (problem instanceof PermissionDeniedException) {
+        bus.announce(
+            address,
+            JsonMapper.ofSelector(selector)
+                .put("error", problem.getMessage())
+                .put("isDenied", true));
+      }
+    };
+  }
+
   static String topic(String text) {
     TopicMessage.check(text);
     return text;
@@ -386,6 +401,9 @@ public final class JsonCommands {
       if (id != null) {
         error.put("id", id.toString());
       }
+    }
+    if (problem instanceof PermissionDeniedException) {
+      error.put("isDenied", true);
     }
     if (problem instanceof RetentionFullException) {
       error.put("isFull", true);

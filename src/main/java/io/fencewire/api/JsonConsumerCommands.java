@@ -64,6 +64,7 @@ final class JsonConsumerCommands {
     reader.clients.add(client);
     how.setTopicGapHandler(
         (topic, gap) -> bus.announce(reader.address, JsonCommands.gap(topic, gap)));
+    how.setExceptionHandler(JsonCommands.denialAnnouncer(bus, reader.address, name.topic));
     boolean isLimited = how.retryPolicy().maxAttempts() != RetryPolicy.UNLIMITED;
     long given = how.retryPolicy().timeoutMillis();
     long timeoutMillis = given == 0 ? JsonDelivery.TIMEOUT_MILLIS : given + MARGIN_MILLIS;

@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayDeque;
@@ -42,12 +43,14 @@ final class JsonSubscription {
       int windowBytes,
       Function<Message<Envelope<Buffer>>, JsonObject> toJson,
       JsonDelivery delivery,
+      Handler<Throwable> onReadError,
       Consumer<Throwable> onFailure) {
     this.windowBytes = windowBytes;
     this.delivery = delivery;
     this.onFailure = onFailure;
     this.stream = network.stream(topic, null, EnvelopeCodec.ENVELOPES)
         .delegateExpiry(delivery::setExpiryCheck);
+    stream.exceptionHandler(onReadError);
     stream.setCredit(windowBytes);
     stream.topicGapHandler((gapTopic, gap) -> add(JsonCommands.gap(gapTopic, gap), () -> null, 0));
     stream.handler(

@@ -52,6 +52,7 @@ final class JsonSubscriptionCommands {
     String topic = request.selector();
     String name = request.has("as") ? request.text("as", JsonSubscriptionCommands::name) : null;
     request.end();
+    PermissionCheck.requireToRead(bus, topic);
     return new JsonObject()
         .put("address", name == null ? share(topic, client) : start(topic, name, client));
   }
@@ -72,6 +73,7 @@ final class JsonSubscriptionCommands {
     shared.computeIfAbsent(
         topic,
         none -> network.stream(topic, null, EnvelopeCodec.ENVELOPES)
+            .exceptionHandler(JsonCommands.denialAnnouncer(bus, address, topic))
             .expiredHandler(message -> bus.announce(address, JsonCommands.expired(message)))
             .handler(message -> bus.announce(address, toJson(message)))
             .topicGapHandler(
@@ -105,16 +107,24 @@ final class JsonSubscriptionCommands {
     JsonDelivery delivery =
         new JsonDelivery(vertx, json, address, JsonDelivery.TIMEOUT_MILLIS, false);
     named.put(
-        address, new JsonSubscription(network, topic, window, this::toJson, delivery, problem -> {
-          if (!delivery.isStopped()) {
-            cancel(address).onFailure(bus.reporter());
-            String error = "the subscription has ended: "
-                + (NodeBus.isTimeout(problem)
-                    ? "a message was not taken for ten minutes"
-                    : problem.getMessage());
-            bus.announce(address, JsonMapper.ofSelector(topic).put("error", error));
-          }
-        }));
+        address,
+        new JsonSubscription(
+            network,
+            topic,
+            window,
+            this::toJson,
+            delivery,
+            JsonCommands.denialAnnouncer(bus, address, topic),
+            problem -> {
+              if (!delivery.isStopped()) {
+                cancel(address).onFailure(bus.reporter());
+                String error = "the subscription has ended: "
+                    + (NodeBus.isTimeout(problem)
+                        ? "a message was not taken for ten minutes"
+                        : problem.getMessage());
+                bus.announce(address, JsonMapper.ofSelector(topic).put("error", error));
+              }
+            }));
     return address;
   }
 

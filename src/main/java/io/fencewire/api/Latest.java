@@ -21,9 +21,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>For each key, an author's last message replaces its earlier ones. Between authors, the later
  * timestamp wins by default (last-writer-wins).
+ *
+ * <p>While the node's role may not read the topic, reads fail with a {@link PermissionDeniedException}.
  */
 public final class Latest<T> {
   private final TableSession<T> session;
+
+  private final ReadGuard guard;
 
   /**
    * A change of a key's value.
@@ -42,6 +46,8 @@ public final class Latest<T> {
       @Nullable Comparator<Message<T>> rule,
       Supplier<@Nullable TableService> localNode,
       LongSupplier wallMillis) {
+
+    this.guard = new ReadGuard(bus, topic);
     this.session = new TableSession<>(
         this,
         bus,
@@ -52,6 +58,16 @@ public final class Latest<T> {
         rule,
         localNode,
         wallMillis);
+  }
+
+  private TableSession<T> permitted() {
+    guard.require();
+    return session;
+  }
+
+  private Future<Void> ifPermitted(Supplier<Future<Void>> call) {
+    String denial = guard.denial();
+    return denial == null ? call.get() : Future.failedFuture(new PermissionDeniedException(denial));
   }
 
   /** Loads the saved table, and then subscribes to newer messages. */
@@ -71,28 +87,28 @@ public final class Latest<T> {
 
   /** The latest value of a key; null if there is none. */
   public @Nullable T get(String key) {
-    return session.get(PeerNetwork.given(key, "key"));
+    return permitted().get(PeerNetwork.given(key, "key"));
   }
 
   /** The message that holds the value of a key; null if there is none. */
   public @Nullable Message<T> message(String key) {
-    return session.message(PeerNetwork.given(key, "key"));
+    return permitted().message(PeerNetwork.given(key, "key"));
   }
 
   /** The keys that have a value, sorted. */
   public Set<String> keys() {
-    return session.keys();
+    return permitted().keys();
   }
 
   /** The next key that has a value; null after the last. */
   @Nullable
   String keyAfter(String key) {
-    return session.keyAfter(key);
+    return permitted().keyAfter(key);
   }
 
   /** How many keys have a value. */
   public int size() {
-    return session.size();
+    return permitted().size();
   }
 
   /**
@@ -102,7 +118,7 @@ public final class Latest<T> {
    * only tables with stale keys have; {@link #isComplete} is false then.
    */
   public Future<Void> complete() {
-    return session.complete();
+    return ifPermitted(session::complete);
   }
 
   /** Completes when its file is loaded and the node lists it for other nodes. */
@@ -112,7 +128,7 @@ public final class Latest<T> {
 
   /** Completes when the saved table is loaded, or else when the table has caught up. */
   Future<Void> readable() {
-    return session.readable();
+    return ifPermitted(session::readable);
   }
 
   /**
@@ -121,7 +137,7 @@ public final class Latest<T> {
    * if it is full, or if it has stale keys or {@link #missingValues}.
    */
   public boolean isComplete() {
-    return session.isComplete();
+    return guard.denial() == null && session.isComplete();
   }
 
   /**
@@ -173,7 +189,7 @@ public final class Latest<T> {
    * @return fails with an {@link IllegalStateException} if stale keys remain
    */
   public Future<Void> rebuild() {
-    return session.rebuild();
+    return ifPermitted(session::rebuild);
   }
 
   /** Adds a listener for each current value, and then each change, on the caller's context. */

@@ -193,6 +193,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     }
     hook.add();
     feed.onDetach(() -> setStatus(SubscriptionClient.detached(status)));
+    feed.setGuard(new ReadGuard(bus, topic), this::reportDenial);
     feed.begin();
   }
 
@@ -283,6 +284,14 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         newest = null;
       }
       waiting.add(ALL);
+    }
+  }
+
+  private void reportDenial(PermissionDeniedException problem) {
+    if (exceptionHandler == null) {
+      VertxInternals.reportException(context, problem);
+    } else {
+      VertxInternals.dispatch(context, problem, exceptionHandler);
     }
   }
 
@@ -695,11 +704,18 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   }
 
   /**
-   * Sets the handler for read errors of stored messages. The stream stays open; the node retries.
+   * Sets the handler for read errors of stored messages, and for a {@link PermissionDeniedException} when the
+   * node loses its right to read. The stream stays open, and continues when it can.
    */
   @Override
   public MessageStream<T> exceptionHandler(@Nullable Handler<Throwable> taker) {
-    return inTurn(() -> exceptionHandler = taker);
+    return inTurn(() -> {
+      PermissionDeniedException missed = exceptionHandler == null ? feed.denial() : null;
+      exceptionHandler = taker;
+      if (missed != null && taker != null) {
+        reportDenial(missed);
+      }
+    });
   }
 
   @Override

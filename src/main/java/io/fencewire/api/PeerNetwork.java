@@ -350,6 +350,12 @@ public final class PeerNetwork {
 
   <T> MessageStream<T> stream(String topic, @Nullable From from, Codec<T> codec) {
     TopicMessage.check(topic);
+    PermissionCheck.requireToRead(bus, topic);
+    return streamWhenPermitted(topic, from, codec);
+  }
+
+  /** Without the right to read, the stream reports that, and waits for it. */
+  <T> MessageStream<T> streamWhenPermitted(String topic, @Nullable From from, Codec<T> codec) {
     boolean isPattern = TopicSelector.isPattern(topic);
     if (isPattern && from != null && (from.last() > 0 || from.after() != null)) {
       throw new IllegalArgumentException("pattern '" + TopicSelector.text(topic)

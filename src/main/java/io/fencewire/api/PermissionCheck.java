@@ -29,6 +29,11 @@ final class PermissionCheck {
     }
   }
 
+  /** Throws if the node's role may read no topic of a selector. */
+  static void requireToRead(NodeBus bus, String selector) {
+    new ReadGuard(bus, selector).require();
+  }
+
   /** Why this node's own handler may not get a request of its own; null if it may. */
   static @Nullable String localDenial(NodeBus bus, String topic) {
     PolicyState state = bus.policy();

@@ -46,6 +46,8 @@ final class ReaderClient {
       check(topic, name);
       PeerNetwork.given(how, "reader options");
       PeerNetwork.given(handler, "handler");
+      PermissionCheck.requireToRead(bus, topic);
+      Handler<Throwable> exceptionHandler = how.exceptionHandler();
       boolean isFromNow = how.isFromNow();
       Handler<SyncStatus> statusHandler = how.statusHandler();
       Handler<Message<Envelope<Buffer>>> expiredHandler = how.expiredHandler();
@@ -61,6 +63,7 @@ final class ReaderClient {
                   context,
                   bus,
                   new MessageStream<>(vertx, bus, topic, From.beginning(), EnvelopeCodec.RAW)
+                      .exceptionHandler(exceptionHandler)
                       .expiredHandler(expiredHandler)
                       .delegateExpiry(how.expiryDelegate())
                       .statusHandler(statusHandler),

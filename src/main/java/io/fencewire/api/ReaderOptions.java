@@ -24,6 +24,7 @@ public sealed class ReaderOptions permits Reading {
   private @Nullable BiConsumer<String, Gap> gaps;
   private @Nullable Handler<Message<Envelope<Buffer>>> expiredHandler;
   private @Nullable Handler<SyncStatus> statusHandler;
+  private @Nullable Handler<Throwable> exceptionHandler;
 
   /** Creates the defaults. */
   public ReaderOptions() {}
@@ -54,6 +55,15 @@ public sealed class ReaderOptions permits Reading {
    */
   public ReaderOptions setExpiredHandler(Handler<Message<Envelope<Buffer>>> handler) {
     expiredHandler = PeerNetwork.given(handler, "handler");
+    return this;
+  }
+
+  /**
+   * Sets the handler for errors that stop the consumer for now: a failed disk read, or a lost right to read. It keeps its
+   * offsets, and continues when it can. Without a handler, they are logged.
+   */
+  public ReaderOptions setExceptionHandler(Handler<Throwable> handler) {
+    exceptionHandler = PeerNetwork.given(handler, "handler");
     return this;
   }
 
@@ -123,6 +133,11 @@ public sealed class ReaderOptions permits Reading {
   @Nullable
   Handler<SyncStatus> statusHandler() {
     return statusHandler;
+  }
+
+  @Nullable
+  Handler<Throwable> exceptionHandler() {
+    return exceptionHandler;
   }
 
   boolean isFromNow() {

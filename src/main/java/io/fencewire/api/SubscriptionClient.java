@@ -29,6 +29,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -63,6 +64,9 @@ final class SubscriptionClient {
   private final MessageConsumer<BusRecord> instances;
   private volatile @Nullable RoleInstance source;
   private Runnable detachListener = () -> {};
+  private Supplier<@Nullable String> guard = () -> null;
+  private Consumer<PermissionDeniedException> denialListener = problem -> {};
+  private @Nullable PermissionDeniedException denial;
   private long announcedAt;
   private long reportedAt;
   private long attempt;
@@ -115,6 +119,36 @@ final class SubscriptionClient {
     detachListener = listener;
   }
 
+  /** Detaches while the node may not read, and tells the listener each time; to be set before {@link #begin}. */
+  void setGuard(ReadGuard rights, Consumer<PermissionDeniedException> listener) {
+    guard = rights::denial;
+    denialListener = listener;
+  }
+
+  /** Why it is detached; null if the node may read. */
+  @Nullable
+  PermissionDeniedException denial() {
+    return denial;
+  }
+
+  private boolean detachIfDenied() {
+    String why = begun && !over ? guard.get() : null;
+    if (why == null) {
+      denial = null;
+      return false;
+    }
+    isToAttach = true;
+    unsubscribe(source);
+    source = null;
+    if (denial == null) {
+      PermissionDeniedException problem = new PermissionDeniedException(why);
+      denial = problem;
+      detachListener.run();
+      denialListener.accept(problem);
+    }
+    return true;
+  }
+
   /** Subscribes once its consumers are registered. The owner must have stored it by then. */
   void begin() {
     bus.run(context, () -> begun = true); // an instance that says hello may be the first to hear us
@@ -133,7 +167,9 @@ final class SubscriptionClient {
   /** Tracks gossip instances. A subscription without one attaches to the next. */
   private void onAnnouncement(BusRecord record) {
     long now = nanoTime.getAsLong();
-    if (record instanceof Hello hello && hello.instance().role() == Role.GOSSIP) {
+    if (record instanceof Hello hello
+        && hello.instance().role() == Role.GOSSIP
+        && !detachIfDenied()) {
       if (hello.instance().equals(source)) {
         announcedAt = now;
         readClock(hello.instance(), now);
@@ -152,7 +188,7 @@ final class SubscriptionClient {
 
   /** Subscribes at an instance, preferably in this JVM, from the current offsets. */
   private void attach() {
-    if (!begun || over || asking) {
+    if (!begun || over || asking || detachIfDenied()) {
       return;
     }
     isToAttach = false;
@@ -238,7 +274,7 @@ final class SubscriptionClient {
   }
 
   private void take(Delivery delivery) {
-    if (delivery.attempt() != attempt || isToAttach) {
+    if (delivery.attempt() != attempt || isToAttach || detachIfDenied()) {
       return;
     }
     if (delivery.sequence() != sequence + 1) {

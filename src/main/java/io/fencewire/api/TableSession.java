@@ -79,8 +79,9 @@ final class TableSession<T> {
   private final MissingValueMonitor missing;
   private final TableHeapBudget heap;
   private final TableService.Holder holder = new Holder();
-  private final Promise<Void> complete = Promise.promise();
-  private final Promise<Void> readable = Promise.promise();
+  // A denial fails these two, and replaces them: the right may come later.
+  private volatile Promise<Void> complete = Promise.promise();
+  private volatile Promise<Void> readable = Promise.promise();
   private final Promise<Void> attached = Promise.promise();
   private final ChangeListeners<Change<T>> listeners;
   private final ChangeListeners<SyncStatus> statusListeners;
@@ -249,6 +250,25 @@ final class TableSession<T> {
     }
   }
 
+  /** The node may not read the topic. It still starts, or it could never get the right. */
+  private void deny(PermissionDeniedException problem) {
+    synchronized (lock) {
+      fallBehind();
+      wasComplete = false;
+    }
+    List<Promise<Void>> waiting = List.of(complete, readable);
+    synchronized (bindLock) {
+      if (!isClosed()) {
+        complete = Promise.promise();
+        readable = Promise.promise();
+      }
+    }
+    waiting.forEach(one -> one.tryFail(problem));
+    auditor.failRebuilds(problem);
+    attached.tryComplete();
+    LOG.warn("{} is stopped: {}", label(), problem.getMessage());
+  }
+
   void inTurn(Runnable task) {
     bus.run(context, () -> {
       if (!isClosed()) {
@@ -272,7 +292,13 @@ final class TableSession<T> {
 
   TableSubscription newFeed(Supplier<TableState> state, Consumer<Delivery.Part> taker) {
     return new TableSubscription(
-        bus, context, topic, state, taker, () -> setStatus(SubscriptionClient.detached(status)));
+        bus,
+        context,
+        topic,
+        state,
+        taker,
+        () -> setStatus(SubscriptionClient.detached(status)),
+        this::deny);
   }
 
   private void stopFeeds(Consumer<TableSubscription> stop) {

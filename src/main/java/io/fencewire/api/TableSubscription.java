@@ -32,7 +32,8 @@ final class TableSubscription {
       String topic,
       Supplier<TableState> state,
       Consumer<Delivery.Part> handler,
-      Runnable onDetach) {
+      Runnable onDetach,
+      Consumer<PermissionDeniedException> onDenial) {
     RuntimeEnvironment environment = RuntimeEnvironment.of(context.owner());
     long id = environment.random().nextLong();
     this.context = context;
@@ -51,6 +52,7 @@ final class TableSubscription {
         rest -> EventLoopBudget.run(context, rest),
         feed::grantCredit);
     feed.onDetach(onDetach);
+    feed.setGuard(new ReadGuard(bus, topic), onDenial);
     feed.begin();
   }
 

@@ -162,6 +162,7 @@ public final class Topic<T> {
 
   private Latest<T> table(
       String table, Function<Message<T>, Key> read, @Nullable Comparator<Message<T>> rule) {
+    PermissionCheck.requireToRead(network.bus(), name);
     return network.latest(name, PeerNetwork.given(table, "table name"), codec, read, rule);
   }
 

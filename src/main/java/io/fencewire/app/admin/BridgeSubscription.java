@@ -57,6 +57,8 @@ final class BridgeSubscription {
     } else if (message.isSend()) {
       queued.add(message);
       session.forward(sharedAddress, message.body(), () -> acknowledge(message));
+    } else if (message.body() instanceof JsonObject notice && notice.containsKey("isDenied")) {
+      session.forward(sharedAddress, notice, () -> {});
     } else { // the gateway has ended the subscription
       session
           .socket()
