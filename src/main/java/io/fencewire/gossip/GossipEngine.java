@@ -222,6 +222,7 @@ final class GossipEngine {
   /** The network is private. What is restored from disk was judged by {@code applied}. */
   void authorize(PolicyState state, Authorizer applied) {
     policy.enable(state, applied);
+    replication.copies().policyChanged(false);
   }
 
   private void applyPolicy(long now) {

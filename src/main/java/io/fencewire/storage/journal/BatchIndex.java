@@ -428,6 +428,13 @@ final class BatchIndex {
     }
   }
 
+  synchronized void clearReplicated(LogId id) {
+    LogLocations log = logs.get(id);
+    if (log != null) {
+      log.replicated = null;
+    }
+  }
+
   /** Whether a closed segment has an own batch that no other directory lists. */
   synchronized boolean hasUnreplicated(SegmentInfo segment) {
     return !unreplicated(List.of(segment)).isEmpty();

@@ -160,6 +160,9 @@ public interface BatchStore {
   /** Another directory lists these own batches, so fetched ones may evict them. */
   void markReplicated(LogId log, RangeSet batches);
 
+  /** Undoes that for a whole log. */
+  void clearReplicated(LogId log);
+
   /** The size of a class's segments, and of its batches that wait for the disk. */
   long usedBytes(RetentionClass retentionClass);
 

@@ -237,6 +237,11 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   @Override
+  public void clearReplicated(LogId log) {
+    index.clearReplicated(log);
+  }
+
+  @Override
   public void raiseFloor(LogId log, long number) {
     store.state.raiseFloor(log, Math.min(number, LogLocations.NUMBER_MAX));
     writer.markDirty();

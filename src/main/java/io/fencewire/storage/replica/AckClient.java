@@ -176,6 +176,25 @@ final class AckClient {
     checkStore(id);
   }
 
+  /** Drops the copies at removed members, and asks the other nodes. Returns whether there was such a member. */
+  boolean dropExpelled() {
+    List<PeerId> expelled = ledger.peers().stream().filter(gossip::isExpelled).toList();
+    if (expelled.isEmpty()) {
+      return false;
+    }
+    expelled.forEach(ledger::suspend);
+    waiters.suspended();
+    expelled.forEach(ledger::drop);
+    written.addAll(ledger.uncopiedLogs());
+    announce.soon();
+    peers.values().forEach(peer -> peer.sweepDelay = BACKGROUND_MILLIS);
+    if (closing != null) {
+      setClosing(true);
+    }
+    replicas.changed();
+    return true;
+  }
+
   /** No reconnect shows the restart of a replica that is no peer. So a flush asks it first. */
   void checkFarStores(List<PeerId> named) {
     for (PeerId id :
@@ -225,7 +244,7 @@ final class AckClient {
           if (peer.check != check) {
             return;
           }
-          if (answer instanceof AckReply reply) {
+          if (answer instanceof AckReply reply && !gossip.isExpelled(peer.id)) {
             answered(peer, reply);
             ledger.confirm(peer.id, queries, reply).forEach(waiters::acknowledged);
             sweep(peer);
@@ -330,7 +349,7 @@ final class AckClient {
   private List<ReplicaState> otherNodes() {
     return replicas.all().stream()
         .filter(one -> one.origin() == ReplicaState.Origin.NODE && one.isActive())
-        .filter(one -> !one.isUnsupported() && one.source().acknowledgesCopies())
+        .filter(one -> one.isUsable() && one.source().acknowledgesCopies())
         .toList();
   }
 
@@ -563,7 +582,7 @@ final class AckClient {
         answer -> {
           peer.requests--;
           boolean hasProgress = false;
-          if (answer instanceof AckReply reply) {
+          if (answer instanceof AckReply reply && !gossip.isExpelled(peer.id)) {
             hasProgress = take(peer, request, logs, reply);
           } else {
             failed(peer, answer instanceof SyncFailure failure ? failure : null);
@@ -710,6 +729,9 @@ final class AckClient {
   }
 
   private String diagnose(PeerState peer, Quorum quorum, Collection<OwnLogCopies> logs) {
+    if (gossip.isExpelled(peer.id)) {
+      return "it is a removed member";
+    }
     if (!peer.failure.isEmpty()) {
       return peer.failure;
     }

@@ -216,6 +216,7 @@ final class CatalogRead {
     if (disk != null
         && store.isOwn(log)
         && entry.table() == null
+        && !replica.isExpelled()
         && !replica.source().isMemoryOnly()) {
       disk.markReplicated(log.id, ranges.copy());
     }

@@ -269,6 +269,24 @@ final class CopyLedger {
     }
   }
 
+  /** The peers that have answered. */
+  List<PeerId> peers() {
+    return List.copyOf(stores.keySet());
+  }
+
+  /** Forgets all that a peer has acknowledged. */
+  void drop(PeerId peer) {
+    stores.remove(peer);
+    suspended.remove(peer);
+    forgotten.drop(peer);
+    for (OwnLogCopies log : logs.values()) {
+      if (log.copies.remove(peer) != null) {
+        changed(log);
+        evicted(log.id);
+      }
+    }
+  }
+
   /** The acknowledgements of a log have changed. */
   void changed(OwnLogCopies log) {
     expectsCopies |= log.copies.values().stream().anyMatch(one -> one.isRetained);

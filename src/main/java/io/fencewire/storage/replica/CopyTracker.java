@@ -7,6 +7,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.journal.BatchStore;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class CopyTracker {
   private final CopyWaitQueue waiters;
   private final AckClient client;
   private final TaskScheduler clock;
+  private final LocalStore store;
 
   private long openedAtMillis;
 
@@ -33,6 +35,7 @@ public final class CopyTracker {
     this.self = self;
     this.port = node.port();
     this.clock = node.clock();
+    this.store = node.store();
     this.ledger = new CopyLedger(node, this::lost, this::isAwaited);
     this.waiters = new CopyWaitQueue(node, ledger, this::diagnose);
     this.client = new AckClient(node, new HubSelector(self, node), ledger, waiters);
@@ -67,6 +70,21 @@ public final class CopyTracker {
   @Nullable
   OwnLogCopies find(LogId id) {
     return ledger.find(id);
+  }
+
+  /** Copies at removed members no longer count. Neither may their catalogs permit an eviction. */
+  public void policyChanged(boolean hasOtherReplicas) {
+    BatchStore disk = store.disk();
+    if ((client.dropExpelled() || hasOtherReplicas) && disk != null) {
+      for (LogIndex log : store.logs().stream().filter(store::isOwn).toList()) {
+        disk.clearReplicated(log.id);
+        log.listings.stream()
+            .filter(one -> one.table() == null
+                && !one.replica().isExpelled()
+                && !one.replica().source().isMemoryOnly())
+            .forEach(one -> disk.markReplicated(log.id, one.ranges().copy()));
+      }
+    }
   }
 
   /** Whether the application has named this node as a replica. */

@@ -25,6 +25,9 @@ final class ForgottenCopies {
   private final Set<PeerId> holders = new HashSet<>();
   private int copies;
 
+  // Whether those copies are all at the holders.
+  private boolean hasOnlyHolders;
+
   void add(OwnLogCopies log) {
     if (log.tracked.isEmpty()) {
       return;
@@ -35,7 +38,9 @@ final class ForgottenCopies {
     if (messages == 0) {
       holders.addAll(whole.keySet());
       copies = retained;
+      hasOnlyHolders = true;
     }
+    hasOnlyHolders &= holders.equals(whole.keySet());
     holders.retainAll(whole.keySet());
     copies = Math.min(copies, retained);
     messages += log.tracked.count();
@@ -47,6 +52,13 @@ final class ForgottenCopies {
   void doubt(PeerId peer) {
     holders.remove(peer);
     copies = Math.max(0, copies - 1);
+  }
+
+  /** A peer is no member any more. It may never have had a copy. */
+  void drop(PeerId peer) {
+    if (!hasOnlyHolders || holders.contains(peer)) {
+      doubt(peer);
+    }
   }
 
   /** How many messages may lack the copies of this flush. If it accepts that, later ones get 0. */

@@ -273,6 +273,7 @@ public final class ReplicationEngine {
       store.forgetDoubtfulEnds();
     }
     boolean hasOtherReplicas = replicas.updateExpelled();
+    copies.policyChanged(hasOtherReplicas);
     cursors.values().forEach(cursor -> cursor.policyChanged(mayVoid || hasOtherReplicas));
     catalogs.relistDenied();
     sweeper.request(mayVoid);

@@ -24,7 +24,9 @@ import io.fencewire.storage.journal.RetentionClass;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
@@ -43,8 +45,9 @@ class CopyTrackerTest {
   private final ArrayDeque<Call> calls = new ArrayDeque<>();
   private final List<CopyResult> results = new ArrayList<>();
   private final List<String> losses = new ArrayList<>();
+  private final Set<PeerId> expelled = new HashSet<>();
   private final ReplicationEngine engine = new ReplicationEngine(
-      SELF, 1, 1, 1, Fakes.of(GossipView.class), Fakes.port(this::sent, losses::add), 0);
+      SELF, 1, 1, 1, Fakes.gossip(expelled), Fakes.port(this::sent, losses::add), 0);
   private long millis;
   private int topics;
   private boolean acceptsLoss;
@@ -99,6 +102,41 @@ class CopyTrackerTest {
     }
     RangeSet uncopied = log.uncopied();
     assertThat(LongStream.rangeClosed(1, 10_000)).allMatch(half -> uncopied.has(2 * half));
+  }
+
+  @Test
+  void theCopiesAtARemovedMemberAreMadeAgain() {
+    acceptsLoss = true;
+    reconnectWithCopies(10);
+    acknowledgeAll();
+    results.clear();
+    engine.disconnected(ADDRESS);
+    engine.connected(new ReplicaAddress(Fakes.peer(3), ""), true);
+    engine.copies().client().sawStore(Fakes.peer(3));
+
+    expelled.add(HUB);
+    engine.copies().policyChanged(false);
+    assertThat(engine.copies().uncopiedCount()).isEqualTo(10);
+    assertThat(engine.copies().unreceived()).hasSize(1);
+
+    pass(1);
+    acknowledgeAll();
+    assertThat(engine.copies().uncopiedCount()).isZero();
+    await(null);
+    pass(20_000);
+    assertThat(results).extracting(CopyResult::missing).containsExactly(10L);
+  }
+
+  @Test
+  void aLateAcknowledgementOfARemovedMemberCompletesNoPublish() {
+    engine.connected(ADDRESS, true);
+    publish();
+
+    expelled.add(HUB);
+    acknowledgeAll();
+    pass(20_000);
+
+    assertThat(results).singleElement().asString().contains("it is a removed member");
   }
 
   @Test

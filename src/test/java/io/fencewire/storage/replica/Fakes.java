@@ -5,6 +5,7 @@ import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.peer.PeerId;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -36,6 +37,17 @@ final class Fakes {
       return result == long.class ? (Object) 0L : result == boolean.class ? (Object) false : null;
     };
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  /** Gossip whose policy has removed these nodes. */
+  static GossipView gossip(Set<PeerId> expelled) {
+    GossipView plain = of(GossipView.class);
+    return (GossipView) Proxy.newProxyInstance(
+        GossipView.class.getClassLoader(),
+        new Class<?>[] {GossipView.class},
+        (proxy, method, arguments) -> method.getName().equals("isExpelled")
+            ? expelled.contains((PeerId) arguments[0])
+            : method.invoke(plain, arguments));
   }
 
   static PeerId peer(int number) {
