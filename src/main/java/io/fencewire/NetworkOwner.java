@@ -262,10 +262,17 @@ public final class NetworkOwner {
 
   // The network.
 
-  /** Changes the policy to format 2. Nodes of the third release are refused from then on. */
+  /** The policy format: 1 or 2. It needs no network. */
+  public Future<Integer> format() {
+    return folder.read().map(content -> content.store().policy().format());
+  }
+
+  /**
+   * Changes the policy to format 2. Nodes of the third release are refused from then on. Unless it is forced, it
+   * fails while such nodes or silent ones are known, and lists them.
+   */
   public Future<OwnerReport> upgrade() {
-    return folder.run(
-        options, (store, session) -> session.change(draft -> draft.upgrade(store.addresses())));
+    return folder.run(options, (store, session) -> session.upgrade());
   }
 
   /** Lists the roles and members, and asks all nodes that it can reach for their policy versions. */
@@ -282,8 +289,9 @@ public final class NetworkOwner {
     return folder.run(options, (store, session) -> session.prune(manifests));
   }
 
-  /** Sets the addresses that later commands dial, and that later invitations name. */
+  /** Sets the addresses that later commands dial, and that later invitations name. In policy format 2 the members
+   * learn them too. If they can't, the warning handler is told. */
   public Future<Void> setBootstrap(String... bootstrap) {
-    return folder.setAddresses(() -> addresses(bootstrap));
+    return folder.setAddresses(options, () -> addresses(bootstrap));
   }
 }

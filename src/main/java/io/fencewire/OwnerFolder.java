@@ -258,16 +258,16 @@ final class OwnerFolder {
                 new OwnerSession(vertx, node, content.store, key(content.ownerSeed), options))))));
   }
 
-  Future<Void> setAddresses(Supplier<List<DialTarget>> addresses) {
-    return exclusive(() -> locked(() -> load()
-            .compose(content -> vertx.executeBlocking(
-                () -> OwnerStore.create(
-                    files,
-                    content.store.policy(),
-                    content.store.manifests(),
-                    addresses.get(),
-                    key(content.ownerSeed)::verify),
-                false))))
+  Future<Void> setAddresses(OwnerOptions options, Supplier<List<DialTarget>> typed) {
+    return run(options, (store, session) -> {
+          List<DialTarget> addresses = typed.get();
+          return session
+              .setBootstrap(addresses)
+              .compose(report -> vertx.executeBlocking(
+                  () -> OwnerStore.create(
+                      files, store.policy(), store.manifests(), addresses, key(newSeed())::verify),
+                  false));
+        })
         .mapEmpty();
   }
 

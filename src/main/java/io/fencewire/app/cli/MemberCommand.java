@@ -95,10 +95,11 @@ public final class MemberCommand {
       @Option(names = "--json", description = "Print it as JSON.") boolean json)
       throws IOException {
     NetworkReport report = owner.run(owner.options().setOffline(offline), NetworkOwner::list);
+    int format = owner.run(owner.options(), NetworkOwner::format);
     owner.print(
         json
-            ? OwnerReportFormatter.membersJson(report)
-            : OwnerReportFormatter.members(report, !offline));
+            ? OwnerReportFormatter.membersJson(report, format)
+            : OwnerReportFormatter.members(report, format, !offline));
   }
 
   @Command(

@@ -1,7 +1,6 @@
 package io.fencewire.app.cli;
 
 import io.fencewire.NetworkOwner;
-import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.policy.PolicyEditor;
@@ -136,17 +135,32 @@ public final class NetworkCommand {
 
   @Command(
       name = "bootstrap",
-      description = "Sets the addresses that later commands dial, and that later invitations name.",
+      description =
+          "Sets the addresses that later commands dial, and that later invitations name. In policy format 2 the members learn them too.",
       mixinStandardHelpOptions = true)
   void bootstrap(
-      @Mixin OwnerFolderMixin owner,
+      @Mixin OwnerPeersMixin owner,
       @Parameters(paramLabel = "ADDRESS", arity = "1..*", split = ",", description = ADDRESSES)
           List<DialTarget> addresses)
       throws IOException {
     String[] texts = OwnerRunner.texts(addresses);
     owner.print("the bootstrap addresses are "
         + owner.run(
-            new OwnerOptions(),
-            network -> network.setBootstrap(texts).map(String.join(", ", texts))));
+            owner.options(), network -> network.setBootstrap(texts).map(String.join(", ", texts))));
+  }
+
+  @Command(
+      name = "upgrade",
+      description =
+          "Changes the policy to format 2, which has read rights. It first lists the nodes that it may shut out.",
+      mixinStandardHelpOptions = true)
+  void upgrade(
+      @Mixin OwnerPeersMixin owner,
+      @Option(
+              names = "--force",
+              description = "Proceed although nodes are silent, or run an older release.")
+          boolean force)
+      throws IOException {
+    owner.change("the policy has format 2", owner.options().setForce(force), NetworkOwner::upgrade);
   }
 }

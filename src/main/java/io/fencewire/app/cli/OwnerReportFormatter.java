@@ -47,7 +47,7 @@ final class OwnerReportFormatter {
     if (!report.silent().isEmpty()) {
       lines.add("silent, and passed over: " + names(report.silent(), members));
     }
-    if (hasNodes(report) && report.pinned().isEmpty()) {
+    if (!report.answered().isEmpty() && report.pinned().isEmpty()) {
       lines.add(report.keptBatches()
           + (report.keptBatches() == 1 ? " batch stays" : " batches stay") + " valid");
     }
@@ -69,7 +69,7 @@ final class OwnerReportFormatter {
   }
 
   /** One row for each node, and for each member without one. Identities are whole, as commands need them. */
-  static String members(NetworkReport network, boolean wasAsked) {
+  static String members(NetworkReport network, int format, boolean wasAsked) {
     List<List<String>> rows = new ArrayList<>(List.of(MEMBER_HEAD));
     for (MemberReport member : network.members()) {
       if (member.nodes().isEmpty()) {
@@ -88,7 +88,7 @@ final class OwnerReportFormatter {
         + (network.manifests().isEmpty()
             ? ""
             : ", batches in each manifest: " + network.manifests())
-        + System.lineSeparator() + TerminalFormat.table(rows);
+        + ", format " + format + System.lineSeparator() + TerminalFormat.table(rows);
   }
 
   private static List<String> row(MemberReport member, String node, String replica, String policy) {
@@ -104,7 +104,7 @@ final class OwnerReportFormatter {
   }
 
   /** The same as JSON. */
-  static String membersJson(NetworkReport network) {
+  static String membersJson(NetworkReport network, int format) {
     JsonArray members = new JsonArray();
     for (MemberReport member : network.members()) {
       JsonArray nodes = new JsonArray();
@@ -122,6 +122,7 @@ final class OwnerReportFormatter {
           .put("nodes", nodes));
     }
     return TerminalFormat.json(json(network)
+        .put("format", format)
         .put("members", members)
         .put("manifests", new JsonArray(network.manifests()))
         .encodePrettily());

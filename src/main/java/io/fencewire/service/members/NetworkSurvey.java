@@ -61,6 +61,7 @@ final class NetworkSurvey {
   private final Set<PeerId> found = new LinkedHashSet<>();
   private final Set<PeerId> asked = new HashSet<>();
   private Predicate<PeerId> isExcluded = node -> false;
+  private final Set<PeerId> outdated = new HashSet<>();
   private int dials;
 
   /** Starts from the nodes that earlier commands have learned. */
@@ -188,6 +189,10 @@ final class NetworkSurvey {
     Future<?> answered = dial(node)
         .transform(
             dialled -> client.status(node, timeout)) // without a connection it looks for a relay
+        .compose(status -> client.connections().map(all -> {
+          all.stream().filter(one -> !knowsFormat2(one)).forEach(one -> outdated.add(one.peer()));
+          return status;
+        }))
         .compose(status -> client
             .nodes(node, TIMEOUT)
             .compose(this::verify)
@@ -268,5 +273,14 @@ final class NetworkSurvey {
             node.identity(),
             certificate,
             node.isReplica() || (known != null && known.isReplica())));
+  }
+
+  static boolean knowsFormat2(PeerConnection connection) {
+    return connection.traits().extensions() >= Policy.FORMAT_2_EXTENSIONS;
+  }
+
+  /** Whether a node has answered, and can't read policy format 2. */
+  boolean isOutdated(PeerId node) {
+    return outdated.contains(node);
   }
 }

@@ -249,6 +249,79 @@ public final class OwnerSession {
         .compose(done -> finish());
   }
 
+  /** Changes to format 2, unless that may shut members out. */
+  public Future<OwnerReport> upgrade() {
+    PolicyEditor draft = draft().upgrade(store.addresses());
+    return connect()
+        .compose(done -> store.policy().format() > 1
+            ? Future.succeededFuture()
+            : publisher
+                .awaitDials()
+                .compose(dialled -> survey.run(true))
+                .compose(surveyed -> checkUpgrade()))
+        .compose(done -> publish(draft, List.of()))
+        .compose(done -> finish());
+  }
+
+  private Future<Void> checkUpgrade() {
+    StringBuilder list = new StringBuilder();
+    for (NetworkReport.MemberReport member :
+        NetworkReporter.report(store.policy(), survey.nodes(), survey.answers()).members()) {
+      for (NetworkReport.NodeReport node : member.nodes()) {
+        boolean isOutdated = survey.isOutdated(node.identity());
+        if (member.status().state() != MemberState.REMOVED
+            && (isOutdated || node.version() == null)) {
+          list.append("\n  '" + member.status().name() + "' (" + node.identity() + ") "
+              + (isOutdated ? "runs an older release" : "is silent, so its release is unknown"));
+          if (!isOutdated) {
+            silent.put(node.identity(), "it does not answer");
+          }
+        }
+      }
+    }
+    return publisher.client().connections().compose(all -> {
+      if (all.stream()
+          .noneMatch(one -> NetworkSurvey.knowsFormat2(one) && !one.address().isThrough())) {
+        throw new IllegalStateException(
+            "nothing was changed: no member that can be dialled reads policy format 2. Update the hubs first"
+                + list);
+      }
+      if (!list.isEmpty() && !options.isForce()) {
+        throw new IllegalStateException(
+            "nothing was changed: policy format 2 would shut out the nodes of older releases:"
+                + list + "\nUpdate and start them, or force it");
+      }
+      if (!list.isEmpty()) {
+        warn("nodes of older releases are shut out until they are updated:" + list);
+      }
+      return Future.succeededFuture();
+    });
+  }
+
+  /** Tells the members where to find the network. If none is reachable, the next command does. */
+  public Future<OwnerReport> setBootstrap(List<DialTarget> addresses) {
+    if (store.policy().format() == 1) {
+      warn(
+          "in policy format 1, members don't learn these addresses. Give each a new invitation, or upgrade the network");
+      return finish();
+    }
+    publisher.addAddresses(addresses);
+    return connect()
+        .recover(problem -> isForked() ? Future.failedFuture(problem) : Future.succeededFuture())
+        .compose(done -> publish(draft().setBootstrap(addresses), List.of()))
+        .compose(done -> {
+          if (!isOnline) {
+            warn(
+                "no member was reached, so none has the new addresses yet. Repeat the command when one is online");
+          }
+          return finish();
+        });
+  }
+
+  private void warn(String text) {
+    options.getWarningHandler().handle(text);
+  }
+
   /** The roles, the members and their nodes. */
   public Future<NetworkReport> list() {
     Future<?> surveyed = options.isOffline()

@@ -24,6 +24,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** Connects the owner's node to the network, and hands policies to it. It runs on one context. */
 public final class PolicyPublisher {
@@ -54,7 +55,7 @@ public final class PolicyPublisher {
   private final Vertx vertx;
   private final PolicyState state;
   private final MemberClient client;
-  private final List<DialTarget> addresses;
+  private List<DialTarget> addresses;
   private Future<?> dialled = Future.succeededFuture();
 
   /** For the owner's running node of this name. */
@@ -68,6 +69,11 @@ public final class PolicyPublisher {
   /** What the owner's node knows. */
   public PolicyState state() {
     return state;
+  }
+
+  /** Has {@link #connect} dial these too. */
+  void addAddresses(List<DialTarget> more) {
+    addresses = Stream.concat(addresses.stream(), more.stream()).distinct().toList();
   }
 
   MemberClient client() {

@@ -162,4 +162,27 @@ class MemberCommandsTest {
     assertThat(run.err()).contains("add --peer ADDRESS", "add --offline");
     assertThat(succeed("member invite anna --peer " + moved.address())).startsWith("fwinv1");
   }
+
+  @Test
+  @Tag("slow")
+  void anUpgradeListsSilentMembersAndThenAddressesReachTheMembers() {
+    Node till = network.join(network.options("till"), "member");
+    await(till.close());
+    assertThat(run("network bootstrap " + network.hub.address()).err())
+        .contains("members don't learn", "network upgrade");
+
+    CommandRun refused = run("network upgrade");
+    assertThat(refused.code()).isOne();
+    assertThat(refused.err()).contains("'till' (" + till.identity() + ") is silent", "--force");
+    assertThat(succeed("member list --offline")).contains("format 1");
+    succeed("network upgrade --force");
+    assertThat(succeed("member list --offline")).contains("format 2");
+
+    await(network.hub.close());
+    assertThat(run("network bootstrap 127.0.0.1:1").err()).contains("no member was reached");
+    Node moved = network.start(network.replica("hub"));
+    succeed("network bootstrap " + moved.address());
+    assertThat(network.policy(moved).current().policy().bootstrap())
+        .hasToString("[" + moved.address() + "]");
+  }
 }
