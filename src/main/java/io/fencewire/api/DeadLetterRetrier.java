@@ -1,6 +1,8 @@
 package io.fencewire.api;
 
+import io.fencewire.bus.DeadLetterFilter;
 import io.fencewire.bus.EventLoopBudget;
+import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.AuthorTopic;
@@ -29,6 +31,7 @@ final class DeadLetterRetrier {
   private static final long BACKOFF_POLL_MILLIS = 1_000;
 
   private final Context context;
+  private final NodeBus bus;
   private final Bookmark bookmark;
   private final ReaderHandler<?> handler;
   private final AttemptRunner runner;
@@ -51,12 +54,14 @@ final class DeadLetterRetrier {
    */
   DeadLetterRetrier(
       Context context,
+      NodeBus bus,
       Bookmark bookmark,
       ReaderHandler<?> handler,
       AttemptRunner runner,
       Predicate<AuthorTopic> isInHandler,
       Consumer<AuthorTopic> onReleased) {
     this.context = context;
+    this.bus = bus;
     this.bookmark = bookmark;
     this.handler = handler;
     this.runner = runner;
@@ -78,12 +83,19 @@ final class DeadLetterRetrier {
           reserved.stream().filter(isInHandler.or(retrying::contains)).toList();
       then(bookmark.call(new NextRetry(busy)), reply -> {
         isPolling = false;
-        if (reply.result() instanceof Done) {
+        Letter due =
+            reply.result() instanceof LetterList list && !list.letters().isEmpty()
+                ? list.letters().get(0)
+                : null;
+        // A new policy may have overtaken the reply of another JVM.
+        boolean isVoid =
+            due != null && new DeadLetterFilter(bus.policy()).isVoid(due, handler.topic());
+        if (reply.result() instanceof Done || isVoid) {
           schedulePoll();
         }
-        if (reply.result() instanceof LetterList due && !due.letters().isEmpty()) {
+        if (due != null && !isVoid) {
           pollSoon();
-          reserve(due.letters().get(0));
+          reserve(due);
         } else {
           if (isPolledAgain) {
             pollSoon();

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.bus.DeadLetterFilter;
 import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
@@ -64,6 +65,7 @@ final class DurableReader<T> {
   private static final long SLOW_NANOS = 5_000_000_000L;
 
   private final Context context;
+  private final NodeBus bus;
   private final MessageStream<Buffer> stream;
   private final ReaderHandler<T> handler;
   private final Bookmark bookmark;
@@ -136,6 +138,7 @@ final class DurableReader<T> {
       BooleanSupplier hasClaim) {
     ReaderPosition position = bookmark.position();
     this.context = context;
+    this.bus = bus;
     this.nanoTime = RuntimeEnvironment.of(context.owner()).nanoTime();
     this.stream = stream;
     this.bookmark = bookmark;
@@ -143,7 +146,7 @@ final class DurableReader<T> {
     this.runner = new AttemptRunner(
         context, bookmark, position.attempts(), handler, stream.expiry(), hasClaim);
     this.retrier =
-        new DeadLetterRetrier(context, bookmark, handler, runner, this::isBusy, this::resume);
+        new DeadLetterRetrier(context, bus, bookmark, handler, runner, this::isBusy, this::resume);
     this.late = new LateMessageWatcher(
         context, bus, bookmark, position.generation(), handler, retrier::poll);
     Set<LogId> begun = position.offsets().stream().map(Position::log).collect(Collectors.toSet());
@@ -276,7 +279,8 @@ final class DurableReader<T> {
           Bytes.wrap(message.body().getBytes()),
           item.deadLetter,
           stream.expiry().ageMillis(item.publishedAt),
-          key.topic()));
+          key.topic(),
+          new DeadLetterFilter(bus.policy()).proofOf(item.source)));
     }
 
     return item.gap != null

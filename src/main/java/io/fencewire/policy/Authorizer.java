@@ -175,6 +175,15 @@ public final class Authorizer {
         && (settled == null || settled.isVoid(batch));
   }
 
+  /** The same for a batch of which only these facts are left. An empty digest is in no manifest. */
+  public boolean isVoid(PeerId author, @Nullable PeerId issuer, String topic, Bytes digest) {
+    return policy != null
+        && !policy.permits(author, issuer, topic)
+        && (digest.size() != Manifest.DIGEST_SIZE
+            || manifests.values().stream().noneMatch(one -> one.has(digest.toArray())))
+        && (settled == null || settled.isVoid(author, issuer, topic, digest));
+  }
+
   /** Whether a batch may be void now that was not under the other. */
   public boolean mayVoid(Authorizer before) {
     return policy != null

@@ -17,6 +17,7 @@ import io.fencewire.api.Membership;
 import io.fencewire.api.NetworkReport;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.PublishOptions;
+import io.fencewire.api.ReaderAdmin;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
@@ -70,6 +71,10 @@ class ThirdFolderTest {
         }
       }
     }
+    return startShop();
+  }
+
+  private Node startShop() {
     return start(new FencewireOptions()
         .setKeyFile(path("node.key"))
         .set("network.folder", path("network"))
@@ -150,6 +155,27 @@ class ThirdFolderTest {
   @Test
   void theCopiesOfAnOfflineReplicaStillCount() throws IOException {
     await(open().network().flush(new PublishOptions().setReplicas(BAKER)));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDeadLetterIsJudgedByItsBatchAlsoWhenThatIsGone(boolean isPurge) throws IOException {
+    Node shop = open();
+    NetworkOwner owner = await(NetworkOwner.open(vertx, path("owner")));
+    await(owner.setBootstrap(shop.address().toString()));
+    await(owner.with(new OwnerOptions().setForce(true).setPurge(isPurge)).remove("baker"));
+    await(shop.close());
+    try (Stream<Path> files = Files.list(folder.resolve("messages"))) {
+      for (Path file :
+          files.filter(one -> one.toString().matches(".*[.](log|idx|state)")).toList()) {
+        Files.delete(file);
+      }
+    }
+
+    ReaderAdmin billing = startShop().network().reader("orders", "billing");
+
+    assertThat(await(billing.deadLetters())).hasSize(isPurge ? 0 : 1);
+    assertThat(await(billing.retryAll())).isEqualTo(isPurge ? 0 : 1);
   }
 
   @Test

@@ -4,16 +4,20 @@ import static io.fencewire.sim.ReplicaNetwork.MILLI;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
 import io.fencewire.api.Codec;
+import io.fencewire.api.DeadLetter;
 import io.fencewire.api.Latest;
 import io.fencewire.api.Message;
 import io.fencewire.api.MessageStream;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.ReaderAdmin;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.Reading;
 import io.fencewire.api.Topic;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.MessageId;
 import io.fencewire.policy.Authorizer;
+import io.fencewire.protocol.wire.Batch;
 import io.fencewire.sim.ReplicaNetwork.Fault;
 import io.fencewire.storage.journal.SimFolder;
 import io.vertx.core.Future;
@@ -32,10 +36,14 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One run of a member's application. It reads one topic in every way, and checks M2 and M6. */
 final class MemberApp {
   static final String TOPIC = "busy";
+
+  /** This reader makes a dead letter of each message of the suspect. */
+  private static final String FAILING = "failing reader";
 
   final ReplicaApp base;
 
@@ -49,6 +57,8 @@ final class MemberApp {
   private final PeerNetwork peers;
   private final Latest<Buffer> table;
   private final boolean isSlow;
+  private final Map<Integer, Message<Buffer>> failed = new TreeMap<>();
+  private @Nullable Authorizer lettersCheckedUnder;
   private final List<Message<Buffer>> live = new ArrayList<>();
   private final Set<MessageId> invalidated = new HashSet<>();
   private final List<Message<Buffer>> mustInvalidate = new ArrayList<>();
@@ -88,6 +98,14 @@ final class MemberApp {
         topic.replay(),
         gap -> replayed.addAll(excused(gap)),
         message -> replayed.add(message.id()));
+    require(peers.read(TOPIC, FAILING, new ReaderOptions().setMaxAttempts(1), message -> {
+      received(FAILING, message);
+      if (!message.id().log().author().equals(network.suspect.identity())) {
+        return Future.succeededFuture();
+      }
+      failed.put(MessageLedger.serial(message.body()), message);
+      return Future.failedFuture(SimContext.INJECTED);
+    }));
     read("reader", this::readerGap, message -> {
       if (isSlow && !network.replicas.isHealed() && choices.oneIn(3)) {
         return Future.failedFuture(SimContext.INJECTED);
@@ -241,6 +259,22 @@ final class MemberApp {
 
   /** M2 and M6, once the node has had the time to apply this policy. */
   void check(Authorizer policy) {
+    if (!policy.equals(lettersCheckedUnder) && policy.isComplete()) {
+      lettersCheckedUnder = policy;
+      List<Message<Buffer>> earlier = List.copyOf(failed.values());
+      ReaderAdmin reader = peers.reader(TOPIC, FAILING);
+      base.after(
+          SECOND,
+          () -> reader
+              .deadLetters()
+              .compose(letters -> {
+                if (policy.equals(member.state().current()) && member.app() == this) {
+                  checkLetters(policy, earlier, letters);
+                }
+                return reader.retryAll();
+              })
+              .onFailure(problem -> member.host.note(() -> "can't retry: " + problem)));
+    }
     for (Message<Buffer> value : values()) {
       if (network.isVoid(policy, value)) {
         world.fail("M2", member.host + ": its table has the void " + name(value));
@@ -249,6 +283,21 @@ final class MemberApp {
     for (Message<Buffer> message : mustInvalidate) {
       if (!invalidated.contains(message.id())) {
         world.fail("M6", member.host + " does not name the void " + name(message));
+      }
+    }
+  }
+
+  /** M2: the dead letters are those failed messages that are valid. */
+  private void checkLetters(
+      Authorizer policy, List<Message<Buffer>> earlier, List<DeadLetter> letters) {
+    letters.forEach(letter -> received("list of dead letters", letter.message()));
+    for (Message<Buffer> message : earlier) {
+      Batch batch = network.batches.get(MessageLedger.serial(message.body()));
+      if (batch != null
+          && !policy.isVoid(batch)
+          && member.host.disturbedUntil() < world.now() - 2 * SECOND
+          && letters.stream().noneMatch(letter -> letter.message().id().equals(message.id()))) {
+        world.fail("M2", member.host + " lacks the dead letter " + name(message));
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.fencewire.bus.message;
 
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param publishedMillis when it was published, by its age; null without a time to live. In a store that is on the
  *     monotonic clock, in a file on the wall clock, and on the bus relative to now
  * @param topic empty unless the reader has a pattern
+ * @param proof null in an open network, and if an earlier release has stored it
  */
 public record Letter(
     Key key,
@@ -22,7 +24,8 @@ public record Letter(
     Bytes body,
     Status status,
     @Nullable Long publishedMillis,
-    String topic) {
+    String topic,
+    @Nullable Proof proof) {
   /** How many dead letters one reader may have. */
   public static final int COUNT_MAX = 10_000;
 
@@ -39,6 +42,14 @@ public record Letter(
    * @param serial counts from 1, so that the keys of removed letters form few ranges
    */
   public record Key(long origin, long serial) {}
+
+  /**
+   * What a policy needs to judge the message's batch.
+   *
+   * @param digest empty if the batch was evicted before its digest was stored
+   * @param issuer the invitation key in its certificate
+   */
+  public record Proof(Bytes digest, @Nullable PeerId issuer) {}
 
   /** Consecutive keys. */
   public record KeyRange(long origin, long from, long to) {}
@@ -81,12 +92,17 @@ public record Letter(
 
   /** The next revision. */
   public Letter with(Status next) {
-    return new Letter(key, revision + 1, id, time, body, next, publishedMillis, topic);
+    return new Letter(key, revision + 1, id, time, body, next, publishedMillis, topic, proof);
   }
 
   /** The same with this publish time. */
   public Letter publishedAt(long millis) {
-    return new Letter(key, revision, id, time, body, status, millis, topic);
+    return new Letter(key, revision, id, time, body, status, millis, topic, proof);
+  }
+
+  /** The same with this proof. */
+  public Letter provenBy(Proof other) {
+    return new Letter(key, revision, id, time, body, status, publishedMillis, topic, other);
   }
 
   /** The same for a clock that is so far ahead. */

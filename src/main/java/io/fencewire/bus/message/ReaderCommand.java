@@ -58,7 +58,13 @@ public sealed interface ReaderCommand {
    * @param topic empty unless the reader has a pattern
    */
   record AddLetter(
-      MessageId id, long time, Bytes body, Letter.Status status, long ageMillis, String topic)
+      MessageId id,
+      long time,
+      Bytes body,
+      Letter.Status status,
+      long ageMillis,
+      String topic,
+      Letter.@Nullable Proof proof)
       implements ReaderCommand {}
 
   /**

@@ -171,12 +171,13 @@ public final class HistoryVerticle extends VerticleBase {
         (topic, isOpen) -> bus.run(context, () -> onTable(topic, isOpen)));
     return diskThreads
         .executeBlocking(() -> new ReaderRegistry(
-            vertx,
-            bus,
-            journal == null ? null : journal.disk(),
-            failures,
-            this::ends,
-            this::deliverableEnds))
+                vertx,
+                bus,
+                journal == null ? null : journal.disk(),
+                failures,
+                this::ends,
+                this::deliverableEnds)
+            .withProofsFrom(journal))
         .compose(known -> {
           readers = known;
           ReaderOffsets.all(vertx).put(node, known);

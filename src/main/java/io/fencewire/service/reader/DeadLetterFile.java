@@ -5,6 +5,7 @@ import io.fencewire.bus.message.Letter.Changes;
 import io.fencewire.bus.message.Letter.KeyRange;
 import io.fencewire.common.AtomicFiles;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
@@ -32,6 +33,7 @@ final class DeadLetterFile {
   private static final int LETTER = 1;
   private static final int REMOVALS = 2;
   private static final int PUBLISH_TIME = 3;
+  private static final int PROOF = 4;
 
   /** A record's size without its body, with a cause of usual length. */
   private static final int OVERHEAD = 256;
@@ -89,10 +91,16 @@ final class DeadLetterFile {
       return;
     }
     Letter.Key key = new Letter.Key(in.u64("origin"), in.u64("serial"));
-    if (kind == PUBLISH_TIME) {
+    if (kind == PUBLISH_TIME || kind == PROOF) {
       int last = into.letters().size() - 1;
       if (last >= 0 && into.letters().get(last).key().equals(key)) {
-        into.letters().set(last, into.letters().get(last).publishedAt(in.u64("publish time")));
+        Letter letter = into.letters().get(last);
+        into.letters()
+            .set(
+                last,
+                kind == PROOF
+                    ? letter.provenBy(decodeProof(in))
+                    : letter.publishedAt(in.u64("publish time")));
       }
       return;
     }
@@ -110,7 +118,20 @@ final class DeadLetterFile {
         in.flag("retry"));
     String topic = hasTopics ? TopicMessage.decode(in) : "";
     Bytes body = Bytes.wrap(in.array(in.remaining(), "body"));
-    into.letters().add(new Letter(key, revision, id, time, body, status, null, topic));
+    into.letters().add(new Letter(key, revision, id, time, body, status, null, topic, null));
+  }
+
+  private static Letter.Proof decodeProof(ByteReader in) throws WireException {
+    PeerId issuer = in.flag("has issuer") ? PeerId.of(in.array(PeerId.SIZE, "issuer")) : null;
+    return new Letter.Proof(Bytes.wrap(in.array(in.remaining(), "digest")), issuer);
+  }
+
+  /** It is too short for a letter, so the third release skips it. */
+  private static ByteWriter encodeProof(Letter.Key key, Letter.Proof proof) {
+    PeerId issuer = proof.issuer();
+    ByteWriter record = StateFileCodec.begin(HEAD).u8(PROOF).u64(key.origin()).u64(key.serial());
+    return (issuer == null ? record.u8(0) : record.u8(1).bytes(issuer.toBytes()))
+        .bytes(proof.digest());
   }
 
   /** Removals come first: a new letter of the same message must not meet the old one. */
@@ -143,6 +164,10 @@ final class DeadLetterFile {
       }
       record.bytes(letter.body());
       frame(record, out);
+      Letter.Proof proof = letter.proof();
+      if (proof != null) {
+        frame(encodeProof(letter.key(), proof), out);
+      }
       Long published = letter.publishedMillis();
       if (published != null) {
         frame(

@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,7 +34,8 @@ final class DeadLetterQueue {
       .thenComparingLong(one -> one.key().serial())
       .thenComparingLong(Letter::revision)
       .thenComparing(one -> one.status().isRetrying())
-      .thenComparingInt(one -> one.status().attempts());
+      .thenComparingInt(one -> one.status().attempts())
+      .thenComparing(one -> one.proof() != null);
 
   private final long origin;
   private final Map<MessageId, Entry> entries = new LinkedHashMap<>();
@@ -43,6 +45,7 @@ final class DeadLetterQueue {
   private final Set<MessageId> unsaved = new LinkedHashSet<>();
   private final RangeMap<Long> unsavedRemovals = RangeMap.bounded(REMOVED_RANGES_MAX);
   private final Set<MessageId> unsent = new LinkedHashSet<>();
+  private Predicate<Letter> isVoid = letter -> false;
   private boolean hasUnsent;
   private long serial;
   private long sequence;
@@ -57,6 +60,31 @@ final class DeadLetterQueue {
     this.origin = origin;
   }
 
+  /** Void letters are neither listed nor retried. They are kept, because a later policy may permit them. */
+  void hide(Predicate<Letter> voidLetters) {
+    isVoid = voidLetters;
+  }
+
+  /** The letters that are not void, oldest first. */
+  List<Letter> valid() {
+    return letters().stream().filter(isVoid.negate()).toList();
+  }
+
+  private boolean hasSpace(Bytes body) {
+    return entries.size() < Letter.COUNT_MAX && bytes + body.size() <= Letter.BYTES_MAX;
+  }
+
+  /** Removes the oldest void letters until this body fits. Returns whether it has removed any. */
+  boolean evictVoid(Bytes body) {
+    int before = entries.size();
+    for (Letter letter : hasSpace(body) ? List.<Letter>of() : letters()) {
+      if (!hasSpace(body) && isVoid.test(letter)) {
+        delete(letter);
+      }
+    }
+    return entries.size() < before;
+  }
+
   /** Adds a letter, or renews that of the same message. False if there is no space. */
   boolean add(
       String topic,
@@ -64,16 +92,28 @@ final class DeadLetterQueue {
       long time,
       Bytes body,
       Status status,
-      @Nullable Long publishedMillis) {
+      @Nullable Long publishedMillis,
+      Letter.@Nullable Proof proof) {
     Entry known = entries.get(id);
-    if (known == null
-        && (entries.size() >= Letter.COUNT_MAX || bytes + body.size() > Letter.BYTES_MAX)) {
+    if (known != null && isVoid.test(known.letter)) { // a valid batch may have a void one's number
+      delete(known.letter);
+      known = null;
+    }
+    if (known == null && !hasSpace(body)) {
       return false;
     }
     change(
         known == null
             ? new Letter(
-                new Letter.Key(origin, ++serial), 0, id, time, body, status, publishedMillis, topic)
+                new Letter.Key(origin, ++serial),
+                0,
+                id,
+                time,
+                body,
+                status,
+                publishedMillis,
+                topic,
+                proof)
             : known.letter.with(status),
         Long.MIN_VALUE);
     return true;
@@ -95,14 +135,21 @@ final class DeadLetterQueue {
   /** Removes one letter, or with null all. Returns how many there were. */
   int discard(@Nullable MessageId id) {
     List<Letter> some = select(id);
-    some.forEach(this::remove);
-    hasUnsent |= !some.isEmpty();
+    some.forEach(this::delete);
     return some.size();
+  }
+
+  /** Removes a letter, also a void one. */
+  void delete(Letter letter) {
+    remove(letter);
+    hasUnsent = true;
   }
 
   private List<Letter> select(@Nullable MessageId id) {
     Entry one = id == null ? null : entries.get(id);
-    return id == null ? letters() : one == null ? List.of() : List.of(one.letter);
+    return id == null
+        ? valid()
+        : one == null || isVoid.test(one.letter) ? List.of() : List.of(one.letter);
   }
 
   boolean isRetrying(MessageId id) {
@@ -122,7 +169,7 @@ final class DeadLetterQueue {
       if (entry.dueMillis > nowMillis) {
         break;
       }
-      if (!busyAuthors.contains(entry.letter.source())) {
+      if (!busyAuthors.contains(entry.letter.source()) && !isVoid.test(entry.letter)) {
         return entry.letter;
       }
     }
@@ -139,7 +186,7 @@ final class DeadLetterQueue {
       return;
     }
     if (failure == null) {
-      discard(id);
+      delete(known.letter);
     } else {
       change(known.letter.with(failure), dueMillis);
     }
@@ -179,7 +226,7 @@ final class DeadLetterQueue {
 
   /** The key of a message's letter, which must exist. */
   Letter.Key keyOf(MessageId id) {
-    return select(id).get(0).key();
+    return Objects.requireNonNull(entries.get(id)).letter.key();
   }
 
   /** Whether it has a letter of this message, or has removed the one with this key. */

@@ -178,7 +178,7 @@ final class ReaderCommands {
 
   private Future<ReaderMessage> operate(ReaderStore store, ReaderCommand.Operation operation) {
     if (operation instanceof ListLetters) {
-      return Future.succeededFuture(new LetterList(store.withLetters(DeadLetterQueue::letters)));
+      return Future.succeededFuture(new LetterList(store.withLetters(DeadLetterQueue::valid)));
     }
     if (operation instanceof Retry retry) {
       return publish(store, store.withLetters(letters -> letters.retry(retry.id())));

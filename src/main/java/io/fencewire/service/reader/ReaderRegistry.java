@@ -1,5 +1,6 @@
 package io.fencewire.service.reader;
 
+import io.fencewire.bus.DeadLetterFilter;
 import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.EventLoopRegistry;
 import io.fencewire.bus.JobRegistry;
@@ -25,6 +26,7 @@ import io.fencewire.peer.Gap;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.FailureLog;
 import io.fencewire.storage.journal.OffsetFile;
 import io.fencewire.storage.journal.StorageDirectory;
@@ -82,6 +84,7 @@ public final class ReaderRegistry implements ReaderOffsets {
       new ConcurrentSkipListMap<>(Comparator.comparing(Key::topic).thenComparing(Key::name));
   private final Set<ReaderStore> saving = ConcurrentHashMap.newKeySet();
   private final AtomicLong skipped = new AtomicLong();
+  private final DeadLetterFilter filter;
   private final ReaderSync sync;
   private final AttemptWriter attempts;
   private final ReaderCommands commands;
@@ -117,6 +120,7 @@ public final class ReaderRegistry implements ReaderOffsets {
     this.ends = ends;
     this.deliverableEnds = deliverableEnds;
     this.failures = failures;
+    this.filter = new DeadLetterFilter(bus.policy());
     RuntimeEnvironment environment = RuntimeEnvironment.of(vertx);
     SteadyClock clock = new SteadyClock();
     this.steadyMillis = () -> clock.millis(
@@ -154,6 +158,7 @@ public final class ReaderRegistry implements ReaderOffsets {
       if (bus.isClustered() || store.query(state -> state.startsAfter(steadyMillis.getAsLong()))) {
         store.dropSavedAge();
       }
+      store.setFilter(filter);
       all.put(new Key(store.topic(), store.name()), store);
     } catch (WireException damaged) {
       LOG.warn(
@@ -162,6 +167,20 @@ public final class ReaderRegistry implements ReaderOffsets {
           name,
           damaged.getMessage());
     }
+  }
+
+  /** Gives the dead letters of earlier releases their proofs. The next start retries a failure. Blocks. */
+  public ReaderRegistry withProofsFrom(@Nullable BatchStore journal) {
+    if (journal != null && filter.isPrivate()) {
+      for (ReaderStore store : all.values()) {
+        try {
+          new LetterProofReader(journal, filter).addProofs(store);
+        } catch (IOException problem) {
+          failures.report("read the batches of dead letters", problem);
+        }
+      }
+    }
+    return this;
   }
 
   private long newOrigin() {
@@ -262,6 +281,7 @@ public final class ReaderRegistry implements ReaderOffsets {
           steadyMillis.getAsLong(),
           failures,
           RuntimeEnvironment.of(vertx));
+      store.setFilter(filter);
       all.put(key, store);
     }
     return store;
@@ -464,7 +484,7 @@ public final class ReaderRegistry implements ReaderOffsets {
                 key.topic,
                 key.name,
                 store.query(state -> state.lag(last)),
-                store.withLetters(DeadLetterQueue::size),
+                store.letterCount(),
                 isRunning(key))));
       }
     });
@@ -525,9 +545,7 @@ public final class ReaderRegistry implements ReaderOffsets {
 
   /** The dead letters of all readers, whether they run or not. */
   public long deadLetters() {
-    return all.values().stream()
-        .mapToLong(store -> store.withLetters(DeadLetterQueue::size))
-        .sum();
+    return all.values().stream().mapToLong(ReaderStore::letterCount).sum();
   }
 
   /** Sends the changes to the other JVMs, and fsyncs them. */
@@ -546,8 +564,27 @@ public final class ReaderRegistry implements ReaderOffsets {
     if (setBackMillis > StartTime.TOLERANCE_MILLIS) {
       all.values().forEach(ReaderStore::dropSavedAge);
     }
+    if (filter.takeChange()) {
+      all.values().forEach(this::policyChanged);
+    }
     sync.everySecond(second);
     all.values().forEach(this::save);
+  }
+
+  /** A letter that is valid again may wait for its retry. */
+  private void policyChanged(ReaderStore store) {
+    int hidden = store.withLetters(letters -> letters.size() - letters.valid().size());
+    if (hidden > 0) {
+      LOG.warn(
+          "{}: reader '{}' of '{}' has {} void dead letters, which are neither listed nor retried",
+          bus.addresses().node(),
+          store.name(),
+          TopicSelector.text(store.topic()),
+          hidden);
+    }
+    if (store.letterCount() > 0) {
+      changed(store);
+    }
   }
 
   /** A log that the node still knows keeps its offset. Else each start would repeat it. */

@@ -1,5 +1,6 @@
 package io.fencewire.service.reader;
 
+import io.fencewire.bus.DeadLetterFilter;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.Attempts;
 import io.fencewire.bus.message.Delivery.Position;
@@ -70,6 +71,7 @@ final class ReaderStore {
   // Where the logs ended at a purge. A reader that ran then may have their messages in memory.
   private final Map<LogId, Long> purgedEnds = new HashMap<>();
   private boolean mustReopen;
+  private DeadLetterFilter filter = DeadLetterFilter.OPEN;
   private final List<LetterMarker> unsavedMarkers = new ArrayList<>();
   private @Nullable OffsetFile file;
   private ReaderState state;
@@ -238,6 +240,16 @@ final class ReaderStore {
     return name;
   }
 
+  synchronized void setFilter(DeadLetterFilter policy) {
+    filter = policy;
+    letters.hide(letter -> policy.isVoid(letter, topic));
+  }
+
+  /** How many dead letters are not void. */
+  synchronized int letterCount() {
+    return filter.isPrivate() ? letters.valid().size() : letters.size();
+  }
+
   /** Reads from the state. */
   synchronized <R> R query(Function<ReaderState, R> query) {
     return query.apply(state);
@@ -351,6 +363,11 @@ final class ReaderStore {
       mustReopen = true;
       return false;
     }
+    if (filter.isComplete() && letters.evictVoid(letter.body())) {
+      failures.report(
+          "keep void dead letters",
+          "reader '" + name + "' needs their space, so the oldest are deleted");
+    }
     boolean expires =
         EnvelopeFormat.read(letter.body().toArray()).get(EnvelopeFormat.TIME_TO_LIVE) != null;
     boolean isAdded = letters.add(
@@ -359,7 +376,8 @@ final class ReaderStore {
         letter.time(),
         letter.body(),
         letter.status(),
-        expires ? monotonicMillis() - letter.ageMillis() : null);
+        expires ? monotonicMillis() - letter.ageMillis() : null,
+        letter.proof());
     if (isAdded) {
       hold(letter.id().log());
       Position before = state.before(letter.id());
@@ -383,6 +401,7 @@ final class ReaderStore {
     }
     Letter.Status status = new Letter.Status(
         Letter.Reason.LATE, "it has arrived after its gap was reported", 0, late.isRetrying());
+    Letter.Proof proof = filter.proofOf(batch);
     for (int i = late.from(); i < batch.count(); i++) {
       MessageId id = new MessageId(log, batch.first() + i);
       if (batch.verdicts().isAccepted(i)
@@ -393,7 +412,8 @@ final class ReaderStore {
               Bytes.wrap(batch.message(i)),
               status,
               batch.age(),
-              TopicSelector.isPattern(topic) ? batch.topic() : ""))) {
+              TopicSelector.isPattern(topic) ? batch.topic() : "",
+              proof))) {
         return i;
       }
     }
@@ -484,7 +504,7 @@ final class ReaderStore {
         ends.forEach(end -> purgedEnds.merge(end.log(), end.message(), Math::max));
         letters.letters().stream()
             .filter(one -> topicOf(one).equals(purged))
-            .forEach(one -> letters.discard(one.id()));
+            .forEach(letters::delete);
         rest = letters.all();
         letters.restoreUnsaved(rest);
       }

@@ -109,7 +109,8 @@ class ReaderStoreTest {
         Bytes.wrap(new byte[1_000]),
         new Letter.Status(Letter.Reason.FAILED, "no such article", 3, false),
         0,
-        ""));
+        "",
+        null));
     store.put(0, new Position(LOG, number, number + 1));
     store.writeOffsets();
   }
@@ -378,7 +379,8 @@ class ReaderStoreTest {
         Bytes.wrap(new byte[10]),
         new Letter.Status(Letter.Reason.FAILED, "down", 1, false),
         0,
-        topic);
+        topic,
+        null);
   }
 
   private static RuntimeEnvironment clocks() {

@@ -1,0 +1,65 @@
+package io.fencewire.bus;
+
+import io.fencewire.bus.message.Letter;
+import io.fencewire.peer.MemberState;
+import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/** Judges dead letters by the present policy of a private network. Thread-safe. */
+public final class DeadLetterFilter {
+  /** That of an open network. */
+  public static final DeadLetterFilter OPEN = new DeadLetterFilter(null);
+
+  private final @Nullable PolicyState policy;
+  private Authorizer seen = Authorizer.OPEN;
+
+  /** Without a policy, no letter is void. */
+  public DeadLetterFilter(@Nullable PolicyState policy) {
+    this.policy = policy;
+  }
+
+  public boolean isPrivate() {
+    return policy != null;
+  }
+
+  /** What to store with a letter of this batch; null in an open network. */
+  public Letter.@Nullable Proof proofOf(@Nullable Batch batch) {
+    return policy == null || batch == null
+        ? null
+        : new Letter.Proof(Bytes.wrap(batch.digest(policy.network().id())), batch.issuer());
+  }
+
+  /** A letter without a proof is judged by its author, if that is known. */
+  public boolean isVoid(Letter letter, String readerTopic) {
+    if (policy == null) {
+      return false;
+    }
+    Authorizer current = policy.current();
+    PeerId author = letter.id().log().author();
+    String topic = letter.topic().isEmpty() ? readerTopic : letter.topic();
+    Letter.Proof proof = letter.proof();
+    if (proof != null) {
+      return current.isVoid(author, proof.issuer(), topic, proof.digest());
+    }
+    PeerId issuer = policy.issuerOf(author);
+    return current.member(author, issuer).state() != MemberState.UNKNOWN
+        && current.isVoid(author, issuer, topic, Bytes.EMPTY);
+  }
+
+  /** Whether no manifest is missing. Until then a valid letter may look void. */
+  public boolean isComplete() {
+    return policy != null && policy.current().isComplete();
+  }
+
+  /** Whether the policy has changed since the last call. */
+  public synchronized boolean takeChange() {
+    Authorizer current = policy == null ? Authorizer.OPEN : policy.current();
+    boolean hasChanged = !seen.equals(current);
+    seen = current;
+    return hasChanged;
+  }
+}
