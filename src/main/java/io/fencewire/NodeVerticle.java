@@ -236,7 +236,7 @@ public final class NodeVerticle extends VerticleBase {
     }
     return startStep(() -> {
       if (invitation != null) {
-        given.in(invitation.network(), List.of()); // nothing is stored for a start that fails
+        given.in(invitation.network()); // nothing is stored for a start that fails
       } else if (given.member().folder() == null && Files.notExists(given.memberFolder())) {
         return given;
       }
@@ -258,7 +258,7 @@ public final class NodeVerticle extends VerticleBase {
               given.node());
         }
         membership = store;
-        return given.in(store.state().network(), store.addresses());
+        return given.in(store.state().network());
       } catch (FileSystemException problem) {
         throw new ConfigurationException("network.folder = " + given.memberFolder() + " is wrong: "
             + problem + "; set it to a directory that this node can write");
@@ -463,7 +463,8 @@ public final class NodeVerticle extends VerticleBase {
       parts.addAll(servers);
     }
     if (roles.contains(Role.REFRESH)) {
-      parts.add(new RefreshVerticle(node, chosen.refresh(), this::discover));
+      parts.add(new RefreshVerticle(node, chosen.refresh(), this::discover)
+          .withBootstrap(membership == null ? List::of : membership::bootstrap));
     }
     if (roles.contains(Role.SERVER) && chosen.gossip().signs()) {
       OnDemandServers onDemand = new OnDemandServers(chosen, known);

@@ -26,10 +26,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -192,10 +190,9 @@ public record NodeOptions(
   /**
    * The same for a member of this private network.
    *
-   * @param addresses are added to the bootstrap peers
    * @throws ConfigurationException if an option rules that out
    */
-  public NodeOptions in(PrivateNetwork network, List<DialTarget> addresses) {
+  public NodeOptions in(PrivateNetwork network) {
     if (!gossip.signs()) {
       throw new ConfigurationException("network.protocol is wrong: a member of network " + network
           + " needs the protocol fencewire");
@@ -206,11 +203,6 @@ public record NodeOptions(
     }
     long heap = Runtime.getRuntime().maxMemory();
     ReachOptions relay = reach.inPrivateNetwork(server.inboundMax(), heap);
-    List<DialTarget> bootstrap = refresh.trustedOnly()
-        ? refresh.bootstrap()
-        : Stream.concat(refresh.bootstrap().stream(), addresses.stream())
-            .distinct()
-            .toList();
     return new NodeOptions(
         node,
         roles,
@@ -228,13 +220,7 @@ public record NodeOptions(
             gossip.carry(),
             gossip.validationRetry(),
             gossip.deduplicates()),
-        new RefreshOptions(
-            refresh.dialled(),
-            refresh.interval(),
-            bootstrap,
-            refresh.trusted(),
-            refresh.book(),
-            refresh.trustedOnly()),
+        refresh,
         relay,
         journal,
         drain,

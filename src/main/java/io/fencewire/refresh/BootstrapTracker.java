@@ -33,7 +33,14 @@ final class BootstrapTracker {
   private final List<DialTarget> byFirstDial = new ArrayList<>();
 
   BootstrapTracker(List<DialTarget> addresses, long now) {
-    addresses.forEach(address -> entries.put(address, new Entry(State.SPARE, now)));
+    setAddresses(addresses, now);
+  }
+
+  /** Those that it had before keep their state. */
+  void setAddresses(List<DialTarget> addresses, long now) {
+    entries.keySet().retainAll(addresses);
+    byFirstDial.retainAll(addresses);
+    addresses.forEach(address -> entries.putIfAbsent(address, new Entry(State.SPARE, now)));
   }
 
   /** A dial has begun. */

@@ -92,7 +92,9 @@ final class PeerSelector {
   private final List<Close> closesNow = new ArrayList<>();
   private final Map<ConnectionToken, DialTarget> ownDials =
       new BoundedMap<>(ConnectedPeers.OWNERS_MAX);
-  private List<DialTarget> bootstrap;
+  private List<DialTarget> configured; // by the operator, or by the owner of the network
+  private List<DialTarget> discovered = List.of();
+  private List<DialTarget> bootstrap; // both
   private int missing;
   private boolean lacksReplacement; // for a peer that is to be rotated away
   private final long startedAt;
@@ -116,7 +118,8 @@ final class PeerSelector {
     this.backoff = new DialBackoff(random);
     this.exchange = new AddressExchange(book, rules, peers, random);
     this.rotation = new PeerRotation(options, random, peers, new RotationPort(log), now);
-    this.bootstrap = options.bootstrap();
+    this.configured = options.bootstrap();
+    this.bootstrap = configured;
     this.bootstrapTracker =
         new BootstrapTracker(options.dialled() > 0 ? bootstrap : List.of(), now);
     this.missing = options.dialled();
@@ -128,8 +131,19 @@ final class PeerSelector {
 
   /** Adds addresses to those of the configuration, instead of what was found before. */
   void discovered(Collection<DialTarget> found) {
-    bootstrap = Stream.concat(
-            options.bootstrap().stream(), found.stream().filter(AddressRules::isDialable))
+    discovered = List.copyOf(found);
+    bootstrap = union(configured, discovered);
+  }
+
+  /** Replaces the addresses of a private network. They count like those of the configuration. */
+  void setNetworkBootstrap(List<DialTarget> addresses, long now) {
+    configured = union(options.bootstrap(), options.trustedOnly() ? List.of() : addresses);
+    bootstrap = union(configured, discovered);
+    bootstrapTracker.setAddresses(options.dialled() > 0 ? configured : List.of(), now);
+  }
+
+  private static List<DialTarget> union(List<DialTarget> some, List<DialTarget> more) {
+    return Stream.concat(some.stream(), more.stream().filter(AddressRules::isDialable))
         .distinct()
         .toList();
   }
@@ -142,8 +156,7 @@ final class PeerSelector {
 
   /** The peers that have authenticated at the configured addresses. */
   List<PeerId> configuredPeers() {
-    return Stream.concat(
-            options.bootstrap().stream(), options.trusted().stream().map(TrustedPeer::address))
+    return Stream.concat(configured.stream(), options.trusted().stream().map(TrustedPeer::address))
         .map(peers::ownerOf)
         .filter(Objects::nonNull)
         .toList();
@@ -543,8 +556,7 @@ final class PeerSelector {
     } else {
       own.stream()
           .filter(peer -> !peer.busy())
-          .filter(peer ->
-              peers.addressesOf(peer.id()).stream().noneMatch(options.bootstrap()::contains))
+          .filter(peer -> peers.addressesOf(peer.id()).stream().noneMatch(configured::contains))
           .max(Comparator.comparingLong(Peer::since))
           .ifPresent(peer -> rotateAway(peer, now));
     }

@@ -93,6 +93,7 @@ public final class RefreshVerticle extends VerticleBase {
   private boolean hasActed;
   private long discoveredAt;
   private int discoveries; // in flight
+  private Supplier<List<DialTarget>> networkBootstrap = List::of;
   private Runnable stopWatchingPolicy = () -> {};
 
   /** How the next tick comes about. */
@@ -135,6 +136,17 @@ public final class RefreshVerticle extends VerticleBase {
     this.discoveredAt = nanoTime.getAsLong() - DISCOVERY_NANOS;
   }
 
+  /** Sets the source of a private network's bootstrap addresses. It is asked after each new policy. */
+  public RefreshVerticle withBootstrap(Supplier<List<DialTarget>> addresses) {
+    networkBootstrap = addresses;
+    return this;
+  }
+
+  private void applyPolicy() {
+    selector.policyChanged();
+    selector.setNetworkBootstrap(networkBootstrap.get(), nanoTime.getAsLong());
+  }
+
   @Override
   public Future<?> start() {
     bus = new NodeBus(vertx, node);
@@ -142,11 +154,11 @@ public final class RefreshVerticle extends VerticleBase {
     timers = new TimerSet<>(vertx, nanoTime);
     PolicyState policy = PolicyRegistry.ofNode(vertx, node);
     if (policy != null) {
-      selector.policyChanged();
       stopWatchingPolicy = policy.onChange(() -> bus.run(context, () -> {
-        selector.policyChanged();
+        applyPolicy();
         tickSoon();
       }));
+      applyPolicy();
     }
     AddressBookFile file = options.book() == null ? null : new AddressBookFile(options.book());
     saver = new AddressBookSaver(vertx, selector.book(), file, nanoTime.getAsLong());

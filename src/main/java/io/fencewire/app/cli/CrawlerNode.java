@@ -17,7 +17,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
-import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,8 +52,7 @@ public final class CrawlerNode {
       CrawlOptions options,
       CrawlListener listener,
       @Nullable MembershipStore membership) {
-    NodeOptions node =
-        membership == null ? given : given.in(membership.state().network(), List.of());
+    NodeOptions node = membership == null ? given : given.in(membership.state().network());
     this.membership = membership;
     this.heartbeat = new HeartbeatVerticle(NODE, PINGS);
     this.server = new PeerServerVerticle(NODE, node.server(), identity);

@@ -248,7 +248,7 @@ public final class RequestCommand implements Callable<Integer> {
         options, identity, membership.isPrivate() ? membership.member() : MemberOptions.NONE)) {
       PeerId there = store == null
           ? connect(node, Objects.requireNonNull(target))
-          : node.connectAny(target == null ? store.addresses() : List.of(target));
+          : node.connectAny(target == null ? store.bootstrap() : List.of(target));
       Envelope<Buffer> reply = node.await(own -> question.apply(own, there));
       return JsonMapper.withHeaders(
           JsonMapper.withBody(new JsonObject(), reply.value().getBytes()), reply.headers());

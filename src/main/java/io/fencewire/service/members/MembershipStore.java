@@ -8,6 +8,7 @@ import io.fencewire.policy.MemberCertificate;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
+import io.fencewire.policy.PolicyVersion;
 import io.fencewire.policy.SignatureCheck;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.ByteWriter;
@@ -37,6 +38,7 @@ public final class MembershipStore {
   private final MembershipFile file;
   private final PolicyState state;
   private final Set<Manifest.Name> manifests = new HashSet<>();
+  private PolicyVersion invitedUnder = PolicyVersion.NONE;
   private volatile Authorizer saved = Authorizer.OPEN;
   private volatile long savedNodeChanges;
 
@@ -99,6 +101,7 @@ public final class MembershipStore {
       store.savePolicy();
     }
     store.saved = store.state.current();
+    store.invitedUnder = invitation == null ? PolicyVersion.NONE : invitation.lowest();
     return store;
   }
 
@@ -157,7 +160,15 @@ public final class MembershipStore {
     return state;
   }
 
-  /** The network's bootstrap addresses. */
+  /** Where a member dials now: the policy's addresses, unless the invitation is newer. It does not block. */
+  public List<DialTarget> bootstrap() {
+    Policy policy = state.current().policy();
+    return policy == null || policy.bootstrap().isEmpty() || invitedUnder.isAfter(policy.version())
+        ? file.addresses()
+        : policy.bootstrap();
+  }
+
+  /** The addresses that the invitation or the owner has stored. */
   public List<DialTarget> addresses() {
     return file.addresses();
   }
