@@ -54,6 +54,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -142,8 +143,11 @@ public final class NodeVerticle extends VerticleBase {
     FencewireOptions copy = new FencewireOptions(config);
     this.options = () -> {
       NodeOptions parsed = copy.forNode();
-      identity = copy.keepsKey() ? null : parsed.keys().create(new SecureRandom());
-      return parsed;
+      Path key = copy.keepsKey()
+          ? parsed.key()
+          : vertx.isClustered() ? null : MembershipCheck.keyInDirectory(parsed);
+      identity = key == null ? parsed.keys().create(new SecureRandom()) : null;
+      return key == null ? parsed : parsed.withKey(key);
     };
     this.startNumber = 0; // nobody knows this identity yet
     this.discovery = config.discovery();
@@ -252,7 +256,9 @@ public final class NodeVerticle extends VerticleBase {
               "network.folder = " + given.memberFolder()
                   + " has no membership; set network.invitation, or for an open network have no such folder");
         }
-        if (!hasKeyFile && given.journal().folder() != null) {
+        if (hasKeyFile) {
+          MembershipCheck.markKey(given);
+        } else if (given.journal().folder() != null) {
           LOG.warn(
               "{}: storage.directory is set, but no key file. After each restart, removals wait for the old identity as a silent replica",
               given.node());
@@ -359,6 +365,7 @@ public final class NodeVerticle extends VerticleBase {
     }
     return startStep(() -> {
       chosen.mustSuit(vertx.isClustered());
+      MembershipCheck.checkKey(chosen);
       boolean isNew = Files.notExists(chosen.key());
       SigningIdentity kept = KeyFile.loadOrCreate(chosen.key(), chosen.keys(), new SecureRandom());
       if (!vertx.isClustered()) { // there, all JVMs of a node have the same key
@@ -378,17 +385,15 @@ public final class NodeVerticle extends VerticleBase {
     return config.folder() == null || !chosen.roles().contains(Role.GOSSIP)
         ? Future.succeededFuture()
         : startStep(() -> {
+          Path folder = Objects.requireNonNull(config.folder());
           try {
             journal = DiskJournal.open(
-                diskWrapper.apply(StorageDirectory.folder(Objects.requireNonNull(config.folder()))),
+                diskWrapper.apply(MembershipCheck.openDirectory(
+                    folder, chosen.gossip().network(), membership != null)),
                 config,
                 journalContext(chosen.gossip(), known));
           } catch (IOException problem) {
-            throw new ConfigurationException(
-                "storage.directory = " + config.folder() + " is wrong: "
-                    + (problem instanceof FileSystemException
-                        ? problem.toString()
-                        : problem.getMessage()));
+            throw MembershipCheck.wrongDirectory(folder, problem);
           }
           return config;
         });

@@ -58,7 +58,8 @@ public final class TextFileDecoder {
     return text;
   }
 
-  private static Charset charset(byte[] content) {
+  /** The encoding that its byte order mark names, else UTF-8. */
+  public static Charset charset(byte[] content) {
     return MARKED.stream()
         .filter(charset -> startsWithMark(content, charset))
         .findAny()

@@ -180,6 +180,13 @@ public record NodeOptions(
         StorageKeys.rules(all));
   }
 
+  /** The same with this key file. */
+  public NodeOptions withKey(Path file) {
+    return new NodeOptions(
+        node, roles, file, server, heartbeat, gossip, refresh, reach, journal, drain, member,
+        isWitness);
+  }
+
   /** The same for a node with this name. */
   public NodeOptions named(String name) {
     return new NodeOptions(

@@ -63,6 +63,8 @@ final class HouseRules {
       "io.fencewire.storage.journal.ActiveSegments",
       "io.fencewire.storage.journal.SegmentWriter",
       "io.fencewire.storage.journal.SegmentReader",
+      "io.fencewire.storage.journal.MemberDirectoryMarker",
+      "io.fencewire.service.reader.LetterProofReader",
       "io.fencewire.storage.journal.BatchReader",
       "io.fencewire.storage.journal.IndexFile",
       "io.fencewire.storage.journal.JournalContext",
@@ -103,6 +105,8 @@ final class HouseRules {
       "io.fencewire.server.flight.FlightFile",
       "io.fencewire.server.flight.FlightDumpDirectory",
       "io.fencewire.protocol.identity.KeyFile",
+      "io.fencewire.protocol.identity.MemberMarker",
+      "io.fencewire.MembershipCheck",
       "io.fencewire.protocol.identity.StartCounter",
       "io.fencewire.protocol.identity.TlsIdentity");
 

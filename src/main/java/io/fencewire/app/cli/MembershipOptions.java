@@ -8,6 +8,7 @@ import io.fencewire.peer.Transport;
 import io.fencewire.policy.Invitation;
 import io.fencewire.policy.PrivateNetwork;
 import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.identity.MemberMarker;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.service.members.MembershipFile;
 import io.fencewire.service.members.MembershipFolder;
@@ -23,7 +24,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** How a command's temporary node joins a private network. */
-record MembershipOptions(MemberOptions member) {
+record MembershipOptions(MemberOptions member, @Nullable Path key) {
   static final String OPTION = "--invitation";
   static final String VARIABLE = "FENCEWIRE_NETWORK_INVITATION";
   static final String DESCRIPTION = "Join this private network. Default: " + VARIABLE
@@ -40,8 +41,10 @@ record MembershipOptions(MemberOptions member) {
         .retainAll(option == null ? List.of(VARIABLE, FOLDER_VARIABLE) : List.of(FOLDER_VARIABLE));
     MemberOptions set =
         NodeOptions.of(NodeSettings.read(new JsonObject(), variables)).member();
-    return new MembershipOptions(new MemberOptions(
-        option == null ? set.invitation() : option, key == null ? null : set.folderOf(key)));
+    return new MembershipOptions(
+        new MemberOptions(
+            option == null ? set.invitation() : option, key == null ? null : set.folderOf(key)),
+        key);
   }
 
   /** Whether a membership is stored for the key. */
@@ -52,7 +55,7 @@ record MembershipOptions(MemberOptions member) {
 
   /** Whether the node joins a private network. */
   boolean isPrivate() {
-    return member.invitation() != null || isStored();
+    return member.invitation() != null || isStored() || (key != null && MemberMarker.isIn(key));
   }
 
   /**
@@ -88,8 +91,16 @@ record MembershipOptions(MemberOptions member) {
       throw new IOException(
           "can't use " + folder + " (" + FOLDER_VARIABLE + "): " + problem, problem);
     }
-    if (store != null) {
-      checkName(name, store.state().network());
+    if (store == null) {
+      throw new IllegalArgumentException(
+          "--key = " + key + " is a member of a private network, but " + folder
+              + " has no membership; name its folder with " + FOLDER_VARIABLE + ", or give "
+              + OPTION + ". To leave the network on purpose, delete the line '" + MemberMarker.LINE
+              + "' in the key file");
+    }
+    checkName(name, store.state().network());
+    if (key != null) {
+      MemberMarker.addTo(key);
     }
     return store;
   }

@@ -42,7 +42,7 @@ public final class KeyFile {
   private static final Map<String, String> KINDS =
       Map.of("fencewire-ed25519", "a private network", "APrivateKey1", "an Aleo account");
 
-  private static final long SIZE_MAX = 4096;
+  static final long SIZE_MAX = 4096;
 
   /** Beyond what is written, for some systems keep others from reading what is locked. */
   private static final long LOCKED_BYTE = 1 << 20;

@@ -41,6 +41,11 @@ public final class StartCounter {
         .toList();
   }
 
+  /** Where the number may be stored. */
+  public List<Path> files() {
+    return files;
+  }
+
   /** The number of a start by the clock alone, in milliseconds since 1970; at least 1. */
   public static long byClock(long wallMillis) {
     long minutes = (wallMillis - EPOCH_MILLIS) / MINUTE_MILLIS;
@@ -73,7 +78,8 @@ public final class StartCounter {
     List<String> problems = new ArrayList<>();
     for (Path file : files) {
       try {
-        AtomicFiles.replaceShared(file, text.getBytes(StandardCharsets.UTF_8));
+        String marker = MemberMarker.isIn(file) ? MemberMarker.LINE + "\n" : "";
+        AtomicFiles.replaceShared(file, (text + marker).getBytes(StandardCharsets.UTF_8));
         return;
       } catch (IOException | UnsupportedOperationException problem) {
         problems.add(problem.toString());

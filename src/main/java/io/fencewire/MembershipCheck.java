@@ -1,0 +1,109 @@
+package io.fencewire;
+
+import io.fencewire.options.ConfigurationException;
+import io.fencewire.options.NodeOptions;
+import io.fencewire.protocol.identity.MemberMarker;
+import io.fencewire.protocol.identity.StartCounter;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.service.members.MembershipFile;
+import io.fencewire.storage.journal.MemberDirectoryMarker;
+import io.fencewire.storage.journal.StorageDirectory;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps a member's key and data out of open networks. The methods block. */
+final class MembershipCheck {
+  private static final Logger LOG = LoggerFactory.getLogger(MembershipCheck.class);
+  private static final String KEY_NAME = "member.key";
+
+  private MembershipCheck() {}
+
+  /**
+   * The key file of a member that has a directory and names none; null for other nodes. With a new key
+   * at each start, it would leave silent replicas behind.
+   */
+  static @Nullable Path keyInDirectory(NodeOptions node) {
+    Path folder = node.journal().folder();
+    if (folder == null
+        || (node.member().invitation() == null && !Files.exists(folder.resolve(KEY_NAME)))) {
+      return null;
+    }
+    try {
+      StorageDirectory.folder(folder).close(); // creates it
+    } catch (IOException problem) {
+      throw wrongDirectory(folder, problem);
+    }
+    return folder.resolve(KEY_NAME);
+  }
+
+  static ConfigurationException wrongDirectory(Path folder, IOException problem) {
+    return new ConfigurationException("storage.directory = " + folder + " is wrong: "
+        + (problem instanceof FileSystemException ? problem.toString() : problem.getMessage()));
+  }
+
+  /** Refuses a member's key or start number without the membership. It runs before a key is created. */
+  static void checkKey(NodeOptions node) {
+    if (node.member().invitation() != null
+        || !Files.notExists(node.memberFolder().resolve(MembershipFile.NAME))) {
+      return;
+    }
+    String marked = keyFiles(node).stream()
+        .filter(MemberMarker::isIn)
+        .map(Path::toString)
+        .collect(Collectors.joining(" and "));
+    if (!marked.isEmpty()) {
+      throw new ConfigurationException(
+          "this node is a member of a private network, but network.folder = " + node.memberFolder()
+              + " has no membership; restore that folder, or set network.invitation."
+              + " To leave the network on purpose, delete the line '" + MemberMarker.LINE + "' in "
+              + marked);
+    }
+  }
+
+  static void markKey(NodeOptions node) {
+    boolean isMarked = false;
+    for (Path file : keyFiles(node)) {
+      isMarked |= MemberMarker.addTo(file);
+    }
+    if (!isMarked && node.member().folder() == null) {
+      LOG.warn(
+          "{} can't be marked as a member's key; set network.folder, so that the node never starts without it",
+          node.key());
+    }
+  }
+
+  private static List<Path> keyFiles(NodeOptions node) {
+    return Stream.concat(
+            Stream.of(node.key()),
+            new StartCounter(node.key(), node.refresh().book()).files().stream())
+        .toList();
+  }
+
+  /** Locks a directory. A member marks it, and an open node refuses a member's. */
+  static StorageDirectory openDirectory(Path folder, Bytes network, boolean isMember)
+      throws IOException {
+    StorageDirectory disk = StorageDirectory.folder(folder);
+    try {
+      if (isMember) {
+        MemberDirectoryMarker.addTo(disk);
+      } else if (MemberDirectoryMarker.isIn(disk, network)) {
+        throw new IOException(
+            "it belongs to a member of a private network, and this node has no membership;"
+                + " restore the key and network.folder, or set network.invitation."
+                + " To leave the network on purpose, use an empty directory");
+      }
+      return disk;
+    } catch (IOException problem) {
+      disk.close();
+      throw problem;
+    }
+  }
+}
