@@ -43,6 +43,27 @@ final class AdminKeys {
       "none",
       "the file of the token that clients of the admin port must send; created if it is missing");
 
+  static final OptionKey<String> METRICS_TOKEN_FILE = new OptionKey<>(
+      "admin.metricsTokenFile",
+      OptionType.fileOrNone(),
+      all -> "",
+      "none",
+      "the file of a token that only reads /metrics; created if it is missing");
+
+  static final OptionKey<String> CERTIFICATE_FILE = new OptionKey<>(
+      "admin.certificateFile",
+      OptionType.fileOrNone(),
+      all -> "",
+      "none",
+      "the PEM certificate chain of the admin port, which then uses TLS");
+
+  static final OptionKey<String> KEY_FILE = new OptionKey<>(
+      "admin.keyFile",
+      OptionType.fileOrNone(),
+      all -> "",
+      "none",
+      "the PEM private key of admin.certificateFile");
+
   private AdminKeys() {}
 
   /** Builds the options, and checks that the port is not exposed by accident. */
@@ -52,14 +73,40 @@ final class AdminKeys {
       throw all.wrong(
           HOST,
           listen.ip(),
-          "the admin port has no authentication without admin.tokenFile, and no TLS; use a"
+          "the admin port has no authentication without admin.tokenFile; use a"
               + " loopback address, or set admin.exposed = true");
     }
+    requireBeside(all, METRICS_TOKEN_FILE, TOKEN_FILE);
+    requireBeside(all, CERTIFICATE_FILE, KEY_FILE);
+    requireBeside(all, KEY_FILE, CERTIFICATE_FILE);
     return new AdminOptions(
-        all.get(ENABLED), listen, all.get(EXPOSED), all.get(NAMES), all.get(TOKEN_FILE));
+        all.get(ENABLED),
+        listen,
+        all.get(EXPOSED),
+        all.get(NAMES),
+        all.get(TOKEN_FILE),
+        all.get(METRICS_TOKEN_FILE),
+        all.get(CERTIFICATE_FILE),
+        all.get(KEY_FILE));
+  }
+
+  private static void requireBeside(
+      NodeSettings all, OptionKey<String> given, OptionKey<String> needed) {
+    if (all.get(ENABLED) && !all.get(given).isEmpty() && all.get(needed).isEmpty()) {
+      throw new ConfigurationException(given.name() + " needs " + needed.name());
+    }
   }
 
   static List<OptionKey<?>> all() {
-    return List.of(ENABLED, HOST, PORT, EXPOSED, NAMES, TOKEN_FILE);
+    return List.of(
+        ENABLED,
+        HOST,
+        PORT,
+        EXPOSED,
+        NAMES,
+        TOKEN_FILE,
+        METRICS_TOKEN_FILE,
+        CERTIFICATE_FILE,
+        KEY_FILE);
   }
 }

@@ -12,9 +12,19 @@ import java.util.Locale;
  * @param exposed whether it may listen on a non-loopback address
  * @param names lower-case host names accepted besides IP addresses and {@code localhost}
  * @param tokenFile the file of the token that clients must send; empty for none
+ * @param metricsTokenFile the file of a token that only reads the metrics; empty for none
+ * @param certificateFile the PEM certificate chain; empty for no TLS
+ * @param keyFile its PEM private key
  */
 public record AdminOptions(
-    boolean enabled, ListenAddress listen, boolean exposed, List<String> names, String tokenFile) {
+    boolean enabled,
+    ListenAddress listen,
+    boolean exposed,
+    List<String> names,
+    String tokenFile,
+    String metricsTokenFile,
+    String certificateFile,
+    String keyFile) {
   /** No admin port. */
   public static final AdminOptions OFF =
       new AdminOptions(false, new ListenAddress("127.0.0.1", 4180), false, List.of(), "");
@@ -24,9 +34,20 @@ public record AdminOptions(
     names = names.stream().map(name -> name.toLowerCase(Locale.ROOT)).toList();
   }
 
+  /** Without TLS and a token for the metrics. */
+  public AdminOptions(
+      boolean enabled,
+      ListenAddress listen,
+      boolean exposed,
+      List<String> names,
+      String tokenFile) {
+    this(enabled, listen, exposed, names, tokenFile, "", "", "");
+  }
+
   /** The same with a token. */
   public AdminOptions withTokenFile(String file) {
-    return new AdminOptions(enabled, listen, exposed, names, file);
+    return new AdminOptions(
+        enabled, listen, exposed, names, file, metricsTokenFile, certificateFile, keyFile);
   }
 
   /** An admin port on loopback. */

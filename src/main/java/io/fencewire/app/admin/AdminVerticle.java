@@ -1,11 +1,13 @@
 package io.fencewire.app.admin;
 
 import io.fencewire.options.AdminOptions;
+import io.fencewire.options.ConfigurationException;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -71,31 +73,50 @@ public final class AdminVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    return tokenGuard().compose(this::listen);
-  }
-
-  private Future<TokenGuard> tokenGuard() {
-    String file = options.tokenFile();
-    if (file.isEmpty()) {
-      if (!options.listen().inetAddress().isLoopbackAddress()) {
-        LOG.warn(
-            "the admin port at {} is exposed without a token, so anybody who reaches it controls this node; set admin.tokenFile",
-            options.listen());
-      }
-      return Future.succeededFuture(new TokenGuard(null));
+    if (!options.listen().inetAddress().isLoopbackAddress()
+        && options.tokenFile().isEmpty()) {
+      LOG.warn(
+          "the admin port at {} is exposed without a token, so anybody who reaches it controls this node; set admin.tokenFile",
+          options.listen());
     }
     return vertx
-        .executeBlocking(() -> new TokenGuard(AdminTokenFile.readOrCreate(Path.of(file))))
-        .recover(problem -> Future.failedFuture(new IllegalStateException(
-            "can't use " + file + " (admin.tokenFile): " + problem, problem)));
+        .executeBlocking(this::transport)
+        .compose(transport ->
+            vertx.executeBlocking(this::tokenGuard).compose(guard -> listen(transport, guard)));
   }
 
-  private Future<?> listen(TokenGuard tokenGuard) {
+  private HttpServerOptions transport() {
+    return options.certificateFile().isEmpty()
+        ? new HttpServerOptions()
+        : new HttpServerOptions()
+            .setSsl(true)
+            .setKeyCertOptions(AdminCertificateLoader.load(vertx, options));
+  }
+
+  private TokenGuard tokenGuard() {
+    String token = token("admin.tokenFile", options.tokenFile());
+    String metricsToken = token("admin.metricsTokenFile", options.metricsTokenFile());
+    if (token != null && token.equals(metricsToken)) {
+      throw new ConfigurationException(
+          "admin.metricsTokenFile is wrong: it has the token of admin.tokenFile, which has all rights");
+    }
+    return new TokenGuard(token, metricsToken);
+  }
+
+  private static @Nullable String token(String key, String file) {
+    try {
+      return file.isEmpty() ? null : AdminTokenFile.readOrCreate(Path.of(file));
+    } catch (IOException problem) {
+      throw new IllegalStateException("can't use " + file + " (" + key + "): " + problem, problem);
+    }
+  }
+
+  private Future<?> listen(HttpServerOptions transport, TokenGuard tokenGuard) {
     AdminRouter built = new AdminRouter(
         vertx, options, nodes, configuration, timeout, BridgeMemory.forHeap(heapBytes));
     routes = built;
     return vertx
-        .createHttpServer(new HttpServerOptions()
+        .createHttpServer(transport
             .setHttp2ClearTextEnabled(false)
             .setPerFrameWebSocketCompressionSupported(false) // it would evade the size limits
             .setPerMessageWebSocketCompressionSupported(false)

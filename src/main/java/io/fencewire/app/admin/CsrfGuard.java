@@ -66,7 +66,8 @@ record CsrfGuard(Set<String> names) {
       return null;
     }
     String origin = request.getHeader("Origin");
-    if (origin != null && !isSame(origin, authority)) {
+    if (origin != null
+        && (!isSame(origin, authority) || (request.isSSL() && !origin.startsWith("https:")))) {
       return HttpProblem.of(403, "cross-origin request from " + origin + " is not allowed");
     }
     return null;

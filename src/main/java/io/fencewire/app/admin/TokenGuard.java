@@ -19,20 +19,24 @@ final class TokenGuard {
   private static final String PARAMETER = "access_token";
 
   private final byte @Nullable [] token;
+  private final byte @Nullable [] metricsToken;
 
-  /** Without a token, every request passes. */
-  TokenGuard(@Nullable String token) {
+  /** Without a token, every request passes. That for the metrics opens no other route. */
+  TokenGuard(@Nullable String token, @Nullable String metricsToken) {
+    this.metricsToken = metricsToken == null ? null : metricsToken.getBytes(StandardCharsets.UTF_8);
     this.token = token == null ? null : token.getBytes(StandardCharsets.UTF_8);
   }
 
   /** Lets a request pass, or fails it with 401. */
   void check(RoutingContext routing) {
-    if (token == null || OPEN.contains(routing.normalizedPath().replaceFirst("/$", ""))) {
+    String path = routing.normalizedPath().replaceFirst("/$", "");
+    if (token == null || OPEN.contains(path)) {
       routing.next();
       return;
     }
     String given = given(routing);
-    if (isRight(given)) {
+    boolean isForMetrics = matches(given, metricsToken);
+    if (matches(given, token) || (isForMetrics && path.equals("/metrics"))) {
       routing.next();
       return;
     }
@@ -44,16 +48,18 @@ final class TokenGuard {
             List.<String>of("Basic realm=\"Fencewire\"", "Bearer realm=\"Fencewire\""));
     routing.fail(HttpProblem.of(
         401,
-        (given == null ? "this port needs a token" : "the token is wrong")
+        (given == null
+                ? "this port needs a token"
+                : isForMetrics ? "this token only reads /metrics" : "the token is wrong")
             + "; send the content of admin.tokenFile as a Bearer token, or as the Basic password"));
   }
 
   /** Whether the request has the right token in its URL. No browser adds that by itself. */
   boolean isInUrl(RoutingContext routing) {
-    return token != null && parameter(routing) != null && isRight(given(routing));
+    return token != null && parameter(routing) != null && matches(given(routing), token);
   }
 
-  private boolean isRight(@Nullable String given) {
+  private static boolean matches(@Nullable String given, byte @Nullable [] token) {
     return given != null && MessageDigest.isEqual(given.getBytes(StandardCharsets.UTF_8), token);
   }
 

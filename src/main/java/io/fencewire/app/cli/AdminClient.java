@@ -15,6 +15,7 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.Proxy;
@@ -23,6 +24,7 @@ import java.net.SocketTimeoutException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.UnknownHostException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Objects;
@@ -34,6 +36,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiPredicate;
 import java.util.stream.Collectors;
+import javax.net.ssl.HttpsURLConnection;
+import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,6 +63,8 @@ final class AdminClient {
   /** Bad request, content too large, misdirected request: the caller's mistakes. */
   private static final Set<Integer> ASKED_WRONGLY = Set.of(400, 413, 421);
 
+  private final AdminAddress address;
+  private final @Nullable SSLSocketFactory sockets;
   private final DialTarget target;
   private final @Nullable String node;
   private final @Nullable AdminToken token;
@@ -66,9 +72,15 @@ final class AdminClient {
 
   /** A null {@code node} means the first node at this address. */
   AdminClient(
-      DialTarget target, @Nullable String node, @Nullable AdminToken token, Duration timeout) {
+      AdminAddress address,
+      @Nullable Path caFile,
+      @Nullable String node,
+      @Nullable AdminToken token,
+      Duration timeout) {
     this.token = token;
-    this.target = target;
+    this.address = address;
+    this.sockets = caFile == null ? null : AdminTrustStore.sockets(caFile);
+    this.target = address.target();
     this.node = node;
     this.timeout = timeout;
   }
@@ -175,8 +187,12 @@ final class AdminClient {
   /** Not the JDK's newer client: that sets up TLS even for HTTP, and delays the exit by 300 ms. */
   private HttpURLConnection request(String method, String path) throws IOException {
     String which = node == null ? "" : (path.contains("?") ? "&" : "?") + "node=" + encode(node);
-    URI uri = URI.create("http://" + authority() + "/api/v1" + path + which);
+    URI uri = URI.create((address.isTls() ? "https://" : "http://") + authority() + address.prefix()
+        + "/api/v1" + path + which);
     HttpURLConnection request = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+    if (sockets != null) {
+      ((HttpsURLConnection) request).setSSLSocketFactory(sockets);
+    }
     request.setRequestMethod(method);
     request.setInstanceFollowRedirects(false);
     request.setConnectTimeout((int) Math.min(timeout.toMillis(), CONNECT_MAX.toMillis()));
@@ -192,12 +208,17 @@ final class AdminClient {
    * Where the JDK finds the port. In a URI it refuses names that containers have, such as my_node
    * and web.1.9xk3abc; those are looked up here.
    */
-  private DialTarget authority() throws IOException {
+  private String authority() throws IOException {
     if (!(target instanceof HostAddress host) || URI.create("http://" + target).getHost() != null) {
-      return target;
+      return address.isTls() ? address.authority() : target.toString();
+    }
+    if (address.isTls()) {
+      throw new IOException("TLS can't verify the name " + host.name()
+          + "; use a DNS name or an IP address of the certificate");
     }
     try {
-      return ListenAddress.of(InetAddress.getByName(host.name()).getAddress(), host.port());
+      return ListenAddress.of(InetAddress.getByName(host.name()).getAddress(), host.port())
+          .toString();
     } catch (UnknownHostException e) {
       throw new IOException("no address is known for " + target, e);
     }
@@ -260,6 +281,13 @@ final class AdminClient {
     } catch (UnknownHostException e) {
       throw new IOException("no address is known for " + target, e);
     } catch (IOException e) {
+      if (address.isTls() && !(e instanceof ConnectException)) {
+        throw new IOException(
+            "TLS with " + target + " failed (" + why(e)
+                + "); the port needs a certificate for this host, and " + AdminTrustStore.OPTION
+                + " names a private CA",
+            e);
+      }
       throw new IOException(
           "nobody listens at " + target + "; a node opens its admin port only with"
               + " admin.enabled = true (FENCEWIRE_ADMIN_ENABLED=true), and --admin says where it is",
@@ -292,7 +320,8 @@ final class AdminClient {
   private IOException noResponse(Exception cause, byte @Nullable [] body) {
     return new IOException(
         target + " sent no HTTP response (" + why(cause)
-            + "); --admin takes a node's admin.port, not the port for its peers" + doubt(body),
+            + "); --admin takes a node's admin.port, not the port for its peers"
+            + (address.isTls() ? "" : "; a port with TLS needs https://") + doubt(body),
         cause);
   }
 

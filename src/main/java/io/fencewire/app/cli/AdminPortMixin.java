@@ -1,7 +1,6 @@
 package io.fencewire.app.cli;
 
 import io.fencewire.options.NodeSettings;
-import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -33,9 +32,16 @@ final class AdminPortMixin {
       names = "--admin",
       scope = ScopeType.INHERIT,
       paramLabel = "HOST:PORT",
-      description = "The node's admin port. Default: FENCEWIRE_ADMIN_HOST and "
+      description = "The node's admin port, or its https:// URL. Default: FENCEWIRE_ADMIN_HOST and "
           + "FENCEWIRE_ADMIN_PORT, else 127.0.0.1:4180.")
-  private @Nullable DialTarget target;
+  private @Nullable String target;
+
+  @Option(
+      names = AdminTrustStore.OPTION,
+      scope = ScopeType.INHERIT,
+      paramLabel = "FILE",
+      description = "Use TLS, and trust these PEM certificates in place of Java's.")
+  private @Nullable Path caFile;
 
   @Option(
       names = AdminToken.OPTION,
@@ -86,7 +92,7 @@ final class AdminPortMixin {
       throw new IllegalArgumentException("--timeout must be 100ms to 1h");
     }
     return new AdminClient(
-        target(), node, AdminToken.find(tokenFile, environment), timeout.plus(grace));
+        address(), caFile, node, AdminToken.find(tokenFile, environment), timeout.plus(grace));
   }
 
   /** The variables of the process. */
@@ -97,6 +103,7 @@ final class AdminPortMixin {
   /** Whether an option or a token leads to a running node. */
   boolean isConfigured() {
     return target != null
+        || caFile != null
         || tokenFile != null
         || node != null
         || !environment.getOrDefault(AdminToken.VARIABLE, "").isEmpty();
@@ -121,7 +128,7 @@ final class AdminPortMixin {
 
   /** Which of the options that lead to a running node were given. */
   List<String> given() {
-    return given("--admin", AdminToken.OPTION, "--node", "--timeout");
+    return given("--admin", AdminTrustStore.OPTION, AdminToken.OPTION, "--node", "--timeout");
   }
 
   /** Which of these options were given. */
@@ -135,8 +142,13 @@ final class AdminPortMixin {
     return Objects.requireNonNull(spec).commandLine();
   }
 
-  private DialTarget target() {
-    return target == null ? reachable(NodeSettings.admin(environment)) : target;
+  private AdminAddress address() {
+    boolean hasCertificate =
+        !environment.getOrDefault("FENCEWIRE_ADMIN_CERTIFICATE_FILE", "").isEmpty();
+    return target == null
+        ? AdminAddress.of(
+            reachable(NodeSettings.admin(environment)).toString(), caFile != null || hasCertificate)
+        : AdminAddress.parse(target, caFile != null);
   }
 
   /** Replaces a wildcard address with loopback. */

@@ -148,7 +148,13 @@ public final class RequestCommand implements Callable<Integer> {
       if (second == null) {
         throw new IllegalArgumentException("Missing required parameter: 'TOPIC'");
       }
-      mustBeLeftOut("an ADDRESS", "--bootstrap", "--admin", AdminToken.OPTION, "--node");
+      mustBeLeftOut(
+          "an ADDRESS",
+          "--bootstrap",
+          "--admin",
+          AdminTrustStore.OPTION,
+          AdminToken.OPTION,
+          "--node");
       DialTarget address = DialTarget.parse(first);
       print(askFromHere(address, null, second, request(third)));
       return 0;
@@ -196,6 +202,7 @@ public final class RequestCommand implements Callable<Integer> {
     mustBeLeftOut(
         bootstrap != null ? "--bootstrap" : invitation != null ? MembershipOptions.OPTION : "--key",
         "--admin",
+        AdminTrustStore.OPTION,
         AdminToken.OPTION,
         "--node");
   }

@@ -96,7 +96,7 @@ class OpenApiTest {
             new JsonObject(),
             Duration.ofSeconds(1),
             BridgeMemory.forHeap(0))
-        .router(new TokenGuard(null));
+        .router(new TokenGuard(null, null));
     Set<String> routes = new TreeSet<>();
     router.getRoutes().stream()
         .filter(route -> route.methods() != null)

@@ -88,6 +88,39 @@ class TokenGuardTest {
   }
 
   @Test
+  void theMetricsTokenOpensNoOtherRoute() throws IOException {
+    String file = Files.writeString(folder.resolve("metrics"), TOKEN).toString();
+    AdminOptions options = new AdminOptions(
+        true,
+        AdminOptions.at(0).listen(),
+        false,
+        List.of(),
+        folder.resolve("token").toString(),
+        file,
+        "",
+        "");
+    AdminVerticle admin = new AdminVerticle(options, List.of("absent"), new JsonObject());
+    await(vertx.deployVerticle(admin));
+    port = admin.port();
+    JsonObject paths = new JsonObject(new String(ClasspathResource.bytes("openapi.json"), UTF_8))
+        .getJsonObject("paths");
+
+    for (String path : paths.fieldNames()) {
+      for (String method : paths.getJsonObject(path).fieldNames()) {
+        int status =
+            status(method.toUpperCase(Locale.ROOT), path.replaceAll("[{}]", ""), "Bearer " + TOKEN);
+        assertThat(status != 401)
+            .as("%s %s", method, path)
+            .isEqualTo(path.matches("/health/.*|/metrics"));
+      }
+    }
+    assertThat(status("GET", "/bus/text?access_token=" + TOKEN, "")).isEqualTo(401);
+    assertThat(failure(vertx.deployVerticle(
+            new AdminVerticle(options.withTokenFile(file), List.of("absent"), new JsonObject()))))
+        .hasMessageContaining("all rights");
+  }
+
+  @Test
   void aMissingFileIsCreatedOnce() throws IOException {
     Path file = folder.resolve("state/admin.token");
     open(file);

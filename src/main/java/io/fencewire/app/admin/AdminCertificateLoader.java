@@ -1,0 +1,90 @@
+package io.fencewire.app.admin;
+
+import io.fencewire.common.TextFileDecoder;
+import io.fencewire.options.AdminOptions;
+import io.fencewire.options.ConfigurationException;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.PemKeyCertOptions;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.Signature;
+import java.security.cert.Certificate;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.X509KeyManager;
+
+/** Reads and checks the PEM files of the admin port, so that a wrong one fails the start. It blocks. */
+final class AdminCertificateLoader {
+  private static final int BYTES_MAX = 1 << 20;
+  private static final String CERTIFICATE = "admin.certificateFile";
+  private static final String KEY = "admin.keyFile";
+
+  private AdminCertificateLoader() {}
+
+  static PemKeyCertOptions load(Vertx vertx, AdminOptions options) {
+    String chain = read(CERTIFICATE, options.certificateFile(), "CERTIFICATE");
+    String key = read(KEY, options.keyFile(), "PRIVATE KEY");
+    if (key.contains("BEGIN ENCRYPTED") || key.contains(",ENCRYPTED")) {
+      throw wrong(
+          KEY,
+          options.keyFile(),
+          "it is encrypted; decrypt it with 'openssl pkey -in FILE -out NEW'");
+    }
+    PemKeyCertOptions pem =
+        new PemKeyCertOptions().setCertValue(Buffer.buffer(chain)).setKeyValue(Buffer.buffer(key));
+    String cause = "";
+    try {
+      if (isPair(pem.loadKeyStore(vertx), pem.getKeyManagerFactory(vertx))) {
+        return pem;
+      }
+    } catch (Exception problem) {
+      cause = ", or one of them is damaged (" + problem.getMessage() + ")";
+    }
+    throw wrong(
+        KEY,
+        options.keyFile(),
+        "it is not the RSA or EC key of the first certificate in " + options.certificateFile()
+            + cause);
+  }
+
+  private static boolean isPair(KeyStore store, KeyManagerFactory keys)
+      throws GeneralSecurityException {
+    String alias = store.aliases().nextElement();
+    Certificate certificate = store.getCertificate(alias);
+    PrivateKey key = ((X509KeyManager) keys.getKeyManagers()[0]).getPrivateKey(alias);
+    Signature check = Signature.getInstance(
+        key.getAlgorithm().equals("EC") ? "SHA256withECDSA" : "SHA256withRSA");
+    check.initSign(key);
+    byte[] signature = check.sign();
+    check.initVerify(certificate.getPublicKey());
+    return check.verify(signature);
+  }
+
+  private static String read(String option, String file, String label) {
+    if (file.contains("-----BEGIN")) {
+      throw new ConfigurationException(
+          option + " is wrong: it takes a path, not the content of the file");
+    }
+    String text;
+    try (InputStream in = Files.newInputStream(Path.of(file))) {
+      text = TextFileDecoder.loosely(in.readNBytes(BYTES_MAX));
+    } catch (IOException problem) {
+      throw wrong(option, file, "it can't be read: " + problem);
+    } catch (IllegalArgumentException binary) {
+      throw wrong(option, file, "it is not PEM text; convert DER or PKCS #12 with openssl");
+    }
+    if (!text.contains(label + "-----")) {
+      throw wrong(option, file, "it has no line '-----BEGIN " + label + "-----'");
+    }
+    return text;
+  }
+
+  private static ConfigurationException wrong(String option, String file, String why) {
+    return new ConfigurationException(option + " = " + file + " is wrong: " + why);
+  }
+}

@@ -1,0 +1,44 @@
+package io.fencewire.app.cli;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.Certificate;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSocketFactory;
+import javax.net.ssl.TrustManagerFactory;
+
+/** The certificates that a command trusts in place of the JDK's. */
+final class AdminTrustStore {
+  static final String OPTION = "--ca-file";
+
+  private AdminTrustStore() {}
+
+  /** Makes sockets that trust only the certificates in this file. */
+  static SSLSocketFactory sockets(Path file) {
+    try (InputStream in = Files.newInputStream(file)) {
+      KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+      store.load(null, null);
+      for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
+        store.setCertificateEntry("ca" + store.size(), one);
+      }
+      if (store.size() == 0) {
+        throw new CertificateException("the file is empty");
+      }
+      TrustManagerFactory trust =
+          TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+      trust.init(store);
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust.getTrustManagers(), null);
+      return context.getSocketFactory();
+    } catch (IOException | GeneralSecurityException problem) {
+      throw new IllegalArgumentException(
+          OPTION + " = " + file + " is wrong: expected PEM certificates: " + problem, problem);
+    }
+  }
+}

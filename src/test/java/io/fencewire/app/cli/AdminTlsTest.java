@@ -1,0 +1,158 @@
+package io.fencewire.app.cli;
+
+import static io.fencewire.PrivateNetworkFixture.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fencewire.app.admin.AdminVerticle;
+import io.fencewire.options.NodeSettings;
+import io.vertx.core.Vertx;
+import io.vertx.core.http.WebSocketClient;
+import io.vertx.core.http.WebSocketClientOptions;
+import io.vertx.core.http.WebSocketConnectOptions;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.PemTrustOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPairGenerator;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** An admin port with TLS, and its clients. */
+@Tag("slow")
+class AdminTlsTest {
+  @TempDir
+  static Path folder;
+
+  private final Vertx vertx = Vertx.vertx();
+
+  @BeforeAll
+  static void makeCertificate() throws Exception {
+    List<String> command = new ArrayList<>(List.of(
+        Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
+        "-keystore",
+        path("store")));
+    command.addAll(List.of(
+        "-genkeypair -alias a -keyalg EC -storepass secret -dname CN=a -ext san=ip:127.0.0.1"
+            .split(" ")));
+    assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
+    KeyStore store = KeyStore.getInstance(folder.resolve("store").toFile(), "secret".toCharArray());
+    writePem("certificate", "CERTIFICATE", store.getCertificate("a").getEncoded());
+    writePem("key", "PRIVATE KEY", store.getKey("a", "secret".toCharArray()).getEncoded());
+    writePem(
+        "other",
+        "PRIVATE KEY",
+        KeyPairGenerator.getInstance("EC").generateKeyPair().getPrivate().getEncoded());
+    writePem("encrypted", "ENCRYPTED PRIVATE KEY", new byte[9]);
+    writePem("damaged", "CERTIFICATE", new byte[9]);
+  }
+
+  private static void writePem(String name, String label, byte[] content) throws IOException {
+    Files.write(
+        folder.resolve(name),
+        List.of(
+            "-----BEGIN " + label + "-----",
+            Base64.getMimeEncoder().encodeToString(content),
+            "-----END " + label + "-----"));
+  }
+
+  private static String path(String name) {
+    return folder.resolve(name).toString();
+  }
+
+  @AfterEach
+  void stop() {
+    await(vertx.close());
+  }
+
+  private int open(String certificate, String key) {
+    JsonObject keys = JsonObject.of(
+        "enabled", true, "port", 0, "certificateFile", path(certificate), "keyFile", path(key));
+    AdminVerticle admin = new AdminVerticle(
+        NodeSettings.read(JsonObject.of("admin", keys)).admin(), List.of("node"), new JsonObject());
+    await(vertx.deployVerticle(admin));
+    return admin.port();
+  }
+
+  @Test
+  void aCommandVerifiesTheIssuerAndTheHost() {
+    int port = open("certificate", "key");
+    String ca = "--ca-file=" + path("certificate");
+
+    assertThat(CommandRun.of(Map.of(), "log", "--admin=https://127.0.0.1:" + port + "/", ca)
+            .code())
+        .isZero();
+    assertThat(
+            CommandRun.of(Map.of(), "log", "--admin=https://127.0.0.1:" + port).err())
+        .contains("TLS with", "--ca-file");
+    assertThat(CommandRun.of(Map.of(), "log", "--admin=https://localhost:" + port, ca)
+            .err())
+        .contains("TLS with");
+    assertThat(CommandRun.of(Map.of(), "log", "--admin=127.0.0.1:" + port).err())
+        .contains("needs https://");
+  }
+
+  @Test
+  void eventsAndWebSocketsWorkForThePortsOwnOrigin() throws IOException {
+    int port = open("certificate", "key");
+    List<String> events = new ArrayList<>();
+    new AdminClient(
+            AdminAddress.parse("127.0.0.1:" + port, true),
+            folder.resolve("certificate"),
+            null,
+            null,
+            Duration.ofSeconds(30))
+        .events(
+            "/events?figures=true", (kind, event) -> events.add(kind) && !kind.equals("figures"));
+    WebSocketClient sockets = vertx.createWebSocketClient(new WebSocketClientOptions()
+        .setSsl(true)
+        .setTrustOptions(new PemTrustOptions().addCertPath(path("certificate"))));
+    WebSocketConnectOptions page =
+        new WebSocketConnectOptions().setHost("127.0.0.1").setPort(port).setURI("/bus/text");
+
+    assertThat(events).contains("figures");
+    assertThat(await(sockets.connect(page.putHeader("Origin", "https://127.0.0.1:" + port)))
+            .isSsl())
+        .isTrue();
+    assertThatThrownBy(
+            () -> await(sockets.connect(page.putHeader("Origin", "http://127.0.0.1:" + port))))
+        .hasMessageContaining("403");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "certificate, other, key of the first certificate",
+    "certificate, encrypted, it is encrypted",
+    "key, certificate, BEGIN CERTIFICATE",
+    "store, key, not PEM",
+    "damaged, key, is damaged",
+    "certificate, absent, be read"
+  })
+  void aWrongFileFailsTheStart(String certificate, String key, String cause) {
+    assertThatThrownBy(() -> open(certificate, key)).hasMessageContaining(cause);
+  }
+
+  @Test
+  void port443AlwaysHasTls() {
+    assertThat(AdminAddress.parse("hub.test:443", false))
+        .isEqualTo(AdminAddress.parse("HTTPS://hub.test/", false));
+    assertThat(AdminAddress.parse("https://[::1]/hub/", false))
+        .isEqualTo(new AdminAddress("[::1]:443", true, "/hub"));
+    assertThatThrownBy(() -> AdminAddress.parse("http://hub.test:443", false))
+        .hasMessageContaining("clear text");
+    assertThatThrownBy(() -> AdminAddress.parse("https://a:secret@hub.test", false))
+        .hasMessageNotContaining("secret");
+  }
+}
