@@ -15,6 +15,7 @@ import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.gossip.GossipOptions;
 import io.fencewire.gossip.GossipVerticle;
 import io.fencewire.heartbeat.HeartbeatVerticle;
+import io.fencewire.monitor.HealthProbe;
 import io.fencewire.options.ConfigurationException;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
@@ -95,6 +96,7 @@ public final class NodeVerticle extends VerticleBase {
   private @Nullable DiskJournal journal;
   private @Nullable MembershipStore membership;
   private @Nullable JobRegistry jobs;
+  private @Nullable String exposure;
   private UnaryOperator<StorageDirectory> diskWrapper = UnaryOperator.identity();
   private final List<PeerServerVerticle> servers = new ArrayList<>();
   private final Set<Supplier<Future<?>>> stopListeners = ConcurrentHashMap.newKeySet();
@@ -327,6 +329,9 @@ public final class NodeVerticle extends VerticleBase {
       if (membership != null) {
         PolicyRegistry.set(vertx, reservations.node(), null); // also after a failed start
       }
+      if (exposure != null) {
+        HealthProbe.warnings(vertx).remove(reservations.node());
+      }
       reservations.release();
     }
     return diskThreads
@@ -438,6 +443,11 @@ public final class NodeVerticle extends VerticleBase {
   private Future<?> deployAll(NodeOptions chosen, SigningIdentity known) {
     String node = chosen.node();
     Set<Role> roles = chosen.roles();
+    exposure = membership == null ? chosen.exposure() : null;
+    if (exposure != null) {
+      LOG.warn("{}: {}", node, exposure);
+      HealthProbe.warnings(vertx).put(node, exposure);
+    }
     ArrayDeque<Deployable> parts = new ArrayDeque<>();
     if (membership != null) {
       parts.add(new MembershipVerticle(node, membership));

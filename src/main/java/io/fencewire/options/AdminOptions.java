@@ -3,6 +3,7 @@ package io.fencewire.options;
 import io.fencewire.peer.ListenAddress;
 import java.util.List;
 import java.util.Locale;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Options of the admin port.
@@ -53,5 +54,13 @@ public record AdminOptions(
   /** An admin port on loopback. */
   public static AdminOptions at(int port) {
     return new AdminOptions(true, new ListenAddress("127.0.0.1", port), false, List.of(), "");
+  }
+
+  /** A warning if other machines can use the port without a token; else null. */
+  public @Nullable String exposure() {
+    return !tokenFile.isEmpty() || listen.inetAddress().isLoopbackAddress()
+        ? null
+        : "the admin port at " + listen
+            + " is exposed without a token, so anybody who reaches it controls this node; set admin.tokenFile";
   }
 }

@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -238,6 +239,18 @@ public record NodeOptions(
   /** The folder of a private network's member, if it has a key file. */
   public Path memberFolder() {
     return member.folderOf(key);
+  }
+
+  /** A warning if strangers on other machines can join this node, unless it is a member; else null. */
+  public @Nullable String exposure() {
+    boolean isClosed = !roles.contains(Role.SERVER)
+        || server.listen().inetAddress().isLoopbackAddress()
+        || server.access().listedOnly()
+        || server.access().trustedOnly();
+    return isClosed || !gossip.signs()
+        ? null // an Aleo network is public
+        : "this node is open at " + server.listen().ip()
+            + ": anybody who reaches it and knows network.name can read and publish; set network.invitation, or peers.admit = listed";
   }
 
   /** What the node's key looks like. */

@@ -49,7 +49,7 @@ final class AdminRouter {
         views, new ConnectionHistoryReport(history), configuration, VersionInfo.json());
     this.bus = new WebSocketBridge(vertx, nodes, connections, timeout.toNanos(), memory);
     this.own = new AdminMetrics(connections, clients, bus, rest, history);
-    this.health = new HealthEndpoints(vertx, views);
+    this.health = new HealthEndpoints(vertx, views, options.exposure());
     this.metrics = new MetricsEndpoint(views, own);
   }
 

@@ -73,11 +73,8 @@ public final class AdminVerticle extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    if (!options.listen().inetAddress().isLoopbackAddress()
-        && options.tokenFile().isEmpty()) {
-      LOG.warn(
-          "the admin port at {} is exposed without a token, so anybody who reaches it controls this node; set admin.tokenFile",
-          options.listen());
+    if (options.exposure() != null) {
+      LOG.warn("{}", options.exposure());
     }
     return vertx
         .executeBlocking(this::transport)

@@ -13,6 +13,7 @@ import io.vertx.ext.healthchecks.Status;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The liveness and readiness checks. A JVM that responds is live. A node is ready if all its roles
@@ -26,10 +27,14 @@ final class HealthEndpoints {
   private final HealthChecks live;
   private final HealthChecks ready;
 
-  HealthEndpoints(Vertx vertx, List<NodeClient> nodes) {
+  HealthEndpoints(Vertx vertx, List<NodeClient> nodes, @Nullable String warning) {
     live = HealthChecks.create(vertx);
     live.register("event-loop", status -> status.tryComplete(Status.OK()));
     ready = HealthChecks.create(vertx);
+    if (warning != null) {
+      ready.register(
+          "admin port", status -> status.tryComplete(Status.OK(JsonObject.of("warning", warning))));
+    }
     if (vertx.isClustered()) {
       ClusterManager manager = VertxInternals.clusterManager(vertx);
       ready.register(

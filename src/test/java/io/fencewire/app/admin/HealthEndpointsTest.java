@@ -4,6 +4,7 @@ import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.TestCluster;
+import io.fencewire.monitor.HealthProbe;
 import io.fencewire.options.AdminOptions;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
@@ -16,6 +17,19 @@ import org.junit.jupiter.api.Test;
 
 /** What a probe is told. */
 class HealthEndpointsTest {
+  @Test
+  void aNodeWithAWarningIsReady() {
+    try (AdminPort port = new AdminPort()) {
+      assertThat(port.http.get("/health/ready").text()).doesNotContain("warning");
+      HealthProbe.warnings(port.nodes.vertx).put("alpha", "it is open");
+
+      Http.Answer ready = port.http.get("/health/ready");
+
+      assertThat(ready.status()).isEqualTo(200);
+      assertThat(ready.text()).containsOnlyOnce("it is open");
+    }
+  }
+
   @Test
   void wholeNodesAreReady() {
     try (AdminPort port = new AdminPort()) {

@@ -173,6 +173,16 @@ function list(more) {
   ended(find('ended'), ends, event => story.tell(event.node, event));
 }
 
+const warningsOf = check => [check.data?.warning ?? [], ...(check.checks ?? []).map(warningsOf)].flat();
+
+/** They change only with a restart, which opens a new stream. A 503 has them too. */
+async function loadWarnings() {
+  const lines = await fetch(url('../../health/ready')).then(response => response.json())
+    .then(warningsOf, () => ['the health checks can\'t be read; reload the page']);
+  find('warnings').replaceChildren(...lines.map(line => Object.assign(document.createElement('p'), { textContent: `Warning: ${line}` })));
+  find('warnings').hidden = lines.length === 0;
+}
+
 /** Listens from the last event on that was seen. */
 function listen() {
   heard = Date.now();
@@ -183,6 +193,7 @@ function listen() {
     draw(latest);
   });
   ['connected', 'disconnected', 'abandoned'].forEach(kind => source.addEventListener(kind, happened));
+  source.addEventListener('open', loadWarnings);
   source.addEventListener('error', lost);
 }
 
