@@ -4,6 +4,8 @@
 #   java -jar target/fencewire.jar keygen --out deploy/compose/node.key
 #   keytool … -keystore deploy/compose/bus.p12 …              (the command is in docs/CLUSTER.md)
 #   chown 10001 deploy/compose/node.key deploy/compose/bus.p12
+#   java -jar target/fencewire.jar network create shops --format 2 --bootstrap HOST:4130    (prints the invitation)
+#   export FENCEWIRE_NETWORK_INVITATION=fwinv1…
 #   docker compose -f deploy/compose/compose.yaml up --build
 #
 # ContainersTest reads it as strict YAML, and checks that the Compose specification knows its keys, that
@@ -13,11 +15,13 @@ name: fencewire
 x-environment: &environment
   FENCEWIRE_NODE: alpha
   FENCEWIRE_KEY: /etc/fencewire/node.key
+  FENCEWIRE_NETWORK_FOLDER: /var/lib/fencewire/network
+  FENCEWIRE_NETWORK_INVITATION: ${FENCEWIRE_NETWORK_INVITATION:?see the head of this file}
   FENCEWIRE_LISTEN_HOST: 0.0.0.0
   # Protects the admin port, if you open it: see deploy/README.md.
   FENCEWIRE_ADMIN_TOKEN_FILE: /var/lib/fencewire/admin.token
 
-# The address book and the start number are in /var/lib/fencewire, a volume that the image declares.
+# The membership, the address book and the start number are in /var/lib/fencewire, a volume that the image declares.
 x-files: &files
   - ./cluster.xml:/etc/fencewire/cluster.xml:ro
   - ../bus.json:/etc/fencewire/bus.json:ro

@@ -1,9 +1,12 @@
 # A hub in one container. Edit hub.json first; docs/PERSISTENCE.md explains it.
 #
-#   mvn -q -DskipTests package && docker compose -f deploy/hub/compose.yaml up --build -d
+#   mvn -q -DskipTests package
+#   java -jar target/fencewire.jar network create shops --format 2 --bootstrap HOST:4130    (prints the invitation)
+#   export FENCEWIRE_NETWORK_INVITATION=fwinv1…    (only for the first start)
+#   docker compose -f deploy/hub/compose.yaml up --build -d
 #   docker compose -f deploy/hub/compose.yaml exec hub java -jar /opt/fencewire/fencewire.jar topics --token-file admin.token
 #
-# The volume holds the key, the admin token, the address book and the messages. It needs 12 GiB.
+# The volume holds the key, the membership, the admin token, the address book and the messages. It needs 12 GiB.
 name: fencewire-hub
 
 services:
@@ -12,6 +15,7 @@ services:
     build: { context: ../.., dockerfile: deploy/Dockerfile }
     # The first start after a change of gossip.retention may rewrite the folder.
     command: [-conf=/etc/fencewire/hub.json, --startup-timeout-seconds=1800]
+    environment: [FENCEWIRE_NETWORK_INVITATION]
     ports: ["4130:4130"]
     volumes:
       - ./hub.json:/etc/fencewire/hub.json:ro

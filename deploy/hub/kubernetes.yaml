@@ -1,5 +1,7 @@
 # A hub in one pod. Edit hub.json first; docs/PERSISTENCE.md explains it.
 #
+#   java -jar target/fencewire.jar network create shops --format 2 --bootstrap HOST:4130    (prints the invitation)
+#   kubectl create secret generic fencewire-hub --from-literal=invitation=fwinv1…
 #   kubectl create configmap fencewire-hub --from-file=deploy/hub/hub.json
 #   kubectl apply -f deploy/hub/kubernetes.yaml
 #   kubectl exec fencewire-hub-0 -- java -jar /opt/fencewire/fencewire.jar topics --token-file admin.token
@@ -48,6 +50,9 @@ spec:
             - -conf=/etc/fencewire/hub.json
             # The first start after a change of gossip.retention may rewrite the folder.
             - --startup-timeout-seconds=1800
+          env:
+            - name: FENCEWIRE_NETWORK_INVITATION
+              valueFrom: { secretKeyRef: { name: fencewire-hub, key: invitation } }
           ports:
             - { name: peers, containerPort: 4130 }
           readinessProbe:

@@ -4,7 +4,8 @@
 #
 #   java -jar fencewire.jar keygen --out node.key
 #   keytool … -keystore bus.p12 …                            (the command is in docs/CLUSTER.md)
-#   kubectl create secret generic fencewire --from-file=node.key --from-file=bus.p12
+#   java -jar fencewire.jar network create shops --format 2 --bootstrap HOST:4130    (prints the invitation)
+#   kubectl create secret generic fencewire --from-file=node.key --from-file=bus.p12 --from-literal=invitation=fwinv1…
 #   kubectl apply -f fencewire.yaml
 #
 # Needs: the image of deploy/Dockerfile as fencewire:0.1.0, a storage class by default, and a network
@@ -23,7 +24,7 @@ data:
     {
       "node": "alpha",
       "key": "/run/fencewire/node.key",
-      "network": { "name": "fencewire" },
+      "network": { "folder": "/var/lib/fencewire/network" },
       "listen": { "host": "0.0.0.0", "port": 4130 },
       "admin": { "enabled": false, "tokenFile": "/var/lib/fencewire/admin.token" },
       "peers": { "bootstrap": [], "addressBook": "/var/lib/fencewire/book.json" }
@@ -180,6 +181,8 @@ spec:
             # Hazelcast looks for the others for so long. After that the pod begins again.
             - --startup-timeout-seconds=300
           env:
+            - name: FENCEWIRE_NETWORK_INVITATION
+              valueFrom: { secretKeyRef: { name: fencewire, key: invitation } }
             - name: POD_IP
               valueFrom: { fieldRef: { fieldPath: status.podIP } }
           ports:

@@ -60,6 +60,11 @@ record CheckedStart(Launch launch) {
     assertThat(launch.admin().tokenFile()).matches("(/var/lib/fencewire/)?[\\w-]+\\.token");
   }
 
+  /** Fails if it could start as an open node, or could not write its membership. */
+  void assertPrivate() {
+    assertThat(launch.node().member().folder()).hasParentRaw(Path.of("/var/lib/fencewire"));
+  }
+
   /** Fails if it could not leave loopback without being asked for by name. */
   void assertSecureElsewhere() {
     assertThat(launch.guard()).isNotNull();

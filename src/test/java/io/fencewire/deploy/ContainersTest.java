@@ -132,6 +132,8 @@ class ContainersTest {
       Map<String, String> environment = new TreeMap<>();
       Yaml.map(at(service, "environment"))
           .forEach((key, value) -> environment.put(key, "" + value));
+      assertThat(environment.remove("FENCEWIRE_NETWORK_INVITATION"))
+          .startsWith("${FENCEWIRE_NETWORK_INVITATION:?");
       assertThat(at(service, "hostname")).isEqualTo(name);
       assertThat(texts(service, "entrypoint"))
           .contains("-Dhazelcast.local.localAddress=" + name, "-cluster-host=" + name);
@@ -140,6 +142,7 @@ class ContainersTest {
 
       start.assertSecureElsewhere();
       start.assertAdminToken();
+      start.assertPrivate();
       assertThat(start.launch().node().node()).isEqualTo("alpha");
     }
   }

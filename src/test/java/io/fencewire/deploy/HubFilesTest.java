@@ -7,10 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.NetworkOwner;
+import io.fencewire.NodeVerticle;
 import io.fencewire.common.QuantityParser;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
-import io.fencewire.storage.journal.RetentionClass;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -22,6 +22,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each way to run deploy/hub starts a hub whose files are on a volume that is large enough. */
 class HubFilesTest {
@@ -82,22 +84,43 @@ class HubFilesTest {
         .isGreaterThanOrEqualTo(volumeBytes(hub));
   }
 
-  @Test
-  void onlyAHubWithAnInvitationRefusesMessages() throws IOException {
-    JsonObject open = new JsonObject(Files.readString(HUB.resolve("hub.json")));
-    JsonObject file = new JsonObject(Files.readString(HUB.resolve("private-hub.json")));
+  @ParameterizedTest
+  @ValueSource(strings = {"hub.json", "backpressure-hub.json"})
+  void aHubNeedsAnInvitationOnce(String name) throws IOException {
+    JsonObject file = new JsonObject(Files.readString(HUB.resolve(name)));
+    Map<String, String> here = Map.of(
+        "FENCEWIRE_LISTEN_HOST",
+        "127.0.0.1",
+        "FENCEWIRE_LISTEN_PORT",
+        "0",
+        "FENCEWIRE_PEERS_OUTBOUND",
+        "0",
+        "FENCEWIRE_KEY",
+        folder + "/key",
+        "FENCEWIRE_PEERS_ADDRESS_BOOK",
+        folder + "/book",
+        "FENCEWIRE_STORAGE_DIRECTORY",
+        folder + "/messages",
+        "FENCEWIRE_NETWORK_FOLDER",
+        folder.resolve(file.getJsonObject("network").getString("folder")).toString());
     Vertx vertx = Vertx.vertx();
-    String invitation = NetworkOwner.create(
-            vertx, folder.resolve("owner").toString(), "shops", "127.0.0.1:1")
+    Runnable startAndStop = () -> vertx
+        .deployVerticle(new NodeVerticle(NodeOptions.of(NodeSettings.read(file, here)), null))
+        .compose(vertx::undeploy)
         .await();
-    vertx.close().await();
-    NodeSettings invited =
-        NodeSettings.read(file, Map.of("FENCEWIRE_NETWORK_INVITATION", invitation));
-
-    assertThat(NodeOptions.fromJson(open).journal().retentionClasses())
-        .noneMatch(RetentionClass::refuses);
-    assertThatThrownBy(() -> NodeOptions.fromJson(file)).hasMessageContaining("network.invitation");
-    assertThat(invited.toJson().encode()).contains("\"whenFull\":\"refuse\"");
+    try {
+      assertThatThrownBy(startAndStop::run).hasMessageContaining("set network.invitation");
+      file.getJsonObject("network")
+          .put(
+              "invitation",
+              NetworkOwner.create(vertx, folder + "/owner", "shops", 2, "127.0.0.1:1")
+                  .await());
+      startAndStop.run();
+      file.getJsonObject("network").remove("invitation");
+      startAndStop.run();
+    } finally {
+      vertx.close().await();
+    }
   }
 
   private static long volumeBytes(NodeOptions hub) {

@@ -173,6 +173,7 @@ class KubernetesTest {
     CheckedStart start = CheckedStart.of(command, Map.of(), "$(POD_IP)", folder);
     start.assertSecureElsewhere();
     start.assertAdminToken();
+    start.assertPrivate();
     assertThat(command).contains("-cluster-port=5800");
     int peers = start.launch().node().server().listen().port();
     assertThat(list(node, "ports"))

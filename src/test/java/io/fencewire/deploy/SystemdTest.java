@@ -51,6 +51,7 @@ class SystemdTest {
 
     start.assertSecureElsewhere();
     start.assertAdminToken();
+    start.assertPrivate();
     assertThat(start.launch().node().key()).isEqualTo(Path.of("/etc/fencewire/node.key"));
     assertThat(command).contains("-cluster-host=127.0.0.1", "-cluster-port=5800");
   }
