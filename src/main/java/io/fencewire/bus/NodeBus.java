@@ -7,6 +7,7 @@ import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.DirectMessage.Handled;
 import io.fencewire.bus.message.GossipCommand.Judged;
+import io.fencewire.bus.message.MemberMessage;
 import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerEvent;
@@ -14,6 +15,7 @@ import io.fencewire.peer.RoleInstance;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.DrainNotice;
+import io.fencewire.protocol.wire.NodeKind;
 import io.fencewire.protocol.wire.RefusalCause;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.netty.util.concurrent.EventExecutor;
@@ -698,5 +700,22 @@ public final class NodeBus {
   /** The node's own traffic would bury an application's spans. */
   private static DeliveryOptions untraced() {
     return new DeliveryOptions().setTracingPolicy(TracingPolicy.IGNORE);
+  }
+
+  /** What a node that is configured as this kind is under its present policy. */
+  public NodeKind presentKind(NodeKind configured) {
+    PolicyState state = policy();
+    return state != null && state.isRestricted() ? NodeKind.EDGE : configured;
+  }
+
+  /** Runs an action on the calling context after each change of a private network's policy. */
+  public void onPolicyChange(Runnable action) {
+    if (policy() != null) {
+      listen(addresses().membership(), message -> {
+        if (message.body() instanceof MemberMessage.PolicyChanged) {
+          action.run();
+        }
+      });
+    }
   }
 }

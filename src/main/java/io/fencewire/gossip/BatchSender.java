@@ -460,6 +460,9 @@ final class BatchSender {
 
   private void send(CachedBatch entry, long now) {
     wanted.remove(entry.position());
+    if (!link.mayRead(entry.log())) {
+      return; // it was queued under an earlier policy
+    }
     for (WireMessage message : link.isPlain() ? entry.items() : List.of(entry.passedOn(now))) {
       int size = Frame.length(message);
       counters.add(GossipCounter.PUSHED);

@@ -174,11 +174,12 @@ final class GossipBusHandler {
 
   private void prepare(RoleMessage.Prepare prepare, Message<BusRecord> message, long now) {
     ConnectionToken token = prepare.connection().token();
-    links.prepared(prepare.connection(), prepare.lease());
+    links.prepared(prepare.connection(), prepare.issuer(), prepare.lease());
     if (prepare.isEdge()) {
       links.preparedEdge(token);
     } else if (options.carry() == GossipOptions.Carry.SITE
         && prepare.connection().direction() == Direction.INBOUND
+        && Objects.requireNonNull(links.of(prepare.connection().peer())).filter() == null
         && !warnings.isOver(now)) {
       warnings.take(WARNING_SECONDS, now);
       LOG.warn(

@@ -3,6 +3,7 @@ package io.fencewire.gossip;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.protocol.wire.HaveBatchesMessage;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -13,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,6 +81,13 @@ final class GossipControlQueue {
     postponed.add(log);
     announceAt = unannounced.isEmpty() ? null : announceAt;
     return true;
+  }
+
+  /** The read rights have changed. Drops what is queued about other logs, and outdated filters. */
+  void retain(Predicate<LogState> isReadable) {
+    unannounced.removeIf(isReadable.negate());
+    postponed.removeIf(isReadable.negate());
+    retries.removeIf(TopicFilter.class::isInstance);
   }
 
   /** When the next announcement is due; null if there is none. */

@@ -96,7 +96,12 @@ final class GossipEngine {
     this.turnAt = now;
     this.wanted = new WantedTopics(options.carry());
     this.filters = new TopicFilterExchange(
-        wanted, links, logs, hubs -> replication().gatewaysChanged(hubs), now);
+        wanted,
+        links,
+        logs,
+        hubs -> replication().gatewaysChanged(hubs),
+        cause -> replication().reportDeniedDevice(cause),
+        now);
     this.policy = new PolicyEnforcer(port, counters);
     writer.certify(policy::certificate);
     BatchValidator validator = new BatchValidator(
@@ -222,6 +227,7 @@ final class GossipEngine {
   /** The network is private. What is restored from disk was judged by {@code applied}. */
   void authorize(PolicyState state, Authorizer applied) {
     policy.enable(state, applied);
+    wanted.setScope(policy.ownScope());
     replication.copies().policyChanged(false);
   }
 
@@ -234,8 +240,17 @@ final class GossipEngine {
         policy.sweep(logs, cache);
         subscriptions.dropReadAhead();
       }
+      applyReadRights(now);
       replication.policyChanged(mayVoid);
       receiver.retryDenied(now);
+    }
+  }
+
+  private void applyReadRights(long now) {
+    boolean hasOwnChanged = wanted.setScope(policy.ownScope());
+    registry.applyReadRights(hasOwnChanged, now);
+    if (hasOwnChanged) {
+      replication.ownRightsChanged();
     }
   }
 

@@ -12,6 +12,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
+import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.HaveBatchesMessage;
 import io.fencewire.protocol.wire.LogRange;
@@ -57,6 +58,9 @@ final class GossipLink {
   private final SendWindow window;
   private final GossipControlQueue control = new GossipControlQueue();
   private Lease lease = Lease.NONE;
+  private @Nullable PeerId issuer;
+  private ReadScope scope = ReadScope.ALL;
+  private @Nullable TopicFilter requested;
   private @Nullable TopicFilter filter;
   private boolean takesLookups = true;
   private @Nullable LinkScheduler scheduler;
@@ -164,14 +168,47 @@ final class GossipLink {
     return knowsHubs() && (isEdgeHere || filter != null);
   }
 
-  /** The topics that the peer wants; null unless it is an edge node. */
+  /** The key that has signed the peer's certificate; null if it has none. */
+  @Nullable
+  PeerId issuer() {
+    return issuer;
+  }
+
+  void setIssuer(@Nullable PeerId key) {
+    issuer = key;
+  }
+
+  /** What the other end may read. */
+  ReadScope scope() {
+    return scope;
+  }
+
+  void setScope(ReadScope next) {
+    wake();
+    scope = next;
+    control.retain(this::mayRead);
+    setFilter(requested);
+  }
+
+  boolean mayRead(LogState log) {
+    return scope.allows(log.id(), log.topic());
+  }
+
+  /** The topics that the peer has asked for; null unless it says that it is an edge node. */
+  @Nullable
+  TopicFilter requested() {
+    return requested;
+  }
+
+  /** The topics that the peer wants and may read; null unless it is an edge node, or restricted. */
   @Nullable
   TopicFilter filter() {
     return filter;
   }
 
-  void setFilter(TopicFilter wanted) {
-    filter = wanted;
+  void setFilter(@Nullable TopicFilter wanted) {
+    requested = wanted;
+    filter = scope.limit(wanted);
     if (scheduler != null) {
       scheduler.put(this);
     }
@@ -182,9 +219,9 @@ final class GossipLink {
         || (TopicMessage.isInternal(topic) ? takesLookups : filter.matches(topic));
   }
 
-  /** This node is a hub. An edge peer that knows hubs gets its lookups as requests. */
-  void withholdLookups() {
-    takesLookups = !knowsHubs();
+  /** If this node is a hub, an edge peer that knows hubs gets its lookups as requests. */
+  void withholdLookups(boolean isHub) {
+    takesLookups = !isHub || !knowsHubs();
   }
 
   /** Whether it is a peer that forwards the batches of every topic. */

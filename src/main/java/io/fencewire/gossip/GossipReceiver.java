@@ -80,8 +80,11 @@ final class GossipReceiver {
     if (message instanceof Batch batch) {
       came(link, batch, now);
     } else if (message instanceof HaveBatchesMessage have) {
-      have.ranges().forEach(range -> announced(link, range, have.ranges().size() == 1, now));
-      link.confirm(have.ranges().stream().filter(range -> isRepeat(range, now)).toList());
+      List<LogRange> ranges = link.scope().isAll()
+          ? have.ranges()
+          : have.ranges().stream().filter(range -> !isHidden(link, range)).toList();
+      ranges.forEach(range -> announced(link, range, ranges.size() == 1, now));
+      link.confirm(ranges.stream().filter(range -> isRepeat(range, now)).toList());
     } else if (message instanceof TopicFilter filter) {
       filters.received(link, filter);
     } else if (message instanceof WantBatchesMessage want) {
@@ -93,6 +96,12 @@ final class GossipReceiver {
     } else {
       plain.came(link, message);
     }
+  }
+
+  /** Whether we know this log, and the peer may not read it. */
+  private boolean isHidden(GossipLink link, LogRange range) {
+    LogState log = logs.get(range.log());
+    return log != null && !link.mayRead(log);
   }
 
   private void stopped(GossipLink link, LogId id, long now) {
@@ -237,7 +246,7 @@ final class GossipReceiver {
   }
 
   private void wanted(GossipLink link, LogRange range, boolean follow, long now) {
-    LogState log = logs.get(range.log());
+    LogState log = isHidden(link, range) ? null : logs.get(range.log());
     link.sender().wants(range, log, follow, now);
     CachedBatch first = log == null ? null : link.sender().offeredFrom(log, range.from());
     if (first != null && first.wasWithheldFrom(link) && !first.withheldFrom().contains(link)) {

@@ -10,6 +10,7 @@ import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
+import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.HaveBatchesMessage;
@@ -99,11 +100,13 @@ final class LinkRegistry {
   }
 
   /** A connection is being prepared, or another lease is given on one that is known. */
-  void prepared(PeerConnection connection, Lease lease) {
+  void prepared(PeerConnection connection, @Nullable PeerId issuer, Lease lease) {
     parting = false;
     GossipLink link = wake(connection.token());
     if (link == null) {
       link = new GossipLink(connection, port, cache, counters);
+      link.setIssuer(issuer);
+      link.setScope(policy.scopeOf(link));
       peers.put(connection.token(), link);
       byPeer.computeIfAbsent(connection.peer(), none -> new ArrayList<>(1)).add(link);
     }
@@ -122,7 +125,7 @@ final class LinkRegistry {
   /** The peer of a connection that is being prepared is an edge node. */
   void preparedEdge(ConnectionToken token) {
     GossipLink link = wake(token);
-    if (link != null && link.filter() == null) {
+    if (link != null && link.requested() == null) {
       link.setFilter(TopicFilter.NONE);
     }
   }
@@ -139,8 +142,9 @@ final class LinkRegistry {
     if (link.isOurs()) {
       writer.sawSibling();
     }
-    if (NodeKind.of(filters.isEdge(), replication.store().hasFolder()) == NodeKind.HUB) {
-      link.withholdLookups();
+    link.withholdLookups(isHub());
+    if (!link.scope().isAll()) {
+      filters.updateDevice(link); // it may never send a filter
     }
     publishing.met(link, now);
     joinTracker.met(now);
@@ -153,6 +157,50 @@ final class LinkRegistry {
     }
     replication.connected(link.replica(writer.self()), writer.signs() && !link.isPlain());
     filters.linkChanged(link);
+    checkUplinks(link);
+  }
+
+  private boolean isHub() {
+    return NodeKind.of(filters.isEdge(), replication.store().hasFolder()) == NodeKind.HUB;
+  }
+
+  /** The policy has changed. Updates the links of which either end has other read rights now. */
+  void applyReadRights(boolean hasOwnChanged, long now) {
+    for (GossipLink link : peers.values()) {
+      ReadScope scope = policy.scopeOf(link);
+      if (hasOwnChanged || !scope.equals(link.scope())) {
+        singleCopies.left(link, now);
+        link.sender().setRank(BatchSender.Rank.NONE);
+        link.withholdLookups(isHub());
+        filters.rightsChanged(link, scope);
+        replication.rightsChanged(link.replica(writer.self()));
+      }
+    }
+  }
+
+  private void checkUplinks(GossipLink changed) {
+    if (!changed.isInbound() || isFullSource(changed)) {
+      replication.uplinksChanged();
+    }
+  }
+
+  /** Whether this link brings every topic, or shows that this node is a hub itself. */
+  private boolean isFullSource(GossipLink link) {
+    return link.forwardsAll() || (link.isInbound() && !filters.isEdge());
+  }
+
+  /** What each dialled peer may read. Empty if this node does not depend on that. */
+  Map<PeerId, ReadScope> uplinkScopes() {
+    Map<PeerId, ReadScope> scopes = new LinkedHashMap<>();
+    for (GossipLink link : links.all()) {
+      if (isFullSource(link)) {
+        return Map.of();
+      }
+      if (!link.isInbound() && !link.isOurs()) {
+        scopes.put(Objects.requireNonNull(link.peer()), link.scope());
+      }
+    }
+    return scopes;
   }
 
   /** A peer has become unresponsive, or responds again. */
@@ -188,6 +236,7 @@ final class LinkRegistry {
     singleCopies.left(link, now);
     filters.left(link, now);
     policy.left(link);
+    checkUplinks(link);
     sources.left(link, logs.all(), now);
   }
 
@@ -198,7 +247,7 @@ final class LinkRegistry {
     for (Holding holding : holdings) {
       if (!holding.lease().equals(Lease.NONE)) {
         listed.add(holding.connection().token());
-        prepared(holding.connection(), holding.lease());
+        prepared(holding.connection(), holding.issuer(), holding.lease());
         GossipLink link = Objects.requireNonNull(wake(holding.connection().token()));
         if (link.align(holding.traffic(), now)) {
           replication.framesLost(link.replica(writer.self()));

@@ -52,7 +52,11 @@ final class LinkScheduler {
   void put(GossipLink link) {
     TopicFilter filter = link.filter();
     all.add(link);
+    edgesWithLookups.remove(link);
     if (filter == null) {
+      edges.remove(link);
+      awake.remove(link);
+      setTimer(link, null);
       unfiltered.add(link);
       return;
     }

@@ -5,6 +5,7 @@ import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
@@ -12,6 +13,7 @@ import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.replica.GossipView;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -113,7 +115,23 @@ final class LiveStateView implements GossipView {
 
   @Override
   public boolean wants(String topic) {
-    return wanted.isGateway() || wanted.has(topic);
+    return wanted.isGateway() ? wanted.scope().allows(topic) : wanted.has(topic);
+  }
+
+  @Override
+  public ReadScope readScope() {
+    return wanted.scope();
+  }
+
+  @Override
+  public boolean isDenied(PeerId peer, String topic) {
+    GossipLink link = engine.links().of(peer);
+    return link != null && !link.scope().allows(topic);
+  }
+
+  @Override
+  public Map<PeerId, ReadScope> uplinkScopes() {
+    return engine.links().uplinkScopes();
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.fencewire.peer.MemberState;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyState;
+import io.fencewire.policy.ReadScope;
 import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
@@ -71,6 +72,20 @@ final class PolicyEnforcer {
   boolean isRemoved(PeerId node) {
     return state != null
         && authorizer.member(node, state.issuerOf(node)).state() == MemberState.REMOVED;
+  }
+
+  /** What this node may read. Nothing limits it before its first policy. */
+  ReadScope ownScope() {
+    return state == null || isJoining()
+        ? ReadScope.ALL
+        : authorizer.readScope(
+            state.self().identity(), state.self().certificate().issuer());
+  }
+
+  /** What the other end of a link may read. */
+  ReadScope scopeOf(GossipLink link) {
+    PeerId peer = link.peer();
+    return peer == null ? ReadScope.ALL : authorizer.readScope(peer, link.issuer());
   }
 
   // Own messages.

@@ -3,6 +3,7 @@ package io.fencewire.gossip;
 import io.fencewire.bus.message.Holding;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
+import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.TopicFilter;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,6 +41,7 @@ final class TopicFilterExchange {
 
   private final Map<GossipLink, FilterChange> unannounced = new LinkedHashMap<>();
   private final Consumer<Map<PeerId, List<PeerId>>> onGateways;
+  private final Consumer<String> onDeniedDevice;
   private TopicFilter toDevices = TopicFilter.ofGateway(Stream.empty());
   private Map<PeerId, List<PeerId>> hubsByGateway = Map.of();
   private long sendAt;
@@ -69,7 +71,9 @@ final class TopicFilterExchange {
       Collection<GossipLink> links,
       LogRegistry logs,
       Consumer<Map<PeerId, List<PeerId>>> onGateways,
+      Consumer<String> onDeniedDevice,
       long now) {
+    this.onDeniedDevice = onDeniedDevice;
     this.onGateways = onGateways;
     this.wanted = wanted;
     this.links = links;
@@ -84,12 +88,16 @@ final class TopicFilterExchange {
 
   /** Sends our filter, if this is an edge node. */
   void send(GossipLink link) {
-    if (wanted.isEdge() && link.takesFilters()) {
+    if (wanted.sendsFilter() && link.takesFilters()) {
       link.hand(filterFor(link));
     }
   }
 
   private TopicFilter filterFor(GossipLink link) {
+    return wanted.sendsFilter() ? link.scope().disclose(wantedFrom(link)) : TopicFilter.ALL;
+  }
+
+  private TopicFilter wantedFrom(GossipLink link) {
     if (wanted.isDownlink(link)) {
       return wanted.isDevice(link) ? toDevices : wanted.ofNode().withGatewayMark();
     }
@@ -98,7 +106,7 @@ final class TopicFilterExchange {
 
   /** A link has begun, ended or changed. It may be a gateway's hub, or a device's gateway. */
   void linkChanged(GossipLink changed) {
-    if (!wanted.isEdge() || changed.isInbound() || changed.isOurs()) {
+    if ((!wanted.isEdge() && hubsByGateway.isEmpty()) || changed.isInbound() || changed.isOurs()) {
       return;
     }
     List<GossipLink> dialled =
@@ -113,7 +121,7 @@ final class TopicFilterExchange {
     Map<PeerId, List<PeerId>> gateways = new LinkedHashMap<>();
     for (GossipLink link : dialled) {
       TopicFilter theirs = link.filter();
-      if (theirs != null && theirs.isOfGateway() && !wanted.isGateway()) {
+      if (theirs != null && theirs.isOfGateway() && wanted.isEdge() && !wanted.isGateway()) {
         gateways.put(
             Objects.requireNonNull(link.peer()), link.isResponsive() ? theirs.hubs() : List.of());
       }
@@ -143,14 +151,40 @@ final class TopicFilterExchange {
     boolean isFirst = filtered.add(link);
     if (instance != null) {
       wanted.setSibling(instance, filter);
-    } else if (link.filter() == null || !filter.equals(before)) {
+    } else if (!filter.equals(link.requested())) {
       link.setFilter(filter);
       unannounced.computeIfAbsent(link, none -> new FilterChange()).add(before, !isFirst);
       if (wanted.isDevice(link)) {
-        wanted.setDevice(link, filter);
+        updateDevice(link);
       } else if (!wanted.isEdge() && filter.isOfGateway()) {
         onGateways.accept(Map.of()); // it forwards nothing for this node, whose status may change
       }
+      linkChanged(link);
+    }
+  }
+
+  /** On a gateway, takes over the topics of a device. */
+  void updateDevice(GossipLink link) {
+    if (wanted.isDownlink(link)) {
+      TopicFilter topics = Objects.requireNonNullElse(link.filter(), TopicFilter.NONE);
+      wanted.setDevice(link, topics);
+      String denied = ReadScope.firstDenied(List.of(wanted.scope()), topics);
+      if (denied != null) {
+        onDeniedDevice.accept("this gateway may not read '" + denied + "', unlike its device "
+            + Objects.requireNonNull(link.peer()).brief()
+            + ". Add that to the read list of the gateway's role");
+      }
+    }
+  }
+
+  /** The read rights of either end have changed. The peer has this scope now. */
+  void rightsChanged(GossipLink link, ReadScope scope) {
+    TopicFilter before = Objects.requireNonNullElse(link.filter(), TopicFilter.ALL);
+    link.setScope(scope);
+    updateDevice(link);
+    if (link.isLive()) {
+      unannounced.computeIfAbsent(link, none -> new FilterChange()).add(before, true);
+      send(link);
       linkChanged(link);
     }
   }

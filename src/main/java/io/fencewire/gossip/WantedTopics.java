@@ -1,6 +1,7 @@
 package io.fencewire.gossip;
 
 import io.fencewire.peer.RoleInstance;
+import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.TopicSelector;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The topics that this node wants to receive. An edge node wants those of its subscribers, readers,
  * tables and storage rules, in all its JVMs. A gateway also wants those of its devices. Any other node
- * wants all.
+ * wants all. None wants more than it may read.
  */
 final class WantedTopics {
   /** An unused topic stays wanted for this long, so that a redeploy interrupts nothing. */
@@ -45,6 +46,7 @@ final class WantedTopics {
   // Built on demand: an application may subscribe to thousands of topics at once.
   private @Nullable TopicFilter own;
   private @Nullable TopicFilter ofNode;
+  private ReadScope scope = ReadScope.ALL;
   private boolean hasChanged;
   private boolean hasGrown;
 
@@ -67,8 +69,29 @@ final class WantedTopics {
     return isGateway && link.isInbound();
   }
 
+  /** Whether its options or its read rights make this an edge node. */
   boolean isEdge() {
+    return isEdge || !scope.isAll();
+  }
+
+  /** Whether its options do. Otherwise it sends no filter: the peers have that from the policy. */
+  boolean sendsFilter() {
     return isEdge;
+  }
+
+  /** What this node may read. */
+  ReadScope scope() {
+    return scope;
+  }
+
+  /** Returns whether that is a change. */
+  boolean setScope(ReadScope next) {
+    if (next.equals(scope)) {
+      return false;
+    }
+    scope = next;
+    changed(true);
+    return true;
   }
 
   void configure(StorageRules rules) {
@@ -85,6 +108,10 @@ final class WantedTopics {
 
   /** Whether batches of this topic are taken. */
   boolean has(String topic) {
+    return (scope.allows(topic) || TopicSelector.isPattern(topic)) && isUsed(topic);
+  }
+
+  private boolean isUsed(String topic) {
     return !isEdge
         || usedAt.containsKey(topic)
         || stored.contains(topic)
@@ -97,7 +124,7 @@ final class WantedTopics {
   /** A subscriber or a cursor reads this topic or pattern. */
   void use(String topic, long now) {
     if (isEdge && (TopicSelector.isPattern(topic) || !TopicMessage.isInternal(topic))) {
-      boolean isNew = !has(topic);
+      boolean isNew = !isUsed(topic);
       addIfPattern(topic);
       if (usedAt.put(topic, now) == null) {
         changed(isNew);
@@ -117,7 +144,7 @@ final class WantedTopics {
             now - left.getValue() >= LINGER_NANOS && devices.remove(left.getKey()) != null)) {
       changed(false);
     }
-    boolean isNew = !withState.stream().allMatch(this::has);
+    boolean isNew = !withState.stream().allMatch(this::isUsed);
     usedAt.replaceAll((topic, at) -> isInUse.test(topic) ? now : at);
     if (usedAt.values().removeIf(at -> now - at >= LINGER_NANOS) || !withState.equals(stored)) {
       stored = Set.copyOf(withState);
@@ -191,7 +218,7 @@ final class WantedTopics {
   /** The topics of this JVM. */
   TopicFilter own() {
     if (own == null) {
-      own = union(List.of());
+      own = scope.cut(union(List.of()));
     }
     return own;
   }
@@ -199,7 +226,7 @@ final class WantedTopics {
   /** The topics of all JVMs. */
   TopicFilter ofNode() {
     if (ofNode == null) {
-      ofNode = siblings.isEmpty() ? own() : union(siblings.values());
+      ofNode = siblings.isEmpty() ? own() : scope.cut(union(siblings.values()));
     }
     return ofNode;
   }

@@ -109,6 +109,11 @@ public final class Authorizer {
     return denial(node, member, "may not " + EnumNames.of(right) + " on '" + topic + "'");
   }
 
+  /** Whether the policy can limit what a member reads. */
+  public boolean hasReadRights() {
+    return policy != null && policy.format() > 1;
+  }
+
   /** What may be sent to a node. Compute it once for each peer and policy. */
   public ReadScope readScope(PeerId node, @Nullable PeerId issuer) {
     if (isOpen() || (policy != null && policy.format() == 1)) {

@@ -84,6 +84,11 @@ public final class PolicyState {
     return current.readScope(self.identity(), ownIssuer);
   }
 
+  /** Whether a policy limits what this node reads. It then works as an edge node. */
+  public boolean isRestricted() {
+    return current.hasReadRights() && !readScope().isAll();
+  }
+
   /** See {@link Authorizer#readDenial}. */
   public @Nullable String readDenial(String selector) {
     return current.readDenial(self.identity(), ownIssuer, selector);

@@ -1,12 +1,16 @@
 package io.fencewire.policy;
 
+import io.fencewire.common.Sha256;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.TopicSelector;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +49,7 @@ public record ReadScope(@Nullable PeerId author, TopicFilter topics) {
 
   /** Whether it may read every log of a topic. The name of a pattern is no topic. */
   public boolean allows(String topic) {
-    return TopicSelector.isPattern(topic) ? isAll() : topics.matches(topic);
+    return isAll() || (!TopicSelector.isPattern(topic) && topics.matches(topic));
   }
 
   /** Whether it may read one log. An author may read its own. */
@@ -78,6 +82,48 @@ public record ReadScope(@Nullable PeerId author, TopicFilter topics) {
     List<String> prefixes =
         Stream.concat(within(wanted, topics), within(topics, wanted)).distinct().toList();
     return TopicFilter.fits(names, prefixes) ? new TopicFilter(names, prefixes) : topics;
+  }
+
+  /** What a node with this scope is sent if it asks for these topics. Null stands for all. */
+  public @Nullable TopicFilter limit(@Nullable TopicFilter wanted) {
+    return isAll() ? wanted : wanted == null ? topics : cut(wanted);
+  }
+
+  /**
+   * Our filter, as a node with this scope may see it. If it has other names, it becomes "everything". A cut
+   * would leave out what that node publishes and may not read.
+   */
+  public TopicFilter disclose(TopicFilter own) {
+    return isAll() || topics.covers(own)
+        ? own
+        : new TopicFilter(
+            own.topics().stream().filter(NONE::allows).toList(), TopicFilter.ALL.prefixes());
+  }
+
+  /** Asks a catalog for all topics of this scope. It has their hash in place of their names. */
+  public TopicFilter toWildcard() {
+    if (isAll()) {
+      return TopicFilter.ALL;
+    }
+    ByteWriter out = new ByteWriter(64);
+    topics.encode(out);
+    String hash = HexFormat.of().formatHex(Sha256.of(out.toArray()));
+    return new TopicFilter(
+        List.of(TopicMessage.OF_NODES + "scope." + hash), TopicFilter.ALL.prefixes());
+  }
+
+  /** The first topic or prefix of a filter that none of the scopes allows; null if there is none. */
+  public static @Nullable String firstDenied(Collection<ReadScope> scopes, TopicFilter wanted) {
+    return Stream.concat(
+            wanted.topics().stream()
+                .filter(topic -> scopes.stream().noneMatch(one -> one.allows(topic))),
+            wanted.prefixes().stream()
+                .filter(prefix -> scopes.stream()
+                    .flatMap(one -> one.topics.prefixes().stream())
+                    .noneMatch(prefix::startsWith))
+                .map(prefix -> prefix + "*"))
+        .findFirst()
+        .orElse(null);
   }
 
   private static Stream<String> within(TopicFilter inner, TopicFilter outer) {

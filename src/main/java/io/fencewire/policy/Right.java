@@ -29,6 +29,7 @@ public enum Right {
           "devices",
           "hubs",
           "kept.sync",
+          "kept.issuer",
           "kept.replica",
           "kept.members")
       .map(name -> TopicMessage.OF_NODES + name)

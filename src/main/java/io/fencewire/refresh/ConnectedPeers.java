@@ -101,6 +101,8 @@ final class ConnectedPeers {
           held.connection().token(),
           new Peer(held.connection(), isLive, since, held.busy(), held.peerTopics()));
     }
+    // A member is an edge node only while its policy or its options say so.
+    isEdge &= connections.stream().allMatch(held -> held.member() == null);
     isEdge |= connections.stream().anyMatch(held -> held.ownTopics() != null);
     isGateway |= connections.stream()
         .anyMatch(held -> held.ownTopics() != null && held.ownTopics().isOfGateway());

@@ -1,5 +1,6 @@
 package io.fencewire.server;
 
+import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.DirectMessage.Accepted;
 import io.fencewire.bus.message.ServerAnswer.Opened;
 import io.fencewire.bus.message.ServerCommand.Ask;
@@ -11,6 +12,7 @@ import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.Outcome;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.DrainNotice;
 import io.fencewire.protocol.wire.EnvelopeFormat;
@@ -95,6 +97,13 @@ final class ExchangeRouter {
   /** Sends a request to a peer; {@code asker} is called once with the result. */
   void ask(Ask ask, long now, Consumer<Answer> asker) {
     ServerConnection connection = table.of(ask.peer());
+    if (ask.topic().equals(DirectMessage.ISSUER_TOPIC)
+        && connection != null
+        && connection.is(ConnectionState.LIVE)) {
+      PeerId issuer = connection.membership().issuer();
+      asker.accept(new Answer(null, issuer == null ? Bytes.EMPTY : Bytes.wrap(issuer.toBytes())));
+      return;
+    }
     Failure refusal = now - ask.deadline() >= 0 ? Failure.TIMEOUT : refusal(connection);
     if (refusal != null || connection == null) {
       asker.accept(Answer.failed(refusal == null ? Failure.NOT_CONNECTED : refusal, ""));

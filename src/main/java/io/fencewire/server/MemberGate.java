@@ -10,6 +10,7 @@ import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
+import io.fencewire.policy.ReadScope;
 import io.fencewire.policy.Right;
 import io.fencewire.protocol.handshake.AuthenticatedPeer;
 import io.fencewire.protocol.handshake.Handshake;
@@ -51,6 +52,24 @@ final class MemberGate {
     private boolean hasSentPolicy;
     private long sentBytes;
     private @Nullable MemberStatus status;
+    private ReadScope scope = ReadScope.ALL;
+    private ReadScope ownScope = ReadScope.ALL;
+
+    /** The key that has signed its certificate; null if it has none. */
+    @Nullable
+    PeerId issuer() {
+      return issuer;
+    }
+
+    /** What it may read. */
+    ReadScope scope() {
+      return scope;
+    }
+
+    /** What this node may read. */
+    ReadScope ownScope() {
+      return ownScope;
+    }
 
     /** Whether it has claimed a newer policy, and has yet to send that. */
     boolean owesPolicy() {
@@ -164,7 +183,19 @@ final class MemberGate {
     if (state != null && node != null) {
       state.met(node);
     }
+    updateScopes(connection);
     sendPolicy(connection);
+  }
+
+  /** Applies the present read rights. Returns whether the peer has lost one. */
+  boolean updateScopes(ServerConnection connection) {
+    PeerMembership peer = connection.membership();
+    ReadScope before = peer.scope;
+    if (state != null) {
+      peer.scope = state.current().readScope(connection.handshake().proven().peer(), peer.issuer);
+      peer.ownScope = state.readScope();
+    }
+    return !peer.scope.covers(before);
   }
 
   /** How much longer the handshake may take for the policy that is being sent or received. */

@@ -5,6 +5,7 @@ import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.Outcome;
+import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.NoncePing;
@@ -103,7 +104,7 @@ final class MessageSender {
 
   private Outcome write(
       ServerConnection connection, WireMessage message, byte[] frame, boolean vouched, long now) {
-    if (!isUnderstood(connection, message)) {
+    if (!isUnderstood(connection, message) || !isReadable(connection, message)) {
       return Outcome.UNSUPPORTED;
     }
     int size = frame.length - Integer.BYTES;
@@ -131,6 +132,12 @@ final class MessageSender {
     return SENDABLE.contains(type)
         && type.isIn(connection.facts().traits().extensions())
         && (type != MessageType.PEER_RESPONSE || connection.questions().owesPeers());
+  }
+
+  /** Gossip may have chosen a batch under an older policy. */
+  private static boolean isReadable(ServerConnection connection, WireMessage message) {
+    return !(message instanceof Batch batch)
+        || connection.membership().scope().allows(batch.log(), batch.topic());
   }
 
   /** Queues a request or a reply. A small one overtakes bulk data. */

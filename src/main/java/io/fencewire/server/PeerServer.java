@@ -185,6 +185,15 @@ final class PeerServer {
         } else {
           exchanges.revoke(connection);
         }
+        if (members.updateScopes(connection) && connection.queue().hasWaitingData()) {
+          // Queued frames don't show their topics, and one may be half sent.
+          closer.close(
+              connection,
+              CloseReason.NO_REASON_GIVEN,
+              "it has lost a right to read, and data was queued for it",
+              now);
+          connection.queue().dropData();
+        }
       }
     }
   }

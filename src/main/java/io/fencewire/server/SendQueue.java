@@ -291,10 +291,21 @@ final class SendQueue {
     inFlight = false;
   }
 
+  /** Whether any frame but the server's own has yet to be handed to the socket. */
+  boolean hasWaitingData() {
+    return !urgent.isEmpty() || hasBulk();
+  }
+
+  /** Drops those frames. Only for a connection that is closing. */
+  void dropData() {
+    total.give(dataBytes());
+    List.of(urgent, exchange, gossip).forEach(FrameLane::clear);
+  }
+
   /** Drops everything. */
   void discard() {
-    total.give(dataBytes());
-    List.of(control, urgent, exchange, gossip).forEach(FrameLane::clear);
+    dropData();
+    control.clear();
     last = null;
   }
 

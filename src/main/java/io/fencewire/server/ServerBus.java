@@ -25,6 +25,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
+import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.aleo.PendingBlockRequests;
 import io.fencewire.protocol.handshake.AuthenticatedPeer;
 import io.fencewire.protocol.handshake.HandshakeComputation;
@@ -34,6 +35,7 @@ import io.fencewire.protocol.wire.RefusalCause;
 import io.fencewire.protocol.wire.Reply;
 import io.fencewire.protocol.wire.Request;
 import io.fencewire.protocol.wire.StreamOpen;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.server.exchange.ConnectionRequests;
 import io.fencewire.server.flight.FlightEvent;
@@ -171,7 +173,11 @@ final class ServerBus implements ServerPort {
     bus.ask(
             holder,
             new RoleMessage.Prepare(
-                connection.facts(), lease, reading(), connection.peerTopics() != null),
+                connection.facts(),
+                lease,
+                reading(),
+                connection.peerTopics() != null,
+                connection.membership().issuer()),
             options.times().prepare().toMillis(),
             RoleAnswer.Prepared.class)
         .onComplete(answer -> {
@@ -212,7 +218,15 @@ final class ServerBus implements ServerPort {
         server.table().listHeld().stream().map(c -> holding(c, Lease.NONE)).toList());
   }
 
+  private static @Nullable TopicFilter orScope(@Nullable TopicFilter sent, ReadScope scope) {
+    return sent == null ? scope.limit(null) : sent;
+  }
+
   private Holding holding(ServerConnection connection, Lease lease) {
+    // Gossip applies the read rights itself. For the refresher, a restricted member is an edge
+    // node.
+    boolean isLeased = !lease.equals(Lease.NONE);
+    MemberGate.PeerMembership member = connection.membership();
     return new Holding(
         connection.facts(),
         connection.state(),
@@ -224,9 +238,10 @@ final class ServerBus implements ServerPort {
             connection.queue().batches(),
             connection.queue().batchesWritten()),
         connection.protocol().landmarks(),
-        connection.peerTopics(),
-        connection.ownTopics(),
-        connection.membership().status(),
+        isLeased ? connection.peerTopics() : orScope(connection.peerTopics(), member.scope()),
+        isLeased ? connection.ownTopics() : orScope(connection.ownTopics(), member.ownScope()),
+        member.status(),
+        member.issuer(),
         connection.replies().isResponsive());
   }
 

@@ -381,7 +381,10 @@ final class ServerConnection {
    * a gateway is the exception, because it soon needs its hub again.
    */
   void exchanged(long now, boolean isInternal) {
-    boolean isToHub = isEdge && peerTopics == null && remote.isThrough();
+    boolean isToHub = (isEdge || !membership.ownScope().isAll())
+        && peerTopics == null
+        && membership.scope().isAll()
+        && remote.isThrough();
     long linger = isInternal && !isToHub && facts().direction() == Direction.OUTBOUND
         ? ConnectionPromoter.INTERNAL_IDLE_NANOS
         : ConnectionPromoter.IDLE_NANOS;

@@ -244,7 +244,7 @@ final class GossipWorld {
       for (End end : ends) {
         end.node.ends.put(end.connection.token(), end);
         end.node.turn(() -> {
-          end.node.gossip.links().prepared(end.connection, new Lease(end.node.lease));
+          end.node.gossip.links().prepared(end.connection, null, new Lease(end.node.lease));
           if (end.other().node.isEdge && end.connection.traits().extensions() > LEGACY) {
             end.node.gossip.links().preparedEdge(end.connection.token());
           }
@@ -531,7 +531,7 @@ final class GossipWorld {
           if (newLinks) {
             gossip.links().ended(end.connection.token(), now);
           }
-          gossip.links().prepared(end.connection, new Lease(lease));
+          gossip.links().prepared(end.connection, null, new Lease(lease));
           gossip.links().promoted(end.connection.token(), now);
         });
       }

@@ -144,7 +144,7 @@ final class HouseRules {
       room("storage.journal", "bus.message peer policy protocol.wire"),
       room(
           "service.history",
-          "api bus service.history.legacy service.history.store service.reader protocol.identity storage.journal bus.message peer protocol.wire service.table"),
+          "api bus service.history.legacy service.history.store service.reader protocol.identity storage.journal bus.message peer policy protocol.wire service.table storage.replica"),
       room("service.reach", "api bus bus.message peer policy protocol.wire"),
       room("service.members", "api bus bus.message peer policy protocol.identity protocol.wire"),
       room(
@@ -238,7 +238,7 @@ final class HouseRules {
               + " PolicyFollower PolicyRegistry ServiceRegistry SingleTimer TimerSet VertxInternals WorkerSelector"),
       room(
           "service.history",
-          "DiscoveryAdapter PendingPeersClient ReplyWatchdog SyncClient SyncServer"),
+          "DiscoveryAdapter PeerRightsClient PendingPeersClient ReplyWatchdog SyncClient SyncServer"),
       room(
           "service.reach",
           "CircuitRouter GatewayAnnouncer LookupExchange NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),

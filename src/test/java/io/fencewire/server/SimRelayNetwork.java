@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,11 @@ final class SimRelayNetwork implements SocketProvider {
   private TimerSet<StreamSocket> timers;
   private int count;
   private int sockets;
+  private final BiConsumer<ServerConnection, byte[]> tap;
+
+  SimRelayNetwork(BiConsumer<ServerConnection, byte[]> tap) {
+    this.tap = tap;
+  }
 
   @Override
   public Future<ListenAddress> listen(Context loop, SocketEvents told) {
@@ -113,6 +119,7 @@ final class SimRelayNetwork implements SocketProvider {
     public void write(List<byte[]> frames) {
       Buffer joined = Buffer.buffer();
       frames.forEach(joined::appendBytes);
+      frames.forEach(frame -> tap.accept(Objects.requireNonNull(connection), frame));
       stream.write(joined).onSuccess(written -> later(events::written));
     }
 

@@ -24,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -35,10 +36,12 @@ public final class SimServers implements ReachVerticle.Guests {
   private final SimNet net;
   private final int host;
   private final Deployer deployer;
-  private final SimRelayNetwork relayed = new SimRelayNetwork();
+  private final SimRelayNetwork relayed = new SimRelayNetwork(this::written);
   private final Map<Purpose, Future<PeerServerVerticle>> guests = new EnumMap<>(Purpose.class);
   private final Map<PeerConnection, Long> connectedAt = new HashMap<>();
   private final Set<PeerConnection> live = new HashSet<>();
+
+  private BiConsumer<PeerConnection, byte[]> tap = (connection, frame) -> {};
 
   /** Starts verticles. */
   public interface Deployer {
@@ -68,6 +71,17 @@ public final class SimServers implements ReachVerticle.Guests {
     return isEdge ? options.withProfile(options.profile().asEdge(), options.nodeType()) : options;
   }
 
+  /** Shows each frame that is written to an admitted peer, also within a relayed connection. */
+  public void tap(BiConsumer<PeerConnection, byte[]> observer) {
+    tap = observer;
+  }
+
+  private void written(ServerConnection connection, byte[] frame) {
+    if (connection.hasToken()) {
+      tap.accept(connection.facts(), frame);
+    }
+  }
+
   /** Starts a server. */
   public Future<PeerServerVerticle> start(Purpose purpose) {
     ServerOptions own = purpose == Purpose.PEERS ? options : options.forGuests(purpose);
@@ -81,7 +95,7 @@ public final class SimServers implements ReachVerticle.Guests {
             null,
             purpose == Purpose.RELAYED
                 ? relayed
-                : new SimNetwork(actor, net, host, own, (connection, frame) -> {}),
+                : new SimNetwork(actor, net, host, own, this::written),
             actor.world().generator(),
             actor::nanoTime,
             (connection, note) -> noted(actor, purpose, connection, note)));

@@ -4,6 +4,7 @@ import static io.fencewire.sim.ReplicaNetwork.MILLI;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerConnection;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.service.history.SimReleasedReplica;
 import io.fencewire.sim.ReplicaNetwork.Fault;
@@ -17,6 +18,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -33,6 +35,7 @@ final class ReplicaHost {
   boolean isGateway;
   ReplicaApp.Plan plan;
   Consumer<ReplicaApp> onStart = started -> {};
+  BiConsumer<PeerConnection, byte[]> onFrame = (connection, frame) -> {};
   final SimFolder folder;
   StorageChecker storage;
 
@@ -134,6 +137,7 @@ final class ReplicaHost {
         () -> EPOCH_MILLIS + world.now() / MILLI + skewMillis);
     ReplicaProcess started = new ReplicaProcess(network, this, jvm);
     process = started;
+    started.servers.tap(onFrame);
     started.start(start, context -> {
       disturb(0);
       checkAcknowledged();

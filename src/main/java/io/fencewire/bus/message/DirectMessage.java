@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Messages about requests and streams, between a server and the applications of its node. */
 public sealed interface DirectMessage extends BusRecord {
+  /** A request on this topic is never sent. Our server answers with the issuer of the peer's certificate. */
+  String ISSUER_TOPIC = TopicMessage.OF_KEEPERS + "issuer";
+
   /**
    * A peer asks the handler of a topic; answered with {@link Handled}, or with a failure.
    *

@@ -4,6 +4,7 @@ import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerConnection;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
 import io.fencewire.protocol.wire.TopicFilter;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param peerTopics what its peer wants; null unless that is an edge node
  * @param ownTopics what its peer takes us to want; null for all
  * @param member who its peer is; null in an open network
+ * @param issuer the key that has signed its peer's certificate; null if it has none
  * @param isResponsive false from an unanswered probe until the peer's next byte
  */
 public record Holding(
@@ -33,6 +35,7 @@ public record Holding(
     @Nullable TopicFilter peerTopics,
     @Nullable TopicFilter ownTopics,
     @Nullable MemberStatus member,
+    @Nullable PeerId issuer,
     boolean isResponsive) {
   /**
    * The total bytes exchanged with gossip. They correct its counts after a lost message.
@@ -67,6 +70,7 @@ public record Holding(
         landmarks,
         peerTopics,
         ownTopics,
+        null,
         null,
         true);
   }

@@ -6,11 +6,13 @@ import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
+import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Events from a server to a role: one ordered stream on the role's address. Each carries a reading
@@ -27,12 +29,17 @@ public sealed interface RoleMessage extends BusRecord {
    * Set up your state for this connection; answered with {@link RoleAnswer.Prepared}.
    *
    * @param isEdge whether the peer is an edge node
+   * @param issuer the key that has signed the peer's certificate; null if it has none
    */
-  record Prepare(PeerConnection connection, Lease lease, long reading, boolean isEdge)
-      implements RoleMessage {
+  record Prepare(
+      PeerConnection connection,
+      Lease lease,
+      long reading,
+      boolean isEdge,
+      @Nullable PeerId issuer) implements RoleMessage {
     /** For a peer that carries every topic. */
     public Prepare(PeerConnection connection, Lease lease, long reading) {
-      this(connection, lease, reading, false);
+      this(connection, lease, reading, false, null);
     }
 
     @Override

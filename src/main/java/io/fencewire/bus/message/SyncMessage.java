@@ -392,6 +392,8 @@ public sealed interface SyncMessage extends BusRecord {
     TEMPORARY,
     /** The table has stale keys. */
     NOT_SERVED,
+    /** By the policy of the store's node, the client may not read what it asks for. */
+    DENIED,
     /** A reply came too slowly for its length. This kind is never on the wire. */
     TOO_LONG
   }
@@ -457,10 +459,23 @@ public sealed interface SyncMessage extends BusRecord {
   /** Reads from the open table that the request names. Answered with a {@link SyncReply}. */
   record ReadTable(PullRequest request) implements SyncMessage {}
 
+  /** A peer's encoded request, for the history verticle of another JVM. */
+  record PeerCall(PeerId peer, @Nullable PeerId issuer, Bytes body) implements SyncMessage {}
+
   // To the gossip verticle.
 
-  /** Another store asks this one. Answered with a {@link SyncReply}. */
-  record ServeRequest(ReplicaAddress from, SyncRequest request) implements SyncMessage {}
+  /**
+   * Another store asks this one. Answered with a {@link SyncReply}.
+   *
+   * @param issuer of the certificate on its connection; null if there is none, or if no right depends on it
+   */
+  record ServeRequest(ReplicaAddress from, @Nullable PeerId issuer, SyncRequest request)
+      implements SyncMessage {
+    /** Without a certificate. */
+    public ServeRequest(ReplicaAddress from, SyncRequest request) {
+      this(from, null, request);
+    }
+  }
 
   /** Lists the logs of one topic. Answered with one {@link CatalogPage} of any length. */
   record ListTopic(String topic) implements SyncMessage {}

@@ -59,7 +59,7 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
   private final Context context;
   private final NodeBus bus;
   private final PeerNetwork peers;
-  private final NodeKind kind;
+  private final NodeKind configuredKind;
   private final PendingPeersClient pendingPeers;
   private final LongSupplier millis;
   private final long startedAt;
@@ -69,6 +69,7 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
   /** Peers that have probed this node, and the peers that they had then. */
   private final Map<PeerId, Set<Bytes>> watchers = new BoundedMap<>(4_096);
 
+  private NodeKind kind;
   private boolean isReplica;
   private boolean isGateway;
   private boolean hasMetHub;
@@ -82,6 +83,7 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
       NodeKind kind,
       LongSupplier millis,
       RandomGenerator random) {
+    this.configuredKind = kind;
     this.kind = kind;
     this.context = context;
     this.timer = new SingleTimer(context.owner());
@@ -111,9 +113,22 @@ final class DiscoveryAdapter implements ReplicaDiscovery.Port {
     publishOffer();
   }
 
+  /** A member is an edge node while its read rights are limited. */
+  void updateKind() {
+    NodeKind before = kind;
+    kind = bus.presentKind(configuredKind);
+    if (kind != before) {
+      discovery.setEdge(kind == NodeKind.EDGE);
+      bus.services().setReplicaOffer(kind == NodeKind.EDGE ? discovery.service() : null);
+    }
+  }
+
   void setUnmirrored(UnmirroredTopics topics) {
-    discovery.setUnmirrored(topics);
-    publishOffer();
+    updateKind();
+    if (kind == NodeKind.EDGE) {
+      discovery.setUnmirrored(topics);
+      publishOffer();
+    }
   }
 
   private void publishOffer() {

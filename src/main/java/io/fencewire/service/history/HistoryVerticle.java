@@ -10,7 +10,6 @@ import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.DirectMessage.AnnounceService;
 import io.fencewire.bus.message.DirectMessage.AskService;
-import io.fencewire.bus.message.DirectMessage.Asked;
 import io.fencewire.bus.message.DirectMessage.BypassRelay;
 import io.fencewire.bus.message.DirectMessage.FindProviders;
 import io.fencewire.bus.message.DirectMessage.Provides;
@@ -155,13 +154,15 @@ public final class HistoryVerticle extends VerticleBase {
     store = new LocalStoreClient(bus);
     adapter = new DiscoveryAdapter(context, bus, peers, kind, millis, random);
     adapter.setGateway(isGateway);
+    PeerRightsClient rights = new PeerRightsClient(bus, peers);
     client = new SyncClient(
         peers,
+        rights,
         new LegacyClient(vertx, peers, store, millis),
         new ReplyWatchdog(vertx, bus, millis),
         millis,
         adapter.discovery()::sawLegacyNode);
-    server = new SyncServer(bus, store, millis, random);
+    server = new SyncServer(bus, store, rights, millis, random);
     legacyServer = new LegacyServer(vertx, store, millis, this::snapshot);
     tables = new TableRegistry(
         vertx,
@@ -192,11 +193,16 @@ public final class HistoryVerticle extends VerticleBase {
               .completion()
               .compose(listening -> known.start());
         })
-        .compose(listening -> signs ? servePeers(peers) : Future.succeededFuture());
+        .compose(listening -> signs ? servePeers(peers, rights) : Future.succeededFuture());
   }
 
-  private Future<Void> servePeers(PeerNetwork peers) {
-    peers.onEvent(adapter::onEvent);
+  private Future<Void> servePeers(PeerNetwork peers, PeerRightsClient rights) {
+    peers.onEvent(event -> {
+      rights.onEvent(event);
+      adapter.onEvent(event);
+    });
+    bus.onPolicyChange(adapter::updateKind);
+    adapter.updateKind();
     if (journal != null) {
       adapter.setReplica(true);
       journal.onTopic(topic -> bus.run(context, () -> legacyServer.offerLogs(topic)));
@@ -248,7 +254,7 @@ public final class HistoryVerticle extends VerticleBase {
               CopyResult.class)
           .onSuccess(result -> NodeBus.answer(message, result))
           .onFailure(problem -> NodeBus.fail(message, 0, problem.toString()));
-    } else if (record instanceof Asked forwarded) {
+    } else if (record instanceof SyncMessage.PeerCall forwarded) {
       reply(message, server.handleForwarded(forwarded));
     } else if (record instanceof OffsetRequest request && readers != null) {
       reply(message, OffsetReporter.report(readers, request));

@@ -181,6 +181,13 @@ public final class ReplicaDiscovery {
     }
   }
 
+  /** This node has become an edge node, or is one no longer. */
+  void setEdge(boolean isEdge) {
+    edge = isEdge ? new EdgeOffer(Set.of(), Set.of(), "") : null;
+    announcedTo = Audience.NOBODY;
+    changed();
+  }
+
   /** This is an edge node, and has more of these topics than its peers. */
   public void setUnmirrored(UnmirroredTopics topics) {
     EdgeOffer before = edge;

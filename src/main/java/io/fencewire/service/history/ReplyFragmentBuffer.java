@@ -7,6 +7,7 @@ import java.util.BitSet;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +33,11 @@ final class ReplyFragmentBuffer {
   private static final class Reply {
     private final Bytes bytes;
     private final BitSet fetched = new BitSet();
+    private final BooleanSupplier isPermitted;
     private long usedAt;
 
-    Reply(Bytes bytes) {
+    Reply(Bytes bytes, BooleanSupplier isPermitted) {
+      this.isPermitted = isPermitted;
       this.bytes = bytes;
     }
   }
@@ -46,7 +49,7 @@ final class ReplyFragmentBuffer {
 
   /** Adds a reply and takes its first fragment; null if it is too long. The largest holder pays. */
   @Nullable
-  Fragment add(PeerId peer, long id, Bytes reply, long now) {
+  Fragment add(PeerId peer, long id, Bytes reply, BooleanSupplier isPermitted, long now) {
     if (reply.size() > REPLY_MAX) {
       return null;
     }
@@ -58,7 +61,7 @@ final class ReplyFragmentBuffer {
       replies.forEach((key, one) -> held.merge(key.peer, one.bytes.size(), Integer::sum));
       evictOldest(Collections.max(held.entrySet(), Map.Entry.comparingByValue()).getKey());
     }
-    replies.put(new Key(peer, id), new Reply(reply));
+    replies.put(new Key(peer, id), new Reply(reply, isPermitted));
     return take(peer, id, 0, now);
   }
 
@@ -85,11 +88,12 @@ final class ReplyFragmentBuffer {
     return replies.containsKey(new Key(peer, id));
   }
 
-  /** A fragment; null if there is none. A reply is dropped once all its fragments were taken. */
+  /** A fragment; null if there is none. A reply is dropped once all were taken, or its peer has lost a right. */
   @Nullable
   Fragment take(PeerId peer, long id, int index, long now) {
     Key key = new Key(peer, id);
-    Reply reply = replies.get(key);
+    Reply reply = replies.computeIfPresent(
+        key, (same, held) -> held.isPermitted.getAsBoolean() ? held : null);
     if (reply == null || index >= count(reply.bytes.size())) {
       return null;
     }

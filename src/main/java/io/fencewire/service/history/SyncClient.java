@@ -15,6 +15,7 @@ import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
@@ -25,9 +26,11 @@ import io.fencewire.service.history.SyncCodec.FragmentCall;
 import io.fencewire.service.history.SyncCodec.StoreCall;
 import io.fencewire.service.history.legacy.LegacyClient;
 import io.fencewire.service.history.store.SyncException;
+import io.fencewire.storage.replica.FilteredRequest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -48,6 +51,7 @@ final class SyncClient {
   static final int HISTORY_EXTENSIONS = 3;
 
   private final PeerNetwork peers;
+  private final PeerRightsClient rights;
   private final LegacyClient legacy;
   private final ReplyWatchdog watchdog;
   private final LongSupplier millis;
@@ -56,11 +60,13 @@ final class SyncClient {
 
   SyncClient(
       PeerNetwork peers,
+      PeerRightsClient rights,
       LegacyClient legacy,
       ReplyWatchdog watchdog,
       LongSupplier millis,
       Runnable onLegacyNode) {
     this.peers = peers;
+    this.rights = rights;
     this.legacy = legacy;
     this.watchdog = watchdog;
     this.millis = millis;
@@ -68,6 +74,25 @@ final class SyncClient {
   }
 
   Future<SyncReply> send(SendRequest command) {
+    return rights.hasReadRights()
+        ? rights.find(command.to().peer()).compose(peer -> sendFiltered(command, peer.scope()))
+        : sendWhole(command).map(SyncRequestFilter::withoutDenial);
+  }
+
+  private Future<SyncReply> sendFiltered(SendRequest command, ReadScope peer) {
+    ReadScope own = rights.ownScope();
+    SyncFailure refusal = SyncRequestFilter.refusal(command.request(), own, peer);
+    if (refusal != null) {
+      return Future.succeededFuture(refusal);
+    }
+    FilteredRequest part = SyncRequestFilter.filter(command.request(), own, peer);
+    return exchange(
+            new SendRequest(command.to(), command.store(), part.request(), List.of(), List.of()))
+        .map(reply ->
+            part.toReply().apply(peer.isAll() ? reply : SyncRequestFilter.withoutDenial(reply)));
+  }
+
+  private Future<SyncReply> sendWhole(SendRequest command) {
     if (!(command.request() instanceof HolderRequest)) {
       return exchange(command);
     }
@@ -155,7 +180,7 @@ final class SyncClient {
   }
 
   private Future<SyncReply> fallBack(SendRequest command) {
-    if (command.request() instanceof HolderRequest) {
+    if (command.request() instanceof HolderRequest || rights.hasReadRights()) {
       return Future.failedFuture("the peer's store is not running");
     }
     if (command.request() instanceof OffsetRequest) {

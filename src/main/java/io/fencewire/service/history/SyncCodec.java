@@ -304,6 +304,7 @@ final class SyncCodec {
         case READ_ERROR -> 1;
         case UNSUPPORTED -> 2;
         case NOT_SERVED -> 3;
+        case DENIED -> 4;
       };
       return new Encoder(FAILURE)
           .number(code)
@@ -321,6 +322,7 @@ final class SyncCodec {
         case 1 -> FailureKind.READ_ERROR;
         case 2 -> FailureKind.UNSUPPORTED;
         case 3 -> FailureKind.NOT_SERVED;
+        case 4 -> FailureKind.DENIED;
         default -> FailureKind.TEMPORARY;
       };
       return in.finish(new SyncFailure(kind, SyncFailure.printable(in.text())));

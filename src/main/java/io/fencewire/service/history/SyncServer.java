@@ -3,16 +3,18 @@ package io.fencewire.service.history;
 import io.fencewire.api.PeerRequest;
 import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.message.DirectMessage.Asked;
 import io.fencewire.bus.message.DirectMessage.Handled;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.PeerCall;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncRequest;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
+import io.fencewire.service.history.PeerRightsClient.PeerRights;
 import io.fencewire.service.history.SyncCodec.Call;
 import io.fencewire.service.history.SyncCodec.Fragment;
 import io.fencewire.service.history.SyncCodec.FragmentCall;
@@ -33,15 +35,22 @@ final class SyncServer {
 
   private final NodeBus bus;
   private final LocalStoreClient store;
+  private final PeerRightsClient rights;
   private final LongSupplier millis;
   private final RandomGenerator random;
   private final ReplyFragmentBuffer fragments = new ReplyFragmentBuffer();
   private long open;
   private long refused;
 
-  SyncServer(NodeBus bus, LocalStoreClient store, LongSupplier millis, RandomGenerator random) {
+  SyncServer(
+      NodeBus bus,
+      LocalStoreClient store,
+      PeerRightsClient rights,
+      LongSupplier millis,
+      RandomGenerator random) {
     this.bus = bus;
     this.store = store;
+    this.rights = rights;
     this.millis = millis;
     this.random = random;
   }
@@ -51,23 +60,30 @@ final class SyncServer {
    * node.
    */
   Future<Buffer> handle(PeerRequest request) {
-    Asked asked = new Asked(
-        request.from(), TOPIC, request.call(), Bytes.wrap(request.body().getBytes()));
-    return FutureLoops.decode(() -> SyncCodec.decodeCall(asked.body()))
-        .compose(call -> isHere(asked.peer(), call)
-            .compose(isHere -> isHere ? Future.succeededFuture(Bytes.EMPTY) : forward(asked))
-            .compose(reply ->
-                reply.size() > 0 ? Future.succeededFuture(reply) : serve(asked.peer(), call)))
+    return rights
+        .find(request.from())
+        .compose(peer -> route(peer, Bytes.wrap(request.body().getBytes())))
         .otherwise(problem -> SyncCodec.encodeReply(SyncException.toFailure(problem)))
         .map(reply -> Buffer.buffer(reply.unwrap()));
   }
 
+  private Future<Bytes> route(PeerRights from, Bytes body) {
+    return FutureLoops.decode(() -> SyncCodec.decodeCall(body))
+        .compose(call -> isHere(from.peer(), call)
+            .compose(isHere -> isHere
+                ? Future.succeededFuture(Bytes.EMPTY)
+                : forward(new PeerCall(from.peer(), from.issuer(), body)))
+            .compose(
+                reply -> reply.size() > 0 ? Future.succeededFuture(reply) : serve(from, call)));
+  }
+
   /** Answers a request that another JVM forwarded. The body is empty if it is not for this one. */
-  Future<Handled> handleForwarded(Asked asked) {
+  Future<Handled> handleForwarded(PeerCall asked) {
     return FutureLoops.decode(() -> SyncCodec.decodeCall(asked.body()))
         .compose(call -> isHere(asked.peer(), call)
-            .compose(
-                isHere -> isHere ? serve(asked.peer(), call) : Future.succeededFuture(Bytes.EMPTY)))
+            .compose(isHere -> isHere
+                ? serve(rights.of(asked.peer(), asked.issuer()), call)
+                : Future.succeededFuture(Bytes.EMPTY)))
         .map(Handled::new);
   }
 
@@ -81,7 +97,7 @@ final class SyncServer {
   }
 
   /** The reply of the JVM that the request is for; empty if there is none. */
-  private Future<Bytes> forward(Asked asked) {
+  private Future<Bytes> forward(PeerCall asked) {
     Promise<Bytes> first = Promise.promise();
     List<Future<Bytes>> all = bus.members().stream()
         .filter(jvm -> !jvm.equals(bus.jvm()))
@@ -105,29 +121,44 @@ final class SyncServer {
     return first.future();
   }
 
-  private Future<Bytes> serve(PeerId peer, Call call) {
+  private Future<Bytes> serve(PeerRights from, Call call) {
+    PeerId peer = from.peer();
     if (call instanceof FragmentCall part) {
       return encode(
           fragments.take(peer, part.id(), part.index(), millis.getAsLong()),
           "the reply has expired");
     }
     open++;
-    return store.serve(peer, withinBuffer(((StoreCall) call).request())).compose(reply -> {
-      open--;
-      if (reply instanceof SyncFailure failure && failure.kind() == FailureKind.TEMPORARY) {
-        refused++;
-      }
-      // The cause of a read error names local paths.
-      Bytes bytes = SyncCodec.encodeReply(
-          reply instanceof SyncFailure failure && failure.kind() == FailureKind.READ_ERROR
-              ? new SyncFailure(FailureKind.READ_ERROR, "the peer could not read its disk")
-              : reply);
-      return bytes.size() <= WireLimits.PRIVATE_BODY_MAX
-          ? Future.succeededFuture(bytes)
-          : encode(
-              fragments.add(peer, random.nextLong(), bytes, millis.getAsLong()),
-              "the fragment buffer has no capacity for a reply of " + bytes.size() + " bytes");
-    });
+    ReadScope scope = from.scope();
+    return store
+        .serve(peer, from.issuer(), withinBuffer(((StoreCall) call).request()))
+        .compose(reply -> {
+          open--;
+          if (!from.scope().equals(scope)) {
+            return Future.failedFuture("the read rights have changed during the request");
+          }
+          if (reply instanceof SyncFailure failure && failure.kind() == FailureKind.DENIED) {
+            rights.forget(peer);
+          }
+          if (reply instanceof SyncFailure failure && failure.kind() == FailureKind.TEMPORARY) {
+            refused++;
+          }
+          // The cause of a read error names local paths.
+          Bytes bytes = SyncCodec.encodeReply(
+              reply instanceof SyncFailure failure && failure.kind() == FailureKind.READ_ERROR
+                  ? new SyncFailure(FailureKind.READ_ERROR, "the peer could not read its disk")
+                  : reply);
+          return bytes.size() <= WireLimits.PRIVATE_BODY_MAX
+              ? Future.succeededFuture(bytes)
+              : encode(
+                  fragments.add(
+                      peer,
+                      random.nextLong(),
+                      bytes,
+                      () -> from.scope().covers(scope),
+                      millis.getAsLong()),
+                  "the fragment buffer has no capacity for a reply of " + bytes.size() + " bytes");
+        });
   }
 
   private SyncRequest withinBuffer(SyncRequest request) {

@@ -52,13 +52,14 @@ final class LookupExchange {
   private final PeerNetwork network;
   private final NeighbourClient neighbours;
   private final PeerId self;
-  private final NodeKind kind;
+  private final NodeKind configuredKind;
   private final BiConsumer<LookupMessage, @Nullable PeerId> onMessage;
   private final Handler<Throwable> onFailure;
   private final LookupRouter router;
   private final Map<PeerId, ArrayDeque<LookupMessage>> queues = new HashMap<>();
   private final Map<PeerConnection, Registration> registrations = new LinkedHashMap<>();
   private final Set<LookupMessage> seen = Collections.newSetFromMap(new BoundedMap<>(SEEN_MAX));
+  private NodeKind kind;
 
   /** What this edge node has told one peer. */
   private static final class Registration {
@@ -84,20 +85,35 @@ final class LookupExchange {
     this.self = self;
     // The gossip role of another JVM may have a directory.
     this.kind = kind == NodeKind.FULL && bus.isClustered() ? NodeKind.HUB : kind;
+    this.configuredKind = this.kind;
     this.onMessage = onMessage;
     this.onFailure = onFailure;
     this.router = new LookupRouter(RuntimeEnvironment.of(vertx).random(), this::forward);
   }
 
   Future<?> start() {
-    if (kind == NodeKind.EDGE) {
+    bus.onPolicyChange(this::updateKind);
+    kind = bus.presentKind(configuredKind);
+    if (kind == NodeKind.EDGE || bus.policy() != null) {
       bus.listen(bus.addresses().services(), changed -> register());
+    }
+    if (kind == NodeKind.EDGE) {
       listPeers();
     }
-    if (kind == NodeKind.HUB) {
+    if (configuredKind == NodeKind.HUB) {
       neighbours.narrowBy(router::mayConcern);
     }
     return network.handle(TOPIC, this::handle);
+  }
+
+  /** A member is an edge node while its read rights are limited. */
+  private void updateKind() {
+    NodeKind before = kind;
+    kind = bus.presentKind(configuredKind);
+    if (kind != before) {
+      registrations.clear();
+      listPeers();
+    }
   }
 
   /** Some may have connected before this verticle started. */

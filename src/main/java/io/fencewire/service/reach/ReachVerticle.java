@@ -418,9 +418,10 @@ public final class ReachVerticle extends VerticleBase {
 
   /** An edge node whose store is slow to answer repeats its last offer. It is never a full replica. */
   private void offer(Service provided) {
-    Service service = kind == NodeKind.EDGE && provided.equals(FindProviders.REPLICA)
-        ? bus.services().replicaOffer()
-        : provided;
+    Service service =
+        provided.equals(FindProviders.REPLICA) && bus.presentKind(kind) == NodeKind.EDGE
+            ? bus.services().replicaOffer()
+            : provided;
     if (service == null) {
       return;
     }

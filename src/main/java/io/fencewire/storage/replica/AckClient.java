@@ -740,6 +740,9 @@ final class AckClient {
     }
     for (OwnLogCopies log : logs) {
       PeerCopy copy = log.copies.get(peer.id);
+      if (gossip.isDenied(peer.id, log.topic)) {
+        return "its role may not read '" + log.topic + "'";
+      }
       if (!wants(peer.id, log)) {
         return "it is an edge node that does not want '" + log.topic + "'";
       }

@@ -187,6 +187,7 @@ final class CatalogRead {
     TopicIndex topic = store.findTopic(entry.topic());
     boolean isKnown = topic != null && topic.logs.containsKey(entry.log());
     if (entry.topic().startsWith(TopicMessage.OF_NODES)
+        || !node.gossip.readScope().allows(entry.log(), entry.topic())
         || (entry.ranges().isEmpty() ? !isKnown : !hasSpace(entry, isKnown))) {
       return;
     }
@@ -274,7 +275,10 @@ final class CatalogRead {
   private void failed(SyncFailure failure, long sentAt) {
     replica.source().readFailed(poll);
     replica.listingFailed(failure.kind(), sentAt);
-    if (!replica.isDown() && (failure.kind() == FailureKind.READ_ERROR || replica.isSuspect())) {
+    if (!replica.isDown()
+        && (failure.kind() == FailureKind.READ_ERROR
+            || replica.isSuspect()
+            || (failure.kind() == FailureKind.DENIED && replica.keepsFailing()))) {
       node.port.report("read a replica's catalog", replica.peer() + ": " + failure.cause());
     }
     node.replicas.changed();

@@ -44,7 +44,7 @@ public final class CompletenessPolicy {
   static final long UNANSWERED_MILLIS = 10_000;
 
   /** How long a node that has just started may need for its first peer. */
-  private static final long FIRST_PEER_MILLIS = 15_000;
+  static final long FIRST_PEER_MILLIS = 15_000;
 
   /** How long a hub may need to admit a fleet that starts at once. */
   private static final long ADMISSION_MILLIS = 180_000;

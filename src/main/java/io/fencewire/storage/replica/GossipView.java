@@ -4,12 +4,14 @@ import io.fencewire.bus.message.StoreMessage.TopicSize;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.RetentionClass;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -79,6 +81,15 @@ public interface GossipView {
 
   /** The policy that this turn applies. */
   Authorizer authorizer();
+
+  /** What this node may read. */
+  ReadScope readScope();
+
+  /** Whether a node is a peer that may not read this topic. */
+  boolean isDenied(PeerId peer, String topic);
+
+  /** What each dialled peer may read. Empty on a hub, and beside a peer that carries every topic. */
+  Map<PeerId, ReadScope> uplinkScopes();
 
   /** Whether the policy has removed this node. */
   boolean isExpelled(PeerId node);

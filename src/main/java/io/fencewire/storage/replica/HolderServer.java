@@ -9,6 +9,7 @@ import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicSelector;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -76,15 +78,18 @@ final class HolderServer {
     return one.isMirrored() || node.replicas().isEdgePeer(one);
   }
 
-  HolderReply serve(PeerId asker, HolderRequest request) {
+  HolderReply serve(PeerId asker, ReadScope scope, HolderRequest request) {
+    Predicate<LogIndex> isReadable = log -> scope.allows(log.id, log.topic.name);
     Query query = new Query(asker, request);
     if (node.replicas().isActive()) {
       if (request.lacking().isEmpty()) {
-        node.store().select(request.topic()).forEach(query::findUnshown);
+        node.store().select(request.topic()).stream()
+            .filter(isReadable)
+            .forEach(query::findUnshown);
         query.findUnlisted();
         query.findSkipped();
       } else {
-        Map<LogId, LogIndex> logs = logsOf(request.topic());
+        Map<LogId, LogIndex> logs = logsOf(request.topic(), isReadable);
         request.lacking().forEach(range -> query.findRange(range, logs.get(range.log())));
       }
       query.findOtherHubs();
@@ -92,9 +97,10 @@ final class HolderServer {
     return new HolderReply(query.holders, query.isPending);
   }
 
-  private Map<LogId, LogIndex> logsOf(String name) {
+  private Map<LogId, LogIndex> logsOf(String name, Predicate<LogIndex> isReadable) {
     if (TopicSelector.isPattern(name)) {
       return node.store().select(name).stream()
+          .filter(isReadable)
           .collect(Collectors.toMap(
               log -> log.id, log -> log, (one, other) -> other.highest > 0 ? other : one));
     }

@@ -53,6 +53,7 @@ final class MirrorMonitor {
 
   private void check() {
     if (node.gossip().filter() == null) {
+      reported = null;
       return;
     }
     if (node.clock().now() < checkAt) {

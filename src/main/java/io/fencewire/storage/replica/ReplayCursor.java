@@ -82,7 +82,7 @@ final class ReplayCursor extends StoreCursor {
   @Override
   void forgotten(LogIndex log) {
     LogOffset offset = offset(log.id);
-    if (offset.hasBegun) {
+    if (offset.hasBegun && mayRead(log)) {
       reportGap(log, offset, log.highest + 1, log.nextMessage);
       offset.pass(log.highest, log.nextMessage);
     }
@@ -332,6 +332,7 @@ final class ReplayCursor extends StoreCursor {
     }
     return round
         .await(recheck)
+        .then(rightsWait())
         .then(CompletenessPolicy.beforeGap(
             hole, node.rounds().lookup(), node.replicas().hasUnlisted(), now))
         .then(

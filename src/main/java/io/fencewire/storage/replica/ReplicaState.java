@@ -197,10 +197,12 @@ final class ReplicaState {
   /** A request that was sent at this time has failed. The next one waits for a backoff. */
   void failed(FailureKind why, long sentAt) {
     long backoff = Math.min(
-        isConnected() ? BACKOFF_CONNECTED_MAX : BACKOFF_MAX,
+        isConnected() || why == FailureKind.DENIED ? BACKOFF_CONNECTED_MAX : BACKOFF_MAX,
         BACKOFF_MIN << Math.min(failures++, 12));
     retryAt = Math.max(retryAt, clock.now() + backoff);
-    if (!isConnected() && (why == FailureKind.UNREACHABLE || failures > 2)) {
+    if (why == FailureKind.DENIED) {
+      catalog.invalidated(); // the policies differ. It stays trusted, so that cursors wait
+    } else if (!isConnected() && (why == FailureKind.UNREACHABLE || failures > 2)) {
       lost();
     } else if (!isDown) {
       score.requestFailed(sentAt, backoff, clock.now());
@@ -362,6 +364,11 @@ final class ReplicaState {
 
   long lostAt() {
     return lostAt;
+  }
+
+  /** Whether its requests have failed for several seconds. */
+  boolean keepsFailing() {
+    return failures > 4;
   }
 
   /** No request is sent before this time. */

@@ -30,9 +30,11 @@ import io.fencewire.bus.message.SyncMessage.ReplicaFound;
 import io.fencewire.bus.message.SyncMessage.ServeRequest;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.SyncMessage.TopicUse;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
+import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.storage.journal.BatchStore;
@@ -78,6 +80,7 @@ public final class ReplicationEngine {
   private final CursorContext context;
   private final StatusMonitor status;
   private final WaitMonitor waits;
+  private final UplinkRightsMonitor uplinkRights;
   private final MirrorMonitor mirror;
   private final CopyTracker copies;
   private final AckServer acks;
@@ -129,6 +132,7 @@ public final class ReplicationEngine {
         new LogEndFetcher(clock, store, replicas, gossip, port));
     this.status = new StatusMonitor(context, cursors.values());
     this.waits = new WaitMonitor(context, cursors.values());
+    this.uplinkRights = new UplinkRightsMonitor(context, cursors.values());
     this.copies = new CopyTracker(self, context);
     this.mirror = new MirrorMonitor(context, copies);
     this.holders = new HolderServer(context);
@@ -187,6 +191,9 @@ public final class ReplicationEngine {
 
       if (store.isOwn(log)) {
         copies.added(log, batch);
+        if (batch.number() == 1) {
+          uplinkRights.topicsChanged();
+        }
       } else {
         acks.added(log);
       }
@@ -255,11 +262,51 @@ public final class ReplicationEngine {
   public void topicsAdded() {
     replicas.uplink().restart();
     catalogs.relistAll();
+    uplinkRights.topicsChanged();
   }
 
   /** Sets this device's gateways, with their hubs. */
   public void gatewaysChanged(Map<PeerId, List<PeerId>> hubs) {
     replicas.gatewaysChanged(hubs);
+    uplinksChanged();
+  }
+
+  /** A link that {@link GossipView#uplinkScopes} depends on has begun or ended. */
+  public void uplinksChanged() {
+    uplinkRights.uplinksChanged();
+  }
+
+  /** Logs that this gateway lacks a right of one of its devices. */
+  public void reportDeniedDevice(String cause) {
+    port.report("forward a device's topics", cause);
+  }
+
+  /** Either end of a link has other read rights now. It may have become an edge link, or be one no more. */
+  public void rightsChanged(ReplicaAddress address) {
+    ReplicaState replica = replicas.peer(address);
+    if (replica != null) {
+      replica.linkKindKnown(gossip.isEdgeLink(address.peer()));
+      notifier.notifyWatcher(address);
+      catalogs.noticed(replica);
+      replicas.changed();
+      uplinksChanged();
+    }
+  }
+
+  /** This node has other read rights now. It stops fetching and awaiting what it may not read. */
+  public void ownRightsChanged() {
+    for (LogIndex log : store.logs()) {
+      log.holeTick = clock.tick();
+      if (!gossip.readScope().allows(log.id, log.topic.name)) {
+        List.copyOf(log.listings).forEach(one -> log.list(one.with(new RangeSet())));
+        pulls.check(log);
+        store.touch(log);
+      }
+    }
+    cursors.values().forEach(uplinkRights::check);
+    cursors.values().forEach(StoreCursor::rightsChanged);
+    List.copyOf(replicas.all()).forEach(this::askForHolders);
+    replicas.changed();
   }
 
   /**
@@ -355,7 +402,7 @@ public final class ReplicationEngine {
   public void handle(SyncMessage message, Consumer<SyncMessage> reply) {
     store.applyRemovals();
     if (message instanceof ServeRequest request) {
-      serve(request.from(), request.request(), reply::accept);
+      serve(request, reply::accept);
     } else if (message instanceof AwaitCopies command) {
       needsReplicas |= command.replicas().isEmpty();
       updateActive();
@@ -386,8 +433,24 @@ public final class ReplicationEngine {
         store.select(topic).stream().filter(log -> log.highest > 0).map(end).toList());
   }
 
+  private void serve(ServeRequest asked, Consumer<SyncReply> reply) {
+    ReplicaAddress from = asked.from();
+    ReadScope scope = from.isOwnJvm()
+        ? ReadScope.ALL
+        : gossip.authorizer().readScope(from.peer(), asked.issuer());
+    if (scope.isAll()) {
+      serve(from, scope, asked.request(), reply);
+    } else {
+      new SyncReadGuard(store, gossip.authorizer(), asked, scope)
+          .serve((request, answer) -> serve(from, scope, request, answer), reply);
+    }
+  }
+
   private void serve(
-      ReplicaAddress from, SyncMessage.SyncRequest request, Consumer<SyncReply> reply) {
+      ReplicaAddress from,
+      ReadScope scope,
+      SyncMessage.SyncRequest request,
+      Consumer<SyncReply> reply) {
     if (!from.isOwnJvm()
         && (request instanceof CatalogRequest || request instanceof ChangeNotice)) {
       copies.client().sawStore(from.peer());
@@ -400,7 +463,7 @@ public final class ReplicationEngine {
       }
       acks.serve(from, ack, reply);
     } else if (request instanceof HolderRequest ask) {
-      reply.accept(holders.serve(from.peer(), ask));
+      reply.accept(holders.serve(from.peer(), scope, ask));
     } else if (request instanceof OffsetRequest offsets) {
       store.backlogs().serve(offsets, reply);
     } else if (request instanceof CatalogRequest list) {
@@ -457,6 +520,7 @@ public final class ReplicationEngine {
     replicas.setActive(true);
     notifier.flush();
     catalogs.use(asked.topic(), asked.kind() == Subscribe.Kind.TABLE);
+    uplinkRights.check(cursor);
     cursor.open();
     cursor.setNodeStatus(status.ofReplicas());
   }

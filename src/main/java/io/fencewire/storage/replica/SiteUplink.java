@@ -21,6 +21,7 @@ final class SiteUplink {
 
   private final TaskScheduler clock;
   private boolean isUp;
+  private boolean lacksRights;
   private long changedAt;
   private Map<PeerId, List<PeerId>> hubsByGateway = Map.of();
   private long progressAt;
@@ -59,6 +60,15 @@ final class SiteUplink {
   /** Whether there are gateways, and none has a hub. */
   boolean isDown() {
     return !isUp && !hubsByGateway.isEmpty();
+  }
+
+  /** Whether this node needs a topic that its uplinks may not read. */
+  boolean lacksRights() {
+    return lacksRights;
+  }
+
+  void setLacksRights(boolean value) {
+    lacksRights = value;
   }
 
   boolean isGateway(PeerId peer) {

@@ -57,6 +57,9 @@ final class StatusMonitor {
         .sum();
     boolean isFetching = background > 0
         || demanded > 0
+        || (node.replicas().uplink().lacksRights()
+            && node.replicas().uplink().gateways().stream()
+                .allMatch(gateway -> node.gossip().isDenied(gateway, topic.name)))
         || topic.cursors.stream().anyMatch(cursor -> cursor.topic == topic && cursor.isFetching());
     return new SyncStatus(
         known.state() == SyncStatus.State.IN_SYNC && isFetching
@@ -68,7 +71,8 @@ final class StatusMonitor {
 
   private SyncStatus.State state(SyncStatus known) {
     return known.state() == SyncStatus.State.IN_SYNC
-            && (cursors.stream().anyMatch(StoreCursor::isFetching)
+            && (node.replicas().uplink().lacksRights()
+                || cursors.stream().anyMatch(StoreCursor::isFetching)
                 || node.pulls().missing().anyMatch(count -> count > 0))
         ? SyncStatus.State.SYNCING
         : known.state();

@@ -80,6 +80,7 @@ abstract class StoreCursor {
   private long deliveredAt;
   private boolean isCaughtUp;
   private CursorWait repairWait = CursorWait.READY;
+  private CursorWait rightsWait = CursorWait.READY;
   private boolean isClosed;
   private boolean isThrottled;
   private long errorAt = TaskScheduler.NEVER;
@@ -190,6 +191,36 @@ abstract class StoreCursor {
       buffer.clear();
       node.store().select(topic.name).forEach(this::changed);
     }
+  }
+
+  /** Other topics can reach it now, which no earlier round has covered. */
+  void rightsChanged() {
+    if (!isCaughtUp && startRound != null) {
+      startRound = node.rounds().after(node.clock().tick(), startRound.purpose, topic.name);
+      comparedAt = -1;
+    }
+    tracks.values().forEach(track -> track.round = null);
+    node.store().select(topic.name).forEach(this::changed);
+    task.soon();
+  }
+
+  /** Sets whether a missing read right keeps its topics from it. Returns whether that is a change. */
+  boolean setRightsWait(CursorWait wait) {
+    if (wait.equals(rightsWait)) {
+      return false;
+    }
+    rightsWait = wait;
+    rightsChanged();
+    return true;
+  }
+
+  /** What "caught up" and gaps wait for because of that. */
+  CursorWait rightsWait() {
+    return rightsWait.until(rightsWait.until(), node.clock().now());
+  }
+
+  boolean mayRead(LogIndex log) {
+    return node.gossip().readScope().allows(log.id, log.topic.name);
   }
 
   /** What is stored or listed of a log has changed. */
@@ -565,6 +596,10 @@ abstract class StoreCursor {
   }
 
   private @Nullable StoredBatch look(CursorLogState track) {
+    if (!mayRead(track.log)) {
+      finish(track); // its offset stays, for when the right returns
+      return null;
+    }
     track.demand = null;
     holding.remove(track);
     StoredBatch head = next(track);
@@ -638,6 +673,10 @@ abstract class StoreCursor {
   }
 
   private boolean hasReached(SyncRound round) {
+    if (!rightsWait().isReady()) {
+      recheck.at(rightsWait.until());
+      return false;
+    }
     if (comparedAt < 0) {
       return false;
     }
@@ -663,6 +702,7 @@ abstract class StoreCursor {
     return Objects.requireNonNull(startRound)
         .currentWait()
         .then(CursorWait.when(!hasCredit() || out.isStalled(), WaitReason.SUBSCRIBER))
+        .then(rightsWait())
         .then(ofLogs)
         .then(repairWait)
         .then(CursorWait.when(!isCaughtUp || !loading.isEmpty(), WaitReason.DISK));
@@ -686,10 +726,10 @@ abstract class StoreCursor {
 
   private void reportStatus() {
     boolean lacks = !missing.isEmpty() || lacksUnreachable();
-    SyncStatus.State state =
-        nodeStatus.state() == SyncStatus.State.IN_SYNC && (lacks || !isCaughtUp)
-            ? SyncStatus.State.SYNCING
-            : nodeStatus.state();
+    SyncStatus.State state = nodeStatus.state() == SyncStatus.State.IN_SYNC
+            && (lacks || !isCaughtUp || !rightsWait.isReady())
+        ? SyncStatus.State.SYNCING
+        : nodeStatus.state();
     SyncStatus last = reported;
     if (last == null
         || last.state() != state

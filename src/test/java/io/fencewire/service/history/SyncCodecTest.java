@@ -181,9 +181,9 @@ class SyncCodecTest {
     ReplyFragmentBuffer buffer = new ReplyFragmentBuffer();
     Bytes reply = Bytes.wrap(new byte[ReplyFragmentBuffer.REPLY_MAX]);
     for (int i = 0; i < ReplyFragmentBuffer.BYTES_MAX / reply.size(); i++) {
-      assertThat(buffer.add(peer(i), i, reply, 0)).isNotNull();
+      assertThat(buffer.add(peer(i), i, reply, () -> true, 0)).isNotNull();
     }
-    assertThat(buffer.add(peer(99), 99, reply.slice(0, 200_000), 0)).isNotNull();
+    assertThat(buffer.add(peer(99), 99, reply.slice(0, 200_000), () -> true, 0)).isNotNull();
     assertThat(buffer.has(peer(0), 0)).as("the largest holder pays").isFalse();
     assertThat(buffer.take(peer(0), 1, 1, 0)).as("another peer's reply").isNull();
     assertThat(buffer.take(peer(1), 1, 1, 10)).isNotNull();

@@ -284,11 +284,13 @@ class SyncTransportTest {
           var fragment = SyncCodec.decodeCall(Bytes.wrap(request.body().getBytes()))
                   instanceof SyncCodec.FragmentCall call
               ? buffer.take(asker.id, 1, call.index(), 0)
-              : buffer.add(asker.id, 1, Bytes.wrap(new byte[ReplyFragmentBuffer.REPLY_MAX]), 0);
+              : buffer.add(
+                  asker.id, 1, Bytes.wrap(new byte[ReplyFragmentBuffer.REPLY_MAX]), () -> true, 0);
           return Buffer.buffer(SyncCodec.encodeFragment(fragment).unwrap());
         })));
     SyncClient client = new SyncClient(
         asker.network,
+        new PeerRightsClient(new NodeBus(vertx, "asker"), asker.network),
         new LegacyClient(vertx, asker.network, new LocalStoreClient(asker.bus), now::get),
         new ReplyWatchdog(vertx, asker.bus, () -> 0),
         now::get,

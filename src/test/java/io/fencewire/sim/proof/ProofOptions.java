@@ -44,6 +44,7 @@ record ProofOptions(
             new Leg("hubs", node.seeds() / 10),
             new Leg("tables", node.seeds() / 100),
             new Leg("patterns", node.seeds() / 100),
+            new Leg("reads", node.seeds() / 10),
             new Leg("sites", node.seeds() / 100),
             new Leg("fleet", node.seeds() / 100),
             node,

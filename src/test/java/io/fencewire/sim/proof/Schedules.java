@@ -15,6 +15,7 @@ import io.fencewire.sim.MemberSchedule;
 import io.fencewire.sim.NodeSchedule;
 import io.fencewire.sim.OperationsSchedule;
 import io.fencewire.sim.PatternSchedule;
+import io.fencewire.sim.ReadRightsSchedule;
 import io.fencewire.sim.ReaderSchedule;
 import io.fencewire.sim.ReplicaSchedule;
 import io.fencewire.sim.Schedule;
@@ -49,6 +50,7 @@ final class Schedules {
       Map.entry("authors", EdgeAuthorSchedule::new),
       Map.entry("tables", TableSchedule::new),
       Map.entry("patterns", PatternSchedule::new),
+      Map.entry("reads", ReadRightsSchedule::new),
       Map.entry("sites", SiteSchedule::new),
       Map.entry("fleet", FleetSchedule::new),
       Map.entry("loops", LoopsSchedule::new)));

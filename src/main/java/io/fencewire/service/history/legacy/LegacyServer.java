@@ -169,7 +169,7 @@ public final class LegacyServer {
         return Future.failedFuture("the stream has ended");
       }
       return store
-          .serve(peer, request)
+          .serve(peer, null, request)
           .compose(reply -> retries > 0
                   && reply instanceof SyncFailure failure
                   && failure.kind() == FailureKind.TEMPORARY

@@ -11,6 +11,7 @@ import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.vertx.core.Future;
+import org.jspecify.annotations.Nullable;
 
 /** Asks the store of this JVM, which is in the gossip verticle. */
 public final class LocalStoreClient {
@@ -31,8 +32,9 @@ public final class LocalStoreClient {
   }
 
   /** Serves another node. */
-  public Future<SyncReply> serve(PeerId peer, SyncMessage.SyncRequest request) {
-    return ask(new ServeRequest(new ReplicaAddress(peer, ""), request)).onSuccess(reply -> {
+  public Future<SyncReply> serve(
+      PeerId peer, @Nullable PeerId issuer, SyncMessage.SyncRequest request) {
+    return ask(new ServeRequest(new ReplicaAddress(peer, ""), issuer, request)).onSuccess(reply -> {
       if (reply instanceof PullReply pull) {
         pull.batches().forEach(one -> given += one.batch().size());
       }

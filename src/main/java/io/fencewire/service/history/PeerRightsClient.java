@@ -1,0 +1,120 @@
+package io.fencewire.service.history;
+
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.DirectMessage;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.PeerEvent;
+import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.policy.PolicyVersion;
+import io.fencewire.policy.ReadScope;
+import io.fencewire.service.history.store.LocalStoreClient;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Finds what a peer may read. The server that holds its connection, in any JVM, knows its certificate. */
+final class PeerRightsClient {
+  private final NodeBus bus;
+  private final PeerNetwork peers;
+  // An outdated entry grants nothing extra: the peer has that certificate, and the present policy
+  // judges it.
+  private final Map<PeerId, PeerRights> known = new BoundedMap<>(PolicyState.NODES_MAX, true);
+
+  /** A node with one certificate. */
+  final class PeerRights {
+    private final PeerId peer;
+    private final @Nullable PeerId issuer;
+    private @Nullable PolicyVersion version;
+    private ReadScope scope = ReadScope.NONE;
+
+    private PeerRights(PeerId peer, @Nullable PeerId issuer) {
+      this.peer = peer;
+      this.issuer = issuer;
+    }
+
+    PeerId peer() {
+      return peer;
+    }
+
+    @Nullable
+    PeerId issuer() {
+      return issuer;
+    }
+
+    /** What it may read under the present policy. */
+    ReadScope scope() {
+      Authorizer policy = authorizer();
+      if (!policy.version().equals(version)) {
+        version = policy.version();
+        scope = policy.readScope(peer, issuer);
+      }
+      return scope;
+    }
+  }
+
+  PeerRightsClient(NodeBus bus, PeerNetwork peers) {
+    this.bus = bus;
+    this.peers = peers;
+  }
+
+  private Authorizer authorizer() {
+    PolicyState state = bus.policy();
+    return state == null ? Authorizer.OPEN : state.current();
+  }
+
+  boolean hasReadRights() {
+    return authorizer().hasReadRights();
+  }
+
+  /** What this node may read. */
+  ReadScope ownScope() {
+    PolicyState state = bus.policy();
+    return state == null
+        ? ReadScope.ALL
+        : known
+            .computeIfAbsent(state.self().identity(), self -> of(self, state.issuerOf(self)))
+            .scope();
+  }
+
+  PeerRights of(PeerId peer, @Nullable PeerId issuer) {
+    return new PeerRights(peer, issuer);
+  }
+
+  /** Connects to the peer if that is needed. */
+  Future<PeerRights> find(PeerId peer) {
+    if (!hasReadRights()) {
+      return Future.succeededFuture(of(peer, null));
+    }
+    PeerRights cached = known.get(peer);
+    if (cached != null && !cached.scope().equals(ReadScope.NONE)) {
+      return Future.succeededFuture(cached);
+    }
+    return peers
+        .request(
+            peer,
+            DirectMessage.ISSUER_TOPIC,
+            Buffer.buffer(),
+            Duration.ofMillis(LocalStoreClient.TIMEOUT_MILLIS))
+        .map(key -> {
+          PeerRights found = of(peer, key.length() == 0 ? null : PeerId.of(key.getBytes()));
+          known.put(peer, found);
+          return found;
+        });
+  }
+
+  /** The peer may have another certificate by now. */
+  void forget(PeerId peer) {
+    known.remove(peer);
+  }
+
+  void onEvent(PeerEvent event) {
+    if (event instanceof PeerEvent.Connected up) {
+      forget(up.connection().peer());
+    }
+  }
+}

@@ -1,0 +1,119 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.WaitReason;
+import io.fencewire.peer.PeerId;
+import io.fencewire.policy.ReadScope;
+import io.fencewire.protocol.wire.TopicFilter;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the topics that this node needs, and that its gateways or its only peers may not read. Their silence proves nothing. */
+final class UplinkRightsMonitor {
+  /** A topic falls out of use without an event. */
+  private static final long POLL_MILLIS = 10_000;
+
+  private final CursorContext node;
+  private final Collection<StoreCursor> cursors;
+  private final TaskScheduler.Task task;
+  // Empty unless all of them are restricted.
+  private Map<PeerId, ReadScope> uplinks = Map.of();
+  private boolean areGateways;
+  private @Nullable String denied;
+
+  UplinkRightsMonitor(CursorContext node, Collection<StoreCursor> cursors) {
+    this.node = node;
+    this.cursors = cursors;
+    this.task = node.clock().task(this::update);
+  }
+
+  /** The dialled peers or the rights have changed. */
+  void uplinksChanged() {
+    if (!uplinks.isEmpty() || node.gossip().authorizer().hasReadRights()) {
+      task.soon();
+    }
+  }
+
+  /** This node wants another topic, or publishes on one. */
+  void topicsChanged() {
+    if (!uplinks.isEmpty()) {
+      task.soon();
+    }
+  }
+
+  private void update() {
+    Map<PeerId, ReadScope> before = uplinks;
+    uplinks = restrictedUplinks();
+    if (!uplinks.equals(before) || !uplinks.isEmpty()) {
+      cursors.forEach(this::check);
+    }
+    String next = uplinks.isEmpty() ? null : firstDenied();
+    if (!Objects.equals(next, denied)) {
+      denied = next;
+      node.replicas().uplink().setLacksRights(next != null);
+      node.replicas().changed();
+      if (next != null && (areGateways || node.gossip().filter() == null)) {
+        node.port().report("sync a topic", cause(next));
+      }
+    }
+    if (next != null) {
+      task.after(POLL_MILLIS);
+    }
+  }
+
+  private Map<PeerId, ReadScope> restrictedUplinks() {
+    Map<PeerId, ReadScope> all = new LinkedHashMap<>(node.gossip().uplinkScopes());
+    Set<PeerId> gateways = node.replicas().uplink().gateways();
+    areGateways = !gateways.isEmpty();
+    all.keySet()
+        .removeIf(
+            peer -> areGateways ? !gateways.contains(peer) : node.replicas().hasSiblings());
+    return all.containsValue(ReadScope.ALL) ? Map.of() : all;
+  }
+
+  private @Nullable String firstDenied() {
+    String wanted = ReadScope.firstDenied(
+        uplinks.values(), Objects.requireNonNullElse(node.gossip().filter(), TopicFilter.ALL));
+    return wanted != null
+        ? wanted
+        : node.store().logs().stream()
+            .filter(log -> node.store().isOwn(log) && !log.stored.isEmpty())
+            .map(log -> log.topic.name)
+            .filter(topic -> uplinks.values().stream().noneMatch(one -> one.allows(topic)))
+            .findFirst()
+            .orElse(null);
+  }
+
+  /** Tells a cursor whether its topics can reach it. */
+  void check(StoreCursor cursor) {
+    ReadScope own = node.gossip().readScope();
+    String topic = uplinks.isEmpty()
+        ? null
+        : ReadScope.firstDenied(uplinks.values(), own.cut(cursor.selector.filter()));
+    if (topic == null) {
+      cursor.setRightsWait(
+          CursorWait.when(!own.isAll() && !own.overlaps(cursor.selector), WaitReason.READ_RIGHT));
+    } else {
+      // Beside other peers the node is as good as alone, and must be able to start.
+      long until = areGateways
+          ? CursorWait.NO_TIMEOUT
+          : cursor.openedAt + CompletenessPolicy.FIRST_PEER_MILLIS;
+      if (cursor.setRightsWait(new CursorWait(WaitReason.READ_RIGHT, until, firstUplink()))
+          && areGateways) {
+        cursor.report(cause(topic));
+      }
+    }
+  }
+
+  private PeerId firstUplink() {
+    return uplinks.keySet().iterator().next();
+  }
+
+  private String cause(String topic) {
+    return (areGateways ? "gateway " : "peer ") + firstUplink().brief() + " may not read '" + topic
+        + "', so it can't forward that. Add it to the read list of its role, or connect to a hub";
+  }
+}
