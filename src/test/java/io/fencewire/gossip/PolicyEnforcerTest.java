@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.bus.message.RoleAnswer.Published;
 import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.HaveBatchesMessage;
 import io.fencewire.sim.ToyPolicy;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -132,5 +134,26 @@ class PolicyEnforcerTest {
     world.run(2_000);
 
     assertThat(answers).singleElement().matches(Published::isDenied);
+  }
+
+  @Test
+  void aLostRightDropsQueuedBatchesAndAnnouncements() {
+    connectAndSubscribe();
+    Reader reader = alice.subscribe(TOPIC);
+    world.run(100);
+    world.queueBytes = 0; // the server refuses all
+    bob.publish(TOPIC, "first");
+    bob.publish(TOPIC, "second");
+    world.run(500);
+    policy.allowReading("other");
+    bob.sent.clear();
+    world.queueBytes = 1 << 20;
+    world.run(10_000);
+    assertThat(bob.sent)
+        .noneMatch(one -> one instanceof Batch || one instanceof HaveBatchesMessage);
+    policy.allowReading("*");
+    bob.turn(() -> {});
+    world.run(10_000);
+    assertThat(reader.texts).containsExactly("first", "second");
   }
 }

@@ -140,7 +140,12 @@ final class CustomerNetwork {
 
   /** Gives the newest policy to a node, which passes it on. */
   void announce(ReplicaHost host) {
-    onApp(host, () -> state(host).adopt(policy, List.of()));
+    onApp(host, () -> adopt(host));
+  }
+
+  /** The same within the present task. */
+  void adopt(ReplicaHost host) {
+    state(host).adopt(policy, List.of());
   }
 
   PolicyState state(ReplicaHost host) {

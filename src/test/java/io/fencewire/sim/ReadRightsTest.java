@@ -5,6 +5,7 @@ import static io.fencewire.sim.CustomerNetwork.ORDERS;
 import static io.fencewire.sim.CustomerNetwork.PRICES;
 import static io.fencewire.sim.CustomerNetwork.SALES;
 import static io.fencewire.sim.FleetSchedule.app;
+import static io.fencewire.sim.ReplicaNetwork.SECOND;
 import static io.fencewire.sim.SiteNetwork.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -32,6 +33,7 @@ import io.fencewire.bus.message.SyncMessage.OffsetReply;
 import io.fencewire.bus.message.SyncMessage.OffsetRequest;
 import io.fencewire.bus.message.SyncMessage.PullReply;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
+import io.fencewire.bus.message.SyncMessage.ReadTable;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.ServeRequest;
@@ -53,6 +55,7 @@ import io.fencewire.protocol.wire.WantBatchesMessage;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.service.history.RawSyncClient;
 import io.fencewire.sim.CustomerNetwork.Kind;
+import io.fencewire.storage.journal.JournalOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -368,5 +371,37 @@ class ReadRightsTest {
     assertThat(table.isComplete()).isTrue();
     assertThat(status(device)).isEqualTo(SyncStatus.State.IN_SYNC);
     net.get(device, peers -> peers.request("stock", Buffer.buffer("?")));
+  }
+
+  @Test
+  void aRightThatIsLostDuringAPullFailsIt() {
+    net.start();
+    LogRange prices = publish(hub, PRICES);
+    table(hub, PRICES);
+    net.run(5);
+    PullRequest request = pull(prices, new TableName(PRICES, ""));
+    assertThat(((PullReply) ask(request)).batches()).hasSize(1);
+    net.setReads(till, NEWS);
+    hub.node.cluster().handleOnly(record -> {
+      if (record instanceof ReadTable) {
+        net.adopt(hub);
+      }
+      return true;
+    });
+    assertThat(ask(request)).isInstanceOf(SyncFailure.class);
+  }
+
+  @Test
+  void aLogThatArrivesWhileAPullIsQueuedIsDenied() {
+    hub.configure(new JournalOptions(
+        hub.journal.folder(), hub.journal.keepBytes(), null, 170, hub.journal.tableBytes(), true));
+    ReplicaHost south = net.add("south", Kind.EDGE, SALES, SALES, hub);
+    net.start();
+    LogRange prices = publish(hub, PRICES);
+    net.replicas.net.cut(south.address, hub.address, true);
+    LogRange secret = publish(south, SALES);
+    ask(pull(prices, null)); // it uses up the rate limit
+    net.world.after(SECOND / 2, () -> net.replicas.net.cut(south.address, hub.address, false));
+    assertDenied(ask(pull(secret, null)));
   }
 }

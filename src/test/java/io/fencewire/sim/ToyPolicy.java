@@ -47,6 +47,11 @@ public final class ToyPolicy {
     state.adopt(draft().setRole(role(topics)).sign(root), List.of());
   }
 
+  /** The next version lets all read these topics alone. */
+  public void allowReading(String... topics) {
+    state.adopt(draft().upgrade(List.of()).setReads(ROLE, List.of(topics)).sign(root), List.of());
+  }
+
   /** The next version has a manifest of these batches. */
   public void keep(List<Batch> batches) {
     Manifest manifest = Manifest.of(

@@ -115,6 +115,9 @@ final class PeerRightsClient {
   void onEvent(PeerEvent event) {
     if (event instanceof PeerEvent.Connected up) {
       forget(up.connection().peer());
+    } else if (event instanceof PeerEvent.Disconnected down) {
+      // A request is filtered after the wait for a connection, which may bring a new policy.
+      forget(down.connection().peer());
     }
   }
 }

@@ -3,15 +3,13 @@ package io.fencewire.storage.replica;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.peer.PeerId;
-import io.fencewire.policy.Authorizer;
-import io.fencewire.policy.ReadScope;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
-/** The surroundings of replication, for unit tests. Each call returns zero, false, null, or the rights of an open network. */
+/** The surroundings of replication, for unit tests. Each call returns zero, false or null. */
 final class Fakes {
   private Fakes() {}
 
@@ -36,12 +34,6 @@ final class Fakes {
     InvocationHandler handler = (proxy, method, arguments) -> {
       calls.accept(method.getName(), arguments);
       Class<?> result = method.getReturnType();
-      if (result == ReadScope.class) {
-        return ReadScope.ALL;
-      }
-      if (result == Authorizer.class) {
-        return Authorizer.OPEN;
-      }
       return result == long.class ? (Object) 0L : result == boolean.class ? (Object) false : null;
     };
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));

@@ -13,6 +13,7 @@ import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
@@ -112,6 +113,9 @@ class StatusMonitorTest {
       }
       if (name.equals("authorizer")) {
         return Authorizer.OPEN;
+      }
+      if (name.equals("readScope")) {
+        return ReadScope.ALL;
       }
       floorLookups += name.equals("floor") ? 1 : 0;
       Class<?> result = method.getReturnType();
