@@ -3,8 +3,10 @@ package io.fencewire.sim;
 import static io.fencewire.sim.ReplicaNetwork.MILLI;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
+import io.fencewire.api.Codec;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
+import io.fencewire.api.PublishOptions;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MessageId;
@@ -22,6 +24,7 @@ import io.fencewire.sim.MemberApp.Probe;
 import io.fencewire.storage.journal.SimFolder;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -40,9 +43,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Whole nodes in a private network. A member loses its right while a node is off, and then feeds that
- * node forged batches. docs/TESTING.md states the rules, M1 to M7.
+ * node forged batches. docs/TESTING.md states the rules, M1 to M8.
  */
 public final class MemberSchedule implements Schedule {
+  private static final String RECEIPTS = "receipts";
   private static final long AGREE_NANOS = 10 * SECOND;
   private static final long PATIENCE_NANOS = 180 * SECOND;
   private static final long RECOVER_NANOS = 900 * SECOND;
@@ -111,7 +115,8 @@ public final class MemberSchedule implements Schedule {
           this::calm,
           this::agree,
           this::restart,
-          this::agree);
+          this::agree,
+          this::recount);
       for (Runnable step : steps) {
         if (world.violation() == null) {
           step.run();
@@ -129,6 +134,15 @@ public final class MemberSchedule implements Schedule {
       }
       network.await("M1", RECOVER_NANOS, this::disconnected);
       pause(MemberHost.APPLY_NANOS + SECOND);
+      for (MemberHost author : List.of(network.hub, network.absent)) {
+        onApp(author, app -> {
+          app.base.publish(RECEIPTS);
+          app.base.after(
+              SECOND,
+              () -> flushToSuspect(app)
+                  .onComplete(end -> author.host.note(() -> "its flush ends with " + end)));
+        });
+      }
       if (sanction != Sanction.REMOVE || !choices.oneIn(5)) {
         suspect.ignorePolicy();
       }
@@ -260,6 +274,33 @@ public final class MemberSchedule implements Schedule {
       pause(choices.among(1, 6) * SECOND);
       network.jvms(network.absent).forEach(one -> one.host.start());
       network.await("M1", RECOVER_NANOS, this::disconnected);
+    }
+
+    private Future<?> flushToSuspect(MemberApp app) {
+      return app.base
+          .peers()
+          .topic(RECEIPTS, Codec.json())
+          .flush(new PublishOptions()
+              .setReplicas(suspect.identity())
+              .setTimeout(Duration.ofSeconds(40)));
+    }
+
+    /** M8: the copies at a removed member complete no flush, before and after a restart. */
+    private void recount() {
+      for (MemberHost author : List.of(network.hub, network.absent)) {
+        boolean hasReceipt = author.host.folder.records().stream()
+            .map(SimFolder.BatchRecord::batch)
+            .anyMatch(batch ->
+                batch.topic().equals(RECEIPTS) && batch.log().author().equals(author.identity()));
+        if (sanction == Sanction.REMOVE && hasReceipt) {
+          onApp(
+              author,
+              app -> flushToSuspect(app)
+                  .onSuccess(done ->
+                      world.fail("M8", author.host + " counts a copy at the removed member")));
+        }
+      }
+      pause(sanction == Sanction.REMOVE ? 41 * SECOND : 0);
     }
 
     private String disconnected() {
