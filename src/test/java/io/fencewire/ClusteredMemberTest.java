@@ -20,6 +20,7 @@ import io.fencewire.protocol.identity.KeyFile;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
@@ -43,12 +44,17 @@ class ClusteredMemberTest {
       Node till = net.join(net.options("till"), "member");
       String invitation = await(net.owner.invite("billing", "member"));
       KeyFile.make(folder.resolve("billing.key"), Ed25519Identity.KEY_FORM, new SecureRandom());
+      String unmarked = Files.copy(folder.resolve("billing.key"), folder.resolve("unmarked.key"))
+          .toString();
       Function<String, FencewireOptions> jvm = name ->
           net.options("billing").set("network.folder", folder.resolve(name).toString());
       Node first = await(Fencewire.start(cluster.join(), jvm.apply("a").setInvitation(invitation)));
       net.connect(first, net.hub);
       Vertx second = cluster.join();
       assertThatThrownBy(() -> await(Fencewire.start(second, net.options("billing"))))
+          .hasMessageContaining("has no membership");
+      assertThatThrownBy(
+              () -> await(Fencewire.start(second, net.options("billing").setKeyFile(unmarked))))
           .hasMessageContaining("the same network.invitation");
       Node other = await(Fencewire.start(second, jvm.apply("b").setInvitation(invitation)));
       Node third = await(Fencewire.start(cluster.join(), jvm.apply("c").setInvitation(invitation)));
