@@ -146,6 +146,7 @@ class PolicyEnforcerTest {
     bob.publish(TOPIC, "second");
     world.run(500);
     policy.allowReading("other");
+    bob.keepsSent = true;
     bob.sent.clear();
     world.queueBytes = 1 << 20;
     world.run(10_000);

@@ -290,7 +290,7 @@ class SyncTransportTest {
         })));
     SyncClient client = new SyncClient(
         asker.network,
-        new PeerRightsClient(new NodeBus(vertx, "asker"), asker.network),
+        new PeerRightsClient(asker.bus, asker.network),
         new LegacyClient(vertx, asker.network, new LocalStoreClient(asker.bus), now::get),
         new ReplyWatchdog(vertx, asker.bus, () -> 0),
         now::get,
