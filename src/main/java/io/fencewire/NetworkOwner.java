@@ -2,10 +2,12 @@ package io.fencewire;
 
 import static io.fencewire.FencewireOptions.given;
 
+import io.fencewire.api.HeldBackReport;
 import io.fencewire.api.NetworkReport;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
 import io.fencewire.api.RoleOptions;
+import io.fencewire.api.SilentReplicaException;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleRights;
@@ -158,6 +160,12 @@ public final class NetworkOwner {
         options,
         (store, session) -> command.apply(session).map(report -> {
           Policy policy = store.policy();
+          if (options.isOffline() && policy.format() == 1) {
+            options
+                .getWarningHandler()
+                .handle(
+                    "if this folder is an old copy, this invitation can undo later changes. To have members refuse that, upgrade the network");
+          }
           return new Invitation(
                   policy.network(),
                   seed,
@@ -191,11 +199,33 @@ public final class NetworkOwner {
 
   /**
    * Removes a member. Its messages that the answering nodes hold stay valid, and whatever else it
-   * signs is void. While a known replica is silent, this fails and leaves the member suspended,
-   * unless it is forced. It can be repeated.
+   * signs is void. If a replica that may carry its topics is silent, the member is removed all the same, and the call fails with a
+   * {@link SilentReplicaException} unless it is forced. What only that replica has is {@linkplain #heldBack() held back}.
    */
   public Future<OwnerReport> remove(String member) {
     return folder.run(options, (store, session) -> session.remove(given(member, "member")));
+  }
+
+  /** Lists the void messages that the replicas hold. They serve them only to the owner. */
+  public Future<HeldBackReport> heldBack() {
+    return folder.run(options, (store, session) -> session.heldBack(null));
+  }
+
+  /** The same for one member. */
+  public Future<HeldBackReport> heldBack(String member) {
+    return folder.run(options, (store, session) -> session.heldBack(given(member, "member")));
+  }
+
+  /**
+   * Makes held-back messages valid.
+   *
+   * @param hashes the fingerprint of this folder's last {@linkplain #heldBack() list}, or hashes of batches in it
+   */
+  public Future<OwnerReport> approve(String... hashes) {
+    return folder.run(
+        options,
+        (store, session) -> session.approve(
+            Stream.of(given(hashes, "hashes")).map(hash -> given(hash, "hash")).toList()));
   }
 
   // Roles.
@@ -229,7 +259,7 @@ public final class NetworkOwner {
         policy.content().roles().stream().noneMatch(one -> one.name().equals(name));
     boolean isInUse = policy.content().entries().stream()
         .anyMatch(entry -> entry.member().role().equals(name));
-    return (isInUse ? session.change(change) : session.add(change)).map(report -> {
+    return (isInUse ? session.changeRole(name, change) : session.add(change)).map(report -> {
       if (policy.format() == 1 && RightPattern.hasTemplate(role)) {
         options
             .getWarningHandler()
@@ -281,7 +311,8 @@ public final class NetworkOwner {
   }
 
   /**
-   * Makes space in the policy: drops removed members, and the oldest manifests.
+   * Makes space in the policy: drops removed members, and the oldest manifests. In format 2 it also drops
+   * the hashes of batches that no replica stores.
    *
    * @param manifests how many to drop. The messages that they have kept valid become void
    */

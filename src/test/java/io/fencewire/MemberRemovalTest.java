@@ -13,6 +13,7 @@ import io.fencewire.api.Latest;
 import io.fencewire.api.MessageStream;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
+import io.fencewire.api.SilentReplicaException;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.MessageId;
@@ -100,11 +101,10 @@ class MemberRemovalTest {
     net.policy(till).freeze();
 
     assertThatThrownBy(() -> await(net.owner.remove("till")))
-        .hasMessageContaining("suspended, but not removed")
-        .hasMessageContaining("replica 'office'");
-    assertThat(await(net.owner.with(new OwnerOptions().setForce(true)).remove("till"))
-            .silent())
-        .containsExactly(office.identity());
+        .hasMessageContaining("replica 'office'")
+        .isInstanceOfSatisfying(
+            SilentReplicaException.class,
+            failure -> assertThat(failure.report().silent()).containsExactly(office.identity()));
 
     Node back = net.connect(net.start(net.replica("office")), till);
     Latest<String> prices = table(back, "prices");

@@ -29,6 +29,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -292,5 +293,69 @@ class NetworkOwnerTest {
     assertThatThrownBy(() ->
             await(net.owner.with(new OwnerOptions().setPeers(office.address())).remove("till")))
         .hasMessageContaining("node 'office' (" + office.identity() + ") is silent");
+  }
+
+  /** Removes the till. An earlier copy of the folder then signs a higher version, whose invitation this returns. */
+  private String removeAndFork() throws IOException {
+    NetworkOwner laptop = await(NetworkOwner.open(net.vertx, copyOfOwnerFolder()));
+    await(net.owner.with(PURGE).remove("till"));
+    await(laptop.with(new OwnerOptions().setOffline(true)).invite("one", "member"));
+    String invitation =
+        await(laptop.with(new OwnerOptions().setOffline(true)).invite("two", "member"));
+    assertThatThrownBy(() -> await(laptop.list())).hasMessageContaining("has not signed");
+    String backup = folder.resolve("backup").toString();
+    assertThatThrownBy(() -> await(
+            NetworkOwner.recover(net.vertx, backup, backup + "/root.key", new OwnerOptions())))
+        .hasMessageContaining("approve");
+    return invitation;
+  }
+
+  @Test
+  void anOldCopyOfTheFolderOffersNoFork() throws IOException {
+    Node till = net.join(net.options("till"), "member");
+    removeAndFork();
+    assertThat(stateOf(till)).isEqualTo(MemberState.REMOVED);
+  }
+
+  @Test
+  @Tag("slow")
+  void membersRefuseTheForkInAnInvitationUntilARecoveryEndsIt() throws IOException {
+    await(net.owner.upgrade());
+    Node till = net.join(net.options("till"), "member");
+    Node forked = net.start(net.options("two").setInvitation(removeAndFork()));
+    assertThatThrownBy(() -> net.connect(forked, net.hub)).hasMessageContaining("different copies");
+    net.policy(net.hub).adopt(net.policy(forked).current().policy(), List.of());
+    assertThat(stateOf(till)).isEqualTo(MemberState.REMOVED);
+
+    await(net.owner.add(forked.identity(), "two", "member"));
+    await(NetworkOwner.recover(
+        net.vertx, net.ownerFolder(), net.ownerFolder() + "/root.key", new OwnerOptions()));
+    assertThat(net.policy(net.connect(forked, net.hub)).current().version()).hasToString("2.1");
+  }
+
+  @Test
+  @Tag("slow")
+  void listingAKeyRevivesItsVoidMessagesOnlyWithForce() {
+    Node till = net.join(net.options("till"), "member");
+    publish(till, "orders", "stolen");
+    net.until(() -> replay(net.hub, "orders"), List.of("stolen"), "the order has arrived");
+    await(net.owner.list());
+    await(net.owner.with(PURGE).remove("till"));
+    await(till.close());
+    assertThatThrownBy(() -> await(net.owner.add(till.identity(), "ben", "member")))
+        .hasMessageContaining("would revive");
+    net.connect(
+        net.start(net.options("till").setInvitation(await(net.owner.invite("ben", "member")))),
+        net.hub);
+    assertThatThrownBy(() -> await(net.owner.suspend(till.identity().toString())))
+        .hasMessageContaining("would revive");
+    assertThatThrownBy(() -> await(net.owner.pin("ben"))).hasMessageContaining("would revive");
+    assertThat(replay(net.hub, "orders")).isEmpty();
+
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    await(net.owner
+        .with(new OwnerOptions().setForce(true).setWarningHandler(warnings::add))
+        .pin("ben"));
+    assertThat(warnings).anyMatch(text -> text.contains("valid again"));
   }
 }

@@ -33,8 +33,8 @@ public final class OwnerOptions {
   }
 
   /**
-   * Lets a change proceed although a known replica is silent. Messages that only such a replica has
-   * become void. It also lets {@code resume} bring back a removed member, with all its messages, and
+   * Lets a change succeed although a replica is silent, or although it revives void messages.
+   * It also lets {@code resume} bring back a removed member, with all its messages, and
    * a recovery start from the folder's policy although the network has a newer one.
    */
   public OwnerOptions setForce(boolean force) {

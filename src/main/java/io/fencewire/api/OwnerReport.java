@@ -11,7 +11,7 @@ import java.util.List;
  *     it there
  * @param keptBatches how many batches stay valid by a new manifest
  * @param answered the nodes that were asked for such batches, and answered
- * @param silent the nodes that a forced command has passed over
+ * @param silent the nodes that may have such batches, and were not read
  * @param pinned the nodes that replace an invitation
  */
 public record OwnerReport(

@@ -101,6 +101,9 @@ final class TopicFilterExchange {
     if (wanted.isDownlink(link)) {
       return wanted.isDevice(link) ? toDevices : wanted.ofNode().withGatewayMark();
     }
+    if (wanted.isGateway() && !link.isOurs()) {
+      return wanted.ofNode().withSiteMark();
+    }
     return link.isOurs() ? wanted.own() : wanted.ofNode();
   }
 

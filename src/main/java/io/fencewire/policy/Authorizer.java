@@ -104,7 +104,12 @@ public final class Authorizer {
     }
     MemberStatus member = member(node, issuer);
     if (policy != null && member.isActive() && policy.grants(node, member, right, topic)) {
-      return null;
+      return right == Right.PUBLISH && policy.isClosing(node, member, topic)
+          ? denial(
+              node,
+              member,
+              "may not publish on '" + topic + "': the owner is taking that right away")
+          : null;
     }
     return denial(node, member, "may not " + EnumNames.of(right) + " on '" + topic + "'");
   }

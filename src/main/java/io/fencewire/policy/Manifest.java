@@ -5,6 +5,8 @@ import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The sorted digests of batches that stay valid although their authors have lost the right. */
@@ -44,6 +46,12 @@ public final class Manifest {
   public byte[] bytes(long offset, int max) {
     return Arrays.copyOfRange(digests, (int) Math.min(offset, digests.length), (int)
         Math.min(offset + max, digests.length));
+  }
+
+  /** Its digests. */
+  public Stream<Bytes> digests() {
+    return IntStream.range(0, name.count)
+        .mapToObj(index -> Bytes.wrap(bytes((long) index * DIGEST_SIZE, DIGEST_SIZE)));
   }
 
   /** Whether it lists this digest. */

@@ -12,6 +12,7 @@ import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.PolicyMessage;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 import java.util.HashMap;
 import java.util.List;
@@ -66,8 +67,20 @@ public final class Policy {
    * What format 2 adds.
    *
    * @param reads the patterns that each role may read
+   * @param ancestors the short hashes of the earlier versions in this epoch, the latest first
    */
-  public record Extension(Map<String, List<String>> reads, List<DialTarget> bootstrap) {}
+  public record Extension(
+      Map<String, List<String>> reads,
+      List<DialTarget> bootstrap,
+      List<Bytes> ancestors,
+      @Nullable Notice notice) {}
+
+  /**
+   * Announces that the next version leaves some nodes only these patterns to publish on. They stop publishing on others, while their batches are still valid.
+   *
+   * @param subject a role, or else a member's name or a node's identity
+   */
+  public record Notice(boolean isRole, String subject, List<String> publish) {}
 
   private Policy(PrivateNetwork network, Content content, Bytes bytes) {
     this.network = network;
@@ -148,6 +161,51 @@ public final class Policy {
     return content.extension == null || role.equals(OWNER.role())
         ? EVERYTHING
         : content.extension.reads.getOrDefault(role, List.of());
+  }
+
+  /** Whether a version that is not higher is known to be neither this one nor an ancestor. */
+  public boolean isForkOf(PolicyVersion other) {
+    long distance = version.number() - other.number();
+    if (content.extension == null
+        || other.epoch() != version.epoch()
+        || distance < 0
+        || distance > content.extension.ancestors.size()) {
+      return false;
+    }
+    return distance == 0
+        ? !other.equals(version)
+        : !content.extension.ancestors.get((int) distance - 1).equals(other.shortHash());
+  }
+
+  /** Whether a node with the other policy takes this one. A later epoch ends every fork. */
+  boolean replaces(Policy other) {
+    return version.epoch() > other.version.epoch()
+        || (version.isAfter(other.version)
+            && format() >= other.format()
+            && !isForkOf(other.version));
+  }
+
+  /** Whether a {@link Notice} tells a node to stop publishing on a topic. */
+  boolean isClosing(PeerId node, MemberStatus member, String topic) {
+    Notice notice = content.extension == null ? null : content.extension.notice;
+    return notice != null
+        && !TopicMessage.isInternal(topic)
+        && (notice.isRole
+            ? notice.subject.equals(member.role())
+            : notice.subject.equals(member.name()) || notice.subject.equals(node.toString()))
+        && notice.publish.stream()
+            .noneMatch(one -> RightPattern.matches(one, topic, node, member.name()));
+  }
+
+  /** The member that an entry names. */
+  public MemberStatus entry(@Nullable PeerId key) {
+    PolicyEntry entry = entries.get(key);
+    return entry == null ? MemberStatus.UNKNOWN : entry.member();
+  }
+
+  /** The patterns that a role may publish on. */
+  List<String> publishes(String role) {
+    return roles.getOrDefault(role, NO_RIGHTS).publish();
   }
 
   /** Whether a node has an entry of its own, so that its certificate does not count. */

@@ -73,6 +73,14 @@ final class PolicyCodec {
     if (extension != null) {
       roles.forEach(role -> encode(extension.reads().getOrDefault(role, List.of()), out));
       Invitation.encodeAddresses(extension.bootstrap(), out);
+      out.u16(extension.ancestors().size());
+      extension.ancestors().forEach(out::bytes);
+      Policy.Notice notice = extension.notice();
+      out.u8(notice == null ? 0 : 1);
+      if (notice != null) {
+        TopicMessage.encode(notice.subject(), out.u8(notice.isRole() ? 1 : 0));
+        encode(notice.publish(), out);
+      }
     }
     return out.toArray();
   }
@@ -120,7 +128,19 @@ final class PolicyCodec {
     }
     List<DialTarget> bootstrap = Invitation.decodeAddresses(in);
     count(bootstrap.size(), Invitation.ADDRESSES_MAX, "bootstrap addresses");
-    return new Policy.Extension(Map.copyOf(reads), List.copyOf(bootstrap));
+    List<Bytes> ancestors = new ArrayList<>();
+    for (int left = count(in.u16("ancestors"), PolicyEditor.ANCESTORS_MAX, "ancestors");
+        left > 0;
+        left--) {
+      ancestors.add(in.bytes(Integer.BYTES, "ancestor"));
+    }
+    return new Policy.Extension(
+        Map.copyOf(reads),
+        List.copyOf(bootstrap),
+        List.copyOf(ancestors),
+        in.flag("notice")
+            ? new Policy.Notice(in.flag("role"), name(in), List.copyOf(patterns(in)))
+            : null);
   }
 
   private static List<RoleRights> roles(ByteReader in) throws WireException {

@@ -7,6 +7,7 @@ import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleRights;
 import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.PolicyMessage;
 import java.text.Normalizer;
 import java.util.ArrayList;
@@ -19,7 +20,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +35,15 @@ public final class PolicyEditor {
 
   /** The built-in role that only forwards and stores. */
   public static final String RELAY_ROLE = "relay";
+
+  /** So many earlier versions are named in format 2. */
+  public static final int ANCESTORS_MAX = 512;
+
+  /** The limit of manifests. */
+  public static final int MANIFESTS_MAX = PolicyCodec.MANIFESTS_MAX;
+
+  /** The limit of batches in all manifests together. */
+  public static final int DIGESTS_MAX = PolicyCodec.DIGESTS_MAX;
 
   /** Additions stop here. The rest of a policy is left for manifests and removals. */
   static final int ADDED_BYTES_MAX = 112 * 1024;
@@ -47,6 +59,8 @@ public final class PolicyEditor {
   private final Map<PeerId, PolicyEntry> entries = new LinkedHashMap<>();
   private final List<Manifest.Name> manifests;
   private Policy.@Nullable Extension extension;
+  private List<Bytes> ancestors = List.of();
+  private Policy.@Nullable Notice notice;
   private boolean hasAdded;
 
   private PolicyEditor(
@@ -77,11 +91,21 @@ public final class PolicyEditor {
       throw new IllegalStateException(
           "the policy has its last version number; recover the network with the root key");
     }
-    return new PolicyEditor(
+    PolicyEditor draft = new PolicyEditor(
         policy.network(),
         policy.content().owner(),
         policy.version().number() + 1,
         policy.content());
+    draft.ancestors = Stream.concat(
+            Stream.of(policy.version().shortHash()), ancestorsOf(policy).stream())
+        .limit(ANCESTORS_MAX)
+        .toList();
+    return draft;
+  }
+
+  private static List<Bytes> ancestorsOf(Policy policy) {
+    Policy.Extension extension = policy.content().extension();
+    return extension == null ? List.of() : extension.ancestors();
   }
 
   /** The same roles and members under another owner key, in the epoch after the given one. */
@@ -133,7 +157,8 @@ public final class PolicyEditor {
         }
         reads.put(role.name(), Policy.EVERYTHING);
       }
-      extension = new Policy.Extension(Map.copyOf(reads), List.copyOf(bootstrap));
+      extension =
+          new Policy.Extension(Map.copyOf(reads), List.copyOf(bootstrap), ancestors, notice);
     }
     return this;
   }
@@ -153,7 +178,7 @@ public final class PolicyEditor {
   /** Tells the members where to find the network. */
   public PolicyEditor setBootstrap(List<DialTarget> bootstrap) {
     extension = new Policy.Extension(
-        extension("an address for the members").reads(), List.copyOf(bootstrap));
+        extension("an address for the members").reads(), List.copyOf(bootstrap), ancestors, notice);
     return this;
   }
 
@@ -172,11 +197,25 @@ public final class PolicyEditor {
     return this;
   }
 
+  /**
+   * Announces that a role will have the rights to publish that it has in a later policy.
+   *
+   * @param member who will get that role; null for those who have it
+   */
+  public PolicyEditor announce(@Nullable String member, String role, Policy later) {
+    PeerId node = member == null ? null : identity(member);
+    notice = new Policy.Notice(
+        member == null,
+        node != null ? node.toString() : normal(member == null ? role : member),
+        later.publishes(normal(role)));
+    return this;
+  }
+
   private void changeReads(Consumer<Map<String, List<String>>> change) {
     if (extension != null) {
       Map<String, List<String>> reads = new HashMap<>(extension.reads());
       change.accept(reads);
-      extension = new Policy.Extension(Map.copyOf(reads), extension.bootstrap());
+      extension = new Policy.Extension(Map.copyOf(reads), extension.bootstrap(), ancestors, notice);
     }
   }
 
@@ -305,13 +344,9 @@ public final class PolicyEditor {
     return List.of(node);
   }
 
-  /** Whether {@link #select} needs no further issuer. It throws for an unknown name. */
-  public boolean canSelect(String member, Function<PeerId, @Nullable PeerId> issuers) {
-    if (normal(member).matches(IDENTITY)) {
-      PeerId node = PeerId.parse(normal(member));
-      return entries.containsKey(node) || issuers.apply(node) != null;
-    }
-    return !select(member, issuers).isEmpty();
+  /** The node that a text names; null if it is no identity. */
+  public static @Nullable PeerId identity(String member) {
+    return normal(member).matches(IDENTITY) ? PeerId.parse(normal(member)) : null;
   }
 
   private List<PolicyEntry> named(String name) {
@@ -323,7 +358,7 @@ public final class PolicyEditor {
   /** Suspends, resumes or removes entries. A removed one stays removed. */
   public PolicyEditor setState(List<PeerId> keys, MemberState state) {
     List<PolicyEntry> changed = present(keys);
-    if (changed.isEmpty() && state == MemberState.ACTIVE) {
+    if (changed.isEmpty() && state != MemberState.REMOVED) {
       throw removed(keys);
     }
     changed.forEach(entry -> entries.put(entry.key(), entry.with(state)));
@@ -402,10 +437,16 @@ public final class PolicyEditor {
 
   /** Drops removed entries. A node stays while an invitation of its name could admit it again. */
   public PolicyEditor pruneEntries() {
+    return pruneEntries(node -> false);
+  }
+
+  /** The same. The nodes that have used another open invitation stay too. */
+  public PolicyEditor pruneEntries(Predicate<PeerId> hasOtherInvitation) {
     Set<String> open = openInvitations();
     entries
         .values()
         .removeIf(entry -> entry.isRemoved()
+            && !hasOtherInvitation.test(entry.key())
             && (entry.isInvitation() || !open.contains(entry.member().name())));
     return this;
   }
@@ -438,6 +479,21 @@ public final class PolicyEditor {
     return this;
   }
 
+  /** The manifests, the oldest first. */
+  public List<Manifest.Name> manifests() {
+    return List.copyOf(manifests);
+  }
+
+  /** Puts a manifest in the place of others. An empty one drops them. */
+  public PolicyEditor replaceManifests(List<Manifest.Name> old, Manifest.Name next) {
+    int position = manifests.indexOf(old.get(0));
+    manifests.removeAll(old);
+    if (next.count() > 0 && !manifests.contains(next)) {
+      manifests.add(position, next);
+    }
+    return this;
+  }
+
   /** The refusal of a manifest that does not fit. */
   public static IllegalStateException manifestsFull() {
     return new IllegalStateException(
@@ -458,13 +514,19 @@ public final class PolicyEditor {
   // The result.
 
   private Policy.Content content() {
+    return content(ancestors);
+  }
+
+  private Policy.Content content(List<Bytes> named) {
     return new Policy.Content(
         owner,
         number,
         List.copyOf(roles.values()),
         List.copyOf(entries.values()),
         List.copyOf(manifests),
-        extension);
+        extension == null
+            ? null
+            : new Policy.Extension(extension.reads(), extension.bootstrap(), named, notice));
   }
 
   /** The size without manifests. */
@@ -477,7 +539,7 @@ public final class PolicyEditor {
   /** Whether the draft changes nothing of this policy. */
   public boolean isSameAs(Policy policy) {
     Policy.Content old = policy.content();
-    return content()
+    return content(ancestorsOf(policy))
         .equals(new Policy.Content(
             old.owner(), number, old.roles(), old.entries(), old.manifests(), old.extension()));
   }

@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -33,9 +34,12 @@ public final class PolicyState {
   private final Map<PeerId, Bytes> grants = new BoundedMap<>(NODES_MAX, true);
   private final Map<PeerId, MemberNode> nodes = new BoundedMap<>(NODES_MAX);
   private final Map<PeerId, PeerId> owners = new BoundedMap<>(OWNERS_MAX);
+  private final Map<PeerId, NodeProfile> profiles = new BoundedMap<>(NODES_MAX, true);
   private final List<Runnable> listeners = new ArrayList<>();
   private volatile Authorizer current = Authorizer.JOINING;
   private volatile boolean isFrozen;
+  private volatile Predicate<PolicyVersion> forkCheck = version -> false;
+  private volatile @Nullable PolicyVersion lastFork;
   private long nodeChanges;
 
   /**
@@ -131,10 +135,42 @@ public final class PolicyState {
 
   /** Adopts a verified policy if it is newer, together with manifests that it may name. */
   public void adopt(Policy policy, Collection<Manifest> manifests) {
-    change(before ->
-        !isFrozen && policy.version().isAfter(before.version()) && !lowest.isAfter(policy.version())
-            ? with(policy, before, manifests)
-            : before);
+    change(before -> !isFrozen
+            && policy.version().isAfter(before.version())
+            && !lowest.isAfter(policy.version())
+            && follows(policy, before.policy())
+        ? with(policy, before, manifests)
+        : before);
+  }
+
+  private static boolean follows(Policy next, @Nullable Policy present) {
+    return present == null || next.replaces(present);
+  }
+
+  /** The owner's node also knows forks by what its folder has signed. */
+  public void setForkCheck(Predicate<PolicyVersion> test) {
+    forkCheck = test;
+  }
+
+  /** Whether a peer's policy is known to be on another branch. Such a peer does not get ours. */
+  public boolean isFork(PolicyVersion theirs) {
+    Policy policy = current.policy();
+    return (policy != null && policy.isForkOf(theirs)) || forkCheck.test(theirs);
+  }
+
+  /** A peer was refused for a policy on another branch. */
+  public void sawFork(PolicyVersion theirs) {
+    lastFork = theirs;
+  }
+
+  /** The version that such a peer has last claimed; null if there was none. */
+  public @Nullable PolicyVersion lastFork() {
+    return lastFork;
+  }
+
+  /** Whether a verified policy was refused although it is higher. */
+  public boolean hasRefused(PolicyVersion offered) {
+    return !isFrozen && current.policy() != null && offered.isAfter(current.version());
   }
 
   /** Takes no further policy. Tests play a member that ignores the owner with it. */
@@ -228,6 +264,10 @@ public final class PolicyState {
         owners.put(node.identity(), issuer);
         return;
       }
+      MemberNode known = nodes.get(node.identity());
+      if (known != null && !Objects.equals(known.certificate().issuer(), issuer)) {
+        addProfile(new NodeProfile(node.identity(), false, true, null));
+      }
       nodeChanges += node.equals(nodes.remove(node.identity())) ? 0 : 1;
       nodes.put(node.identity(), node);
     }
@@ -240,7 +280,25 @@ public final class PolicyState {
     }
   }
 
-  /** Rises when {@link #nodes} has news. */
+  /** Adds to what is known of a remembered node. */
+  public void addProfile(NodeProfile news) {
+    synchronized (nodes) {
+      if (nodes.containsKey(news.identity())) {
+        NodeProfile known = profiles.get(news.identity());
+        nodeChanges +=
+            profiles.merge(news.identity(), news, NodeProfile::plus).equals(known) ? 0 : 1;
+      }
+    }
+  }
+
+  /** The profiles of the remembered nodes. */
+  public List<NodeProfile> profiles() {
+    synchronized (nodes) {
+      return List.copyOf(profiles.values());
+    }
+  }
+
+  /** Rises when {@link #nodes} or {@link #profiles} has news. */
   public long nodeChanges() {
     synchronized (nodes) {
       return nodeChanges;

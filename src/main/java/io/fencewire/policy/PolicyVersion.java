@@ -33,6 +33,11 @@ public record PolicyVersion(long epoch, long number, Bytes hash)
     return compareTo(other) > 0;
   }
 
+  /** Tells accidental forks apart. Whoever has the owner key can name any ancestor anyway. */
+  Bytes shortHash() {
+    return hash.slice(0, Integer.BYTES);
+  }
+
   /** Writes 40 bytes. */
   public void encode(ByteWriter out) {
     out.u32(epoch).u32(number).bytes(hash);

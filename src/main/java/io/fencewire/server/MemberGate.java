@@ -7,6 +7,7 @@ import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.MemberNode;
+import io.fencewire.policy.NodeProfile;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
@@ -24,10 +25,12 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.PolicyMessage;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.UnconfirmedSolution;
 import io.fencewire.protocol.wire.UnconfirmedTransaction;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.protocol.wire.WireMessage;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +53,7 @@ final class MemberGate {
     private PolicyVersion version = PolicyVersion.NONE;
     private boolean owesPolicy;
     private boolean hasSentPolicy;
+    private boolean hasSentFork;
     private long sentBytes;
     private @Nullable MemberStatus status;
     private ReadScope scope = ReadScope.ALL;
@@ -161,6 +165,13 @@ final class MemberGate {
     if (policy != null && !knowsFormat(connection, policy)) {
       return "the network has policy format 2, which needs a newer release of Fencewire";
     }
+    PeerMembership peer = connection.membership();
+    if (peer.version.epoch() == authorizer.version().epoch()
+        && (peer.hasSentFork || state.isFork(peer.version))) {
+      state.sawFork(peer.version);
+      return "its policy " + peer.version + " and our policy " + authorizer.version()
+          + " were signed by different copies of the owner's folder";
+    }
     return switch (member.state()) {
       case ACTIVE -> null;
       case SUSPENDED, REMOVED ->
@@ -183,6 +194,7 @@ final class MemberGate {
     if (state != null && node != null) {
       state.met(node);
     }
+    noteTopics(connection);
     updateScopes(connection);
     sendPolicy(connection);
   }
@@ -196,6 +208,19 @@ final class MemberGate {
       peer.ownScope = state.readScope();
     }
     return !peer.scope.covers(before);
+  }
+
+  /** Remembers what a peer may store from now on. Its filter or its rights have changed. */
+  void noteTopics(ServerConnection connection) {
+    MemberNode node = connection.membership().node;
+    if (state != null && node != null && !connection.isOnDemand()) {
+      state.addProfile(NodeProfile.of(
+          node.identity(),
+          connection.handshake().isEdge()
+              ? Objects.requireNonNullElse(connection.peerTopics(), TopicFilter.NONE)
+              : null,
+          state.current().readScope(node.identity(), connection.membership().issuer)));
+    }
   }
 
   /** How much longer the handshake may take for the policy that is being sent or received. */
@@ -213,8 +238,10 @@ final class MemberGate {
     PeerMembership peer = connection.membership();
     if (policy != null
         && policy.version().isAfter(peer.version)
-        && knowsFormat(connection, policy)) {
+        && knowsFormat(connection, policy)
+        && !Objects.requireNonNull(state).isFork(peer.version)) {
       peer.version = policy.version();
+      peer.hasSentFork = false;
       peer.sentBytes = policy.bytes().size();
       sender.policy(connection, Frame.encode(new PolicyMessage(policy.bytes())));
     }
@@ -231,6 +258,7 @@ final class MemberGate {
       throw new WireException("a second policy was received in the handshake");
     }
     peer.hasSentPolicy = true;
+    peer.hasSentFork = state.hasRefused(version);
     peer.version = peer.owesPolicy || version.isAfter(peer.version) ? version : peer.version;
     peer.owesPolicy = false;
   }

@@ -267,6 +267,7 @@ record MessageReceiver(
   /** The server keeps an edge node's filter, so that a snapshot repairs a lost one. */
   private void filter(ServerConnection connection, ReceiveBuffer.Arrived arrived) {
     connection.peerTopics((TopicFilter) arrived.message());
+    members.noteTopics(connection);
     gossip(connection, arrived);
   }
 

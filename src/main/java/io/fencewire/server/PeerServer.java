@@ -183,6 +183,7 @@ final class PeerServer {
         if (refusal != null) {
           closer.close(connection, CloseReason.NOT_ADMITTED, refusal, now);
         } else {
+          members.noteTopics(connection);
           exchanges.revoke(connection);
         }
         if (members.updateScopes(connection) && connection.queue().hasWaitingData()) {

@@ -100,6 +100,7 @@ final class HouseRules {
       "io.fencewire.service.members.MembershipFolder",
       "io.fencewire.service.members.MembershipStore",
       "io.fencewire.service.members.OwnerStore",
+      "io.fencewire.service.members.ProfileFile",
       "io.fencewire.server.flight.FlightFormatter",
       "io.fencewire.server.flight.FlightParser",
       "io.fencewire.server.flight.FlightFile",
@@ -226,7 +227,7 @@ final class HouseRules {
               + " BridgedAddress EventBusBridge EventBusBridgeOptions EventBusFormat EventBusReceiver EventBusSender"
               + " KeyFieldProbe MissingValueMonitor TableHeapBudget"
               + " TableAuditor TableDecoder TableSession TableSubscription Topic Topics UndeployHook"
-              + " ValidatorRegistration Work Membership PermissionCheck OwnerOptions RoleOptions Presence JsonPresenceCommands"),
+              + " ValidatorRegistration Work Membership PermissionCheck HeldBackReport HeldBatch OwnerOptions RoleOptions Presence JsonPresenceCommands"),
       room("storage.table", "TablePolicyFilter TableProgress TableReplica TableServer"),
       room(
           "bus",
@@ -238,7 +239,7 @@ final class HouseRules {
               + " PolicyFollower PolicyRegistry ServiceRegistry SingleTimer TimerSet VertxInternals WorkerSelector"),
       room(
           "service.history",
-          "DiscoveryAdapter PeerRightsClient PendingPeersClient ReplyWatchdog SyncClient SyncServer"),
+          "DiscoveryAdapter HeldBatchServer PeerRightsClient PendingPeersClient ReplyWatchdog SyncClient SyncServer"),
       room(
           "service.reach",
           "CircuitRouter GatewayAnnouncer LookupExchange NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),
@@ -246,7 +247,7 @@ final class HouseRules {
           "monitor", "CoalescingQuery HealthProbe MeterSet MetricHelp MetricsCollector PartClient"),
       room(
           "service.members",
-          "ManifestCollector ManifestFetcher MemberClient MembershipFile NetworkRecovery NetworkSurvey OwnerSession PolicyPublisher"),
+          "ManifestCollector ManifestFetcher MemberClient MembershipFile NetworkRecovery NetworkSurvey HeldBatchList OwnerNode ReplicaPoll OwnerSession PolicyPublisher"),
       room("service.history.legacy", "LegacyClient LegacyServer LegacyStream"),
       room("service.history.store", "LocalStoreClient SyncException"),
       room(

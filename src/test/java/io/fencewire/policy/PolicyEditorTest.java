@@ -79,7 +79,9 @@ class PolicyEditorTest {
 
   @Test
   void aRemovedMemberComesBackOnlyByForce() {
-    draft.setState(THE_FLEET, MemberState.REMOVED).setState(THE_FLEET, MemberState.SUSPENDED);
+    draft.setState(THE_FLEET, MemberState.REMOVED);
+    assertThatThrownBy(() -> draft.setState(THE_FLEET, MemberState.SUSPENDED))
+        .hasMessageContaining("'fleet' is removed");
     assertThatThrownBy(() -> draft.setState(THE_FLEET, MemberState.ACTIVE))
         .hasMessageContaining("'fleet' is removed");
     assertThatThrownBy(() -> draft.assign(THE_FLEET, "member"))

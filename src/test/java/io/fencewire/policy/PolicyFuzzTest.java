@@ -49,18 +49,37 @@ class PolicyFuzzTest {
             .bytes(new byte[64])
             .toArray());
     if (content.isPresent()) {
-      assertThat(PolicyCodec.encode(content.get()))
-          .isEqualTo(Arrays.copyOf(input, input.length - 64));
       Policy policy = Policy.decode(NETWORK, Bytes.wrap(input), ANY);
+      if (policy.bootstrap().isEmpty()) { // an address has several spellings
+        assertThat(PolicyCodec.encode(content.get()))
+            .isEqualTo(Arrays.copyOf(input, input.length - 64));
+      }
+      assertThat(policy.isForkOf(policy.version()) || policy.replaces(policy)).isFalse();
+      assertThat(policy.replaces(FIRST) && FIRST.replaces(policy)).isFalse();
+      assertThat(new RightLoss(policy, policy, node -> null, node -> false).isEmpty())
+          .isTrue();
       assertThat(policy.mayVoid(policy)).isFalse();
       Authorizer authorizer = new Authorizer(policy, Map.of());
+      ReadScope scope = authorizer.readScope(PolicySamples.SOLO.peerId(), null);
+      assertThat(scope.covers(scope)).isTrue();
       assertThat(authorizer.judge(READING) == Authorizer.Verdict.VALID)
           .isEqualTo(policy.permits(READING));
     }
   }
 
   static Stream<byte[]> policies() {
-    return Stream.of(FIRST, PolicySamples.REMOVAL).map(one -> one.bytes().toArray());
+    Policy upgraded = PolicyEditor.after(PolicySamples.REMOVAL)
+        .upgrade(PolicySamples.ADDRESSES)
+        .setReads("sensor", List.of("cmd/{id}", "{name}/*"))
+        .sign(PolicySamples.OWNER);
+    return Stream.of(
+            FIRST,
+            PolicySamples.REMOVAL,
+            upgraded,
+            PolicyEditor.after(upgraded)
+                .announce("solo", "sensor", upgraded)
+                .sign(PolicySamples.OWNER))
+        .map(one -> one.bytes().toArray());
   }
 
   @MethodSource("texts")

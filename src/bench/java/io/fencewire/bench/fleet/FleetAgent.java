@@ -13,6 +13,7 @@ import io.fencewire.api.PublishOptions;
 import io.fencewire.api.Reading;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
+import io.fencewire.peer.RoleRights;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -57,8 +58,13 @@ public final class FleetAgent {
     return switch (words[0]) {
       case "create" ->
         NetworkOwner.create(vertx, "owner", "fleet", words[1].split(",")).await();
-      case "invite" ->
-        NetworkOwner.open(vertx, "owner").await().invite(words[1], "member").await();
+      case "invite" -> {
+        NetworkOwner owner = NetworkOwner.open(vertx, "owner").await();
+        owner
+            .setRole(new RoleRights("device", List.of("orders"), List.of("ping"), List.of()))
+            .await();
+        yield owner.invite(words[1], "device").await();
+      }
       case "ids" -> nodes.stream().map(node -> node.identity().toString()).toList();
       case "counts" -> new TreeMap<>(counts);
       case "millis" -> Stream.generate(millis::remove).limit(millis.size()).toList();
@@ -110,6 +116,12 @@ public final class FleetAgent {
         nodes.forEach(
             node -> order(node, "flushed", new PublishOptions().setTimeout(Duration.ofMinutes(5))));
       case "close" -> close();
+      case "off" -> {
+        List<Node> last =
+            List.copyOf(nodes.subList(nodes.size() - Integer.parseInt(words[1]), nodes.size()));
+        nodes.removeAll(last);
+        Future.join(last.stream().map(Node::close).toList()).await();
+      }
       default -> throw new IllegalArgumentException("there is no command " + words[0]);
     }
   }

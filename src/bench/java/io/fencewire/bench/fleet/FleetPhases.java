@@ -75,6 +75,10 @@ final class FleetPhases {
         case "requests" -> requests();
         case "restart" -> restart();
         case "replay" -> askBackend("caught_up", "replay");
+        case "off" -> {
+          setLoad(false);
+          edges.ask("off", size / 3);
+        }
         case "remove" -> askBackend("remove", "remove", ids.get(0));
         case "", "none" -> {}
         default -> throw new IllegalArgumentException("PHASES: there is no phase '" + phase + "'");

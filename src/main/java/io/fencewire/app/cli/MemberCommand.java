@@ -1,11 +1,14 @@
 package io.fencewire.app.cli;
 
 import io.fencewire.NetworkOwner;
+import io.fencewire.api.HeldBackReport;
 import io.fencewire.api.NetworkReport;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Invitation;
 import io.fencewire.policy.PolicyEditor;
 import java.io.IOException;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -63,12 +66,15 @@ public final class MemberCommand {
               defaultValue = PolicyEditor.MEMBER_ROLE,
               description = "Its role. Default: ${DEFAULT-VALUE}, with all rights.")
           String role,
-      @Option(names = "--offline", description = OwnerPeersMixin.OFFLINE) boolean offline)
+      @Option(names = "--offline", description = OwnerPeersMixin.OFFLINE) boolean offline,
+      @Option(names = "--force", description = OwnerPeersMixin.REVIVE) boolean force)
       throws IOException {
     PeerId node = PeerId.parse(identity.strip());
     print(
         owner,
-        owner.run(owner.options().setOffline(offline), network -> network.add(node, name, role)),
+        owner.run(
+            owner.options().setOffline(offline).setForce(force),
+            network -> network.add(node, name, role)),
         "This invitation has no secret. It works only with the key of " + node.brief() + ".");
   }
 
@@ -144,9 +150,11 @@ public final class MemberCommand {
       mixinStandardHelpOptions = true)
   void suspend(
       @Mixin OwnerPeersMixin owner,
-      @Parameters(index = "0", paramLabel = "NAME|IDENTITY", description = WHO) String who)
+      @Parameters(index = "0", paramLabel = "NAME|IDENTITY", description = WHO) String who,
+      @Option(names = "--force", description = OwnerPeersMixin.REVIVE) boolean force)
       throws IOException {
-    owner.change(who + " is suspended", owner.options(), network -> network.suspend(who));
+    owner.change(
+        who + " is suspended", owner.options().setForce(force), network -> network.suspend(who));
   }
 
   @Command(name = "resume", description = "Ends a suspension.", mixinStandardHelpOptions = true)
@@ -179,5 +187,45 @@ public final class MemberCommand {
         who + " is removed" + (purge ? ", and its messages are purged" : ""),
         owner.options().setForce(force).setPurge(purge),
         network -> network.remove(who));
+  }
+
+  @Command(
+      name = "held",
+      description =
+          "Lists the void messages that replicas hold back. It exits with 1 if the list may be incomplete.",
+      mixinStandardHelpOptions = true)
+  int held(
+      @Mixin OwnerPeersMixin owner,
+      @Parameters(
+              index = "0",
+              arity = "0..1",
+              paramLabel = "NAME|IDENTITY",
+              description = WHO + " Default: all.")
+          @Nullable
+          String who,
+      @Option(names = "--json", description = "Print it as JSON, with whole bodies in base64.")
+          boolean json)
+      throws IOException {
+    HeldBackReport report = owner.run(
+        owner.options(), network -> who == null ? network.heldBack() : network.heldBack(who));
+    owner.print(json ? OwnerReportFormatter.heldJson(report) : OwnerReportFormatter.held(report));
+    return report.isComplete() ? 0 : 1;
+  }
+
+  @Command(
+      name = "approve",
+      description = "Makes held-back messages valid.",
+      mixinStandardHelpOptions = true)
+  void approve(
+      @Mixin OwnerPeersMixin owner,
+      @Parameters(
+              arity = "1..*",
+              split = ",",
+              paramLabel = "HASH",
+              description = "The fingerprint of the last list of 'member held', or batches in it.")
+          List<String> hashes)
+      throws IOException {
+    owner.change(
+        "approved", owner.options(), network -> network.approve(hashes.toArray(String[]::new)));
   }
 }

@@ -118,7 +118,8 @@ public final class NetworkCommand {
 
   @Command(
       name = "prune",
-      description = "Makes space in the policy: drops the removed members.",
+      description =
+          "Makes space in the policy: drops the removed members, and in format 2 the hashes of batches that no replica stores.",
       mixinStandardHelpOptions = true)
   void prune(
       @Mixin OwnerPeersMixin owner,

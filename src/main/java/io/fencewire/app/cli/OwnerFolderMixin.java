@@ -4,6 +4,7 @@ import io.fencewire.NetworkOwner;
 import io.fencewire.api.NetworkReport;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
+import io.fencewire.api.SilentReplicaException;
 import io.fencewire.service.members.OwnerStore;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -85,7 +86,17 @@ class OwnerFolderMixin {
   /** Runs a change, and prints its report. It names the nodes by the folder's list of members. */
   void change(String done, OwnerOptions options, Function<NetworkOwner, Future<OwnerReport>> call)
       throws IOException {
-    OwnerReport report = run(options, call);
+    try {
+      print(done, run(options, call));
+    } catch (IOException problem) {
+      if (problem.getCause() instanceof SilentReplicaException partial) {
+        print(done, partial.report());
+      }
+      throw problem;
+    }
+  }
+
+  private void print(String done, OwnerReport report) {
     List<NetworkReport.MemberReport> members = List.of();
     if (OwnerReportFormatter.hasNodes(report)) {
       try {

@@ -1,5 +1,7 @@
 package io.fencewire.app.cli;
 
+import io.fencewire.api.HeldBackReport;
+import io.fencewire.api.HeldBatch;
 import io.fencewire.api.NetworkReport;
 import io.fencewire.api.NetworkReport.MemberReport;
 import io.fencewire.api.NetworkReport.NodeReport;
@@ -12,6 +14,7 @@ import io.fencewire.peer.PeerId;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +27,7 @@ final class OwnerReportFormatter {
       List.of("MEMBER", "ROLE", "STATE", "INVITATION", "NODE", "REPLICA", "POLICY");
   private static final List<String> ROLE_HEAD =
       List.of("ROLE", "PUBLISH", "HANDLE", "REQUEST", "READ");
+  private static final int BODY_BYTES_SHOWN = 200;
   private static final String NONE = ListFormatter.NONE;
 
   private OwnerReportFormatter() {}
@@ -126,6 +130,76 @@ final class OwnerReportFormatter {
         .put("members", members)
         .put("manifests", new JsonArray(network.manifests()))
         .encodePrettily());
+  }
+
+  /** One row for each held-back message. */
+  static String held(HeldBackReport report) {
+    if (report.batches().isEmpty()) {
+      return "the replicas that answered hold nothing back";
+    }
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("BATCH", "MEMBER", "TOPIC", "ID", "CLAIMED TIME", "REPLICAS", "BODY"));
+    for (HeldBatch batch : report.batches()) {
+      batch
+          .messages()
+          .forEach(one -> rows.add(List.of(
+              batch.hash(),
+              batch.member().isEmpty() ? NONE : batch.member(),
+              TerminalFormat.escaped(one.topic()),
+              one.id().log() + "/" + one.id().number(),
+              one.time().toString(),
+              names(batch.replicas(), List.of()),
+              TerminalFormat.escaped(
+                      one.body().getString(0, Math.min(one.body().length(), BODY_BYTES_SHOWN)))
+                  + (one.body().length() > BODY_BYTES_SHOWN
+                      ? "... (" + one.body().length() + " bytes)"
+                      : ""))));
+    }
+    return TerminalFormat.table(rows) + System.lineSeparator()
+        + "A thief can claim any id and time. Approve single batches, or all with: fencewire member approve "
+        + report.fingerprint();
+  }
+
+  /** The same as JSON. */
+  static String heldJson(HeldBackReport report) {
+    JsonArray batches = new JsonArray();
+    for (HeldBatch batch : report.batches()) {
+      JsonArray messages = new JsonArray();
+      batch
+          .messages()
+          .forEach(one -> messages.add(JsonObject.of(
+              "id",
+              one.id().toString(),
+              "topic",
+              one.topic(),
+              "time",
+              one.time().toString(),
+              "base64",
+              Base64.getEncoder().encodeToString(one.body().getBytes()))));
+      batches.add(JsonObject.of(
+          "hash",
+          batch.hash(),
+          "member",
+          batch.member(),
+          "replicas",
+          identities(batch.replicas()),
+          "messages",
+          messages));
+    }
+    return TerminalFormat.json(JsonObject.of(
+            "fingerprint",
+            report.fingerprint(),
+            "isComplete",
+            report.isComplete(),
+            "silent",
+            identities(report.silent()),
+            "batches",
+            batches)
+        .encodePrettily());
+  }
+
+  private static JsonArray identities(List<PeerId> nodes) {
+    return new JsonArray(nodes.stream().map(PeerId::toString).toList());
   }
 
   /** One row for each role. */

@@ -30,6 +30,8 @@ final class OwnerRunner {
       new Hint("force it|force the|with force", "--force", "to force it, add --force"),
       new Hint("upgrade the network", "--folder", "to upgrade, run 'fencewire network upgrade'"),
       new Hint("give it a read list", "--read", "add --read PATTERN, or --no-read"),
+      new Hint("list the held-back", "--folder", "to list them, run 'fencewire member held'"),
+      new Hint("pin '([^' ]+)'", "--folder", "to pin it, run 'fencewire member pin $1'"),
       new Hint("purge them", "--purge", "to purge them, add --purge"),
       new Hint("approve (\\p{XDigit}{8,})", "--approve", "to approve it, add --approve $1"),
       new Hint("Name the address", "--peer", "to name an address, add --peer ADDRESS"),

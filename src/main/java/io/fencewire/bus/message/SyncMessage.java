@@ -206,7 +206,14 @@ public sealed interface SyncMessage extends BusRecord {
       List<LogRange> ranges,
       int bytesMax,
       long ageMax,
-      @Nullable TableName table) implements SyncRequest {}
+      @Nullable TableName table) implements SyncRequest {
+    /** The owner pulls void batches as this table. Its one range is where the page starts, by log and number. */
+    public static final TableName HELD_BACK = new TableName("held", "\0held");
+
+    /** The start of the first such page. */
+    public static final LogRange HELD_BACK_START =
+        new LogRange(new LogId(PeerId.of(new byte[PeerId.SIZE]), Long.MIN_VALUE), 1, 1);
+  }
 
   /**
    * Batches, ascending in each log.

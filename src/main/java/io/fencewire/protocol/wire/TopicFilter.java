@@ -30,6 +30,7 @@ public record TopicFilter(List<String> topics, List<String> prefixes) implements
 
   // A gateway marks its filters with internal topics, which all releases accept.
   private static final String GATEWAY = TopicMessage.OF_NODES + "gateway";
+  private static final String SITE = TopicMessage.OF_NODES + "site";
   private static final String HUB = TopicMessage.OF_NODES + "hub.";
   private static final Pattern HUB_NAME = Pattern.compile(Pattern.quote(HUB) + "[0-9a-f]{64}");
   private static final int HUBS_MAX = 3;
@@ -46,6 +47,17 @@ public record TopicFilter(List<String> topics, List<String> prefixes) implements
   public TopicFilter withGatewayMark() {
     List<String> marked = Stream.concat(topics.stream(), Stream.of(GATEWAY)).toList();
     return fits(marked, prefixes) ? new TopicFilter(marked, prefixes) : ofGateway(Stream.empty());
+  }
+
+  /** What a gateway that wants these topics tells its hubs. It also stores what its devices publish. */
+  public TopicFilter withSiteMark() {
+    List<String> marked = Stream.concat(topics.stream(), Stream.of(SITE)).toList();
+    return fits(marked, prefixes) ? new TopicFilter(marked, prefixes) : ALL.withSiteMark();
+  }
+
+  /** Whether the sender is a gateway that has dialled the recipient. */
+  public boolean isOfSite() {
+    return Collections.binarySearch(topics, SITE) >= 0;
   }
 
   /** Whether the sender is a gateway that the recipient has dialled. */

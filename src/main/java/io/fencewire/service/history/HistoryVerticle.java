@@ -162,7 +162,8 @@ public final class HistoryVerticle extends VerticleBase {
         new ReplyWatchdog(vertx, bus, millis),
         millis,
         adapter.discovery()::sawLegacyNode);
-    server = new SyncServer(bus, store, rights, millis, random);
+    server = new SyncServer(
+        bus, store, new HeldBatchServer(vertx, bus, journal, failures), rights, millis, random);
     legacyServer = new LegacyServer(vertx, store, millis, this::snapshot);
     tables = new TableRegistry(
         vertx,

@@ -88,7 +88,10 @@ final class PeerRightsClient {
   /** Connects to the peer if that is needed. */
   Future<PeerRights> find(PeerId peer) {
     if (!hasReadRights()) {
-      return Future.succeededFuture(of(peer, null));
+      // Another JVM needs the owner's certificate to serve held-back batches.
+      PolicyState state = bus.policy();
+      return Future.succeededFuture(
+          of(peer, state != null && state.isOwner(peer) ? state.issuerOf(peer) : null));
     }
     PeerRights cached = known.get(peer);
     if (cached != null && !cached.scope().equals(ReadScope.NONE)) {

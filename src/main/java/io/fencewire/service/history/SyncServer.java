@@ -8,6 +8,7 @@ import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.PeerCall;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.bus.message.SyncMessage.SyncRequest;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.ReadScope;
@@ -35,6 +36,7 @@ final class SyncServer {
 
   private final NodeBus bus;
   private final LocalStoreClient store;
+  private final HeldBatchServer held;
   private final PeerRightsClient rights;
   private final LongSupplier millis;
   private final RandomGenerator random;
@@ -45,11 +47,13 @@ final class SyncServer {
   SyncServer(
       NodeBus bus,
       LocalStoreClient store,
+      HeldBatchServer held,
       PeerRightsClient rights,
       LongSupplier millis,
       RandomGenerator random) {
     this.bus = bus;
     this.store = store;
+    this.held = held;
     this.rights = rights;
     this.millis = millis;
     this.random = random;
@@ -130,35 +134,39 @@ final class SyncServer {
     }
     open++;
     ReadScope scope = from.scope();
-    return store
-        .serve(peer, from.issuer(), withinBuffer(((StoreCall) call).request()))
-        .compose(reply -> {
-          open--;
-          if (!from.scope().equals(scope)) {
-            return Future.failedFuture("the read rights have changed during the request");
-          }
-          if (reply instanceof SyncFailure failure && failure.kind() == FailureKind.DENIED) {
-            rights.forget(peer);
-          }
-          if (reply instanceof SyncFailure failure && failure.kind() == FailureKind.TEMPORARY) {
-            refused++;
-          }
-          // The cause of a read error names local paths.
-          Bytes bytes = SyncCodec.encodeReply(
-              reply instanceof SyncFailure failure && failure.kind() == FailureKind.READ_ERROR
-                  ? new SyncFailure(FailureKind.READ_ERROR, "the peer could not read its disk")
-                  : reply);
-          return bytes.size() <= WireLimits.PRIVATE_BODY_MAX
-              ? Future.succeededFuture(bytes)
-              : encode(
-                  fragments.add(
-                      peer,
-                      random.nextLong(),
-                      bytes,
-                      () -> from.scope().covers(scope),
-                      millis.getAsLong()),
-                  "the fragment buffer has no capacity for a reply of " + bytes.size() + " bytes");
-        });
+    return read(peer, from.issuer(), withinBuffer(((StoreCall) call).request())).compose(reply -> {
+      open--;
+      if (!from.scope().equals(scope)) {
+        return Future.failedFuture("the read rights have changed during the request");
+      }
+      if (reply instanceof SyncFailure failure && failure.kind() == FailureKind.DENIED) {
+        rights.forget(peer);
+      }
+      if (reply instanceof SyncFailure failure && failure.kind() == FailureKind.TEMPORARY) {
+        refused++;
+      }
+      // The cause of a read error names local paths.
+      Bytes bytes = SyncCodec.encodeReply(
+          reply instanceof SyncFailure failure && failure.kind() == FailureKind.READ_ERROR
+              ? new SyncFailure(FailureKind.READ_ERROR, "the peer could not read its disk")
+              : reply);
+      return bytes.size() <= WireLimits.PRIVATE_BODY_MAX
+          ? Future.succeededFuture(bytes)
+          : encode(
+              fragments.add(
+                  peer,
+                  random.nextLong(),
+                  bytes,
+                  () -> from.scope().covers(scope),
+                  millis.getAsLong()),
+              "the fragment buffer has no capacity for a reply of " + bytes.size() + " bytes");
+    });
+  }
+
+  private Future<SyncReply> read(PeerId peer, @Nullable PeerId issuer, SyncRequest request) {
+    return request instanceof PullRequest pull && PullRequest.HELD_BACK.equals(pull.table())
+        ? held.serve(peer, issuer, pull)
+        : store.serve(peer, issuer, request);
   }
 
   private SyncRequest withinBuffer(SyncRequest request) {

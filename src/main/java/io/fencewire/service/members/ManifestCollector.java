@@ -2,7 +2,6 @@ package io.fencewire.service.members;
 
 import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.SyncMessage.AgedBatch;
 import io.fencewire.bus.message.SyncMessage.CatalogEntry;
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
@@ -19,17 +18,17 @@ import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
-import io.fencewire.policy.Manifest;
+import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.Policy;
-import io.fencewire.policy.PolicyState;
-import io.fencewire.policy.SignatureCheck;
+import io.fencewire.policy.PolicyEditor;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.Future;
-import io.vertx.core.Vertx;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -39,11 +38,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches the batches that a new policy would make void, from the stores and open tables of other
+ * Fetches the batches that a manifest may list, from the stores and open tables of other
  * nodes. It verifies each itself: a digest that a member merely reports could be of any batch. Of
  * two batches with one number, the first counts. It runs on the owner's context.
  */
@@ -62,38 +62,79 @@ final class ManifestCollector {
   /** The limit of the ranges that one store may list. */
   private static final int LISTED_MAX = 1 << 20;
 
-  private final Vertx vertx;
-  private final NodeBus bus;
-  private final PolicyState state;
-  private final SignatureCheck check;
-  private final Policy before;
-  private final Policy after;
-  private final int capacity;
+  private final OwnerNode owner;
+  private final Predicate<CatalogEntry> mayBeAffected;
+  private final Predicate<Batch> isAffected;
+  private final Predicate<Batch> isValid;
+  private final Set<String> topics = new HashSet<>();
   private final RangeMap<LogId> taken = new RangeMap<>();
   private final Set<LogId> unaffected = new HashSet<>();
   private final List<Bytes> digests = new ArrayList<>();
   private final Set<PeerId> authors = new LinkedHashSet<>();
 
-  /** Collects at most {@code capacity} digests of batches that {@code before} permits. */
+  /**
+   * Collects the valid batches of some logs.
+   *
+   * @param isAffected whether a batch is of such a log
+   */
   ManifestCollector(
-      Vertx vertx,
-      NodeBus bus,
-      PolicyState state,
-      SignatureCheck check,
-      Policy before,
-      Policy after,
-      int capacity) {
-    this.vertx = vertx;
-    this.bus = bus;
-    this.state = state;
-    this.check = check;
-    this.before = before;
-    this.after = after;
-    this.capacity = capacity;
+      OwnerNode owner,
+      Predicate<CatalogEntry> mayBeAffected,
+      Predicate<Batch> isAffected,
+      Predicate<Batch> isValid) {
+    this.owner = owner;
+    this.mayBeAffected = mayBeAffected;
+    this.isAffected = isAffected;
+    this.isValid = isValid;
   }
 
-  Manifest manifest() {
-    return Manifest.of(digests);
+  /** For the batches that one policy permits, and the next does not. */
+  static ManifestCollector between(OwnerNode owner, Policy before, Policy after) {
+    boolean areInvitationsSame = before.content().roles().equals(after.content().roles())
+        && before.content().entries().stream()
+            .allMatch(one -> !one.isInvitation() || one.member().equals(after.entry(one.key())));
+    return new ManifestCollector(
+        owner,
+        entry -> {
+          PeerId author = entry.log().author();
+          // If no invitation loses a right, the logs of a fleet's other devices need no pull.
+          boolean isSpared = areInvitationsSame && !after.lists(author);
+          return !isSpared
+              && !after.permits(author, null, entry.topic())
+              && (!before.lists(author) || before.permits(author, null, entry.topic()));
+        },
+        batch -> before.permits(batch) && !after.permits(batch),
+        batch -> true);
+  }
+
+  /** One that only serves {@link #readHeld}. */
+  static ManifestCollector ofNothing(OwnerNode owner) {
+    return ofKept(owner, log -> false, batch -> false);
+  }
+
+  /** For some of the batches that only a manifest keeps valid. */
+  static ManifestCollector ofKept(
+      OwnerNode owner, Predicate<LogId> logs, Predicate<Batch> isMeant) {
+    Authorizer policy = owner.state().current();
+    return new ManifestCollector(
+        owner,
+        entry ->
+            logs.test(entry.log()) && !policy.permits(entry.log().author(), null, entry.topic()),
+        batch -> !policy.permits(batch) && isMeant.test(batch),
+        batch -> !policy.isVoid(batch));
+  }
+
+  List<Bytes> digests() {
+    return digests;
+  }
+
+  Set<String> topics() {
+    return topics;
+  }
+
+  /** Whether it has a batch with this one's number. */
+  boolean hasNumberOf(Batch batch) {
+    return taken.get(batch.log()).has(batch.number());
   }
 
   /** The authors of the collected batches. */
@@ -102,8 +143,8 @@ final class ManifestCollector {
   }
 
   /** Whether there were more batches than fit. */
-  boolean isOverfull() {
-    return digests.size() > capacity;
+  private boolean isOverfull() {
+    return digests.size() > PolicyEditor.DIGESTS_MAX;
   }
 
   /**
@@ -118,38 +159,67 @@ final class ManifestCollector {
             FutureLoops.forEach(siblings, 1, store -> new StoreRead(node, store, deadline).run()));
   }
 
+  /**
+   * Reads the void batches in all stores of a node, once that has the owner's policy.
+   *
+   * @param taker returns whether it wants more of that log
+   */
+  Future<Void> readHeld(PeerId node, long deadline, Predicate<Batch> taker) {
+    if (owner.survey().isOutdated(node)) {
+      return Future.failedFuture("its release can't list held-back messages");
+    }
+    StoreRead first = new StoreRead(node, 0, deadline);
+    return owner
+        .publisher()
+        .awaitCurrent(node)
+        .compose(
+            done -> first.send(new CatalogRequest(0, 0, 0, TopicFilter.NONE), CatalogPage.class))
+        .compose(page -> FutureLoops.forEach(
+            Stream.concat(Stream.of(page.store()), page.siblings().stream()).toList(), 1, store -> {
+              StoreRead read = new StoreRead(node, store, deadline);
+              return FutureLoops.repeat(() -> read.pullHeld(taker));
+            }));
+  }
+
   private long now() {
-    return RuntimeEnvironment.of(vertx).nanoTime().getAsLong();
+    return owner.now();
   }
 
   private boolean mayBeAffected(CatalogEntry entry) {
-    PeerId author = entry.log().author();
-    return !TopicMessage.isInternal(entry.topic())
-        && !after.permits(author, null, entry.topic())
-        && (!before.lists(author) || before.permits(author, null, entry.topic()));
+    return !TopicMessage.isInternal(entry.topic()) && mayBeAffected.test(entry);
+  }
+
+  private Future<Void> verify(List<Batch> batches) {
+    return owner
+        .vertx()
+        .executeBlocking(() -> batches.stream().allMatch(this::isAuthentic), false)
+        .compose(areAuthentic -> areAuthentic
+            ? Future.succeededFuture()
+            : Future.failedFuture("it sent a batch with a wrong signature"));
   }
 
   private boolean isAuthentic(Batch batch) {
-    return check.verify(
-            batch.log().author(), batch.digest(before.network().id()), batch.signature())
-        && state.hasAuthenticCertificate(batch);
+    return owner
+            .check()
+            .verify(batch.log().author(), owner.digest(batch).toArray(), batch.signature())
+        && owner.state().hasAuthenticCertificate(batch);
   }
 
-  /** An honest author has one certificate in a log, so one batch shows whether the log is affected. */
-  private void take(Batch batch) {
-    RangeSet numbers = taken.get(batch.log());
-    if (!before.permits(batch) || after.permits(batch)) {
-      if (numbers.isEmpty()) {
+  /** Returns whether the log is affected. An honest author has one certificate in a log, so one batch shows that. */
+  boolean take(Batch batch) {
+    if (!isAffected.test(batch)) {
+      if (taken.get(batch.log()).isEmpty()) {
         unaffected.add(batch.log());
       }
-    } else if (!numbers.has(batch.number())) {
-      taken.add(LogRange.of(batch));
-      byte[] digest = batch.digest(before.network().id());
-      if (state.current().manifests().values().stream().noneMatch(kept -> kept.has(digest))) {
-        digests.add(Bytes.wrap(digest));
-      }
-      authors.add(batch.log().author());
+      return false;
     }
+    if (!hasNumberOf(batch) && isValid.test(batch) && !isOverfull()) {
+      taken.add(LogRange.of(batch));
+      digests.add(owner.digest(batch));
+      authors.add(batch.log().author());
+      topics.add(batch.topic());
+    }
+    return true;
   }
 
   /** The catalog of one store, and the pulls from it. */
@@ -164,6 +234,7 @@ final class ManifestCollector {
     private int pullBytes = PULL_BYTES_MIN;
     private CatalogRequest nextPage = new CatalogRequest(0, 0, 0);
     private List<Long> siblings = List.of();
+    private LogRange nextHeld = PullRequest.HELD_BACK_START;
 
     private StoreRead(PeerId node, long store, long deadline) {
       this.node = node;
@@ -222,7 +293,10 @@ final class ManifestCollector {
 
     private Future<Boolean> pull(@Nullable TableName table, Map<LogId, RangeSet> left) {
       List<LogRange> ranges = nextRanges(left);
-      if (ranges.isEmpty() || isOverfull()) {
+      if (isOverfull()) {
+        return Future.failedFuture("it has more batches than the manifests can list");
+      }
+      if (ranges.isEmpty()) {
         return Future.succeededFuture(false);
       }
       long sentAt = now();
@@ -235,28 +309,47 @@ final class ManifestCollector {
                 .map(AgedBatch::batch)
                 .filter(batch -> left.containsKey(batch.log()))
                 .toList();
-            return vertx
-                .executeBlocking(
-                    () -> batches.stream().allMatch(ManifestCollector.this::isAuthentic), false)
-                .compose(areAuthentic -> {
-                  if (!areAuthentic) {
-                    return Future.failedFuture("it sent a batch with a wrong signature");
-                  }
-                  batches.forEach(ManifestCollector.this::take);
-                  Stream.of(
-                          reply.absent().stream(),
-                          reply.omitted().stream(),
-                          batches.stream()
-                              .map(batch ->
-                                  new LogRange(batch.log(), batch.number(), batch.number())))
-                      .flatMap(Function.identity())
-                      .forEach(range -> left.getOrDefault(range.log(), new RangeSet())
-                          .remove(range.from(), range.to()));
-                  return left.getOrDefault(ranges.get(0).log(), new RangeSet())
-                          .has(ranges.get(0).from())
-                      ? Future.failedFuture("its reply does not match the request")
-                      : Future.succeededFuture(true);
-                });
+            return verify(batches).compose(verified -> {
+              batches.forEach(ManifestCollector.this::take);
+              Stream.of(
+                      reply.absent().stream(),
+                      reply.omitted().stream(),
+                      batches.stream()
+                          .map(batch -> new LogRange(batch.log(), batch.number(), batch.number())))
+                  .flatMap(Function.identity())
+                  .forEach(range -> left.getOrDefault(range.log(), new RangeSet())
+                      .remove(range.from(), range.to()));
+              return left.getOrDefault(ranges.get(0).log(), new RangeSet())
+                      .has(ranges.get(0).from())
+                  ? Future.failedFuture("its reply does not match the request")
+                  : Future.succeededFuture(true);
+            });
+          });
+    }
+
+    private Future<Boolean> pullHeld(Predicate<Batch> taker) {
+      return send(
+              new PullRequest(
+                  List.of(nextHeld), 2 * PULL_BYTES_MIN, Long.MAX_VALUE, PullRequest.HELD_BACK),
+              PullReply.class)
+          .compose(reply -> {
+            List<Batch> batches = reply.batches().stream().map(AgedBatch::batch).toList();
+            return verify(batches).compose(verified -> {
+              LogRange asked = nextHeld;
+              for (Batch batch : batches) {
+                long next = !TopicMessage.isInternal(batch.topic()) && taker.test(batch)
+                    ? Math.min(batch.number() + 1, LogRange.NUMBER_MAX)
+                    : LogRange.NUMBER_MAX;
+                nextHeld = new LogRange(batch.log(), next, next);
+              }
+              return batches.isEmpty()
+                      || Comparator.comparing(LogRange::log)
+                              .thenComparingLong(LogRange::from)
+                              .compare(nextHeld, asked)
+                          > 0
+                  ? Future.succeededFuture(!batches.isEmpty())
+                  : Future.failedFuture("its reply does not match the request");
+            });
           });
     }
 
@@ -283,6 +376,7 @@ final class ManifestCollector {
       if (now() - deadline > 0) {
         return Future.failedFuture("its messages did not come in time");
       }
+      NodeBus bus = owner.bus();
       return bus.askHere(
               bus.addresses().history(bus.jvm()),
               new SendRequest(new ReplicaAddress(node, ""), store, request, List.of(), List.of()),

@@ -7,6 +7,7 @@ import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.MemberNode;
+import io.fencewire.policy.NodeProfile;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.Bytes;
@@ -48,6 +49,17 @@ record MemberClient(PeerNetwork network) {
             .map(page -> all.addAll(page)
                 && page.size() == MemberCodec.NODES_PER_PAGE
                 && all.size() < PolicyState.NODES_MAX))
+        .map(all);
+  }
+
+  /** What the peer has seen of those nodes. */
+  Future<List<NodeProfile>> profiles(PeerId peer, Duration timeout) {
+    List<NodeProfile> all = new ArrayList<>();
+    return FutureLoops.repeat(() -> call(
+                peer, new MemberCodec.Call(MemberCodec.PROFILES, Bytes.EMPTY, all.size()), timeout)
+            .compose(
+                reply -> FutureLoops.decode(() -> MemberCodec.decodeProfiles(ByteReader.of(reply))))
+            .map(page -> all.addAll(page) && all.size() < PolicyState.NODES_MAX))
         .map(all);
   }
 

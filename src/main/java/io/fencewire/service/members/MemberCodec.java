@@ -4,6 +4,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Manifest;
 import io.fencewire.policy.MemberNode;
+import io.fencewire.policy.NodeProfile;
 import io.fencewire.policy.PolicyVersion;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
@@ -25,6 +26,11 @@ final class MemberCodec {
 
   /** The owner asks for a page of the nodes that were met. */
   static final int NODES = 3;
+
+  /** The owner asks for a page of their profiles, since extension version 5. An empty one is the last. */
+  static final int PROFILES = 4;
+
+  static final int PROFILE_PAGE_BYTES = 64 * 1024;
 
   static final int MANIFEST_PART_BYTES = 64 * 1024;
   static final int NODES_PER_PAGE = 512;
@@ -55,7 +61,7 @@ final class MemberCodec {
 
   static Call decodeCall(ByteReader in) throws WireException {
     int kind = in.u8("kind");
-    if (kind < MANIFEST || kind > NODES) {
+    if (kind < MANIFEST || kind > PROFILES) {
       throw new WireException("a member request of kind " + kind + " is unknown");
     }
     long offset = in.u32("offset");
@@ -94,5 +100,22 @@ final class MemberCodec {
       nodes.add(MemberNode.decode(in));
     }
     return nodes;
+  }
+
+  /** The first profiles, until they have so many bytes. */
+  static byte[] encodeProfiles(List<NodeProfile> profiles, int bytesMax) {
+    ByteWriter out = new ByteWriter(256);
+    for (int i = 0; i < profiles.size() && out.size() < bytesMax; i++) {
+      profiles.get(i).encode(out);
+    }
+    return out.toArray();
+  }
+
+  static List<NodeProfile> decodeProfiles(ByteReader in) throws WireException {
+    List<NodeProfile> profiles = new ArrayList<>();
+    while (in.remaining() > 0) {
+      profiles.add(NodeProfile.decode(in));
+    }
+    return profiles;
   }
 }

@@ -151,6 +151,7 @@ public final class MembershipStore {
       }
     }
     readNodes(folder, NODES).forEach(store.state::met);
+    ProfileFile.read(folder).forEach(store.state::addProfile);
     store.savedNodeChanges = store.state.nodeChanges();
     return store;
   }
@@ -216,6 +217,7 @@ public final class MembershipStore {
 
   synchronized void saveNodes() throws IOException {
     long changes = state.nodeChanges();
+    ProfileFile.write(folder, state.profiles());
     writeNodes(folder, NODES, state.nodes());
     savedNodeChanges = changes;
   }

@@ -22,6 +22,7 @@ import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.MemberNode;
+import io.fencewire.policy.NodeProfile;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
@@ -59,6 +60,7 @@ public final class MembershipVerticle extends VerticleBase {
   private Runnable stopWatching = () -> {};
   private Future<?> saving = Future.succeededFuture();
   private PolicyVersion logged = PolicyVersion.NONE;
+  private PolicyVersion loggedFork = PolicyVersion.NONE;
   private long ticks;
   private long incompleteTicks;
   private int refusals;
@@ -156,6 +158,14 @@ public final class MembershipVerticle extends VerticleBase {
           state.current().missingManifests().size(),
           manifests.lastFailure());
     }
+    PolicyVersion fork = state.lastFork();
+    if (fork != null && !fork.equals(loggedFork)) {
+      loggedFork = fork;
+      LOG.warn(
+          "{}: refused a peer whose policy {} is from another copy of the owner's folder. A recovery with the root key ends the fork",
+          node,
+          fork);
+    }
     boolean isRepeat = ++ticks % REPEAT_TICKS == 0;
     if (isRepeat) {
       notifyOtherJvms();
@@ -205,7 +215,7 @@ public final class MembershipVerticle extends VerticleBase {
         && end.origin() == CloseOrigin.PEER
         && refusals++ % WARNING_TICKS == 0) {
       LOG.warn(
-          "{}: peer {} does not admit this node. It may be suspended or removed, or its invitation may have ended; retrying",
+          "{}: peer {} does not admit this node. It may be suspended or removed, its invitation may have ended, or their policies may have forked; retrying",
           node,
           end.peer().brief());
     }
@@ -260,6 +270,14 @@ public final class MembershipVerticle extends VerticleBase {
           }
           if (!state.isOwner(request.from())) {
             return Future.failedFuture("only the owner may ask for this");
+          }
+          if (call.kind() == MemberCodec.PROFILES) {
+            return Future.succeededFuture(MemberCodec.encodeProfiles(
+                state.profiles().stream()
+                    .sorted(Comparator.comparing(NodeProfile::identity))
+                    .skip(call.offset())
+                    .toList(),
+                MemberCodec.PROFILE_PAGE_BYTES));
           }
           return call.kind() == MemberCodec.STATUS
               ? status().map(MemberCodec::encode)

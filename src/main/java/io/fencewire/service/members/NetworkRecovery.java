@@ -9,7 +9,6 @@ import io.fencewire.policy.Manifest;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
 import io.fencewire.policy.PolicyState;
-import io.fencewire.policy.PolicyVersion;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -54,18 +53,20 @@ public final class NetworkRecovery {
 
   /** Signs the next epoch, stores it after {@code saveKey} has run, and delivers it. */
   public Future<OwnerReport> run(SigningIdentity root, SigningIdentity owner, Callable<?> saveKey) {
-    if (last != null) {
-      state.adopt(last.policy(), last.manifests());
-    }
-    PolicyVersion own = state.current().version();
+    // The node starts without a policy, so that it offers none from an old copy of the folder.
     // Under a thief's policy the peer may be no member. It has shown that policy all the same.
     return publisher
         .connect()
-        .recover(problem -> state.current().version().isAfter(own)
+        .recover(problem -> state.current().policy() != null
             ? Future.succeededFuture()
             : Future.failedFuture(problem))
         .compose(seen -> {
-          Policy newest = Objects.requireNonNull(state.current().policy());
+          Policy shown = Objects.requireNonNull(state.current().policy());
+          Policy newest = last != null
+                  && last.policy().version().isAfter(shown.version())
+                  && !last.history().contradicts(shown.version())
+              ? last.policy()
+              : shown;
           Policy next = PolicyEditor.recover(
                   base(newest), newest.version().epoch(), root, owner.peerId())
               .sign(owner);
@@ -74,7 +75,12 @@ public final class NetworkRecovery {
           return vertx
               .executeBlocking(() -> {
                 saveKey.call();
-                return OwnerStore.create(folder, next, manifests, bootstrap, owner::verify);
+                return OwnerStore.create(
+                    folder,
+                    next,
+                    manifests,
+                    next.bootstrap().isEmpty() ? bootstrap : next.bootstrap(),
+                    owner::verify);
               })
               .compose(saved -> {
                 state.adopt(next, manifests);

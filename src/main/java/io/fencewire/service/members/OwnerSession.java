@@ -1,64 +1,62 @@
 package io.fencewire.service.members;
 
+import io.fencewire.api.HeldBackReport;
 import io.fencewire.api.NetworkReport;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
+import io.fencewire.api.SilentReplicaException;
 import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.RuntimeEnvironment;
-import io.fencewire.bus.message.SyncMessage;
-import io.fencewire.bus.message.SyncMessage.FindReplicas;
-import io.fencewire.bus.message.SyncMessage.SearchResult;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.Manifest;
 import io.fencewire.policy.MemberNode;
+import io.fencewire.policy.NodeProfile;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
+import io.fencewire.policy.PolicyEntry;
 import io.fencewire.policy.PolicyState;
+import io.fencewire.policy.RightLoss;
 import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.text.Normalizer;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** One command of a private network's owner, on a node that the owner key has certified. */
 public final class OwnerSession {
-  /** After a suspension, the member's messages in flight get this long to reach the replicas. */
+  /** After a suspension or a notice, the member's messages in flight get this long to reach the replicas. */
   private static final long SETTLE_MILLIS = 2_000;
 
   /** A suspension may cost the only connection, so the survey gets this long to make others. */
   private static final long SURVEY_LEAD_MILLIS = 500;
 
-  private static final long SEARCH_MILLIS = 30_000;
-
-  /** The time for reading all replicas, and that for all other nodes. */
-  private static final long REPLICAS_NANOS = 1_200_000_000_000L;
-
-  private static final long OTHERS_NANOS = 600_000_000_000L;
-
   private final Vertx vertx;
-  private final NodeBus bus;
+
   private final OwnerStore store;
   private final SigningIdentity key;
   private final OwnerOptions options;
   private final PolicyPublisher publisher;
   private final PolicyState state;
   private final NetworkSurvey survey;
-  private final Set<PeerId> answered = new LinkedHashSet<>();
-  private final Map<PeerId, String> silent = new LinkedHashMap<>();
+  private final OwnerNode owner;
+  private final ReplicaPoll poll;
   private List<PeerId> pinned = List.of();
   private int keptBatches;
   private boolean isOnline;
@@ -67,7 +65,7 @@ public final class OwnerSession {
   public OwnerSession(
       Vertx vertx, String node, OwnerStore store, SigningIdentity key, OwnerOptions options) {
     this.vertx = vertx;
-    this.bus = new NodeBus(vertx, node);
+
     this.store = store;
     this.key = key;
     this.options = options;
@@ -75,7 +73,10 @@ public final class OwnerSession {
     this.state = publisher.state();
     state.adopt(store.policy(), store.manifests());
     store.manifests().forEach(state::add);
-    this.survey = new NetworkSurvey(vertx, state, publisher.client(), store.nodes());
+    this.survey = new NetworkSurvey(vertx, state, publisher.client(), store);
+    this.owner = new OwnerNode(vertx, new NodeBus(vertx, node), publisher, survey, key::verify);
+    this.poll = new ReplicaPoll(owner);
+    state.setForkCheck(store.history()::contradicts);
   }
 
   /** The bootstrap addresses, and those of the options. */
@@ -99,12 +100,16 @@ public final class OwnerSession {
   public Future<OwnerReport> add(PeerId node, String name, String role) {
     return add(
         draft().add(node, false, name, role),
-        () -> (isOnline ? survey.run(false) : Future.succeededFuture()).compose(done -> {
+        () -> (isOnline ? survey.identify(node) : Future.succeededFuture()).compose(done -> {
           MemberStatus known = store.policy().member(node, survey.issuerOf(node));
-          return known.state() == MemberState.UNKNOWN || known.state() == MemberState.REMOVED
-              ? Future.succeededFuture()
-              : Future.failedFuture(new IllegalArgumentException(node + " is a node of member '"
-                  + known.name() + "' already; give it another role instead"));
+          if (known.isActive() || known.state() == MemberState.SUSPENDED) {
+            throw new IllegalArgumentException(node + " is a node of member '" + known.name()
+                + "' already; give it another role instead");
+          }
+          if (known.state() == MemberState.REMOVED || survey.wasMet(node)) {
+            allowRevival(node + " was a member before");
+          }
+          return Future.succeededFuture();
         }));
   }
 
@@ -128,70 +133,140 @@ public final class OwnerSession {
         .compose(done -> finish());
   }
 
-  /** A change of roles. Earlier messages that lose their permission stay valid. */
-  public Future<OwnerReport> change(UnaryOperator<PolicyEditor> change) {
-    PolicyEditor draft = change.apply(draft());
-    return connect()
-        .compose(done -> narrow(draft, Future.succeededFuture()))
-        .compose(done -> finish());
+  /** Changes a role that members have. Earlier messages that lose their permission stay valid. */
+  public Future<OwnerReport> changeRole(String role, UnaryOperator<PolicyEditor> change) {
+    preview(change); // a wrong argument is refused before any dial
+    return connect().compose(done -> changeRights(null, role, change));
   }
 
   /** Gives a member another role. */
   public Future<OwnerReport> assign(String member, String role) {
     return connectFor(member)
+        .compose(done ->
+            changeRights(member, role, draft -> draft.assign(select(draft, member), role)));
+  }
+
+  private Future<OwnerReport> changeRights(
+      @Nullable String member, String role, UnaryOperator<PolicyEditor> change) {
+    Policy before = store.policy();
+    Policy after = preview(change);
+    return checkRevival(after)
+        .compose(done -> options.isPurge()
+            ? purge(change, before::permits)
+            : narrow(
+                change, before.format() == 1 ? null : draft().announce(member, role, after), false))
         .compose(done -> {
-          PolicyEditor draft = draft();
-          return narrow(
-              draft.assign(draft.select(member, survey::issuerOf), role), Future.succeededFuture());
-        })
-        .compose(done -> finish());
+          if (!new RightLoss(
+                  /* before= */ after, /* after= */ before, survey::issuerOf, node -> false)
+              .isEmpty()) {
+            warn(
+                "a new right to publish also covers earlier messages: void ones on its topics are valid again");
+          }
+          return finishChange("the change is in force");
+        });
   }
 
   /** Shuts a member out. Its messages stay valid. */
   public Future<OwnerReport> suspend(String member) {
     return connectAgainst(member)
-        .compose(done -> publish(setState(member, MemberState.SUSPENDED), List.of()))
-        .compose(done -> finish());
+        .compose(done -> apply(setState(member, MemberState.SUSPENDED)))
+        .compose(done -> finishChange("'" + member + "' is suspended"));
   }
 
   /** Admits a suspended member again; with force also a removed one. */
   public Future<OwnerReport> resume(String member) {
     return connectFor(member)
         .compose(done -> {
-          PolicyEditor draft = draft();
-          List<PeerId> keys = draft.select(member, survey::issuerOf);
-          return publish(
-              options.isForce() ? draft.revive(keys) : draft.setState(keys, MemberState.ACTIVE),
-              List.of());
+          boolean wasRemoved = states(member).equals(Set.of(MemberState.REMOVED));
+          return apply(
+                  options.isForce()
+                      ? draft -> draft.revive(select(draft, member))
+                      : setState(member, MemberState.ACTIVE))
+              .map(wasRemoved);
+        })
+        .compose(wasRemoved -> {
+          if (wasRemoved) {
+            warn("'" + member + "' was removed: its void messages are valid again");
+          }
+          return finishChange("'" + member + "' is active");
+        });
+  }
+
+  /** Drops removed entries and the oldest manifests; in format 2 also the digests of batches that no replica stores. */
+  public Future<OwnerReport> prune(int manifests) {
+    PolicyEditor draft = draft().pruneManifests(manifests);
+    return connect()
+        .compose(done -> survey.askOnline(node -> survey.isReplica(node) && !survey.isEdge(node)))
+        .compose(done -> {
+          ManifestEditor editor = edit(draft.pruneEntries(survey::hasRejoined));
+          return dropUnstored(editor, false).compose(dropped -> publish(draft, editor.manifests()));
         })
         .compose(done -> finish());
   }
 
-  /** Drops removed entries, and the oldest manifests. */
-  public Future<OwnerReport> prune(int manifests) {
-    PolicyEditor draft = draft().pruneEntries().pruneManifests(manifests);
-    return connect().compose(done -> publish(draft, List.of())).compose(done -> finish());
-  }
-
-  /** Suspends a member, collects its messages, and removes it. It can be repeated. */
+  /** Suspends a member, collects its messages, and removes it. A repetition approves nothing. */
   public Future<OwnerReport> remove(String member) {
+    UnaryOperator<PolicyEditor> removal = setState(member, MemberState.REMOVED);
+    PeerId node = PolicyEditor.identity(member);
     return connectAgainst(member)
         .compose(connected -> {
+          Set<MemberState> states = states(member);
+          boolean isRemoved = states.equals(Set.of(MemberState.REMOVED));
           if (options.isPurge()) {
-            return publish(setState(member, MemberState.REMOVED), List.of());
+            return purge(removal, signedBy(member, isRemoved));
           }
-
-          Future<Void> surveyed = survey.run(false);
-          return FutureLoops.awaitAtMost(vertx, surveyed, SURVEY_LEAD_MILLIS)
-              .compose(any -> publish(setState(member, MemberState.SUSPENDED), List.of()))
-              .compose(suspended -> narrow(
-                      setState(member, MemberState.REMOVED),
-                      Future.all(surveyed, FutureLoops.delay(vertx, SETTLE_MILLIS)))
-                  .recover(problem -> Future.failedFuture(new IllegalStateException(
-                      "'" + member + "' is suspended, but not removed: " + problem.getMessage(),
-                      problem))));
+          if (isRemoved) {
+            warn(
+                "'" + member
+                    + "' was removed before, and no message is approved now. For that, list the held-back messages");
+          } else if (states.contains(MemberState.SUSPENDED)) {
+            warn(
+                "'" + member
+                    + "' was suspended, so its messages that have reached a replica since then stay valid. To choose among them, purge them, and list the held-back messages");
+          }
+          // A suspended entry would revive what the node has signed under an earlier invitation.
+          boolean skipsSuspension = isRemoved
+              || (node != null && !store.policy().lists(node) && survey.hasRejoined(node));
+          return narrow(
+                  removal,
+                  skipsSuspension
+                      ? null
+                      : setState(member, MemberState.SUSPENDED).apply(draft()),
+                  true)
+              .recover(problem -> Future.failedFuture(
+                  states(member).contains(MemberState.SUSPENDED)
+                      ? new IllegalStateException(
+                          "'" + member + "' is suspended, but not removed: " + problem.getMessage()
+                              + ". Repeat the command",
+                          problem)
+                      : problem));
         })
-        .compose(done -> finish());
+        .compose(done -> {
+          MemberStatus fleet = store.policy().entry(node == null ? null : survey.issuerOf(node));
+          if (fleet.isActive() || fleet.state() == MemberState.SUSPENDED) {
+            warn("the invitation of '" + fleet.name()
+                + "' is still open, so whoever has this device can join again with a new key. To end it, pin '"
+                + fleet.name() + "'");
+          }
+          return finishChange("'" + member + "' is removed");
+        });
+  }
+
+  /** Lists the void batches that replicas hold: of one member, or with null of all. */
+  public Future<HeldBackReport> heldBack(@Nullable String member) {
+    Predicate<Batch> isMeant = member == null ? batch -> true : signedBy(member, true);
+    return connect()
+        .compose(done -> new HeldBatchList(owner).read(isMeant, store.history().listed, this::warn))
+        .compose(report -> finish().map(report));
+  }
+
+  /** Makes batches of the last list valid. */
+  public Future<OwnerReport> approve(List<String> hashes) {
+    List<Bytes> digests = HeldBatchList.select(store.history().listed, hashes, owner::isKept);
+    return connect().compose(done -> keep(draft(), digests, null, false)).compose(done -> {
+      warn(keptBatches + " void batches are valid again, and reach readers, replays and tables");
+      return finish();
+    });
   }
 
   /** A member that is shut out can't confirm that, and may not pass it on. So another one must. */
@@ -213,40 +288,90 @@ public final class OwnerSession {
                             + "' is reachable, so nothing was changed. Name the address of another member that is online")));
   }
 
-  private PolicyEditor setState(String member, MemberState next) {
-    PolicyEditor draft = draft();
-    return draft.setState(draft.select(member, survey::issuerOf), next);
+  private List<PeerId> select(PolicyEditor draft, String member) {
+    return draft.select(member, survey::issuerOf);
+  }
+
+  private UnaryOperator<PolicyEditor> setState(String member, MemberState next) {
+    return draft -> draft.setState(select(draft, member), next);
+  }
+
+  private Set<MemberState> states(String member) {
+    Policy policy = store.policy();
+    return select(draft(), member).stream()
+        .map(one -> policy
+            .entry(policy.entry(one).equals(MemberStatus.UNKNOWN) ? survey.issuerOf(one) : one)
+            .state())
+        .collect(Collectors.toSet());
+  }
+
+  /** The batches of a member. Its name may also be that of removed predecessors. */
+  private Predicate<Batch> signedBy(String member, boolean withRemoved) {
+    Policy policy = store.policy();
+    PeerId node = PolicyEditor.identity(member);
+    if (node != null) {
+      return batch -> batch.log().author().equals(node);
+    }
+    Set<PeerId> keys = select(draft(), member).stream()
+        .filter(one -> withRemoved || policy.entry(one).state() != MemberState.REMOVED)
+        .collect(Collectors.toCollection(HashSet::new));
+    return batch ->
+        keys.contains(policy.lists(batch.log().author()) ? batch.log().author() : batch.issuer());
   }
 
   /** Ends a member's invitation, and lists the nodes that have used it. */
   public Future<OwnerReport> pin(String member) {
     PeerId invitation = draft().invitation(member);
+    Set<PeerId> nodes = new LinkedHashSet<>();
+    UnaryOperator<PolicyEditor> change = draft -> draft.pin(invitation, nodes);
+    Predicate<PeerId> isHub = node -> !survey.isEdge(node);
+    Supplier<Future<?>> addMet = () -> survey
+        .verify(node -> survey.issuersOf(node).anyMatch(invitation::equals))
+        .map(done -> nodes.addAll(survey.nodes().stream()
+            .filter(node -> invitation.equals(node.certificate().issuer()))
+            .map(MemberNode::identity)
+            .toList()));
+    ReplicaPoll hubs = new ReplicaPoll(owner);
     return connect()
-        .compose(done -> survey.run(true))
+        .compose(done -> survey.askOnline(isHub))
+        .compose(done -> addMet.get())
         .compose(done -> {
+          // A stored batch also shows that its author has used the invitation.
+          ManifestCollector collector =
+              ManifestCollector.between(owner, store.policy(), preview(change));
+          return hubs.readAll(isHub, collector::collect)
+              .compose(read -> addMet.get())
+              .map(collector);
+        })
+        .compose(collector -> {
           survey
               .unanswered()
-              .forEach(node -> silent.put(node, "it does not say which nodes it has met"));
-          Set<PeerId> nodes = new LinkedHashSet<>();
-          survey.nodes().stream()
-              .filter(node -> invitation.equals(node.certificate().issuer()))
-              .forEach(node -> nodes.add(node.identity()));
-          // A stored batch also shows that its author has used the invitation.
-          return collect(
-                  draft().pin(invitation, nodes), Integer.MAX_VALUE, Future.succeededFuture())
-              .compose(collector -> {
-                nodes.addAll(collector.authors());
-                nodes.removeIf(store.policy()::lists);
-                if (nodes.isEmpty() && !options.isForce()) {
-                  return Future.failedFuture(
-                      new IllegalStateException("no further node has used the invitation of '"
-                          + member + "'; start the node first, or end the invitation with force"));
-                }
-                pinned = List.copyOf(nodes);
-                return narrow(draft().pin(invitation, nodes), Future.succeededFuture());
-              });
+              .forEach(node -> hubs.silent.put(node, "it does not say which nodes it has met"));
+          if (!hubs.isComplete() && !options.isForce()) {
+            throw new IllegalStateException(
+                "nothing was changed: " + hubs.describe()
+                    + ". Nodes that only it knows would be shut out. Repeat the command when it is back, or force it");
+          }
+          poll.silent.putAll(hubs.silent);
+          // An author with another invitation must not get its old rights back.
+          collector.authors().stream()
+              .filter(node -> survey.issuersOf(node).allMatch(invitation::equals))
+              .forEach(nodes::add);
+          nodes.removeIf(store.policy()::lists);
+          if (nodes.isEmpty() && !options.isForce()) {
+            throw new IllegalStateException("no further node has used the invitation of '" + member
+                + "'; start the node first, or end the invitation with force");
+          }
+          pinned = List.copyOf(nodes);
+          return apply(change);
         })
-        .compose(done -> finish());
+        .compose(done -> {
+          if (keptBatches > 0) {
+            warn(
+                "nodes that are not pinned have published with this invitation. Their messages so far stay valid");
+          }
+          return finishChange("the invitation has ended");
+        });
   }
 
   /** Changes to format 2, unless that may shut members out. */
@@ -257,7 +382,7 @@ public final class OwnerSession {
             ? Future.succeededFuture()
             : publisher
                 .awaitDials()
-                .compose(dialled -> survey.run(true))
+                .compose(dialled -> survey.askAll())
                 .compose(surveyed -> checkUpgrade()))
         .compose(done -> publish(draft, List.of()))
         .compose(done -> finish());
@@ -274,7 +399,7 @@ public final class OwnerSession {
           list.append("\n  '" + member.status().name() + "' (" + node.identity() + ") "
               + (isOutdated ? "runs an older release" : "is silent, so its release is unknown"));
           if (!isOutdated) {
-            silent.put(node.identity(), "it does not answer");
+            poll.silent.put(node.identity(), "it does not answer");
           }
         }
       }
@@ -326,7 +451,7 @@ public final class OwnerSession {
   public Future<NetworkReport> list() {
     Future<?> surveyed = options.isOffline()
         ? Future.succeededFuture()
-        : connect().compose(done -> survey.run(true)).compose(done -> finish());
+        : connect().compose(done -> survey.askAll()).compose(done -> finish());
     return surveyed.map(
         done -> NetworkReporter.report(store.policy(), survey.nodes(), survey.answers()));
   }
@@ -337,8 +462,15 @@ public final class OwnerSession {
     return PolicyEditor.after(store.policy());
   }
 
+  /** A draft is signed only to judge by it. It reaches no node. */
+  private Policy preview(UnaryOperator<PolicyEditor> change) {
+    return change.apply(draft()).sign(key);
+  }
+
+  /** Any peer can claim a fork, so that counts only if no other member was reached. */
   private boolean isForked() {
-    return state.current().version().isAfter(store.policy().version());
+    return state.current().version().isAfter(store.policy().version())
+        || (!isOnline && state.lastFork() != null);
   }
 
   private Future<Void> checkFork() {
@@ -346,7 +478,9 @@ public final class OwnerSession {
         ? Future.succeededFuture()
         : Future.failedFuture(
             new IllegalStateException(
-                "the network has policy " + state.current().version()
+                "the network has policy "
+                    + Objects.requireNonNullElse(
+                        state.lastFork(), state.current().version())
                     + ", which this folder has not signed; its last is "
                     + store.policy().version()
                     + ". Use the newest copy of the folder. If there is none, the owner key has leaked: recover with the root key"));
@@ -359,7 +493,7 @@ public final class OwnerSession {
     }
     return publisher
         .connect()
-        .onSuccess(done -> isOnline = true)
+        .andThen(end -> isOnline = end.succeeded())
         .transform(end -> checkFork()
             .compose(same ->
                 end.succeeded() ? Future.succeededFuture() : Future.failedFuture(end.cause())));
@@ -367,109 +501,240 @@ public final class OwnerSession {
 
   /** Only other members know which invitation a node has used. */
   private Future<Void> connectFor(String member) {
-    boolean isKnown = draft().canSelect(member, survey::issuerOf);
-    return connect().compose(done -> isKnown ? Future.succeededFuture() : survey.run(true));
+    PeerId node = PolicyEditor.identity(member);
+    if (node == null) {
+      select(draft(), member);
+    } // a wrong name is refused before any dial
+    return connect()
+        .compose(done -> node == null ? Future.succeededFuture() : survey.identify(node));
   }
 
-  /** Publishes a draft, with a manifest of the batches that it would make void. */
-  private Future<Void> narrow(PolicyEditor draft, Future<?> ready) {
-    if (options.isPurge() || !draft.sign(key).mayVoid(store.policy())) {
-      return publish(draft, List.of());
+  /** Publishes a change that is meant to leave all messages as they are. */
+  private Future<Void> apply(UnaryOperator<PolicyEditor> change) {
+    return checkRevival(preview(change)).compose(done -> narrow(change, null, false));
+  }
+
+  /** A node's own entry also judges what it has signed under earlier invitations. */
+  private Future<Void> checkRevival(Policy after) {
+    List<PeerId> rejoined = after.content().entries().stream()
+        .map(PolicyEntry::key)
+        .filter(
+            node -> after.lists(node) && !store.policy().lists(node) && survey.hasRejoined(node))
+        .toList();
+    if (rejoined.isEmpty()) {
+      return Future.succeededFuture();
     }
-    return collect(draft, draft.manifestCapacity(), ready).compose(collector -> {
-      Manifest manifest = collector.manifest();
-      keptBatches = manifest.name().count();
-      return publish(draft.addManifest(manifest.name()), List.of(manifest));
+    Set<PeerId> revived = new LinkedHashSet<>();
+    ReplicaPoll holders = new ReplicaPoll(owner);
+    ReplicaPoll.NodeRead read =
+        (node, deadline) -> ManifestCollector.ofNothing(owner).readHeld(node, deadline, batch -> {
+          if (rejoined.contains(batch.log().author())
+              && after.permits(batch)
+              && state.current().isVoid(batch)) {
+            revived.add(batch.log().author());
+          }
+          return rejoined.contains(batch.log().author())
+              && !revived.contains(batch.log().author());
+        });
+    return holders
+        .readAll(node -> !survey.isEdge(node) && !rejoined.contains(node), read)
+        .compose(done -> holders.readEach(rejoined, read))
+        .compose(done -> {
+          if (!revived.isEmpty()) {
+            allowRevival(revived + " signed messages that are void, under an earlier invitation");
+          } else if (!holders.isComplete()) {
+            allowRevival(rejoined + " had an earlier invitation, and " + holders.describe());
+          }
+          return Future.succeededFuture();
+        });
+  }
+
+  private void allowRevival(String cause) {
+    if (!options.isForce()) {
+      throw new IllegalStateException(
+          "nothing was changed: " + cause
+              + ". Listing its key would revive its void messages. Give the node a new key, or force it");
+    }
+    warn(cause + ": its void messages are valid again, as far as its role permits them");
+  }
+
+  /**
+   * Publishes a change, with a manifest of the batches that it would make void.
+   *
+   * @param fence a version that stops the authors first, and voids nothing
+   */
+  private Future<Void> narrow(
+      UnaryOperator<PolicyEditor> change, @Nullable PolicyEditor fence, boolean isRemoval) {
+    Policy after = preview(change);
+    RightLoss loss = new RightLoss(store.policy(), after, survey::issuerOf, survey::hasRejoined);
+    if (loss.isEmpty()) {
+      return publish(change.apply(draft()), List.of());
+    }
+    Predicate<PeerId> isCarrier = node -> survey.mayCarry(node, loss);
+    ManifestCollector collector = ManifestCollector.between(owner, store.policy(), after);
+    Future<Void> found = poll.find(isCarrier);
+    Future<Void> fenced = fence == null
+        ? Future.succeededFuture()
+        : FutureLoops.awaitAtMost(vertx, found, SURVEY_LEAD_MILLIS)
+            .compose(any -> publish(fence, List.of()))
+            .compose(done -> FutureLoops.delay(vertx, SETTLE_MILLIS));
+    return Future.all(found, fenced)
+        .compose(done -> poll.read(isCarrier, true, collector::collect))
+        .compose(done -> keep(change.apply(draft()), collector, isRemoval))
+        .compose(
+            done -> isRemoval && fence != null ? Future.succeededFuture() : keepLate(collector));
+  }
+
+  /** The authors were still connected. So a replica may have accepted more between its answer and the new policy. */
+  private Future<Void> keepLate(ManifestCollector collector) {
+    int early = collector.digests().size();
+    if (poll.answered.stream().anyMatch(survey::isOutdated)) {
+      warn(
+          "some nodes run an older release. Messages that reached only them during this command are void");
+    }
+    return poll.readAgain((node, deadline) -> survey.isOutdated(node)
+            ? Future.succeededFuture()
+            : collector.readHeld(node, deadline, collector::take))
+        .compose(done -> {
+          int late = collector.digests().size() - early;
+          if (late == 0) {
+            return Future.succeededFuture();
+          }
+          warn(
+              late
+                  + " batches were published during this command. They were void for a moment, and stay valid");
+          return keep(draft(), collector, true);
+        });
+  }
+
+  private Future<Void> keep(PolicyEditor draft, ManifestCollector collector, boolean mustProceed) {
+    Policy after = draft.sign(key);
+    boolean areAuthorsGone = collector.authors().stream()
+        .allMatch(node -> after.entry(node).state() == MemberState.REMOVED
+            || (!after.lists(node)
+                && survey.wasMet(node)
+                && survey
+                    .issuersOf(node)
+                    .allMatch(issuer -> after.entry(issuer).state() == MemberState.REMOVED)));
+    return keep(
+        draft,
+        collector.digests(),
+        areAuthorsGone ? NodeProfile.summarize(collector.topics(), List.of()) : null,
+        mustProceed);
+  }
+
+  /** Publishes a draft with a manifest of these digests. If that does not fit, it makes space first. */
+  private Future<Void> keep(
+      PolicyEditor draft, List<Bytes> all, @Nullable TopicFilter topics, boolean mustProceed) {
+    List<Bytes> digests = all.stream().filter(digest -> !owner.isKept(digest)).toList();
+    ManifestEditor editor = edit(draft);
+    Future<Void> freed = digests.size() <= draft.manifestCapacity()
+        ? Future.succeededFuture()
+        : dropUnstored(editor, true);
+    return freed.compose(done -> {
+      int kept = editor.add(digests, topics);
+      if (kept < digests.size()) {
+        if (!mustProceed) {
+          throw PolicyEditor.manifestsFull();
+        }
+        poll.problems.add(
+            (digests.size() - kept) + " batches don't fit into the manifests; prune old manifests");
+      }
+      keptBatches += kept;
+      return publish(draft, editor.manifests());
     });
   }
 
-  private Future<ManifestCollector> collect(PolicyEditor draft, int capacity, Future<?> ready) {
-    ManifestCollector collector = new ManifestCollector(
-        vertx, bus, state, key::verify, store.policy(), draft.sign(key), capacity);
-    return Future.all(ready, findReplicas())
-        .compose(done -> survey.run(false))
-        .compose(done -> {
-          Set<PeerId> replicas = survey.replicas();
-          replicas.stream()
-              .filter(node -> !survey.answers().containsKey(node))
-              .forEach(node -> silent.put(
-                  node, survey.isActive(node) ? "it does not answer" : "it is suspended"));
-          Map<Boolean, List<PeerId>> sources = survey.answers().keySet().stream()
-              .filter(survey::isActive)
-              .collect(Collectors.partitioningBy(replicas::contains));
-          // The other nodes add what only their memory has.
-          return read(collector, Objects.requireNonNull(sources.get(true)), REPLICAS_NANOS)
-              .compose(read ->
-                  read(collector, Objects.requireNonNull(sources.get(false)), OTHERS_NANOS));
-        })
-        .compose(done -> collector.isOverfull()
-            ? Future.failedFuture(PolicyEditor.manifestsFull())
-            : checkSilent())
-        .map(collector);
+  private ManifestEditor edit(PolicyEditor draft) {
+    return new ManifestEditor(draft, state.current().manifests(), store.history().manifestTopics);
   }
 
-  /** Each node gets at most half of the time that is left, so a slow one starves no other. */
-  private Future<Void> read(ManifestCollector collector, List<PeerId> nodes, long nanos) {
-    LongSupplier clock = RuntimeEnvironment.of(vertx).nanoTime();
-    long end = clock.getAsLong() + nanos;
-    return FutureLoops.forEach(nodes, 1, node -> {
-      long deadline = end - (end - clock.getAsLong()) / 2;
-      return collector
-          .collect(node, deadline)
-          .recover(problem -> collector.collect(node, deadline))
-          .transform(result -> {
-            if (result.succeeded()) {
-              answered.add(node);
-            } else {
-              silent.put(node, String.valueOf(result.cause().getMessage()));
-            }
-            return survey.release(node);
+  /** In format 2, drops the digests of batches that no replica stores. A silent one may store all of its topics. */
+  private Future<Void> dropUnstored(ManifestEditor editor, boolean isQuick) {
+    Authorizer policy = state.current();
+    if (store.policy().format() == 1
+        || editor.draft().manifests().isEmpty()
+        || !policy.isComplete()) {
+      return Future.succeededFuture();
+    }
+    Policy after = editor.draft().sign(key);
+    ManifestCollector stored = new ManifestCollector(
+        owner,
+        entry -> !after.permits(entry.log().author(), null, entry.topic()),
+        batch -> !after.permits(batch),
+        batch -> owner.isKept(owner.digest(batch)));
+    ReplicaPoll holders = new ReplicaPoll(owner);
+    Predicate<PeerId> isCarrier = node -> editor.isCarriedBy(survey.topicsOf(node));
+    // A node that lacks a manifest hides its batches.
+    return holders
+        .find(isCarrier)
+        .compose(done -> holders.read(
+            isCarrier,
+            isQuick,
+            (node, deadline) ->
+                publisher.awaitCurrent(node).compose(current -> stored.collect(node, deadline))))
+        .compose(done -> {
+          if (holders.problems.isEmpty()) {
+            editor.retainStored(
+                Set.copyOf(stored.digests())::contains,
+                holders.silent.keySet().stream().map(survey::topicsOf).toList());
+          }
+          if (!holders.isComplete()) {
+            warn("some manifests are not shrunk: " + holders.describe());
+          }
+          return Future.succeededFuture();
+        });
+  }
+
+  /** Publishes a change at once. Then it takes these batches out of earlier manifests, unless a role permits them. */
+  private Future<Void> purge(UnaryOperator<PolicyEditor> change, Predicate<Batch> isMeant) {
+    return publish(change.apply(draft()), List.of()).compose(done -> {
+      ManifestEditor editor = edit(draft());
+      if (editor.draft().manifests().isEmpty()) {
+        return Future.succeededFuture();
+      }
+      if (!state.current().isComplete()) {
+        poll.problems.add("a manifest has not arrived");
+      }
+      ManifestCollector kept = ManifestCollector.ofKept(owner, log -> true, isMeant);
+      Predicate<PeerId> isCarrier = node -> editor.isCarriedBy(survey.topicsOf(node));
+      return poll.find(isCarrier)
+          .compose(found -> poll.read(isCarrier, true, kept::collect))
+          .compose(read -> {
+            editor.retain(Predicate.not(Set.copyOf(kept.digests())::contains));
+            return publish(editor.draft(), editor.manifests());
           });
     });
   }
 
-  private Future<?> findReplicas() {
-    return bus.askHere(
-            bus.addresses().history(bus.jvm()),
-            new FindReplicas(List.of()),
-            SEARCH_MILLIS,
-            SyncMessage.class)
-        .compose(reply -> reply instanceof SearchResult found
-            ? Future.succeededFuture(found.replicas())
-            : Future.failedFuture("it was refused"))
-        .onSuccess(replicas -> replicas.forEach(survey::foundReplica))
-        .recover(problem -> options.isForce()
-            ? Future.succeededFuture()
-            : Future.failedFuture(new IllegalStateException(
-                "the search for replicas has failed (" + problem.getMessage()
-                    + "); repeat the command, or force it",
-                problem)));
-  }
-
-  private Future<Void> checkSilent() {
-    if ((silent.isEmpty() && !answered.isEmpty()) || options.isForce()) {
-      return Future.succeededFuture();
-    }
-    String who = silent.isEmpty()
-        ? "no node has answered"
-        : silent.entrySet().stream()
-            .map(one -> (survey.replicas().contains(one.getKey()) ? "replica '" : "node '")
-                + state
-                    .current()
-                    .member(one.getKey(), survey.issuerOf(one.getKey()))
-                    .name() + "' (" + one.getKey() + ") is silent: " + one.getValue())
-            .collect(Collectors.joining("; "));
-    return remember()
-        .compose(
-            done -> Future.failedFuture(
-                new IllegalStateException(
-                    who
-                        + ". Messages that only it has would become void. Repeat the command when it is back, or force it")));
+  /** Ends a change that is in force. Unless it is forced, it fails if a carrier was not read. */
+  private Future<OwnerReport> finishChange(String done) {
+    return finish().map(report -> {
+      if (poll.isComplete()) {
+        return report;
+      }
+      String text = done + ", but " + poll.describe()
+          + (options.isPurge()
+              ? ". An earlier manifest may keep messages valid that were not seen. Repeat the command later"
+              : ". Messages that were not collected are void until you approve them: list the held-back messages later");
+      if (!options.isForce()) {
+        throw new SilentReplicaException(text, report);
+      }
+      warn(text);
+      return report;
+    });
   }
 
   /** Signs, stores and delivers a draft. One without a change is not signed. */
   private Future<Void> publish(PolicyEditor draft, List<Manifest> manifests) {
     return checkFork().compose(same -> {
+      if (!isOnline
+          && store.policy().format() > 1
+          && store.history().undelivered >= PolicyEditor.ANCESTORS_MAX) {
+        throw new IllegalStateException(
+            "no member has the last " + PolicyEditor.ANCESTORS_MAX
+                + " changes, and members could not tell a further one from a fork. Make this change online");
+      }
       Policy next = draft.isSameAs(store.policy()) ? store.policy() : draft.sign(key);
       List<Manifest> all = Stream.concat(
               manifests.stream(), state.current().manifests().values().stream())
@@ -481,7 +746,13 @@ public final class OwnerSession {
           })
           .compose(saved -> {
             state.adopt(next, all);
-            return isOnline ? publisher.confirm() : Future.succeededFuture();
+            return isOnline
+                ? publisher.confirm().andThen(end -> {
+                  if (end.succeeded()) {
+                    store.history().undelivered = 0;
+                  }
+                })
+                : Future.succeededFuture();
           });
     });
   }
@@ -491,18 +762,24 @@ public final class OwnerSession {
         Stream.concat(survey.nodes().stream(), state.nodes().stream()).toList();
     return vertx.executeBlocking(() -> {
       store.saveNodes(nodes);
+      store.saveHistory();
       return nodes;
     });
   }
 
   private Future<OwnerReport> finish() {
+    if (state.lastFork() != null) {
+      warn(
+          "a node claims policy " + state.lastFork()
+              + " from another copy of this folder, and was refused. To end the fork, recover with the root key");
+    }
     return remember()
         .map(done -> new OwnerReport(
             store.policy().version().toString(),
             isOnline,
             keptBatches,
-            List.copyOf(answered),
-            List.copyOf(silent.keySet()),
+            List.copyOf(poll.answered),
+            List.copyOf(poll.silent.keySet()),
             pinned));
   }
 }

@@ -5,11 +5,13 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Manifest;
 import io.fencewire.policy.MemberCertificate;
 import io.fencewire.policy.MemberNode;
+import io.fencewire.policy.NodeProfile;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
 import io.fencewire.policy.SignatureCheck;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.WireException;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -28,8 +30,32 @@ public final class OwnerStore {
 
   private final MembershipStore membership;
 
-  private OwnerStore(MembershipStore membership) {
+  private final OwnerHistory history;
+
+  private OwnerStore(MembershipStore membership) throws IOException {
     this.membership = membership;
+    byte[] bytes = membership.folder().read(OwnerHistory.NAME);
+    try {
+      history = bytes == null ? new OwnerHistory() : OwnerHistory.decode(bytes);
+    } catch (WireException damaged) {
+      throw new IOException(
+          "the file '" + OwnerHistory.NAME + "' in " + membership.folder() + " is damaged: "
+              + damaged.getMessage() + "; restore the folder, or recover with the root key",
+          damaged);
+    }
+    history.add(policy().version());
+  }
+
+  OwnerHistory history() {
+    return history;
+  }
+
+  void saveHistory() throws IOException {
+    membership.folder().replace(OwnerHistory.NAME, history.encode());
+  }
+
+  List<NodeProfile> profiles() {
+    return membership.state().profiles();
   }
 
   /** Opens a folder; null if it has no network. */
@@ -81,9 +107,17 @@ public final class OwnerStore {
 
   /** A policy is stored before any node gets it, so no number is signed twice. */
   void save(Policy policy, Collection<Manifest> manifests) throws IOException {
+    history.undelivered += policy.version().equals(policy().version()) ? 0 : 1;
     membership.state().adopt(policy, manifests);
     manifests.forEach(membership.state()::add);
+    history
+        .manifestTopics
+        .keySet()
+        .retainAll(
+            policy.content().manifests().stream().map(Manifest.Name::hash).toList());
+    saveHistory(); // with the parent, which the next write replaces
     membership.savePolicy();
+    history.add(policy.version());
   }
 
   /** False after a failed {@link #save}: then {@link #policy} must reach nobody. */

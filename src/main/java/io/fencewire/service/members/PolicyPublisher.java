@@ -36,6 +36,7 @@ public final class PolicyPublisher {
   /** Once one member has stored a policy, the other connected ones get this long. */
   private static final long OTHERS_MILLIS = 1_000;
 
+  private static final long SPREAD_NANOS = 2_000_000_000L;
   private static final long CONFIRM_NANOS = 20_000_000_000L;
 
   /** The allowance for each byte of the policy: 2 kB/s. */
@@ -99,7 +100,7 @@ public final class PolicyPublisher {
     return (problem instanceof DialException ? "" : address + ": ")
         + problem.getMessage()
         + (problem instanceof DialException failed && failed.reason() == CloseReason.NOT_ADMITTED
-            ? " (a recovery may have replaced this owner key)"
+            ? " (a recovery may have replaced this owner key, or this folder is an old copy)"
             : "");
   }
 
@@ -133,14 +134,18 @@ public final class PolicyPublisher {
                 : confirm(version, asked)));
   }
 
-  private Future<Void> confirm(PolicyVersion version, Set<PeerId> asked) {
+  private long storeDeadline() {
     long digests = state.current().manifests().keySet().stream()
         .mapToLong(Manifest.Name::count)
         .sum();
-    long deadline = now()
+    return now()
         + CONFIRM_NANOS
         + digests * NANOS_PER_DIGEST
         + Objects.requireNonNull(state.current().policy()).bytes().size() * NANOS_PER_BYTE;
+  }
+
+  private Future<Void> confirm(PolicyVersion version, Set<PeerId> asked) {
+    long deadline = storeDeadline();
     return client
         .connections()
         .compose(all -> all.isEmpty()
@@ -160,6 +165,20 @@ public final class PolicyPublisher {
             "policy " + version + " is signed, but no member has confirmed it: "
                 + problem.getMessage() + ". The next command delivers it",
             problem)));
+  }
+
+  /** Completes when a node has stored the policy. It fails soon if the node does not take it at all. */
+  Future<Void> awaitCurrent(PeerId peer) {
+    PolicyVersion version = state.current().version();
+    long due = now() + SPREAD_NANOS;
+    return FutureLoops.repeat(() -> client
+            .status(peer, STATUS_TIMEOUT)
+            .compose(status -> !version.isAfter(status.version())
+                ? Future.succeededFuture(false)
+                : now() - due > 0
+                    ? Future.failedFuture("it still has policy " + status.version())
+                    : FutureLoops.delay(vertx, 4 * POLL_MILLIS).map(true)))
+        .compose(taken -> awaitStored(peer, version, storeDeadline()));
   }
 
   private Future<Void> awaitStored(PeerId peer, PolicyVersion version, long deadline) {

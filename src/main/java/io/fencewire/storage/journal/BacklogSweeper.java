@@ -63,6 +63,8 @@ final class BacklogSweeper {
     Map<PeerId, Long> authors = measure(backlogs, closed);
     List<Map.Entry<SegmentInfo, SegmentBacklog>> emptiestFirst = new ArrayList<>(closed.entrySet());
     emptiestFirst.sort(Comparator.comparingLong(one -> one.getValue().bytes));
+    // The owner may still approve void batches, so they go last.
+    emptiestFirst.sort(Comparator.comparing(one -> one.getKey().hasVoid));
     for (Map.Entry<SegmentInfo, SegmentBacklog> one : emptiestFirst) {
       SegmentInfo segment = one.getKey();
       SegmentBacklog backlog = one.getValue();

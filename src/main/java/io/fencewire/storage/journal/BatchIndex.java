@@ -139,6 +139,9 @@ final class BatchIndex {
     }
     IndexEntry entry = record.entry();
     entries.add(batch, entry);
+    if (hidden.containsKey(batch.log())) {
+      segment.hasVoid = true;
+    }
     LogLocations log = logs.get(batch.log());
 
     if (log != null && log.has(batch.number())) { // else it has expired in the queue

@@ -178,6 +178,7 @@ final class BatchReader {
             entry -> numbers.has(entry.number()),
             Removal.VOID);
         index.voided(ranges, issuers);
+        segment.hasVoid = true;
       }
       return damaged;
     }

@@ -400,6 +400,17 @@ public final class DiskJournal implements BatchStore, Closeable {
     store.authorizer = authorizer;
   }
 
+  /** Takes all void batches out of the index, and waits until they are on disk. */
+  public void hideVoid() throws IOException {
+    sweeper.hideAll();
+    awaitFsync();
+  }
+
+  /** The next batches that have left the index as void, by log and number. Empty at the end. */
+  public List<Batch> readVoid(LogId fromLog, long fromNumber, int bytesMax) throws IOException {
+    return sweeper.readHidden(fromLog, fromNumber, bytesMax);
+  }
+
   @Override
   public List<VoidRange> takeVoided() {
     return index.takeVoided();

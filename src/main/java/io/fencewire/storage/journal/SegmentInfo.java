@@ -38,6 +38,9 @@ final class SegmentInfo {
   /** No indexed batch has a lower timestamp. */
   long oldestIndexed = Long.MAX_VALUE;
 
+  /** Whether a void batch of it has left the index since the start. */
+  volatile boolean hasVoid;
+
   /** The number of batches of other networks. They are not indexed. */
   long foreign;
 

@@ -10,10 +10,12 @@ import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.LogSummary;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Takes void batches out of the index, and puts them back if a later policy permits them. Their
@@ -21,6 +23,7 @@ import java.util.Set;
  */
 final class VoidBatchSweeper {
   private static final int READ_BYTES = 1 << 20;
+  private static final int PAGE_RECORDS = 1_024;
 
   private final SegmentStore store;
   private final BatchIndex index;
@@ -44,7 +47,7 @@ final class VoidBatchSweeper {
             .anyMatch(issuer -> authorizer.permits(log.author(), issuer, one.topic())));
     synchronized (store.fileLock) { // a read in between could hide a batch again
       for (SegmentInfo segment : hidden.isEmpty() ? List.<SegmentInfo>of() : index.segments()) {
-        restore(segment, hidden);
+        visit(segment, hidden, index::restore);
       }
       index.unhide(hidden);
     }
@@ -68,13 +71,87 @@ final class VoidBatchSweeper {
     return restored;
   }
 
-  private void restore(SegmentInfo segment, RangeMap<LogId> hidden) throws IOException {
+  /** See {@link DiskJournal#hideVoid}. */
+  synchronized void hideAll() throws IOException {
+    for (LogLocations log : index.logs()) {
+      check(log.id, store.authorizer.get());
+    }
+  }
+
+  /** See {@link DiskJournal#readVoid}. */
+  synchronized List<Batch> readHidden(LogId fromLog, long fromNumber, int bytesMax)
+      throws IOException {
+    RangeMap<LogId> hidden = index.hidden((log, one) -> log.compareTo(fromLog) >= 0);
+    List<Batch> batches = new ArrayList<>();
+    synchronized (store.fileLock) {
+      TreeSet<HiddenRecord> first = new TreeSet<>(HiddenRecord.ORDER);
+      for (SegmentInfo segment :
+          index.segments().stream().filter(one -> one.hasVoid).toList()) {
+        visit(segment, hidden, (log, topic, same, entries, slot, numbers) -> {
+          for (IndexEntry entry : entries) {
+            if (numbers.has(entry.number())
+                && entry.number() < LogRange.NUMBER_MAX
+                && (entry.number() >= fromNumber || !log.equals(fromLog))
+                && first.add(new HiddenRecord(log, segment, entry))
+                && first.size() > PAGE_RECORDS) {
+              first.pollLast();
+            }
+          }
+        });
+      }
+      for (long bytes = 0; bytes < bytesMax && !first.isEmpty(); ) {
+        Batch batch = read(Objects.requireNonNull(first.pollFirst()));
+        batches.add(batch);
+        bytes += batch.size();
+      }
+    }
+    return batches;
+  }
+
+  private Batch read(HiddenRecord record) throws IOException {
+    IndexEntry entry = record.entry;
+    try (StorageDirectory.Input file = store.disk.open(record.segment.name())) {
+      Batch batch = SegmentReader.batchAt(
+          file.readAt(entry.offset(), (int) (entry.end() - entry.offset())),
+          0,
+          entry,
+          record.segment.syncMarker);
+      if (batch != null) {
+        return batch;
+      }
+    }
+    if (!record.segment.isOpen()) {
+      store.rebuild(record.segment);
+    }
+    throw new IOException(record.segment.name() + " has a damaged record");
+  }
+
+  private record HiddenRecord(LogId log, SegmentInfo segment, IndexEntry entry) {
+    static final Comparator<HiddenRecord> ORDER = Comparator.comparing(HiddenRecord::log)
+        .thenComparingLong(one -> one.entry.number())
+        .thenComparingLong(one -> one.segment.number)
+        .thenComparingLong(one -> one.entry.offset());
+  }
+
+  /** Takes index entries of a log, and the numbers that are hidden in that log. */
+  private interface EntryVisitor {
+    void visit(
+        LogId log,
+        String topic,
+        SegmentInfo segment,
+        List<IndexEntry> entries,
+        int slot,
+        RangeSet numbers);
+  }
+
+  private void visit(SegmentInfo segment, RangeMap<LogId> hidden, EntryVisitor visitor)
+      throws IOException {
     SegmentIndex open = segment.openIndex;
     if (open != null) {
       synchronized (index) {
         hidden.forEach((log, numbers) -> {
           if (open.logs().contains(log)) {
-            index.restore(
+            visitor.visit(
                 log,
                 open.topic(log),
                 segment,
@@ -100,7 +177,7 @@ final class VoidBatchSweeper {
         if (entries == null) {
           throw new IOException("the index file of " + segment.name() + " had to be rebuilt");
         }
-        index.restore(
+        visitor.visit(
             one.log(),
             one.topic(),
             segment,

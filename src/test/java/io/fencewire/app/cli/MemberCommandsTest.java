@@ -53,7 +53,7 @@ class MemberCommandsTest {
 
   @Test
   @Tag("slow")
-  void aRemovalNamesWhoAnsweredAndASilentReplicaNeedsForce() {
+  void aRemovalNamesWhoAnsweredAndExitsWithOneForASilentReplica() {
     Node anna = network.join(network.options("anna"), "member");
     Node archive = network.join(network.replica("archive"), "relay");
     PrivateNetworkFixture.publish(anna, "orders", "milk");
@@ -67,8 +67,8 @@ class MemberCommandsTest {
 
     CommandRun refused = run("member remove anna");
     assertThat(refused.code()).isEqualTo(1);
-    assertThat(refused.err()).contains("replica 'archive'", "hint: to force it, add --force");
-    assertThat(succeed("member remove anna --force").lines())
+    assertThat(refused.err()).contains("replica 'archive'", "fencewire member held");
+    assertThat(refused.out().lines())
         .containsExactly(
             "anna is removed; policy 1.5",
             "answered: first (" + network.hub.identity().brief() + ")",
@@ -79,6 +79,12 @@ class MemberCommandsTest {
     JsonObject list = new JsonObject(succeed("member list --json --offline"));
     assertThat(list.getJsonArray("members")).hasSize(2);
     assertThat(list.getJsonArray("manifests")).isEmpty();
+
+    succeed("member remove archive");
+    assertThat(succeed("member held")).containsPattern("orders .* milk");
+    succeed(
+        "member approve " + new JsonObject(succeed("member held --json")).getString("fingerprint"));
+    assertThat(succeed("member held")).contains("nothing back");
   }
 
   @Test

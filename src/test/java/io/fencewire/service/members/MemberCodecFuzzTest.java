@@ -7,8 +7,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.fencewire.fuzz.RoundTrip;
+import io.fencewire.policy.NodeProfile;
+import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.StateFileCodec;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,12 +31,22 @@ class MemberCodecFuzzTest {
     RoundTrip.check(input, MemberCodec::decodeCall, MemberCodec::encode);
     RoundTrip.check(input, MemberCodec::decodeStatus, MemberCodec::encode);
     RoundTrip.check(input, MemberCodec::decodeNodes, MemberCodec::encode);
+    RoundTrip.check(
+        input,
+        MemberCodec::decodeProfiles,
+        all -> MemberCodec.encodeProfiles(all, Integer.MAX_VALUE));
+    RoundTrip.check(
+        StateFileCodec.finish(StateFileCodec.begin("fwsigned").bytes(input)),
+        in -> Bytes.wrap(OwnerHistory.decode(in.array(in.remaining(), "file")).encode()),
+        Bytes::toArray);
   }
 
   static Stream<byte[]> bodies() {
     return Stream.of(
         MemberCodec.encode(new MemberCodec.Call(MemberCodec.MANIFEST, digest(1), 7)),
         MemberCodec.encode(MemberCodecTest.STATUS),
+        new byte[10],
+        MemberCodec.encodeProfiles(List.of(NodeProfile.of(NODE.peerId(), null, ReadScope.ALL)), 1),
         MemberCodec.encode(List.of(MEMBER, MEMBER)));
   }
 

@@ -53,7 +53,7 @@ class MemberCodecTest {
       assertThat(Bytes.wrap(MemberCodec.encode(call.getValue()))).hasToString(call.getKey());
       assertThat(MemberCodec.decodeCall(reader(call.getKey()))).isEqualTo(call.getValue());
     }
-    for (String wrong : List.of("", "0000000000", "0400000000", "0100000000aa")) {
+    for (String wrong : List.of("", "0000000000", "0500000000", "0100000000aa")) {
       assertThatThrownBy(() -> MemberCodec.decodeCall(reader(wrong)))
           .isInstanceOf(WireException.class);
     }

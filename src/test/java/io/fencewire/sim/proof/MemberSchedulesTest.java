@@ -19,4 +19,10 @@ class MemberSchedulesTest {
   void aSeedGivesTheSameTraceTwice() {
     assertRepeatable(Schedules.named("members"), 1, "has policy 1.2", "all agree");
   }
+
+  @Test
+  @Tag("slow")
+  void noSequenceOfCommandsLeavesTheModel() {
+    assertNoViolation(Schedules.named("owner"), 16);
+  }
 }

@@ -14,6 +14,7 @@ import io.fencewire.sim.LoopsSchedule;
 import io.fencewire.sim.MemberSchedule;
 import io.fencewire.sim.NodeSchedule;
 import io.fencewire.sim.OperationsSchedule;
+import io.fencewire.sim.OwnerSchedule;
 import io.fencewire.sim.PatternSchedule;
 import io.fencewire.sim.ReadRightsSchedule;
 import io.fencewire.sim.ReaderSchedule;
@@ -45,6 +46,7 @@ final class Schedules {
       Map.entry("backpressure", BackpressureSchedule::new),
       Map.entry("copies", CopySchedule::new),
       Map.entry("members", MemberSchedule::new),
+      Map.entry("owner", OwnerSchedule::new),
       Map.entry("links", LinkSchedule::new),
       Map.entry("hubs", HubSchedule::new),
       Map.entry("authors", EdgeAuthorSchedule::new),

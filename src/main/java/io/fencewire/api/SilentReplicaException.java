@@ -1,0 +1,19 @@
+package io.fencewire.api;
+
+/** An owner's change is in force, but not all messages that it concerns could be collected. */
+public final class SilentReplicaException extends IllegalStateException {
+  private static final long serialVersionUID = 1;
+
+  private final transient OwnerReport report;
+
+  /** With the report of the change. */
+  public SilentReplicaException(String message, OwnerReport report) {
+    super(message);
+    this.report = report;
+  }
+
+  /** What was done, and who was silent. */
+  public OwnerReport report() {
+    return report;
+  }
+}
