@@ -17,6 +17,7 @@ import io.fencewire.api.JsonCommands;
 import io.fencewire.api.JsonGateway;
 import io.fencewire.api.Key;
 import io.fencewire.api.OwnerOptions;
+import io.fencewire.api.OwnerReport;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.PeerQuestion;
@@ -25,6 +26,7 @@ import io.fencewire.api.PublishOptions;
 import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.Reading;
 import io.fencewire.api.RoleOptions;
+import io.fencewire.api.SilentReplicaException;
 import io.fencewire.api.TopicPattern;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
@@ -101,11 +103,15 @@ class PublicMethodsTest {
             new PeerRequestOptions(),
             new Asking(),
             new OwnerOptions(),
+            new OwnerReport("1.1", true, 0, List.of(), List.of(), List.of()),
             new RoleOptions("till"),
             new RoleOptions("till").getRights(),
             new EventBusBridgeOptions().addInbound("prices"),
             await(EventBusBridge.start(network, new EventBusBridgeOptions().addOutbound("stock"))),
             new ProxyOptions(),
+            new SilentReplicaException(
+                "a replica is silent",
+                new OwnerReport("1.1", true, 0, List.of(), List.of(), List.of())),
             network.membership(),
             network.presence(),
             network.presence().get(peer.identity()),

@@ -440,7 +440,7 @@ public final class PolicyEditor {
     return pruneEntries(node -> false);
   }
 
-  /** The same. The nodes that have used another open invitation stay too. */
+  /** The same. The nodes that have used another invitation stay too. */
   public PolicyEditor pruneEntries(Predicate<PeerId> hasOtherInvitation) {
     Set<String> open = openInvitations();
     entries

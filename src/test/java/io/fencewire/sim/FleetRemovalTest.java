@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** The time of a removal does not depend on the fleet's size, nor on the devices that are off. */
 @Tag("slow")
 class FleetRemovalTest {
-  private static final int DEVICES = Integer.getInteger("fleet.devices", 30);
+  private static final int DEVICES = Integer.getInteger("fleet.devices", 300);
   private final OwnedFleet fleet =
       new OwnedFleet(new World(new SeededChoices(1), Trace.silent()), 2, DEVICES);
   private final List<OwnedFleet.Device> devices = new ArrayList<>();

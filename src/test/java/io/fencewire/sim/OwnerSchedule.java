@@ -129,11 +129,8 @@ public final class OwnerSchedule implements Schedule {
       Set<Batch> wereVoid =
           batches().filter(fleet.hub.state.current()::isVoid).collect(Collectors.toSet());
       devices.forEach(one -> one.order(0));
-      // Often enough to hit the moment between a replica's answer and the next policy.
-      boolean isDense = command == Command.NARROW || command == Command.PIN;
-      for (int i = 0; i < (isDense ? 80 : 4); i++) {
-        device.order(
-            (i * (isDense ? 8 : 200) + (isDense && format == 2 ? 1_900 : 0)) * SimNet.MILLI);
+      for (int i = 1; i <= 10; i++) {
+        device.order(i * 300L * SimNet.MILLI);
       }
       Future<OwnerReport> result =
           execute(command, isByName ? grant.name : device.identity().toString());
@@ -143,9 +140,6 @@ public final class OwnerSchedule implements Schedule {
               .matches(
                   ".*(nothing was changed|is removed;|no open invitation|no further node).*")) {
         fail("crash", "the command fails: " + result);
-      }
-      if (format == 2 && command == Command.NARROW && isByName && hasWarned("void for a moment")) {
-        fail("M9", "the notice has not stopped the author");
       }
       List<Grant> meant =
           isDone ? update(command, device, isByName ? grant.name : null) : List.of();

@@ -24,6 +24,9 @@ final class ReplicaPoll {
   /** A quick round begins with no further edge node after this time, so that it does not grow with the fleet. */
   private static final long EDGES_NANOS = 2_000_000_000L;
 
+  /** The last ones get this much longer to connect. A hub lists a device for a while after its power cut. */
+  private static final long EDGE_GRACE_NANOS = 1_500_000_000L;
+
   private static final int NAMED_MAX = 20;
 
   final Set<PeerId> answered = new LinkedHashSet<>();
@@ -154,8 +157,16 @@ final class ReplicaPoll {
         silent.put(node, "too many edge nodes carry these topics to ask them all");
         return Future.succeededFuture();
       }
-      return visit(node, survey.reach(node, !isQuick), read);
+      Future<?> reached = survey.reach(node, !isQuick);
+      return visit(node, isQuick ? until(last + EDGE_GRACE_NANOS, reached) : reached, read);
     });
+  }
+
+  private Future<Void> until(long deadline, Future<?> reached) {
+    return FutureLoops.awaitAtMost(
+            owner.vertx(), reached, Math.max(1, (deadline - owner.now()) / 1_000_000))
+        .compose(ended ->
+            reached.isComplete() ? reached.mapEmpty() : Future.failedFuture("it does not answer"));
   }
 
   /** Each node gets at most half of the time that is left, so a slow one starves no other. */
