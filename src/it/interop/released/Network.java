@@ -38,7 +38,11 @@ public final class Network {
   };
 
   /** A jar, and the application that runs on it. */
-  record Version(String name, String classPath, String main) {}
+  record Version(String name, String classPath, String main) {
+    Version asShop() {
+      return new Version(name, classPath, "released.ShopNeighbour");
+    }
+  }
 
   private final List<Process> processes = new ArrayList<>();
   private final Path folder;
@@ -108,6 +112,8 @@ public final class Network {
     new PrivateShop(this, folder, built, third).run(built);
     relay(built, third, third);
     relay(third, built, built);
+    new RollingUpgrade(this, folder.resolve("private-upgrade"))
+        .runPrivate(third.asShop(), built.asShop());
   }
 
   private void besideAll(Version first, Version second, Version third, Version built)
@@ -163,12 +169,9 @@ public final class Network {
   }
 
   private void upgrade(Version released, Version built, String... names) throws Exception {
-    String shop = "released.ShopNeighbour";
+
     new RollingUpgrade(this, folder.resolve(names[0] + "-first"))
-        .run(
-            new Version(released.name, released.classPath, shop),
-            new Version(built.name, built.classPath, shop),
-            List.of(names));
+        .run(released.asShop(), built.asShop(), List.of(names));
   }
 
   /** Small messages at full speed, from a released node's peer and from an author behind that. */
@@ -393,19 +396,23 @@ public final class Network {
 
   Member start(String name, Version version, String... keys) throws IOException {
     Path home = Files.createDirectories(folder.resolve(name));
-    List<String> command = new ArrayList<>(List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:TieredStopAtLevel=1",
-        "-Xmx256m",
-        "-cp",
-        version.classPath,
-        version.main,
-        home.toString()));
+    List<String> command = java(version.classPath, version.main);
+    command.add(home.toString());
     command.addAll(List.of(keys));
     Process process =
         new ProcessBuilder(command).redirectError(home.resolve("log").toFile()).start();
     processes.add(process);
     return new Member(name, process, home.resolve("log"));
+  }
+
+  static List<String> java(String classPath, String main) {
+    return new ArrayList<>(List.of(
+        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+        "-XX:TieredStopAtLevel=1",
+        "-Xmx256m",
+        "-cp",
+        classPath,
+        main));
   }
 
   static void same(String what, Object right, Object there) {

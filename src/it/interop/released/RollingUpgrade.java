@@ -1,6 +1,7 @@
 package released;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -21,6 +22,7 @@ import released.Network.Version;
  */
 final class RollingUpgrade {
   private static final List<String> TILLS = List.of("till1", "till2");
+  private static final String STOLEN = "stolen";
   private static final int ORDERS_PER_STEP = 500;
   private static final long POLL_MILLIS = 300;
 
@@ -30,7 +32,9 @@ final class RollingUpgrade {
   private final Network network;
   private final Path folder;
   private final Map<String, Member> members = new HashMap<>();
+  private final Map<String, String> invitations = new HashMap<>();
   private String hubAddress = "";
+  private int ordersOfRemoved;
 
   private record Booking(int number, String log) {}
 
@@ -44,6 +48,73 @@ final class RollingUpgrade {
     for (String name : List.of("hub", "billing", "till1", "till2")) {
       start(name, released);
     }
+    upgradeNodes(built, names);
+    finish(built, names + " were upgraded in this order");
+  }
+
+  /** The same in a private network with a removed till. Then the policy changes to format 2, and that till returns. */
+  void runPrivate(Version released, Version built) throws Exception {
+    invitations.put(
+        "hub", invitation(owner(released, 0, "network create shops --bootstrap 127.0.0.1:1")));
+    start("hub", released);
+    owner(released, 0, "network bootstrap " + hubAddress);
+    for (String name : List.of("billing", STOLEN)) {
+      join(name, released);
+    }
+    awaitMoreOrders("booked", ORDERS_PER_STEP);
+    members.get(STOLEN).must("pause", true);
+    ordersOfRemoved = lines(STOLEN).size();
+    Network.same("unbooked orders", List.of(), awaitBookings(STOLEN, ordersOfRemoved));
+    members.remove(STOLEN).stop(); // so it never learns of its removal
+    owner(released, 0, "member remove " + STOLEN);
+    for (String till : TILLS) {
+      join(till, released);
+    }
+
+    upgradeNodes(built, List.of("billing", "hub", "till1"));
+    String refusal = owner(built, 1, "network upgrade");
+    Network.same(
+        refusal + " names only till2",
+        true,
+        refusal.contains("till2") && !refusal.contains("till1"));
+    upgradeNodes(built, List.of("till2"));
+    owner(built, 0, "network upgrade");
+    owner(built, 0, "role set auditor --read orders --read totals --read numbers --handle *");
+    invitations.put(
+        "newcomer", invitation(owner(built, 0, "member invite newcomer --role auditor")));
+
+    start(STOLEN, built);
+    awaitMoreOrders(STOLEN, ORDERS_PER_STEP);
+    members.get(STOLEN).must("pause", true);
+    finish(built, "a private network with a removed member was upgraded to policy format 2");
+    Network.same(
+        "booked orders of the removed till",
+        ordersOfRemoved,
+        Set.copyOf(bookings(STOLEN)).size());
+  }
+
+  private void join(String name, Version version) throws Exception {
+    invitations.put(name, invitation(owner(version, 0, "member invite " + name)));
+    start(name, version);
+  }
+
+  private static String invitation(String output) {
+    return output.lines().filter(line -> line.startsWith("fwinv1")).findFirst().orElseThrow();
+  }
+
+  /** Runs a command of the owner, and returns its output. */
+  private String owner(Version version, int exitCode, String arguments) throws Exception {
+    List<String> command = Network.java(version.classPath(), "io.fencewire.cli.Main");
+    command.addAll(List.of(arguments.split(" ")));
+    command.addAll(List.of("--folder", folder.resolve("owner").toString()));
+    Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    Network.same(
+        "the exit code of '" + arguments + "', after " + output, exitCode, process.waitFor());
+    return output;
+  }
+
+  private void upgradeNodes(Version built, List<String> names) throws Exception {
     for (String name : names) {
       awaitMoreOrders("booked", ORDERS_PER_STEP);
       if (TILLS.contains(name)) {
@@ -61,13 +132,15 @@ final class RollingUpgrade {
             awaitBookings(till, lines(till).size()));
       }
     }
+  }
+
+  private void finish(Version built, String what) throws Exception {
     awaitMoreOrders("booked", ORDERS_PER_STEP);
     int orders = check(built);
     for (Member member : members.values()) {
       member.stop();
     }
-    System.out.println(
-        names + " were upgraded in this order; all " + orders + " orders are booked");
+    System.out.println(what + "; all " + orders + " orders are booked");
   }
 
   private void start(String name, Version version) throws IOException {
@@ -83,20 +156,26 @@ final class RollingUpgrade {
       // On a busy CPU the release drops input beyond these limits, and its reader may skip it.
       keys.addAll(List.of("server.inboundBytes=16MiB", "server.inboundMessages=65536"));
     }
+    if (invitations.containsKey(name)) {
+      keys.add("network.invitation=" + invitations.remove(name));
+    }
     Member member = network.start(home, version, keys.toArray(String[]::new));
     members.put(name, member);
     if (name.equals("hub")) {
       hubAddress = member.address;
     } else if (name.equals("billing")) {
       member.must("book " + folder.resolve("booked"), true);
-    } else if (TILLS.contains(name)) {
+    } else if (TILLS.contains(name) || name.equals(STOLEN)) {
       member.must("sell " + name + " " + folder.resolve(name), true);
     }
   }
 
   private int check(Version built) throws Exception {
     List<String> totals = new ArrayList<>();
-    int orders = 0;
+    int orders = ordersOfRemoved;
+    if (orders > 0) {
+      totals.add(STOLEN + "=" + orders);
+    }
     for (String till : TILLS) {
       members.get(till).must("pause", true);
       List<String> sold = lines(till);
