@@ -12,8 +12,8 @@ import io.fencewire.PrivateNetworkFixture;
 import io.fencewire.api.Membership;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.PermissionDeniedException;
+import io.fencewire.api.RoleOptions;
 import io.fencewire.peer.MessageId;
-import io.fencewire.peer.RoleRights;
 import io.vertx.core.Vertx;
 import java.nio.file.Path;
 import java.util.List;
@@ -38,14 +38,15 @@ class MembersPageTest {
   @Test
   @Tag("slow")
   void aTillIsInvitedJoinsAndIsPurged(@TempDir Path files) {
-    try (PrivateNetworkFixture net = new PrivateNetworkFixture(files)) {
+    try (PrivateNetworkFixture net = new PrivateNetworkFixture(files, 2)) {
       Vertx vertx = net.vertx;
       String folder = net.ownerFolder();
       String keyFile = files.resolve("till.key").toString();
 
       NetworkOwner owner = NetworkOwner.open(vertx, folder).await();
       owner
-          .setRole(new RoleRights("till", List.of("orders.*"), List.of(), List.of("stock")))
+          .setRole(
+              new RoleOptions("till").addPublish("orders.*").addRead("prices").addRequest("stock"))
           .await();
       String invitation = owner.invite("anna", "till").await();
 
