@@ -130,6 +130,12 @@ final class LiveStateView implements GossipView {
   }
 
   @Override
+  public boolean isConfiguredEdge(PeerId peer) {
+    GossipLink link = engine.links().of(peer);
+    return link != null && link.requested() != null;
+  }
+
+  @Override
   public Map<PeerId, ReadScope> uplinkScopes() {
     return engine.links().uplinkScopes();
   }

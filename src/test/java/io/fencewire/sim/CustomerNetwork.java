@@ -82,8 +82,12 @@ final class CustomerNetwork {
       PolicyEditor.first(network, root, root.peerId()).upgrade(List.of()).sign(root);
 
   CustomerNetwork(World world) {
+    this(world, 8);
+  }
+
+  CustomerNetwork(World world, int hosts) {
     this.world = world;
-    this.replicas = new ReplicaNetwork(world, 8, Set.of());
+    this.replicas = new ReplicaNetwork(world, hosts, Set.of());
   }
 
   /** The options of a node. */

@@ -88,6 +88,9 @@ public interface GossipView {
   /** Whether a node is a peer that may not read this topic. */
   boolean isDenied(PeerId peer, String topic);
 
+  /** Whether a peer is an edge node by its options, and not only by its rights. */
+  boolean isConfiguredEdge(PeerId peer);
+
   /** What each dialled peer may read. Empty on a hub, and beside a peer that carries every topic. */
   Map<PeerId, ReadScope> uplinkScopes();
 

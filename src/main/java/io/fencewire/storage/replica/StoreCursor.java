@@ -81,6 +81,8 @@ abstract class StoreCursor {
   private boolean isCaughtUp;
   private CursorWait repairWait = CursorWait.READY;
   private CursorWait rightsWait = CursorWait.READY;
+  private @Nullable String rightsCause;
+  private long rightsCauseAt;
   private boolean isClosed;
   private boolean isThrottled;
   private long errorAt = TaskScheduler.NEVER;
@@ -210,8 +212,24 @@ abstract class StoreCursor {
       return false;
     }
     rightsWait = wait;
+    rightsCause = null;
     rightsChanged();
     return true;
+  }
+
+  /** Tells the subscriber the cause of that wait, if it lasts until this time. */
+  void reportRightsWait(String cause, long at) {
+    rightsCause = cause;
+    rightsCauseAt = at;
+  }
+
+  private void reportRightsIfDue() {
+    if (rightsCause != null && node.clock().now() < rightsCauseAt) {
+      recheck.at(rightsCauseAt);
+    } else if (rightsCause != null) {
+      send(Delivery.Part.ofError(rightsCause));
+      rightsCause = null;
+    }
   }
 
   /** What "caught up" and gaps wait for because of that. */
@@ -523,6 +541,7 @@ abstract class StoreCursor {
     if (isClosed) {
       return;
     }
+    reportRightsIfDue();
     SyncRound round = Objects.requireNonNull(startRound);
     if (!isCaughtUp
         && round.purpose == SyncRound.Purpose.START

@@ -97,13 +97,16 @@ final class UplinkRightsMonitor {
       cursor.setRightsWait(
           CursorWait.when(!own.isAll() && !own.overlaps(cursor.selector), WaitReason.READ_RIGHT));
     } else {
-      // Beside other peers the node is as good as alone, and must be able to start.
-      long until = areGateways
-          ? CursorWait.NO_TIMEOUT
-          : cursor.openedAt + CompletenessPolicy.FIRST_PEER_MILLIS;
-      if (cursor.setRightsWait(new CursorWait(WaitReason.READ_RIGHT, until, firstUplink()))
-          && areGateways) {
-        cursor.report(cause(topic));
+      // Beside edge nodes it is as good as alone, and must be able to start.
+      boolean isAlone =
+          !areGateways && uplinks.keySet().stream().allMatch(node.gossip()::isConfiguredEdge);
+      // A hub may be about to connect.
+      long reportAt = (isAlone ? cursor.openedAt : node.clock().now())
+          + (areGateways ? 0 : CompletenessPolicy.FIRST_PEER_MILLIS);
+      CursorWait wait = new CursorWait(
+          WaitReason.READ_RIGHT, isAlone ? reportAt : CursorWait.NO_TIMEOUT, firstUplink());
+      if (cursor.setRightsWait(wait) && !(isAlone && cursor.isCaughtUp())) {
+        cursor.reportRightsWait(cause(topic), reportAt);
       }
     }
   }
