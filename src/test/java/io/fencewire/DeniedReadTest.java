@@ -153,4 +153,59 @@ class DeniedReadTest {
             .fieldNames())
         .isEqualTo(states.keys());
   }
+
+  @Test
+  void aSuspendedMemberIsToldWhyItsReadsWait() {
+    permit("prices");
+    Node anna = shops.join(shops.replica("anna"), "till");
+    await(shops.owner.suspend("anna"));
+    shops.until(() -> !shops.policy(anna).status().isActive(), "it is suspended");
+
+    anna.network()
+        .replay("prices")
+        .exceptionHandler(problem -> errors.add(problem.getMessage()))
+        .handler(this::take);
+    Latest<String> prices = table(anna, "prices");
+
+    assertThatThrownBy(() -> prices.get("milk"))
+        .hasMessageContaining("is suspended, and may not read");
+    shops.until(() -> errors.toString().contains("is suspended"), "the replay is told");
+    assertThat(json(JsonObject.of("do", "read")).getString("error")).contains("is suspended");
+
+    publish(shops.hub, "prices", "milk=1");
+    await(shops.owner.resume("anna"));
+    shops.connect(anna, shops.hub);
+    shops.until(() -> got, List.of("milk=1"), "the replay continues");
+  }
+
+  @Test
+  void theOwnerRepairsARestrictedHub() {
+    permit("prices");
+    Node anna = shops.join(shops.replica("anna"), "till");
+    String role = shops.policy(shops.hub).status().role();
+    RoleOptions hub = new RoleOptions(role).addPublish("*").addHandle("*").addRequest("*");
+    await(shops.owner.setRole(hub.setRead(List.of())));
+    publish(shops.hub, "prices", "milk=1");
+
+    await(shops.owner.setRole(hub.addRead("*")));
+
+    assertThat(PrivateNetworkFixture.replay(anna, "prices")).containsExactly("milk=1");
+  }
+
+  @Test
+  void aKeyThatIsInvitedAgainHasOnlyItsNewRole() {
+    permit("news");
+    await(shops.join(shops.replica("anna"), "member").close());
+    publish(shops.hub, "prices", "milk=1");
+    publish(shops.hub, "news", "open");
+
+    Node anna = shops.connect(
+        shops.start(
+            shops.replica("anna").setInvitation(await(shops.owner.invite("berta", "till")))),
+        shops.hub);
+
+    assertThat(PrivateNetworkFixture.replay(anna, "news")).containsExactly("open");
+    assertThatThrownBy(() -> anna.network().replay("prices"))
+        .isInstanceOf(PermissionDeniedException.class);
+  }
 }

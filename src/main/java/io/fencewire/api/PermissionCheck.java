@@ -31,7 +31,11 @@ final class PermissionCheck {
 
   /** Throws if the node's role may read no topic of a selector. */
   static void requireToRead(NodeBus bus, String selector) {
-    new ReadGuard(bus, selector).require();
+    PolicyState state = bus.policy();
+    // A suspended member must be able to start. Its reads report the denial, and wait.
+    if (state != null && state.status().isActive()) {
+      new ReadGuard(bus, selector).require();
+    }
   }
 
   /** Why this node's own handler may not get a request of its own; null if it may. */

@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.NodeBus;
+import io.fencewire.peer.MemberState;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyState;
 import org.jspecify.annotations.Nullable;
@@ -21,14 +22,17 @@ final class ReadGuard {
     this.selector = selector;
   }
 
-  /** Why it may not; null if it may. The last answer holds while the node is stopped, joining or shut out. */
+  /** Why it may not; null if it may. The last answer holds while the node is stopped or joining. */
   @Nullable
   String denial() {
     PolicyState state = bus.policy();
     Verdict verdict = last;
     if (state != null && !state.current().equals(verdict.authorizer)) {
       verdict = new Verdict(
-          state.current(), state.status().isActive() ? state.readDenial(selector) : verdict.denial);
+          state.current(),
+          state.status().state() == MemberState.UNKNOWN
+              ? verdict.denial
+              : state.readDenial(selector));
       last = verdict;
     }
     return verdict.denial;
