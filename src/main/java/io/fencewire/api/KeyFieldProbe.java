@@ -13,6 +13,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -26,10 +27,15 @@ final class KeyFieldProbe {
 
   private final BiFunction<Version, Buffer, @Nullable Key> keyFunction;
   private final @Nullable Version leftOut;
+  private final Predicate<Version> usesPosition;
   private long bytesLeft = BYTES_MAX;
 
   /** The function gets a message with another body. It returns null for a message without a key, such as {@code leftOut}. */
-  KeyFieldProbe(BiFunction<Version, Buffer, @Nullable Key> keyFunction, @Nullable Version leftOut) {
+  KeyFieldProbe(
+      BiFunction<Version, Buffer, @Nullable Key> keyFunction,
+      Predicate<Version> usesPosition,
+      @Nullable Version leftOut) {
+    this.usesPosition = usesPosition;
     this.leftOut = leftOut;
     this.keyFunction = keyFunction;
   }
@@ -46,6 +52,7 @@ final class KeyFieldProbe {
         if (TableRevision.keyTagOf(field) == keyTag
             && value != null
             && (filtersByOtherField(message, headers, field)
+                || usesPosition.test(sample)
                 || (!value.toString().equals(sample.key())
                     && new Trial(message, headers, sample, value.toString())
                         .usesMoreThan(field)))) {

@@ -5,11 +5,13 @@ import io.fencewire.bus.TableService.Kept;
 import io.fencewire.bus.TableService.Mark;
 import io.fencewire.bus.TableService.Saved;
 import io.fencewire.bus.message.TableRevision;
+import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.storage.table.LastValueMap;
 import io.fencewire.storage.table.LastValueMap.Version;
 import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -24,6 +26,9 @@ final class TableDecoder<T> {
    * This many saved values are sampled, to check that the key function still gives the same keys.
    */
   private static final int SAMPLES = 20;
+
+  /** Changes each field of a date and a time. */
+  private static final Duration PROBE_SHIFT = Duration.parse("P500DT13H31M31.001S");
 
   private final String topic;
   private final Codec<T> codec;
@@ -181,7 +186,23 @@ final class TableDecoder<T> {
   /** The field with this tag, if the samples show that it is a coarser key than the function; else null. */
   @Nullable
   String coarserField(int keyTag, List<Version> samples) {
-    return new KeyFieldProbe(this::keyOfCopy, leftOut).coarserField(keyTag, samples);
+    return new KeyFieldProbe(this::keyOfCopy, this::usesPosition, leftOut)
+        .coarserField(keyTag, samples);
+  }
+
+  /** Whether a key depends on the time or the id. The author is no finer: each table keeps a version for each. */
+  private boolean usesPosition(Version sample) {
+    LogId log = sample.batch().log();
+    try {
+      Key key = reader.apply(new Message<>(
+          new MessageId(new LogId(log.author(), log.run() + 1), sample.number() + 1),
+          topic,
+          Instant.ofEpochMilli(sample.batch().time()).plus(PROBE_SHIFT),
+          value(sample)));
+      return key == null || !key.text().equals(sample.key());
+    } catch (Throwable noKey) {
+      return true;
+    }
   }
 
   private @Nullable Key keyOfCopy(Version original, Buffer body) {

@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -216,6 +217,31 @@ class MissingValuesTest {
         .topic("prices")
         .withHeaders()
         .latest(price -> Key.of("price/".concat(price.key())));
+    await(table.complete());
+
+    assertThat(table.keys()).hasSize(1);
+    assertThat(table.isComplete()).isEqualTo(isComplete);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"author, true", "day, false", "number, false"})
+  void aKeyFromTheMessageIsComparedWithTheHubsField(String part, boolean isComplete)
+      throws IOException {
+    Latest<JsonObject> table = start(
+            new FencewireOptions().setBootstrap(hubWithoutLogs().address()))
+        .network()
+        .topic("prices", Codec.json())
+        .latestByMessage(
+            "",
+            price -> Key.of(price.body().getString("sku") + "/"
+                + Map.of(
+                        "author",
+                        price.author(),
+                        "day",
+                        price.time().getEpochSecond() / 86_400,
+                        "number",
+                        price.number())
+                    .get(part)));
     await(table.complete());
 
     assertThat(table.keys()).hasSize(1);
