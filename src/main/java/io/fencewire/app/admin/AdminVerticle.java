@@ -87,6 +87,7 @@ public final class AdminVerticle extends VerticleBase {
         ? new HttpServerOptions()
         : new HttpServerOptions()
             .setSsl(true)
+            .setSslEngineOptions(new AdminHandshakeLimiter())
             .setKeyCertOptions(AdminCertificateLoader.load(vertx, options));
   }
 

@@ -13,6 +13,8 @@ import io.vertx.core.http.WebSocketConnectOptions;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.PemTrustOptions;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPairGenerator;
@@ -154,5 +156,30 @@ class AdminTlsTest {
         .hasMessageContaining("clear text");
     assertThatThrownBy(() -> AdminAddress.parse("https://a:secret@hub.test", false))
         .hasMessageNotContaining("secret");
+  }
+
+  @Test
+  void silentClientsAreLimitedBeforeTheirHandshake() throws IOException {
+    int port = open("certificate", "key");
+    List<Socket> silent = new ArrayList<>();
+    try {
+      for (int i = 0; i < 200; i++) {
+        silent.add(new Socket(InetAddress.getLoopbackAddress(), port));
+      }
+      silent.get(0).setSoTimeout(4_000); // less than the handshake's timeout
+
+      assertThat(silent.get(0).getInputStream().read()).isEqualTo(-1);
+      assertThat(CommandRun.of(
+                  Map.of(),
+                  "log",
+                  "--admin=https://127.0.0.1:" + port,
+                  "--ca-file=" + path("certificate"))
+              .code())
+          .isZero();
+    } finally {
+      for (Socket one : silent) {
+        one.close();
+      }
+    }
   }
 }
