@@ -157,6 +157,9 @@ final class DeadLetterRetrier {
   }
 
   private void attempt(Letter letter) {
+    handler
+        .voidDelegate()
+        .accept(() -> new DeadLetterFilter(bus.policy()).isVoid(letter, handler.topic()));
     then(
         runner.attempt(
             new DeadLetter(handler.topic(), letter).message(EnvelopeCodec.RAW),

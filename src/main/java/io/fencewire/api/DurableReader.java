@@ -283,6 +283,7 @@ final class DurableReader<T> {
           new DeadLetterFilter(bus.policy()).proofOf(item.source)));
     }
 
+    handler.voidDelegate().accept(() -> stream.isVoid(item.source));
     return item.gap != null
         ? handler.report(key, item.gap, bookmark)
         : runner.attempt(Objects.requireNonNull(message), item.publishedAt);

@@ -75,6 +75,7 @@ final class JsonConsumerCommands {
               JsonDelivery delivery =
                   new JsonDelivery(vertx, json, reader.address, timeoutMillis, isLimited);
 
+              how.setVoidDelegate(delivery::setVoidCheck);
               how.setExpiryDelegate(delivery::setExpiryCheck);
               if (!acknowledgesExpired) { // other clients handle all that expects a reply
                 delivery.setNoticeSender(

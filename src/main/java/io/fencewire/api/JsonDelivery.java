@@ -8,6 +8,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -35,6 +36,7 @@ final class JsonDelivery {
   private final boolean countsCrashes;
   private Function<JsonObject, Future<Object>> noticeSender;
   private Predicate<Envelope<?>> expiryCheck = envelope -> false;
+  private BooleanSupplier voidCheck = () -> false;
   private boolean hasConsumer;
   private boolean isStopped;
 
@@ -62,6 +64,11 @@ final class JsonDelivery {
     expiryCheck = check;
   }
 
+  /** Takes the check whether the next message to be delivered has become void. */
+  void setVoidCheck(BooleanSupplier check) {
+    voidCheck = check;
+  }
+
   /** Gives the notice for the current message once that has expired, and null until then. */
   Supplier<@Nullable JsonObject> expiryOf(Message<Envelope<Buffer>> message) {
     Predicate<Envelope<?>> check = expiryCheck;
@@ -70,20 +77,25 @@ final class JsonDelivery {
         : () -> check.test(message.body()) ? JsonCommands.expired(message) : null;
   }
 
-  /** Completes with the consumer's reply. Any reply to a notice of expiry acknowledges it. */
+  /** Completes with the consumer's reply. Any reply to a notice of expiry acknowledges it. A void message fails as denied. */
   Future<Object> deliver(JsonObject message, Supplier<@Nullable JsonObject> expiry) {
     Promise<Object> reply = Promise.promise();
-    attempt(message, expiry, nanoTime.getAsLong(), reply);
+    attempt(message, voidCheck, expiry, nanoTime.getAsLong(), reply);
     return reply.future();
   }
 
   private void attempt(
       JsonObject message,
+      BooleanSupplier isVoid,
       Supplier<@Nullable JsonObject> expiry,
       long since,
       Promise<Object> reply) {
     if (isStopped) {
       reply.fail("the consumer of " + address + " was cancelled");
+      return;
+    }
+    if (isVoid.getAsBoolean()) {
+      reply.fail(new PermissionDeniedException("the message has become void"));
       return;
     }
     JsonObject notice = expiry.get();
@@ -94,7 +106,7 @@ final class JsonDelivery {
       if (result.failed() && mayRetry(result.cause(), since)) {
         vertx.setTimer(
             RETRY_MILLIS,
-            due -> attempt(message, notice == null ? expiry : () -> notice, since, reply));
+            due -> attempt(message, isVoid, notice == null ? expiry : () -> notice, since, reply));
       } else if (notice != null && result.succeeded()) {
         reply.complete(new JsonObject());
       } else {

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.protocol.wire.Batch;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -30,7 +31,11 @@ final class JsonSubscription {
   // Until the first reply, one message is in flight: a retry must not change the order.
   private boolean hasReply;
 
-  private record Pending(JsonObject json, Supplier<@Nullable JsonObject> expiry, int bytes) {}
+  private record Pending(
+      JsonObject json,
+      Supplier<@Nullable JsonObject> expiry,
+      @Nullable Batch source,
+      int bytes) {}
 
   /**
    * Starts it.
@@ -52,9 +57,10 @@ final class JsonSubscription {
         .delegateExpiry(delivery::setExpiryCheck);
     stream.exceptionHandler(onReadError);
     stream.setCredit(windowBytes);
-    stream.topicGapHandler((gapTopic, gap) -> add(JsonCommands.gap(gapTopic, gap), () -> null, 0));
-    stream.handler(
-        message -> add(toJson.apply(message), delivery.expiryOf(message), size(message.body())));
+    stream.topicGapHandler(
+        (gapTopic, gap) -> add(JsonCommands.gap(gapTopic, gap), () -> null, null, 0));
+    stream.handler(message -> add(
+        toJson.apply(message), delivery.expiryOf(message), stream.source(), size(message.body())));
   }
 
   private static int size(Envelope<Buffer> envelope) {
@@ -65,8 +71,9 @@ final class JsonSubscription {
     return size;
   }
 
-  private void add(JsonObject json, Supplier<@Nullable JsonObject> expiry, int bytes) {
-    unsent.add(new Pending(json, expiry, Math.max(MESSAGE_BYTES_MIN, bytes)));
+  private void add(
+      JsonObject json, Supplier<@Nullable JsonObject> expiry, @Nullable Batch source, int bytes) {
+    unsent.add(new Pending(json, expiry, source, Math.max(MESSAGE_BYTES_MIN, bytes)));
     send();
   }
 
@@ -75,6 +82,7 @@ final class JsonSubscription {
       Pending next = unsent.remove();
       int bytes = next.bytes;
       unacknowledgedBytes += bytes;
+      delivery.setVoidCheck(() -> stream.isVoid(next.source));
       delivery.deliver(next.json, next.expiry).onComplete(reply -> replied(reply, bytes));
     }
     if (hasRoom()) {
@@ -89,10 +97,10 @@ final class JsonSubscription {
   }
 
   private void replied(AsyncResult<Object> reply, int bytes) {
-    if (reply.failed()) {
+    if (reply.failed() && !(reply.cause() instanceof PermissionDeniedException)) {
       onFailure.accept(reply.cause());
     } else {
-      hasReply = true;
+      hasReply |= reply.succeeded();
       unacknowledgedBytes -= bytes;
       send();
     }

@@ -52,7 +52,14 @@ final class ReaderClient {
       Handler<SyncStatus> statusHandler = how.statusHandler();
       Handler<Message<Envelope<Buffer>>> expiredHandler = how.expiredHandler();
       ReaderHandler<T> application = new ReaderHandler<>(
-          topic, name, codec, handler, how.gaps(), unreadable, how.retryPolicy());
+          topic,
+          name,
+          codec,
+          handler,
+          how.gaps(),
+          unreadable,
+          how.retryPolicy(),
+          how.voidDelegate());
       ReaderClaimExchange claims = new ReaderClaimExchange(vertx, bus, topic, name);
       return new ReaderRegistration(
               vertx,

@@ -14,6 +14,8 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,7 +34,8 @@ record ReaderHandler<T>(
     Function<Message<T>, Future<Void>> handler,
     @Nullable BiConsumer<String, Gap> gaps,
     BiConsumer<PeerId, Throwable> unreadable,
-    RetryPolicy policy) {
+    RetryPolicy policy,
+    Consumer<BooleanSupplier> voidDelegate) {
   private static final Logger LOG = LoggerFactory.getLogger(ReaderHandler.class);
 
   /** The retry interval of a message that finds no space among the dead letters. */

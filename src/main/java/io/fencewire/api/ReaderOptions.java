@@ -6,6 +6,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,7 @@ public sealed class ReaderOptions permits Reading {
   private long timeoutMillis;
   private @Nullable BiConsumer<String, Gap> gaps;
   private @Nullable Handler<Message<Envelope<Buffer>>> expiredHandler;
+  private Consumer<BooleanSupplier> voidDelegate = check -> {};
   private @Nullable Handler<SyncStatus> statusHandler;
   private @Nullable Handler<Throwable> exceptionHandler;
 
@@ -162,5 +164,14 @@ public sealed class ReaderOptions permits Reading {
   @Nullable
   Consumer<Predicate<Envelope<?>>> expiryDelegate() {
     return expiryDelegate;
+  }
+
+  /** For a handler that may send a message again. Before each attempt it gets a check whether that is void. */
+  void setVoidDelegate(Consumer<BooleanSupplier> taker) {
+    voidDelegate = taker;
+  }
+
+  Consumer<BooleanSupplier> voidDelegate() {
+    return voidDelegate;
   }
 }
