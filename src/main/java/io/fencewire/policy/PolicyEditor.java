@@ -546,6 +546,9 @@ public final class PolicyEditor {
 
   /** Signs the draft. */
   public Policy sign(SigningIdentity ownerKey) {
+    if (extension != null) {
+      RightPattern.checkNames(content(), extension.reads());
+    }
     int max = hasAdded
         ? ADDED_BYTES_MAX
         : PolicyMessage.BYTES_MAX - PolicyCodec.MANIFESTS_MAX * MANIFEST_BYTES;

@@ -3,8 +3,14 @@ package io.fencewire.policy;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleRights;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.TopicSelector;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -14,7 +20,7 @@ import java.util.stream.Stream;
 public final class RightPattern {
   private static final String ID = "{id}";
   private static final String NAME = "{name}";
-  private static final Pattern BRACES = Pattern.compile("\\$?\\{+[^{}/]*}+");
+  private static final Pattern BRACES = Pattern.compile("\\$?\\{+[^{}/]*}*|}|\\$(id|name)\\b");
 
   private RightPattern() {}
 
@@ -62,8 +68,14 @@ public final class RightPattern {
     }
   }
 
-  /** Refuses a misspelt template, and one by which a member could match another's topics. */
+  /** Refuses a misspelt pattern, and a template by which a member could match another's topics. */
   static void checkTemplates(String pattern) {
+    if (!TopicSelector.respell(pattern).equals(pattern)) {
+      throw wrong(pattern, "the only wildcard is * at its end");
+    }
+    if (!pattern.strip().equals(pattern)) {
+      throw wrong(pattern, "it starts or ends with a space");
+    }
     for (Matcher found = BRACES.matcher(pattern); found.find(); ) {
       if (!found.group().equals(ID) && !found.group().equals(NAME)) {
         throw wrong(pattern, "the templates are " + ID + " and " + NAME);
@@ -73,6 +85,44 @@ public final class RightPattern {
             pattern,
             found.group()
                 + " must end it or precede '/'. Otherwise 'till1' would match the topics of 'till10'");
+      }
+    }
+  }
+
+  /** Refuses a member such as {@code cmd}, whose {@code {name}/*} would cover everybody's {@code cmd/{id}}. */
+  static void checkNames(Policy.Content content, Map<String, List<String>> reads) {
+    Map<String, List<String>> patterns = new HashMap<>();
+    content
+        .roles()
+        .forEach(role -> patterns.put(
+            role.name(),
+            Stream.of(
+                    role.publish(),
+                    role.handle(),
+                    role.request(),
+                    reads.getOrDefault(role.name(), List.of()))
+                .flatMap(List::stream)
+                .toList()));
+    // Another role's literal pattern may be meant for this member's topics.
+    TreeSet<String> templates = patterns.values().stream()
+        .flatMap(List::stream)
+        .filter(RightPattern::hasTemplate)
+        .collect(Collectors.toCollection(TreeSet::new));
+    for (PolicyEntry entry : content.entries()) {
+      List<String> own = patterns.getOrDefault(entry.member().role(), List.of());
+      for (String pattern : own) {
+        if (!entry.isRemoved() && isPrefix(pattern) && pattern.contains(NAME)) {
+          String name = entry.member().name();
+          String prefix = pattern.substring(0, pattern.length() - 1).replace(NAME, name);
+          Stream.concat(own.stream(), Stream.ofNullable(templates.ceiling(prefix)))
+              .filter(other -> other.startsWith(prefix))
+              .findFirst()
+              .ifPresent(other -> {
+                throw new IllegalArgumentException("by the pattern '" + pattern + "', member '"
+                    + name + "' would get all topics of '" + other
+                    + "'; change the name or a pattern");
+              });
+        }
       }
     }
   }

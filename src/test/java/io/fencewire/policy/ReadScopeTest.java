@@ -131,7 +131,20 @@ class ReadScopeTest {
   @Test
   void ambiguousAndMisspeltTemplatesAreRefused() {
     for (String pattern : List.of(
-        "{name}*", "{name}.*", "{name}{id}", "a/{ID}", "a/${id}", "a/{{id}}", "{member}/*")) {
+        "{name}*",
+        "{name}.*",
+        "{name}{id}",
+        "a/{ID}",
+        "a/${id}",
+        "a/{{id}}",
+        "{member}/*",
+        "a/{id",
+        "a/id}",
+        "a/$id",
+        "a/#",
+        "a/+/b",
+        "a.>",
+        " a")) {
       assertThatThrownBy(() -> draft.setReads("till", List.of(pattern)))
           .hasMessageContaining("'" + pattern + "' is wrong");
       assertThatThrownBy(() -> draft.setRole(publisher("till", pattern)))
@@ -150,5 +163,13 @@ class ReadScopeTest {
         .hasMessageContaining("role 'till' has a pattern with {id}");
     assertThatThrownBy(() -> old.setReads("till", List.of()))
         .hasMessageContaining("needs policy format 2");
+  }
+
+  @Test
+  void noMemberGetsOtherTopicsByItsName() {
+    draft.setRole(publisher("office", "north/*")).sign(OWNER);
+    draft.add(id(7), true, "cmd", "office").sign(OWNER);
+    assertThatThrownBy(() -> draft.assign(List.of(id(7)), "till").sign(OWNER))
+        .hasMessageContainingAll("member 'cmd'", "'{name}/*'", "'cmd/{id}'");
   }
 }
