@@ -7,6 +7,7 @@ import io.fencewire.api.SilentReplicaException;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
+import io.fencewire.peer.RoleRights;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyEditor;
 import io.fencewire.protocol.wire.Batch;
@@ -36,7 +37,9 @@ public final class OwnerSchedule implements Schedule {
     GRANT,
     REMOVE,
     PURGE,
-    APPROVE
+    APPROVE,
+    CLOSE_ROLE,
+    OPEN_ROLE
   }
 
   /** An invitation or a listed node in the model. */
@@ -185,12 +188,25 @@ public final class OwnerSchedule implements Schedule {
             case GRANT -> session.assign(who, OwnedFleet.TILL);
             case REMOVE, PURGE -> session.remove(who);
             case APPROVE -> session.approve(List.of(held.fingerprint()));
+            case CLOSE_ROLE, OPEN_ROLE ->
+              session.changeRole(
+                  OwnedFleet.TILL,
+                  draft -> draft.setRole(new RoleRights(
+                      OwnedFleet.TILL,
+                      command == Command.OPEN_ROLE ? List.of(OwnedFleet.ORDERS) : List.of(),
+                      List.of(),
+                      List.of())));
             case REINVITE -> throw new AssertionError();
           });
     }
 
     /** Applies a command to the model. Returns the grants that it has named. */
     private List<Grant> update(Command command, OwnedFleet.Device device, @Nullable String name) {
+      if (command == Command.CLOSE_ROLE || command == Command.OPEN_ROLE) {
+        return grants.values().stream()
+            .filter(one -> one.role.equals(OwnedFleet.TILL) && one.state != MemberState.REMOVED)
+            .toList();
+      }
       if (command == Command.PIN) {
         devices.stream().filter(one -> one.invitation == device.invitation).forEach(this::list);
         grants.remove(issuer(device));
@@ -230,7 +246,8 @@ public final class OwnerSchedule implements Schedule {
       Authorizer policy = fleet.hub.state.current();
       Set<Batch> copied = Set.copyOf(fleet.hub.orders());
       boolean mayRevive =
-          EnumSet.of(Command.REVIVE, Command.GRANT, Command.APPROVE).contains(command)
+          EnumSet.of(Command.REVIVE, Command.GRANT, Command.APPROVE, Command.OPEN_ROLE)
+                  .contains(command)
               && hasWarned("valid again");
       for (Batch batch : batches().toList()) {
         Grant grant = grantOf(batch.log().author(), batch.issuer());

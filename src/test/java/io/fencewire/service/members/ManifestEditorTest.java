@@ -66,4 +66,13 @@ class ManifestEditorTest {
     assertThatThrownBy(() -> HeldBatchList.select(listed, first, PolicySamples.digest(2)::equals))
         .hasMessageContaining("forged");
   }
+
+  @Test
+  void overfullManifestsTakeTheFirstDigestsAndCountThem() {
+    draft.addManifest(new Manifest.Name(PolicySamples.digest(0), PolicyEditor.DIGESTS_MAX - 1));
+    assertThat(editor.add(List.of(PolicySamples.digest(1), PolicySamples.digest(2)), ORDERS))
+        .isOne();
+    assertThat(editor.add(List.of(PolicySamples.digest(3)), ORDERS)).isZero();
+    assertThat(draft.manifests()).hasSize(2).endsWith(PolicySamples.manifest(1).name());
+  }
 }
