@@ -12,17 +12,24 @@ import io.fencewire.api.HeldBackReport;
 import io.fencewire.api.Latest;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.PublishOptions;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.SilentReplicaException;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.SyncMessage;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What only a silent replica has is held back until the owner approves it. */
 @Tag("slow")
@@ -146,6 +153,85 @@ class HeldBackMessagesTest {
       await(net.owner.remove("office"));
       await(net.owner.prune(0));
       assertThat(net.policy(net.hub).current().manifests()).isEmpty();
+    }
+  }
+
+  private static void pay(PrivateNetworkFixture net, Node meter, String text) {
+    await(meter
+        .network()
+        .publish(
+            "fees", Buffer.buffer(text), new PublishOptions().setReplicas(net.hub.identity())));
+  }
+
+  private void restartWithoutBatches(PrivateNetworkFixture net) throws IOException {
+    await(net.hub.close());
+    try (Stream<Path> files = Files.list(folder.resolve("hub"))) {
+      for (Path file :
+          files.filter(one -> one.toString().matches(".*[.](log|idx|state)")).toList()) {
+        Files.delete(file);
+      }
+    }
+    net.hub = net.start(net.hubOptions());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDeadLetterOutlivesItsBatchUntilAPurge(boolean isEvictedFirst) throws IOException {
+    try (PrivateNetworkFixture net = new PrivateNetworkFixture(folder, 2)) {
+      Supplier<Integer> letters =
+          () -> await(net.hub.network().reader("fees", "billing").deadLetters()).size();
+      await(net.hub
+          .network()
+          .read(
+              "fees",
+              "billing",
+              new ReaderOptions().setMaxAttempts(1),
+              one -> Future.failedFuture("no tariff")));
+      Node meter = net.join(net.options("meter"), "member");
+      pay(net, meter, "2.50");
+      net.until(letters, 1, "the letter");
+      await(meter.close());
+      if (isEvictedFirst) {
+        restartWithoutBatches(net);
+      }
+
+      // By its identity, so that the prune keeps the name.
+      assertThat(await(net.owner.remove(meter.identity().toString())).keptBatches())
+          .isOne();
+      restartWithoutBatches(net);
+      await(net.owner.prune(0));
+      assertThat(letters.get()).isOne();
+
+      await(net.owner
+          .with(new OwnerOptions().setPurge(true))
+          .remove(meter.identity().toString()));
+      assertThat(letters.get()).isZero();
+      assertThat(warningsOfList(net)).anyMatch(text -> text.contains("void dead letters"));
+    }
+  }
+
+  private static List<String> warningsOfList(PrivateNetworkFixture net) {
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    await(net.owner.with(new OwnerOptions().setWarningHandler(warnings::add)).heldBack("meter"));
+    return warnings;
+  }
+
+  @Test
+  void theListCountsWhatRetentionHasEvicted() {
+    try (PrivateNetworkFixture net = new PrivateNetworkFixture(folder, 2)) {
+      await(net.hub.close());
+      net.hub = net.start(net.hubOptions().set("gossip.keep", 1 << 20));
+      pay(net, net.join(net.options("meter"), "member"), "2.50");
+      await(net.owner.with(new OwnerOptions().setPurge(true)).remove("meter"));
+      assertThat(warningsOfList(net)).isEmpty();
+
+      Node other = net.join(net.options("other"), "member");
+      for (int i = 0; i < 30; i++) {
+        pay(net, other, " ".repeat(60_000));
+      }
+      await(net.owner.remove("other"));
+
+      assertThat(warningsOfList(net)).anyMatch(text -> text.contains("has evicted 1 held-back"));
     }
   }
 }

@@ -1,11 +1,16 @@
 package io.fencewire.bus;
 
 import io.fencewire.bus.message.Letter;
+import io.fencewire.common.Sha256;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.BatchOrigin;
+import io.fencewire.policy.LetterClaim;
+import io.fencewire.policy.Manifest;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import org.jspecify.annotations.Nullable;
 
@@ -39,15 +44,28 @@ public final class DeadLetterFilter {
       return false;
     }
     Authorizer current = policy.current();
+    LetterClaim claim = claimOf(letter, readerTopic);
+    return (letter.proof() != null
+            || current.member(claim.origin().author(), claim.origin().issuer()).state()
+                != MemberState.UNKNOWN)
+        && claim.isVoid(current);
+  }
+
+  /** If an earlier release has stored no digest, a hash of the message stands in. */
+  public LetterClaim claimOf(Letter letter, String readerTopic) {
     PeerId author = letter.id().log().author();
-    String topic = letter.topic().isEmpty() ? readerTopic : letter.topic();
     Letter.Proof proof = letter.proof();
-    if (proof != null) {
-      return current.isVoid(author, proof.issuer(), topic, proof.digest());
-    }
-    PeerId issuer = policy.issuerOf(author);
-    return current.member(author, issuer).state() != MemberState.UNKNOWN
-        && current.isVoid(author, issuer, topic, Bytes.EMPTY);
+    PeerId issuer =
+        proof != null ? proof.issuer() : policy == null ? null : policy.issuerOf(author);
+    return new LetterClaim(
+        new BatchOrigin(author, issuer, letter.topic().isEmpty() ? readerTopic : letter.topic()),
+        proof != null && proof.digest().size() == Manifest.DIGEST_SIZE
+            ? proof.digest()
+            : Bytes.wrap(Sha256.of(new ByteWriter(64)
+                .log(letter.id().log())
+                .u64(letter.id().number())
+                .bytes(letter.body())
+                .toArray())));
   }
 
   /** Whether no manifest is missing. Until then a valid letter may look void. */

@@ -64,8 +64,9 @@ class FleetRemovalTest {
 
   @Test
   void devicesThatMayCarryItsTopicsAreReadOrNamed() {
-    OwnerReport report =
-        ((SilentReplicaException) removeOne(PolicyEditor.MEMBER_ROLE, false).cause()).report();
+    Throwable failure = removeOne(PolicyEditor.MEMBER_ROLE, false).cause();
+    OwnerReport report = ((SilentReplicaException) failure).report();
+    assertThat(failure.getMessage()).hasSizeLessThan(1_000).contains("more edge nodes");
     assertThat(report.silent())
         .containsAll(off().stream().map(OwnedFleet.Device::identity).toList());
     assertThat(report.silent().size() + report.answered().size()).isEqualTo(DEVICES);

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /** A hub, devices behind NAT that keep a table of prices, and their owner. */
@@ -47,6 +48,9 @@ final class OwnedFleet {
 
   /** How long the last command took. */
   long commandNanos;
+
+  /** The owner's process is killed once this holds. */
+  BooleanSupplier isKilled = () -> false;
 
   private final SigningIdentity root = new ToyIdentity(10_000);
   private final SigningIdentity ownerKey = new ToyIdentity(OWNER_KEY);
@@ -187,6 +191,10 @@ final class OwnedFleet {
     host.start();
     while (!result.future().isComplete() && world.violation() == null) {
       world.runUntil(world.now() + SECOND / 10);
+      if (!result.future().isComplete() && isKilled.getAsBoolean()) {
+        host.crash(false);
+        return Future.failedFuture("killed");
+      }
       if (world.now() - begun > 300 * SECOND) {
         world.fail("crash", "the owner's command hangs");
       }

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.policy.PolicyEditor;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.service.members.OwnerSession;
 import io.vertx.core.Future;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -74,5 +76,33 @@ class OwnerTimingTest {
     succeed(session -> session.suspend(till.identity().toString()));
     assertThat(fleet.hub.state.current().member(till.identity(), null))
         .isEqualTo(new MemberStatus("ben", OwnedFleet.TILL, MemberState.SUSPENDED));
+  }
+
+  @Test
+  void aRemovedMemberWithoutVoidMessagesCanBeSuspendedAndListedAgain() {
+    start(1);
+    till.order(0);
+    succeed(session -> session.remove("anna"));
+    succeed(session -> session.suspend("anna"));
+    assertThat(fleet.warnings).anyMatch(text -> text.contains("stays removed"));
+    succeed(session -> session.add(till.identity(), "ben", OwnedFleet.TILL));
+    assertThat(fleet.hub.state.current().member(till.identity(), null).isActive())
+        .isTrue();
+  }
+
+  @Test
+  void offlineChangesStopWhileMembersCanStillTellThemFromAFork() {
+    start(2);
+    till.order(0);
+    AtomicInteger changes = new AtomicInteger();
+    Function<OwnerSession, Future<OwnerReport>> invite = session -> session.add(draft -> draft.add(
+        new ToyIdentity(20_000 + changes.get()).peerId(), true, "m" + changes, OwnedFleet.TILL));
+    Future<?> result = fleet.command(
+        new OwnerOptions().setOffline(true),
+        session -> FutureLoops.repeat(
+            () -> invite.apply(session).map(done -> changes.incrementAndGet() < 520)));
+    assertThat(result.cause()).hasMessageContaining("Make this change online");
+    assertThat(changes).hasValue(PolicyEditor.ANCESTORS_MAX);
+    succeed(invite);
   }
 }

@@ -154,7 +154,9 @@ public final class MemberCommand {
       @Option(names = "--force", description = OwnerPeersMixin.REVIVE) boolean force)
       throws IOException {
     owner.change(
-        who + " is suspended", owner.options().setForce(force), network -> network.suspend(who));
+        who + (owner.isRemoved(who) ? " stays removed" : " is suspended"),
+        owner.options().setForce(force),
+        network -> network.suspend(who));
   }
 
   @Command(name = "resume", description = "Ends a suspension.", mixinStandardHelpOptions = true)

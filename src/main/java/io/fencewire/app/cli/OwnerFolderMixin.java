@@ -5,6 +5,7 @@ import io.fencewire.api.NetworkReport;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
 import io.fencewire.api.SilentReplicaException;
+import io.fencewire.peer.MemberState;
 import io.fencewire.service.members.OwnerStore;
 import io.vertx.core.Future;
 import java.io.IOException;
@@ -106,6 +107,16 @@ class OwnerFolderMixin {
       }
     }
     print(OwnerReportFormatter.change(done, report, members));
+  }
+
+  /** Whether the folder knows a name only as removed. */
+  boolean isRemoved(String who) throws IOException {
+    return stored().members().stream()
+        .filter(member -> member.status().name().equals(who))
+        .map(member -> member.status().state())
+        .distinct()
+        .toList()
+        .equals(List.of(MemberState.REMOVED));
   }
 
   /** The network as the folder knows it. */

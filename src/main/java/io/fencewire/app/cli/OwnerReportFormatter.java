@@ -23,6 +23,7 @@ import java.util.stream.Collectors;
 
 /** Formats the results of an owner's commands. */
 final class OwnerReportFormatter {
+  private static final int NAMED_MAX = 10;
   private static final List<String> MEMBER_HEAD =
       List.of("MEMBER", "ROLE", "STATE", "INVITATION", "NODE", "REPLICA", "POLICY");
   private static final List<String> ROLE_HEAD =
@@ -67,9 +68,11 @@ final class OwnerReportFormatter {
               node.identity(), member.status().name() + " (" + node.identity().brief() + ")"));
     }
     return nodes.stream()
-        .map(node -> names.getOrDefault(node, node.brief()))
-        .sorted()
-        .collect(Collectors.joining(", "));
+            .map(node -> names.getOrDefault(node, node.brief()))
+            .sorted()
+            .limit(NAMED_MAX)
+            .collect(Collectors.joining(", "))
+        + (nodes.size() > NAMED_MAX ? ", and " + (nodes.size() - NAMED_MAX) + " more" : "");
   }
 
   /** One row for each node, and for each member without one. Identities are whole, as commands need them. */

@@ -45,7 +45,7 @@ final class HeldBatchServer {
     this.diskThreads = new DiskExecutor(vertx);
   }
 
-  /** Never fails. A page without batches is the last. */
+  /** Never fails. A page without batches is the last, and names the evicted ones as absent. */
   Future<SyncReply> serve(PeerId peer, @Nullable PeerId issuer, PullRequest request) {
     PolicyState state = bus.policy();
     if (state == null || !state.current().member(peer, issuer).equals(Policy.OWNER)) {
@@ -90,6 +90,10 @@ final class HeldBatchServer {
         bytes += batch.size();
       }
     }
-    return new PullReply(page, List.of(), List.of(), null);
+    return new PullReply(
+        page,
+        page.isEmpty() && journal != null ? journal.evictedVoid() : List.of(),
+        List.of(),
+        null);
   }
 }

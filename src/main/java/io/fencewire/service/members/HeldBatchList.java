@@ -4,9 +4,11 @@ import io.fencewire.api.HeldBackReport;
 import io.fencewire.api.HeldBatch;
 import io.fencewire.api.Message;
 import io.fencewire.common.InvisibleCharacters;
+import io.fencewire.common.RangeMap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.BatchOrigin;
 import io.fencewire.policy.Manifest;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.BatchId;
@@ -27,6 +29,7 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The void batches that the replicas hold back, as the owner lists and approves them. */
 final class HeldBatchList {
@@ -49,13 +52,16 @@ final class HeldBatchList {
 
   /** Asks all replicas. The result replaces the content of {@code listed}. */
   Future<HeldBackReport> read(
-      Predicate<Batch> isMeant, Map<Bytes, BatchId> listed, Consumer<String> warnings) {
+      Predicate<BatchOrigin> isMeant, Map<Bytes, BatchId> listed, Consumer<String> warnings) {
     Set<LogId> logs = new HashSet<>();
     ManifestCollector kept = ManifestCollector.ofKept(owner, logs::contains, batch -> true);
+    LetterCollector letters = new LetterCollector(
+        owner,
+        claim -> isMeant.test(claim.origin()) && claim.isVoid(owner.state().current()));
     return poll.readAll(
             node -> true,
-            (node, deadline) ->
-                kept.readHeld(node, deadline, batch -> isMeant.test(batch) && add(batch, node)))
+            letters.after((node, deadline) -> kept.readHeld(
+                node, deadline, batch -> isMeant.test(BatchOrigin.of(batch)) && add(batch, node))))
         .compose(done -> {
           holders.keySet().forEach(batch -> logs.add(batch.log()));
           return logs.isEmpty() ? Future.succeededFuture() : poll.readAgain(kept::collect);
@@ -77,6 +83,12 @@ final class HeldBatchList {
               .keySet()
               .forEach(batch ->
                   listed.put(owner.digest(batch), new BatchId(batch.log(), batch.number())));
+          warnOfEvicted(kept.evicted(), isMeant, warnings);
+          int gone = letters.without(listed.keySet()).size();
+          if (gone > 0) {
+            warnings.accept("readers have void dead letters of " + gone
+                + " batches that this list lacks, so they can't be approved");
+          }
           return new HeldBackReport(
               fingerprint(listed),
               holders.keySet().stream()
@@ -86,6 +98,23 @@ final class HeldBatchList {
               List.copyOf(poll.silent.keySet()),
               poll.isComplete());
         });
+  }
+
+  private void warnOfEvicted(
+      RangeMap<LogId> evicted, Predicate<BatchOrigin> isMeant, Consumer<String> warnings) {
+    holders.keySet().forEach(batch -> evicted.remove(batch.log(), batch.number(), batch.number()));
+    long count = evicted.keys().stream()
+        .filter(log -> {
+          PeerId issuer = owner.survey().issuerOf(log.author());
+          return Stream.concat(Stream.of(issuer), owner.survey().issuersOf(log.author()))
+              .anyMatch(one -> isMeant.test(new BatchOrigin(log.author(), one, "")));
+        })
+        .mapToLong(log -> evicted.get(log).count())
+        .sum();
+    if (count > 0) {
+      warnings.accept(
+          "retention has evicted " + count + " held-back batches, so they can't be approved");
+    }
   }
 
   private boolean add(Batch batch, PeerId node) {

@@ -68,6 +68,7 @@ final class ManifestCollector {
   private final Predicate<Batch> isValid;
   private final Set<String> topics = new HashSet<>();
   private final RangeMap<LogId> taken = new RangeMap<>();
+  private final RangeMap<LogId> evicted = RangeMap.bounded(LISTED_MAX);
   private final Set<LogId> unaffected = new HashSet<>();
   private final List<Bytes> digests = new ArrayList<>();
   private final Set<PeerId> authors = new LinkedHashSet<>();
@@ -126,6 +127,11 @@ final class ManifestCollector {
 
   List<Bytes> digests() {
     return digests;
+  }
+
+  /** The void batches that nodes say they have evicted, after {@link #readHeld}. */
+  RangeMap<LogId> evicted() {
+    return evicted;
   }
 
   Set<String> topics() {
@@ -335,6 +341,7 @@ final class ManifestCollector {
           .compose(reply -> {
             List<Batch> batches = reply.batches().stream().map(AgedBatch::batch).toList();
             return verify(batches).compose(verified -> {
+              reply.absent().forEach(evicted::add);
               LogRange asked = nextHeld;
               for (Batch batch : batches) {
                 long next = !TopicMessage.isInternal(batch.topic()) && taker.test(batch)

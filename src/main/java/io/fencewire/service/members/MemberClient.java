@@ -6,6 +6,7 @@ import io.fencewire.bus.FutureLoops;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.LetterClaim;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.NodeProfile;
 import io.fencewire.policy.PolicyState;
@@ -61,6 +62,13 @@ record MemberClient(PeerNetwork network) {
                 reply -> FutureLoops.decode(() -> MemberCodec.decodeProfiles(ByteReader.of(reply))))
             .map(page -> all.addAll(page) && all.size() < PolicyState.NODES_MAX))
         .map(all);
+  }
+
+  /** A page of the claims of its dead letters. */
+  Future<List<LetterClaim>> letters(PeerId peer, Bytes after, Duration timeout) {
+    return call(peer, new MemberCodec.Call(MemberCodec.LETTERS, after, 0), timeout)
+        .compose(
+            reply -> FutureLoops.decode(() -> MemberCodec.decodeLetters(ByteReader.of(reply))));
   }
 
   private Future<Bytes> call(PeerId peer, MemberCodec.Call call, Duration timeout) {

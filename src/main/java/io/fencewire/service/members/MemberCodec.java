@@ -2,6 +2,7 @@ package io.fencewire.service.members;
 
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.LetterClaim;
 import io.fencewire.policy.Manifest;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.NodeProfile;
@@ -12,7 +13,9 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
+import java.util.TreeMap;
 
 /** The requests between the members of a private network. docs/PROTOCOL.md has the format. */
 final class MemberCodec {
@@ -30,13 +33,17 @@ final class MemberCodec {
   /** The owner asks for a page of their profiles, since extension version 5. An empty one is the last. */
   static final int PROFILES = 4;
 
+  /** The same for the claims of dead letters, by their hashes, after the hash of the request. */
+  static final int LETTERS = 5;
+
+  static final int LETTERS_PER_PAGE = 256;
   static final int PROFILE_PAGE_BYTES = 64 * 1024;
 
   static final int MANIFEST_PART_BYTES = 64 * 1024;
   static final int NODES_PER_PAGE = 512;
   static final int PEERS_MAX = 2_048;
 
-  /** A request. Only that for a manifest has a hash; that for the status has no offset. */
+  /** A request. Only those for a manifest and for letters have a hash; that for the status has no offset. */
   record Call(int kind, Bytes hash, long offset) {}
 
   /**
@@ -61,11 +68,14 @@ final class MemberCodec {
 
   static Call decodeCall(ByteReader in) throws WireException {
     int kind = in.u8("kind");
-    if (kind < MANIFEST || kind > PROFILES) {
+    if (kind < MANIFEST || kind > LETTERS) {
       throw new WireException("a member request of kind " + kind + " is unknown");
     }
     long offset = in.u32("offset");
-    return new Call(kind, in.bytes(kind == MANIFEST ? Manifest.DIGEST_SIZE : 0, "hash"), offset);
+    return new Call(
+        kind,
+        in.bytes(kind == MANIFEST || kind == LETTERS ? Manifest.DIGEST_SIZE : 0, "hash"),
+        offset);
   }
 
   static byte[] encode(NodeStatus status) {
@@ -117,5 +127,24 @@ final class MemberCodec {
       profiles.add(NodeProfile.decode(in));
     }
     return profiles;
+  }
+
+  /** The page after a hash. An offset would skip a letter when another one is discarded meanwhile. */
+  static byte[] encodeLetters(List<LetterClaim> all, Bytes after) {
+    TreeMap<byte[], LetterClaim> sorted = new TreeMap<>(Arrays::compareUnsigned);
+    all.forEach(claim -> sorted.put(claim.hash().toArray(), claim));
+    ByteWriter out = new ByteWriter(256);
+    sorted.tailMap(after.toArray(), false).values().stream()
+        .limit(LETTERS_PER_PAGE)
+        .forEach(claim -> claim.encode(out));
+    return out.toArray();
+  }
+
+  static List<LetterClaim> decodeLetters(ByteReader in) throws WireException {
+    List<LetterClaim> claims = new ArrayList<>();
+    while (in.remaining() > 0) {
+      claims.add(LetterClaim.decode(in));
+    }
+    return claims;
   }
 }

@@ -2,11 +2,14 @@ package io.fencewire.service.members;
 
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerRequest;
+import io.fencewire.bus.DeadLetterFilter;
+import io.fencewire.bus.DeadLetterSource;
 import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyFollower;
 import io.fencewire.bus.PolicyRegistry;
+import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.MemberMessage.AskDocument;
@@ -21,6 +24,7 @@ import io.fencewire.peer.Direction;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.LetterClaim;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.NodeProfile;
 import io.fencewire.policy.Policy;
@@ -32,7 +36,9 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -271,6 +277,12 @@ public final class MembershipVerticle extends VerticleBase {
           if (!state.isOwner(request.from())) {
             return Future.failedFuture("only the owner may ask for this");
           }
+          if (call.kind() == MemberCodec.LETTERS) {
+            return ReaderOffsets.all(vertx).get(node) instanceof DeadLetterSource readers
+                ? vertx.executeBlocking(
+                    () -> MemberCodec.encodeLetters(claimsOf(readers), call.hash()), false)
+                : Future.failedFuture("its store does not run");
+          }
           if (call.kind() == MemberCodec.PROFILES) {
             return Future.succeededFuture(MemberCodec.encodeProfiles(
                 state.profiles().stream()
@@ -303,5 +315,12 @@ public final class MembershipVerticle extends VerticleBase {
                   one.peer(), one.address(), one.direction() == Direction.OUTBOUND))
               .toList());
     });
+  }
+
+  private List<LetterClaim> claimsOf(DeadLetterSource readers) {
+    DeadLetterFilter filter = new DeadLetterFilter(state);
+    List<LetterClaim> claims = new ArrayList<>();
+    readers.forEachLetter((letter, topic) -> claims.add(filter.claimOf(letter, topic)));
+    return claims;
   }
 }

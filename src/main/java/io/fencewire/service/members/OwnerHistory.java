@@ -1,7 +1,10 @@
 package io.fencewire.service.members;
 
 import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.MemberState;
+import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Manifest;
+import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyVersion;
 import io.fencewire.protocol.wire.BatchId;
 import io.fencewire.protocol.wire.ByteReader;
@@ -10,8 +13,11 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.WireException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /** The file {@code history} of an owner: what it has signed and listed. docs/FORMATS.md has the format. */
 final class OwnerHistory {
@@ -30,6 +36,36 @@ final class OwnerHistory {
 
   private final Map<Long, PolicyVersion> signed = new BoundedMap<>(VERSIONS_MAX);
 
+  // The removals that have begun, by the entries that they suspend. Empty until the hubs are read.
+  private final Map<List<PeerId>, Optional<List<Bytes>>> removals = new LinkedHashMap<>();
+
+  /** Returns false if this removal has begun before. */
+  synchronized boolean beginRemoval(List<PeerId> keys) {
+    return removals.putIfAbsent(keys, Optional.empty()) == null;
+  }
+
+  synchronized void setCollected(List<PeerId> keys, List<Bytes> digests) {
+    removals.put(keys, Optional.of(digests));
+  }
+
+  /** What the first attempt at a removal has found at the hubs. */
+  synchronized Optional<List<Bytes>> collected(List<PeerId> keys) {
+    return removals.getOrDefault(keys, Optional.empty());
+  }
+
+  /** A purge may void some of it. */
+  synchronized void forgetCollected() {
+    removals.replaceAll((keys, digests) -> Optional.empty());
+  }
+
+  /** Drops the removals that are finished or withdrawn. */
+  synchronized void endRemovals(Policy stored) {
+    removals
+        .keySet()
+        .removeIf(keys ->
+            keys.stream().anyMatch(key -> stored.entry(key).state() != MemberState.SUSPENDED));
+  }
+
   synchronized void add(PolicyVersion version) {
     signed.put(version.number(), version);
   }
@@ -47,6 +83,13 @@ final class OwnerHistory {
     manifestTopics.forEach((hash, topics) -> topics.encode(out.bytes(hash)));
     out.u16(listed.size());
     listed.forEach((digest, id) -> out.bytes(digest).log(id.log()).u64(id.number()));
+    out.u16(removals.size());
+    removals.forEach((keys, digests) -> {
+      out.u16(keys.size());
+      keys.forEach(key -> out.bytes(key.toBytes()));
+      out.u8(digests.isPresent() ? 1 : 0).u32(digests.orElse(List.of()).size());
+      digests.orElse(List.of()).forEach(out::bytes);
+    });
     return StateFileCodec.finish(out);
   }
 
@@ -63,6 +106,18 @@ final class OwnerHistory {
     for (int left = in.u16("batches"); left > 0; left--) {
       history.listed.put(
           in.bytes(Manifest.DIGEST_SIZE, "digest"), new BatchId(in.log(), in.u64("number")));
+    }
+    for (int left = in.u16("removals"); left > 0; left--) {
+      List<PeerId> keys = new ArrayList<>();
+      for (int count = in.u16("keys"); count > 0; count--) {
+        keys.add(PeerId.of(in.array(PeerId.SIZE, "key")));
+      }
+      boolean isCollected = in.flag("collected");
+      List<Bytes> digests = new ArrayList<>();
+      for (long count = in.u32("digests"); count > 0; count--) {
+        digests.add(in.bytes(Manifest.DIGEST_SIZE, "digest"));
+      }
+      history.removals.put(keys, isCollected ? Optional.of(digests) : Optional.empty());
     }
     return history;
   }

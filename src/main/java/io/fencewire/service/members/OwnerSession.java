@@ -12,6 +12,8 @@ import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.BatchOrigin;
+import io.fencewire.policy.LetterClaim;
 import io.fencewire.policy.Manifest;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.NodeProfile;
@@ -21,7 +23,6 @@ import io.fencewire.policy.PolicyEntry;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.RightLoss;
 import io.fencewire.protocol.identity.SigningIdentity;
-import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.vertx.core.Future;
@@ -96,17 +97,30 @@ public final class OwnerSession {
     return add(change.apply(draft()), Future::succeededFuture);
   }
 
-  /** Lists a node. Its entry would override an invitation that it has used, so that is refused. */
+  /** Lists a node. Its entry overrides the invitations that it has used, which must not void or revive messages. */
   public Future<OwnerReport> add(PeerId node, String name, String role) {
     return add(
         draft().add(node, false, name, role),
         () -> (isOnline ? survey.identify(node) : Future.succeededFuture()).compose(done -> {
           MemberStatus known = store.policy().member(node, survey.issuerOf(node));
+          if (known.isActive() && known.role().equals(role) && !survey.hasRejoined(node)) {
+            return Future.succeededFuture();
+          }
           if (known.isActive() || known.state() == MemberState.SUSPENDED) {
             throw new IllegalArgumentException(node + " is a node of member '" + known.name()
                 + "' already; give it another role instead");
           }
           if (known.state() == MemberState.REMOVED || survey.wasMet(node)) {
+            if (isOnline && !options.isForce()) {
+              return checkRevival(
+                      preview(draft -> draft.add(node, false, name, role)),
+                      List.of(node),
+                      List.of())
+                  .onSuccess(
+                      none -> warn(
+                          node
+                              + " was a member before. No hub has void messages of it, but those on the device itself or on edge nodes are valid again"));
+            }
             allowRevival(node + " was a member before");
           }
           return Future.succeededFuture();
@@ -152,9 +166,9 @@ public final class OwnerSession {
     Policy after = preview(change);
     return checkRevival(after)
         .compose(done -> options.isPurge()
-            ? purge(change, before::permits)
+            ? purge(change, origin -> origin.isPermittedBy(before))
             : narrow(
-                change, before.format() == 1 ? null : draft().announce(member, role, after), false))
+                change, before.format() == 1 ? null : draft().announce(member, role, after), null))
         .compose(done -> {
           if (!new RightLoss(
                   /* before= */ after, /* after= */ before, survey::issuerOf, node -> false)
@@ -169,7 +183,13 @@ public final class OwnerSession {
   /** Shuts a member out. Its messages stay valid. */
   public Future<OwnerReport> suspend(String member) {
     return connectAgainst(member)
-        .compose(done -> apply(setState(member, MemberState.SUSPENDED)))
+        .compose(done -> {
+          if (states(member).equals(Set.of(MemberState.REMOVED))) {
+            warn("'" + member + "' was removed before, and stays removed");
+            return publish(draft(), List.of());
+          }
+          return apply(setState(member, MemberState.SUSPENDED));
+        })
         .compose(done -> finishChange("'" + member + "' is suspended"));
   }
 
@@ -219,10 +239,6 @@ public final class OwnerSession {
             warn(
                 "'" + member
                     + "' was removed before, and no message is approved now. For that, list the held-back messages");
-          } else if (states.contains(MemberState.SUSPENDED)) {
-            warn(
-                "'" + member
-                    + "' was suspended, so its messages that have reached a replica since then stay valid. To choose among them, purge them, and list the held-back messages");
           }
           // A suspended entry would revive what the node has signed under an earlier invitation.
           boolean skipsSuspension = isRemoved
@@ -232,7 +248,7 @@ public final class OwnerSession {
                   skipsSuspension
                       ? null
                       : setState(member, MemberState.SUSPENDED).apply(draft()),
-                  true)
+                  member)
               .recover(problem -> Future.failedFuture(
                   states(member).contains(MemberState.SUSPENDED)
                       ? new IllegalStateException(
@@ -254,7 +270,7 @@ public final class OwnerSession {
 
   /** Lists the void batches that replicas hold: of one member, or with null of all. */
   public Future<HeldBackReport> heldBack(@Nullable String member) {
-    Predicate<Batch> isMeant = member == null ? batch -> true : signedBy(member, true);
+    Predicate<BatchOrigin> isMeant = member == null ? batch -> true : signedBy(member, true);
     return connect()
         .compose(done -> new HeldBatchList(owner).read(isMeant, store.history().listed, this::warn))
         .compose(report -> finish().map(report));
@@ -306,17 +322,16 @@ public final class OwnerSession {
   }
 
   /** The batches of a member. Its name may also be that of removed predecessors. */
-  private Predicate<Batch> signedBy(String member, boolean withRemoved) {
+  private Predicate<BatchOrigin> signedBy(String member, boolean withRemoved) {
     Policy policy = store.policy();
     PeerId node = PolicyEditor.identity(member);
     if (node != null) {
-      return batch -> batch.log().author().equals(node);
+      return batch -> batch.author().equals(node);
     }
     Set<PeerId> keys = select(draft(), member).stream()
         .filter(one -> withRemoved || policy.entry(one).state() != MemberState.REMOVED)
         .collect(Collectors.toCollection(HashSet::new));
-    return batch ->
-        keys.contains(policy.lists(batch.log().author()) ? batch.log().author() : batch.issuer());
+    return batch -> keys.contains(policy.lists(batch.author()) ? batch.author() : batch.issuer());
   }
 
   /** Ends a member's invitation, and lists the nodes that have used it. */
@@ -511,7 +526,7 @@ public final class OwnerSession {
 
   /** Publishes a change that is meant to leave all messages as they are. */
   private Future<Void> apply(UnaryOperator<PolicyEditor> change) {
-    return checkRevival(preview(change)).compose(done -> narrow(change, null, false));
+    return checkRevival(preview(change)).compose(done -> narrow(change, null, null));
   }
 
   /** A node's own entry also judges what it has signed under earlier invitations. */
@@ -521,9 +536,11 @@ public final class OwnerSession {
         .filter(
             node -> after.lists(node) && !store.policy().lists(node) && survey.hasRejoined(node))
         .toList();
-    if (rejoined.isEmpty()) {
-      return Future.succeededFuture();
-    }
+    return rejoined.isEmpty() ? Future.succeededFuture() : checkRevival(after, rejoined, rejoined);
+  }
+
+  /** Asks the hubs, and those of the nodes that are admitted. */
+  private Future<Void> checkRevival(Policy after, List<PeerId> rejoined, List<PeerId> admitted) {
     Set<PeerId> revived = new LinkedHashSet<>();
     ReplicaPoll holders = new ReplicaPoll(owner);
     ReplicaPoll.NodeRead read =
@@ -538,7 +555,7 @@ public final class OwnerSession {
         });
     return holders
         .readAll(node -> !survey.isEdge(node) && !rejoined.contains(node), read)
-        .compose(done -> holders.readEach(rejoined, read))
+        .compose(done -> holders.readEach(admitted, read))
         .compose(done -> {
           if (!revived.isEmpty()) {
             allowRevival(revived + " signed messages that are void, under an earlier invitation");
@@ -562,9 +579,12 @@ public final class OwnerSession {
    * Publishes a change, with a manifest of the batches that it would make void.
    *
    * @param fence a version that stops the authors first, and voids nothing
+   * @param removed the member, if the change is its removal
    */
   private Future<Void> narrow(
-      UnaryOperator<PolicyEditor> change, @Nullable PolicyEditor fence, boolean isRemoval) {
+      UnaryOperator<PolicyEditor> change, @Nullable PolicyEditor fence, @Nullable String removed) {
+    boolean isRemoval = removed != null;
+    Policy before = store.policy();
     Policy after = preview(change);
     RightLoss loss = new RightLoss(store.policy(), after, survey::issuerOf, survey::hasRejoined);
     if (loss.isEmpty()) {
@@ -572,15 +592,31 @@ public final class OwnerSession {
     }
     Predicate<PeerId> isCarrier = node -> survey.mayCarry(node, loss);
     ManifestCollector collector = ManifestCollector.between(owner, store.policy(), after);
-    Future<Void> found = poll.find(isCarrier);
+    LetterCollector letters = new LetterCollector(
+        owner,
+        claim -> claim.origin().isPermittedBy(before) && !claim.origin().isPermittedBy(after));
+    ReplicaPoll.NodeRead read = letters.after(collector::collect);
+    Supplier<List<Bytes>> collected = () -> letters.manifestWith(collector.digests());
+    RemovalCheckpoint checkpoint = removed == null || fence == null
+        ? null
+        : new RemovalCheckpoint(vertx, store, select(draft(), removed), options);
+    Future<Void> found = poll.find(isCarrier)
+        .compose(done -> checkpoint == null
+            ? Future.succeededFuture()
+            : checkpoint.save(() -> poll.tryHubs(isCarrier, read), collected));
     Future<Void> fenced = fence == null
         ? Future.succeededFuture()
         : FutureLoops.awaitAtMost(vertx, found, SURVEY_LEAD_MILLIS)
             .compose(any -> publish(fence, List.of()))
             .compose(done -> FutureLoops.delay(vertx, SETTLE_MILLIS));
     return Future.all(found, fenced)
-        .compose(done -> poll.read(isCarrier, true, collector::collect))
-        .compose(done -> keep(change.apply(draft()), collector, isRemoval))
+        .compose(done -> poll.read(isCarrier, true, read))
+        .map(done -> checkpoint == null
+            ? collected.get()
+            : checkpoint.choose(collected.get(), poll.problems::add))
+        .compose(digests -> digests.equals(collector.digests())
+            ? keep(change.apply(draft()), collector, isRemoval)
+            : keep(change.apply(draft()), digests, null, isRemoval))
         .compose(
             done -> isRemoval && fence != null ? Future.succeededFuture() : keepLate(collector));
   }
@@ -664,6 +700,8 @@ public final class OwnerSession {
         batch -> !after.permits(batch),
         batch -> owner.isKept(owner.digest(batch)));
     ReplicaPoll holders = new ReplicaPoll(owner);
+    LetterCollector letters =
+        new LetterCollector(owner, claim -> !claim.origin().isPermittedBy(after));
     Predicate<PeerId> isCarrier = node -> editor.isCarriedBy(survey.topicsOf(node));
     // A node that lacks a manifest hides its batches.
     return holders
@@ -671,12 +709,13 @@ public final class OwnerSession {
         .compose(done -> holders.read(
             isCarrier,
             isQuick,
-            (node, deadline) ->
-                publisher.awaitCurrent(node).compose(current -> stored.collect(node, deadline))))
+            (node, deadline) -> publisher
+                .awaitCurrent(node)
+                .compose(current -> letters.after(stored::collect).run(node, deadline))))
         .compose(done -> {
           if (holders.problems.isEmpty()) {
             editor.retainStored(
-                Set.copyOf(stored.digests())::contains,
+                letters.referencesWith(stored.digests())::contains,
                 holders.silent.keySet().stream().map(survey::topicsOf).toList());
           }
           if (!holders.isComplete()) {
@@ -687,7 +726,8 @@ public final class OwnerSession {
   }
 
   /** Publishes a change at once. Then it takes these batches out of earlier manifests, unless a role permits them. */
-  private Future<Void> purge(UnaryOperator<PolicyEditor> change, Predicate<Batch> isMeant) {
+  private Future<Void> purge(UnaryOperator<PolicyEditor> change, Predicate<BatchOrigin> isMeant) {
+    store.history().forgetCollected();
     return publish(change.apply(draft()), List.of()).compose(done -> {
       ManifestEditor editor = edit(draft());
       if (editor.draft().manifests().isEmpty()) {
@@ -696,12 +736,26 @@ public final class OwnerSession {
       if (!state.current().isComplete()) {
         poll.problems.add("a manifest has not arrived");
       }
-      ManifestCollector kept = ManifestCollector.ofKept(owner, log -> true, isMeant);
+      ManifestCollector kept = ManifestCollector.ofKept(
+          owner, log -> true, batch -> isMeant.test(BatchOrigin.of(batch)));
+      LetterCollector letters = new LetterCollector(
+          owner,
+          claim -> isMeant.test(claim.origin()) && !claim.origin().isPermittedBy(store.policy()));
+      // A false claim must not void the batch of another member.
+      ManifestCollector others = ManifestCollector.ofKept(
+          owner, log -> true, batch -> !isMeant.test(BatchOrigin.of(batch)));
       Predicate<PeerId> isCarrier = node -> editor.isCarriedBy(survey.topicsOf(node));
       return poll.find(isCarrier)
-          .compose(found -> poll.read(isCarrier, true, kept::collect))
+          .compose(found -> poll.read(isCarrier, true, letters.after(kept::collect)))
+          .compose(read -> letters.without(kept.digests()).stream()
+                  .map(LetterClaim::digest)
+                  .anyMatch(owner::isKept)
+              ? poll.readAgain(others::collect)
+              : Future.succeededFuture())
           .compose(read -> {
-            editor.retain(Predicate.not(Set.copyOf(kept.digests())::contains));
+            Set<Bytes> purged = letters.referencesWith(kept.digests());
+            others.digests().forEach(purged::remove);
+            editor.retain(Predicate.not(purged::contains));
             return publish(editor.draft(), editor.manifests());
           });
     });

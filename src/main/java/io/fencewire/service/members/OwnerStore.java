@@ -44,6 +44,7 @@ public final class OwnerStore {
           damaged);
     }
     history.add(policy().version());
+    history.endRemovals(policy());
   }
 
   OwnerHistory history() {

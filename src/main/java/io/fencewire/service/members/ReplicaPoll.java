@@ -28,6 +28,7 @@ final class ReplicaPoll {
   private static final long EDGE_GRACE_NANOS = 1_500_000_000L;
 
   private static final int NAMED_MAX = 20;
+  private static final int NAMED_EDGES_MAX = 3;
 
   final Set<PeerId> answered = new LinkedHashSet<>();
 
@@ -102,6 +103,18 @@ final class ReplicaPoll {
           }
           return Future.succeededFuture();
         });
+  }
+
+  /** Reads the hubs that {@link #find} has reached, once. Returns whether that has worked; {@link #read} names a failure. */
+  Future<Boolean> tryHubs(Predicate<PeerId> isCarrier, NodeRead read) {
+    List<PeerId> nodes = survey.answers().keySet().stream()
+        .filter(survey::isActive)
+        .filter(hubs(isCarrier))
+        .toList();
+    long deadline = owner.now() + READ_NANOS / 4;
+    return FutureLoops.forEach(
+            nodes, 1, node -> read.run(node, deadline).eventually(() -> survey.release(node)))
+        .transform(result -> Future.succeededFuture(result.succeeded() && !nodes.isEmpty()));
   }
 
   /** Finds and reads, however long it takes. */
@@ -191,14 +204,19 @@ final class ReplicaPoll {
   /** Names what is missing. */
   String describe() {
     List<String> parts = new ArrayList<>(problems);
+    long hubs = silent.keySet().stream().filter(node -> !survey.isEdge(node)).count();
+    long named = Math.min(NAMED_MAX, hubs + NAMED_EDGES_MAX);
     silent.entrySet().stream()
         .sorted(Comparator.comparing(one -> survey.isEdge(one.getKey())))
-        .limit(NAMED_MAX)
+        .limit(named)
         .forEach(one -> parts.add((survey.isReplica(one.getKey()) ? "replica '" : "node '")
             + owner.member(one.getKey()).name() + "' (" + one.getKey() + ") is silent: "
             + one.getValue()));
-    if (silent.size() > NAMED_MAX) {
-      parts.add("and " + (silent.size() - NAMED_MAX) + " more");
+    if (silent.size() > named) {
+      parts.add("and " + (silent.size() - named) + (hubs > named ? " more" : " more edge nodes"));
+    }
+    if (hubs == 0 && silent.size() > named) {
+      parts.add("no hub is silent, so this concerns only messages that no hub has");
     }
     return String.join("; ", parts);
   }

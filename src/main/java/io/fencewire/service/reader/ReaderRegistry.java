@@ -1,6 +1,7 @@
 package io.fencewire.service.reader;
 
 import io.fencewire.bus.DeadLetterFilter;
+import io.fencewire.bus.DeadLetterSource;
 import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.EventLoopRegistry;
 import io.fencewire.bus.JobRegistry;
@@ -12,6 +13,7 @@ import io.fencewire.bus.message.Attempts;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.CursorOptions.StartTime;
 import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderCommand;
 import io.fencewire.bus.message.ReaderMessage;
 import io.fencewire.bus.message.ReaderMessage.KnownReader;
@@ -49,6 +51,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -61,7 +64,7 @@ import org.slf4j.LoggerFactory;
  * {@link ReaderCommands} executes commands for them, and {@link ReaderSync} replicates them between
  * the JVMs of the node.
  */
-public final class ReaderRegistry implements ReaderOffsets {
+public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
   private static final Logger LOG = LoggerFactory.getLogger(ReaderRegistry.class);
 
   /** The lag metric is updated so often. */
@@ -181,6 +184,15 @@ public final class ReaderRegistry implements ReaderOffsets {
       }
     }
     return this;
+  }
+
+  @Override
+  public void forEachLetter(BiConsumer<Letter, String> visitor) {
+    for (ReaderStore store : all.values()) {
+      store
+          .withLetters(DeadLetterQueue::letters)
+          .forEach(letter -> visitor.accept(letter, store.topicOf(letter)));
+    }
   }
 
   private long newOrigin() {

@@ -406,6 +406,11 @@ public final class DiskJournal implements BatchStore, Closeable {
     awaitFsync();
   }
 
+  /** The first ranges of the void batches that were evicted since the start. */
+  public List<LogRange> evictedVoid() throws IOException {
+    return sweeper.evicted();
+  }
+
   /** The next batches that have left the index as void, by log and number. Empty at the end. */
   public List<Batch> readVoid(LogId fromLog, long fromNumber, int bytesMax) throws IOException {
     return sweeper.readHidden(fromLog, fromNumber, bytesMax);

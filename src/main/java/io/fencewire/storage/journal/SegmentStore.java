@@ -389,6 +389,12 @@ final class SegmentStore {
 
   /** Takes a segment out of the index. Its files are deleted later, so this does not block. */
   void remove(SegmentInfo segment, Removal why) {
+    if (segment.hasVoid && why == Removal.DISCARDED) {
+      LOG.warn(
+          "{}: deleting {}. Messages that it still holds back can't be approved any more",
+          disk,
+          segment.name());
+    }
     synchronized (index) {
       index.remove(segment, why);
       toDelete.add(segment);

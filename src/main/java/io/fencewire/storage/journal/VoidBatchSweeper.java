@@ -24,12 +24,14 @@ import java.util.TreeSet;
 final class VoidBatchSweeper {
   private static final int READ_BYTES = 1 << 20;
   private static final int PAGE_RECORDS = 1_024;
+  private static final int EVICTED_RANGES_MAX = 256;
 
   private final SegmentStore store;
   private final BatchIndex index;
   private final BatchReader reader;
   // Logs with restored batches. They outlast a sweep that fails.
   private final Set<LogId> unreported = new HashSet<>();
+  private final RangeMap<LogId> evicted = RangeMap.bounded(EVICTED_RANGES_MAX);
   private Set<Manifest.Name> manifests = Set.of();
 
   VoidBatchSweeper(SegmentStore store, BatchReader reader) {
@@ -49,6 +51,7 @@ final class VoidBatchSweeper {
       for (SegmentInfo segment : hidden.isEmpty() ? List.<SegmentInfo>of() : index.segments()) {
         visit(segment, hidden, index::restore);
       }
+      noteEvicted(hidden);
       index.unhide(hidden);
     }
     unreported.addAll(hidden.keys());
@@ -69,6 +72,30 @@ final class VoidBatchSweeper {
     unreported.clear();
     manifests = Set.copyOf(authorizer.manifests().keySet());
     return restored;
+  }
+
+  /** See {@link DiskJournal#evictedVoid}. */
+  synchronized List<LogRange> evicted() throws IOException {
+    synchronized (store.fileLock) {
+      noteEvicted(index.hidden((log, one) -> true));
+    }
+    return evicted.list(LogRange::new);
+  }
+
+  /** Remembers those of the hidden batches that no segment has. */
+  private void noteEvicted(RangeMap<LogId> hidden) throws IOException {
+    RangeMap<LogId> gone = new RangeMap<>();
+    hidden.forEach(gone::addAll);
+    for (SegmentInfo segment : index.segments()) {
+      if (segment.hasVoid && !gone.isEmpty()) {
+        visit(
+            segment,
+            hidden,
+            (log, topic, same, entries, slot, numbers) ->
+                entries.forEach(entry -> gone.remove(log, entry.number(), entry.number())));
+      }
+    }
+    gone.forEach(evicted::addAll);
   }
 
   /** See {@link DiskJournal#hideVoid}. */

@@ -5,6 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.Node;
 import io.fencewire.PrivateNetworkFixture;
+import io.fencewire.api.OwnerReport;
+import io.fencewire.peer.PeerId;
+import io.fencewire.policy.PolicySamples;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
@@ -13,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -81,6 +85,7 @@ class MemberCommandsTest {
     assertThat(list.getJsonArray("manifests")).isEmpty();
 
     succeed("member remove archive");
+    assertThat(run("member suspend archive").out()).startsWith("archive stays removed");
     assertThat(succeed("member held")).containsPattern("orders .* milk");
     succeed(
         "member approve " + new JsonObject(succeed("member held --json")).getString("fingerprint"));
@@ -190,5 +195,14 @@ class MemberCommandsTest {
     succeed("network bootstrap " + moved.address());
     assertThat(network.policy(moved).current().policy().bootstrap())
         .hasToString("[" + moved.address() + "]");
+  }
+
+  @Test
+  void aHundredSilentNodesTakeOneShortLine() {
+    List<PeerId> silent = IntStream.range(0, 100).mapToObj(PolicySamples::id).toList();
+    assertThat(OwnerReportFormatter.change(
+            "done", new OwnerReport("1.2", true, 0, List.of(), silent, List.of()), List.of()))
+        .hasSizeLessThan(300)
+        .endsWith("and 90 more");
   }
 }

@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.fencewire.fuzz.RoundTrip;
+import io.fencewire.policy.BatchOrigin;
+import io.fencewire.policy.LetterClaim;
 import io.fencewire.policy.NodeProfile;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.identity.Ed25519Identity;
@@ -33,6 +35,10 @@ class MemberCodecFuzzTest {
     RoundTrip.check(input, MemberCodec::decodeNodes, MemberCodec::encode);
     RoundTrip.check(
         input,
+        LetterClaim::decode,
+        claim -> MemberCodec.encodeLetters(List.of(claim), Bytes.EMPTY));
+    RoundTrip.check(
+        input,
         MemberCodec::decodeProfiles,
         all -> MemberCodec.encodeProfiles(all, Integer.MAX_VALUE));
     RoundTrip.check(
@@ -45,6 +51,9 @@ class MemberCodecFuzzTest {
     return Stream.of(
         MemberCodec.encode(new MemberCodec.Call(MemberCodec.MANIFEST, digest(1), 7)),
         MemberCodec.encode(MemberCodecTest.STATUS),
+        MemberCodec.encodeLetters(
+            List.of(new LetterClaim(new BatchOrigin(NODE.peerId(), null, "fees"), digest(1))),
+            Bytes.EMPTY),
         new byte[10],
         MemberCodec.encodeProfiles(List.of(NodeProfile.of(NODE.peerId(), null, ReadScope.ALL)), 1),
         MemberCodec.encode(List.of(MEMBER, MEMBER)));

@@ -12,6 +12,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.BatchOrigin;
+import io.fencewire.policy.LetterClaim;
 import io.fencewire.policy.MemberCertificate;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.PolicySamples;
@@ -23,6 +25,7 @@ import io.fencewire.protocol.wire.WireException;
 import io.fencewire.protocol.wire.WireLimits;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -53,7 +56,7 @@ class MemberCodecTest {
       assertThat(Bytes.wrap(MemberCodec.encode(call.getValue()))).hasToString(call.getKey());
       assertThat(MemberCodec.decodeCall(reader(call.getKey()))).isEqualTo(call.getValue());
     }
-    for (String wrong : List.of("", "0000000000", "0500000000", "0100000000aa")) {
+    for (String wrong : List.of("", "0000000000", "0500000000", "0600000000", "0100000000aa")) {
       assertThatThrownBy(() -> MemberCodec.decodeCall(reader(wrong)))
           .isInstanceOf(WireException.class);
     }
@@ -99,5 +102,23 @@ class MemberCodecTest {
 
   private static ByteReader reader(String hex) {
     return ByteReader.of(Bytes.parse(hex));
+  }
+
+  @Test
+  void aDiscardedLetterMakesTheNextPageSkipNone() throws WireException {
+    List<LetterClaim> all = new ArrayList<>();
+    for (int i = 0; i < 300; i++) {
+      all.add(new LetterClaim(
+          new BatchOrigin(PolicySamples.id(1), i % 2 == 0 ? null : PolicySamples.id(2), "gebühr"),
+          PolicySamples.digest(i)));
+    }
+    List<LetterClaim> first = MemberCodec.decodeLetters(
+        ByteReader.of(Bytes.wrap(MemberCodec.encodeLetters(all, Bytes.EMPTY))));
+    all.remove(first.get(0));
+    byte[] second = MemberCodec.encodeLetters(all, first.get(first.size() - 1).hash());
+    all.removeAll(first);
+    assertThat(MemberCodec.decodeLetters(ByteReader.of(Bytes.wrap(second))))
+        .hasSize(44)
+        .hasSameElementsAs(all);
   }
 }
