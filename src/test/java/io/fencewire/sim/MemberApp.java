@@ -17,7 +17,10 @@ import io.fencewire.peer.Gap;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.MessageId;
 import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.BatchOrigin;
+import io.fencewire.policy.LetterClaim;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.sim.ReplicaNetwork.Fault;
 import io.fencewire.storage.journal.SimFolder;
 import io.vertx.core.Future;
@@ -44,6 +47,8 @@ final class MemberApp {
 
   /** This reader makes a dead letter of each message of the suspect. */
   private static final String FAILING = "failing reader";
+
+  private static final String LETTERS = "list of dead letters";
 
   final ReplicaApp base;
 
@@ -177,7 +182,8 @@ final class MemberApp {
   private void received(String kind, Message<Buffer> message) {
     member.host.note(() -> "its " + kind + " gets " + name(message));
     network.replicas.ledger.saw(message);
-    if (network.isVoid(member.state().current(), message)) {
+    boolean isLetter = kind.equals(FAILING) || kind.equals(LETTERS);
+    if (network.isVoid(member.state().current(), message) && !(isLetter && isKeptLetter(message))) {
       world.fail("M2", member.host + ": its " + kind + " has the void " + name(message));
     }
   }
@@ -290,7 +296,7 @@ final class MemberApp {
   /** M2: the dead letters are those failed messages that are valid. */
   private void checkLetters(
       Authorizer policy, List<Message<Buffer>> earlier, List<DeadLetter> letters) {
-    letters.forEach(letter -> received("list of dead letters", letter.message()));
+    letters.forEach(letter -> received(LETTERS, letter.message()));
     for (Message<Buffer> message : earlier) {
       Batch batch = network.batches.get(MessageLedger.serial(message.body()));
       if (batch != null
@@ -300,5 +306,20 @@ final class MemberApp {
         world.fail("M2", member.host + " lacks the dead letter " + name(message));
       }
     }
+  }
+
+  /** A manifest may keep a dead letter whose batch no answering node had. */
+  private boolean isKeptLetter(Message<Buffer> message) {
+    Batch batch = network.batches.get(MessageLedger.serial(message.body()));
+    return batch != null
+        && !member
+            .state()
+            .current()
+            .isVoid(
+                batch.log().author(),
+                batch.issuer(),
+                batch.topic(),
+                new LetterClaim(BatchOrigin.of(batch), Bytes.wrap(batch.digest(network.id.id())))
+                    .hash());
   }
 }
