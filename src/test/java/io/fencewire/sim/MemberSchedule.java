@@ -282,6 +282,7 @@ public final class MemberSchedule implements Schedule {
           .topic(RECEIPTS, Codec.json())
           .flush(new PublishOptions()
               .setReplicas(suspect.identity())
+              .setAcceptLoss(false)
               .setTimeout(Duration.ofSeconds(40)));
     }
 
