@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A call is saved before it begins only at the reader's start, after a failure of its message, and
  * for a while after a crash. A crash counts for a message that ran alone. Messages that ran together
- * become suspects, and each runs alone next. Times are in nanoseconds.
+ * become suspects, and each runs alone next. A caller is any object with one call at a time. Times are in nanoseconds.
  */
 final class AttemptLedger {
   /** So many calls are saved after a crash, and each author's first. The last offsets may be lost. */
@@ -34,13 +34,13 @@ final class AttemptLedger {
 
   private final RetryPolicy policy;
   private final Map<MessageId, Count> counts = new BoundedMap<>(COUNTS_MAX);
-  private final Map<AuthorTopic, Call> calls = new HashMap<>();
+  private final Map<Object, Call> calls = new HashMap<>();
   private final Set<AuthorTopic> authorsSinceCrash = new HashSet<>();
   private final boolean hasCrashed;
   private final boolean isCrashUnexplained;
   private int callsToSave;
   private @Nullable MessageId alone;
-  private @Nullable AuthorTopic isolated;
+  private @Nullable Object isolated;
   private long isolatedUntil;
   private long version;
   private long savedVersion;
@@ -49,7 +49,7 @@ final class AttemptLedger {
   private long barrier;
 
   /** A handler call, which may begin once this version is saved. */
-  private record Call(MessageId id, long version) {}
+  private record Call(List<MessageId> ids, long version) {}
 
   AttemptLedger(RetryPolicy policy, Attempts saved) {
     this.policy = policy;
@@ -59,34 +59,40 @@ final class AttemptLedger {
     saved.counts().forEach(count -> counts.put(count.id(), count.crashed()));
   }
 
-  /** Asks for a message's turn, after so many known failures. If false, ask again later. */
-  boolean admit(AuthorTopic author, MessageId id, int failures, long now) {
-    Call call = calls.get(author);
-    if (call != null && !call.id.equals(id)) {
-      release(author);
+  /** Asks for the turn of some messages, after so many known failures. If false, ask again later. */
+  boolean admit(Object caller, AuthorTopic author, List<MessageId> ids, int failures, long now) {
+    Call call = calls.get(caller);
+    if (call != null && !call.ids.equals(ids)) {
+      release(caller);
       call = null;
     }
     if (call == null) {
-      if (policy.maxAttempts() == RetryPolicy.UNLIMITED || isExhausted(id)) {
+      if (policy.maxAttempts() == RetryPolicy.UNLIMITED || isExhausted(ids.get(0))) {
         return true;
       }
-      if (!takeTurn(author, counts.get(id), now)) {
+      if (!takeTurn(caller, counts.get(ids.get(0)), now)) {
         return false;
       }
-      call = begin(author, id, failures);
-      calls.put(author, call);
+      call = begin(author, ids, failures);
+      calls.put(caller, call);
     }
     return call.version <= savedVersion;
   }
 
-  private boolean takeTurn(AuthorTopic author, @Nullable Count count, long now) {
-    if (isolated != null && !author.equals(isolated) && now - isolatedUntil < 0) {
+  /** Whether a message has neither failed nor crashed. */
+  boolean mayShareCall(MessageId id) {
+    Count count = counts.isEmpty() ? null : counts.get(id);
+    return count == null || (count.failures() == 0 && count.phase() != Phase.SUSPECT);
+  }
+
+  private boolean takeTurn(Object caller, @Nullable Count count, long now) {
+    if (isolated != null && !caller.equals(isolated) && now - isolatedUntil < 0) {
       return false;
     }
     if (count != null && count.phase() == Phase.SUSPECT) {
       long until = now + ISOLATION_NANOS * Math.max(1, Math.min(DOUBTS_MAX, count.doubts()));
-      if (!author.equals(isolated)) {
-        isolated = author;
+      if (!caller.equals(isolated)) {
+        isolated = caller;
         isolatedUntil = until;
       }
       if (!calls.isEmpty() && now - isolatedUntil < 0) {
@@ -97,23 +103,25 @@ final class AttemptLedger {
     return true;
   }
 
-  private Call begin(AuthorTopic author, MessageId id, int failures) {
+  private Call begin(AuthorTopic author, List<MessageId> ids, int failures) {
     Count other = alone == null ? null : counts.get(alone);
     if (other != null) {
       put(other.in(Phase.SHARED));
     }
-    alone = calls.isEmpty() ? id : null;
+    alone = calls.isEmpty() && ids.size() == 1 ? ids.get(0) : null;
     boolean isFirst = hasCrashed && authorsSinceCrash.add(author);
-    Count count = counts.get(id);
-    if (count == null && other == null && !isFirst && callsToSave == 0) {
-      return new Call(id, barrier);
+    if (!counts.containsKey(ids.get(0)) && other == null && !isFirst && callsToSave == 0) {
+      return new Call(ids, barrier);
     }
     callsToSave = Math.max(0, callsToSave - 1);
-    put(
-        count != null
-            ? count.in(phase(id))
-            : new Count(id, failures, isFirst && isCrashUnexplained ? 1 : 0, phase(id)));
-    return new Call(id, version);
+    for (MessageId id : ids) {
+      Count count = counts.get(id);
+      put(
+          count != null
+              ? count.in(phase(id))
+              : new Count(id, failures, isFirst && isCrashUnexplained ? 1 : 0, phase(id)));
+    }
+    return new Call(ids, version);
   }
 
   private Phase phase(MessageId id) {
@@ -160,17 +168,19 @@ final class AttemptLedger {
     }
   }
 
-  /** An author's call has ended, or will not begin. That alone is no attempt. */
-  void release(AuthorTopic author) {
-    Call call = calls.remove(author);
+  /** A call has ended, or will not begin. That alone is no attempt. */
+  void release(Object caller) {
+    Call call = calls.remove(caller);
     if (call != null) {
       alone = null;
-      Count count = counts.get(call.id);
-      if (count != null) {
-        put(count.stopped());
+      for (MessageId id : call.ids) {
+        Count count = counts.get(id);
+        if (count != null) {
+          put(count.stopped());
+        }
       }
     }
-    if (author.equals(isolated)) {
+    if (caller.equals(isolated)) {
       isolated = null;
     }
   }

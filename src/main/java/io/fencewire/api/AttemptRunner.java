@@ -10,6 +10,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
@@ -30,7 +31,7 @@ final class AttemptRunner {
   private final ExpiryReporter expiry;
   private final AttemptLedger ledger;
   private final LongSupplier nanoTime;
-  private final Map<AuthorTopic, Runnable> waiting = new LinkedHashMap<>();
+  private final Map<Object, Runnable> waiting = new LinkedHashMap<>();
   private long sentVersion;
   private boolean isPollScheduled;
   private boolean hasFailedInShutdown;
@@ -48,25 +49,28 @@ final class AttemptRunner {
     this.bookmark = bookmark;
     this.handler = handler;
     this.hasClaim = hasClaim;
-    this.ledger =
-        new AttemptLedger(handler.policy(), Objects.requireNonNullElse(saved, Attempts.NONE));
+    Attempts last = Objects.requireNonNullElse(saved, Attempts.NONE);
+    this.ledger = new AttemptLedger(
+        handler.policy(), handler.dispatch().target().isRemote() ? last.stopped() : last);
     this.nanoTime = RuntimeEnvironment.of(context.owner()).nanoTime();
   }
 
-  /** Whether the reader may take any step. If not, the author's latest {@code again} runs later. */
-  boolean admit(AuthorTopic author, Runnable again) {
+  /** Whether the reader may take any step. If not, the caller's latest {@code again} runs later. */
+  boolean admit(Object caller, Runnable again) {
     hasFailedInShutdown = hasFailedInShutdown && bookmark.isNodeDown();
-    return (!hasFailedInShutdown && hasClaim.getAsBoolean()) || refuse(author, again);
+    return (!hasFailedInShutdown && hasClaim.getAsBoolean()) || refuse(caller, again);
   }
 
   /** The same for an attempt, after so many known failures. */
-  boolean admit(AuthorTopic author, MessageId id, int failures, Runnable again) {
-    return admit(author, again)
-        && (ledger.admit(author, id, failures, nanoTime.getAsLong()) || refuse(author, again));
+  boolean admit(
+      Object caller, AuthorTopic author, List<MessageId> ids, int failures, Runnable again) {
+    return admit(caller, again)
+        && (ledger.admit(caller, author, ids, failures, nanoTime.getAsLong())
+            || refuse(caller, again));
   }
 
-  private boolean refuse(AuthorTopic author, Runnable again) {
-    waiting.put(author, again);
+  private boolean refuse(Object caller, Runnable again) {
+    waiting.put(caller, again);
     save();
     if (!isPollScheduled && !isStopped) {
       isPollScheduled = true;
@@ -82,13 +86,19 @@ final class AttemptRunner {
     return false;
   }
 
+  /** Whether a message may be part of a batch. */
+  boolean mayShareCall(Message<Buffer> message, long publishedAt) {
+    return ledger.mayShareCall(message.id())
+        && expiry.remainingMillis(message.body(), publishedAt) > 0;
+  }
+
   /** Makes an admitted attempt, or reports that the message has expired. */
   Future<Void> attempt(Message<Buffer> message, long publishedAt) {
     if (ledger.isExhausted(message.id())) {
       return Future.failedFuture(new HandlerCrashException());
     }
     if (!expiry.isExpired(message.body(), publishedAt)) {
-      return handler.attempt(context, message);
+      return handler.attempt(context, List.of(message));
     }
     try {
       expiry.report(message);
@@ -99,7 +109,7 @@ final class AttemptRunner {
   }
 
   /** Ends an attempt that has failed, after so many known failures. */
-  Letter.Status failed(AuthorTopic author, MessageId id, int failures, Throwable problem) {
+  Letter.Status failed(Object caller, MessageId id, int failures, Throwable problem) {
     Letter.Status status;
     if (problem instanceof HandlerCrashException) {
       int attempts = ledger.crashed(id, failures);
@@ -112,7 +122,7 @@ final class AttemptRunner {
     } else {
       status = handler.statusAfter(problem, ledger.failed(id, failures));
     }
-    release(author);
+    release(caller);
     return status;
   }
 
@@ -121,16 +131,16 @@ final class AttemptRunner {
         Letter.Reason.FAILED, String.valueOf(problem.getMessage()), attempts, isRetrying);
   }
 
-  /** The message is handled, or is a dead letter. */
-  void finished(AuthorTopic author, MessageId id) {
-    ledger.forget(id);
-    release(author);
+  /** The messages are handled, or are dead letters. */
+  void finished(Object caller, List<MessageId> ids) {
+    ids.forEach(ledger::forget);
+    release(caller);
   }
 
-  /** An author no longer waits for an attempt. */
-  void release(AuthorTopic author) {
+  /** A caller no longer waits for an attempt. */
+  void release(Object caller) {
     boolean wasIsolating = ledger.isIsolating();
-    ledger.release(author);
+    ledger.release(caller);
     save();
     if (wasIsolating) {
       wake();
@@ -151,7 +161,7 @@ final class AttemptRunner {
     }
   }
 
-  /** One author in each task: on a virtual thread its handler may wait. */
+  /** One caller in each task: on a virtual thread its handler may wait. */
   private void wake() {
     waiting.values().forEach(again -> context.runOnContext(turn -> again.run()));
     waiting.clear();

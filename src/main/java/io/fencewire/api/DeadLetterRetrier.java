@@ -36,7 +36,7 @@ final class DeadLetterRetrier {
   private final ReaderHandler<?> handler;
   private final AttemptRunner runner;
   private final Predicate<AuthorTopic> isInHandler;
-  private final Consumer<AuthorTopic> onReleased;
+  private final Consumer<AuthorTopic> onChange;
   private final Set<AuthorTopic> reserved = new LinkedHashSet<>();
   // Those of them whose retry runs, or waits for its turn.
   private final Set<AuthorTopic> retrying = new HashSet<>();
@@ -49,8 +49,8 @@ final class DeadLetterRetrier {
   /**
    * A retrier that is idle until it is polled.
    *
-   * @param isInHandler whether the handler has another message of an author. Poll when that ends
-   * @param onReleased gets an author that is no longer reserved
+   * @param isInHandler whether the handler has another message of an author, or no free slot. Poll when that ends
+   * @param onChange gets an author whose retry has begun, or that is no longer reserved
    */
   DeadLetterRetrier(
       Context context,
@@ -59,19 +59,29 @@ final class DeadLetterRetrier {
       ReaderHandler<?> handler,
       AttemptRunner runner,
       Predicate<AuthorTopic> isInHandler,
-      Consumer<AuthorTopic> onReleased) {
+      Consumer<AuthorTopic> onChange) {
     this.context = context;
     this.bus = bus;
     this.bookmark = bookmark;
     this.handler = handler;
     this.runner = runner;
     this.isInHandler = isInHandler;
-    this.onReleased = onReleased;
+    this.onChange = onChange;
   }
 
   /** The authors whose other messages wait for a retry. */
   Set<AuthorTopic> reserved() {
     return reserved;
+  }
+
+  int running() {
+    return retrying.size();
+  }
+
+  /** Whether such an author is reserved, and has no retry running. */
+  boolean hasWaiting(Predicate<AuthorTopic> kind) {
+    return reserved.size() > retrying.size()
+        && reserved.stream().anyMatch(author -> !retrying.contains(author) && kind.test(author));
   }
 
   /** Retries what is due. If the node does not answer, the bookmark restarts the reader. */
@@ -106,7 +116,8 @@ final class DeadLetterRetrier {
     }
   }
 
-  private void pollSoon() {
+  /** The same in a later task. */
+  void pollSoon() {
     if (!isPollQueued) {
       isPollQueued = true;
       context.runOnContext(turn -> EventLoopBudget.run(context, () -> {
@@ -121,7 +132,9 @@ final class DeadLetterRetrier {
     reserved.add(author);
     if (!isStopped && !isInHandler.test(author)) {
       retrying.add(author);
-      if (runner.admit(author, letter.id(), letter.status().attempts(), () -> ended(author))) {
+      context.runOnContext(turn -> onChange.accept(author));
+      if (runner.admit(
+          author, author, List.of(letter.id()), letter.status().attempts(), () -> ended(author))) {
         attempt(letter);
       }
     }
@@ -137,7 +150,7 @@ final class DeadLetterRetrier {
       if (!busy.contains(author)) {
         reserved.remove(author);
         runner.release(author);
-        context.runOnContext(turn -> onReleased.accept(author));
+        context.runOnContext(turn -> onChange.accept(author));
       }
     }
   }
@@ -168,6 +181,11 @@ final class DeadLetterRetrier {
           if (isStopped && end.failed()) {
             return; // it stays marked, for the next reader
           }
+          if (end.cause() instanceof ReaderTarget.NotDeliveredException) {
+            runner.release(letter.source());
+            ended(letter.source());
+            return;
+          }
           Letter.Status failure = end.succeeded()
               ? null
               : runner.failed(
@@ -175,14 +193,14 @@ final class DeadLetterRetrier {
           long backoff = failure == null ? 0 : handler.policy().backoffMillis(failure.attempts());
           then(bookmark.call(new EndRetry(letter.id(), letter.key(), failure, backoff)), reply -> {
             if (failure == null || !failure.isRetrying()) {
-              runner.finished(letter.source(), letter.id());
+              runner.finished(letter.source(), List.of(letter.id()));
             } else if (!isStopped) {
               context.owner().setTimer(backoff + 1, due -> context.runOnContext(turn -> poll()));
             }
             ended(letter.source());
           });
           if (failure != null && failure.reason() == Letter.Reason.FAILED) {
-            handler.reportAttempt(context, letter.id(), end.cause());
+            handler.reportAttempt(context, letter.id(), 1, end.cause());
           }
         });
   }

@@ -1,10 +1,12 @@
 package io.fencewire.api;
 
+import io.fencewire.api.ReaderTarget.NotDeliveredException;
 import io.fencewire.bus.DeadLetterFilter;
 import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
@@ -16,117 +18,55 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.TopicSelector;
+import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
-import java.util.Comparator;
-import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A durable consumer: reads a topic, and stores the offsets of acknowledged messages. Each author's
- * messages are handled in order, and different authors concurrently. A failed message is retried
- * after a backoff, or becomes a dead letter. It blocks only its own author's later messages. If too
- * many of those queue up, they are dropped from memory and read again later.
+ * A durable consumer: reads a topic, calls the handler in the order of its {@link ReaderQueue}, and stores the offsets.
+ * A failed batch is retried in halves. A failed message is retried after a backoff, or becomes a dead letter.
  *
  * <p>Under a pattern, an author counts as a separate one in each topic.
  *
- * <p>No handler call begins while an offset is being written, so a crash repeats only the calls that ran.
+ * <p>No handler call begins while an offset is being written, so a crash repeats only each author's window.
  */
 final class DurableReader<T> {
-  /** The limit of bytes that are queued for the application. */
-  private static final long HELD_MAX = 1024 * 1024;
-
-  /** Failed and hung messages have their own budget, so that they hold up no other author. */
-  private static final long FAILED_BYTES_MAX = 16 * 1024 * 1024;
-
-  private static final int FAILED_COUNT_MAX = 10_000;
-
   /** The minimum interval between rewinds for dropped messages. */
   private static final long REWIND_MILLIS = 1_000;
-
-  private static final int OVERHEAD = 128;
-
-  /** A handler call that takes this long no longer blocks other authors. */
-  private static final long SLOW_NANOS = 5_000_000_000L;
 
   private final Context context;
   private final NodeBus bus;
   private final MessageStream<Buffer> stream;
   private final ReaderHandler<T> handler;
+  private final DispatchPolicy policy;
   private final Bookmark bookmark;
   private final AttemptRunner runner;
   private final DeadLetterRetrier retrier;
   private final LateMessageWatcher late;
+  private final ReaderQueue queue;
   private final LongSupplier nanoTime;
-  private final Map<AuthorTopic, AuthorQueue> authors = new LinkedHashMap<>();
-  // The authors that wait for an offset's write, by the arrival of their next item.
-  private final NavigableMap<Long, AuthorTopic> ready = new TreeMap<>();
-  private long arrivals;
+  private final SingleTimer batchTimer;
+  private final Runnable wake = this::dispatchLater;
+  // The calls that the runner has refused, and may admit now.
+  private final ArrayDeque<List<ReaderItem>> woken = new ArrayDeque<>();
+  private int calls;
   private int writes;
-  private long held;
-  private long failedBytes;
-  private int failedCount;
-  private boolean hasReportedBudget;
   private boolean isPaused;
+  private boolean isDispatchQueued;
   private boolean isRewindScheduled;
   private volatile boolean isStopped;
   private boolean over;
-
-  /** A queued message or gap. An undecodable message is both. */
-  private static final class Item {
-    private final @Nullable Message<Buffer> message;
-    private final Position next;
-    private final int size;
-    private @Nullable Gap gap;
-    private @Nullable LogRange batches;
-    private @Nullable Batch source;
-    private long publishedAt;
-    private long arrival;
-    private int attempts;
-
-    // Set from the last attempt until the node has taken the dead letter.
-    private Letter.@Nullable Status deadLetter;
-    private boolean isDeadLetter;
-    private boolean hasWaitedForSpace;
-    private boolean isCountedAsFailed;
-
-    private Item(@Nullable Message<Buffer> message, Position next) {
-      this.message = message;
-      this.next = next;
-      this.size = OVERHEAD + (message == null ? 0 : message.body().length());
-    }
-  }
-
-  /** The queue of one author. */
-  private static final class AuthorQueue {
-    private final ArrayDeque<Item> waiting = new ArrayDeque<>(1);
-    private boolean isBusy;
-    private long busySince;
-    private boolean isBackingOff;
-    private boolean isDeferred;
-
-    // The offsets to rewind to, by log, if later messages were dropped.
-    private @Nullable Map<LogId, Position> missed;
-
-    private boolean isIdle() {
-      return waiting.isEmpty() && !isBusy && missed == null;
-    }
-  }
 
   /** Starts at the stored offsets. Must be called on the context of the handlers. */
   DurableReader(
@@ -143,24 +83,33 @@ final class DurableReader<T> {
     this.stream = stream;
     this.bookmark = bookmark;
     this.handler = handler;
+    this.policy = handler.dispatch();
+    this.batchTimer = new SingleTimer(context.owner());
     this.runner = new AttemptRunner(
         context, bookmark, position.attempts(), handler, stream.expiry(), hasClaim);
     this.retrier =
         new DeadLetterRetrier(context, bus, bookmark, handler, runner, this::isBusy, this::resume);
+    this.queue = new ReaderQueue(
+        policy.window(),
+        retrier.reserved()::contains,
+        () -> handler.reportFailure(context, handler.overloaded()));
     this.late = new LateMessageWatcher(
         context, bus, bookmark, position.generation(), handler, retrier::poll);
     Set<LogId> begun = position.offsets().stream().map(Position::log).collect(Collectors.toSet());
     stream.goTo(position.offsets());
     stream.startAt(position.start(), bookmark::moveStart, bookmark::foundStart);
     stream.topicGapHandler((topic, gap) -> {
-      Item item = new Item(null, new Position(gap.log(), stream.batch(), gap.to() + 1));
-      item.gap = gap;
+      ReaderItem item = new ReaderItem(keyOf(topic, gap.log()), gap, stream.batch());
       item.batches = stream.gapBatches();
-      enqueue(topic, gap.log(), item);
+      enqueue(item);
     });
     stream.handler(message -> {
-      Item item =
-          new Item(message, new Position(message.id().log(), stream.batch(), message.number() + 1));
+      ReaderItem item =
+          new ReaderItem(keyOf(message.topic(), message.id().log()), message, stream.batch());
+      if (policy.isKeyed()) {
+        item.key = Objects.requireNonNullElse(
+            EnvelopeCodec.head(message.body()).get(EnvelopeFormat.KEY), "");
+      }
       item.source = stream.source();
       item.publishedAt = stream.publishedAt();
       if (stream.archive().isBehindHorizon(message.id().log(), message.time().toEpochMilli())
@@ -171,106 +120,160 @@ final class DurableReader<T> {
             0,
             handler.policy().retriesLate());
       }
-      enqueue(message.topic(), message.id().log(), item);
+      enqueue(item);
     });
     late.refresh();
+    policy.target().attach(wake);
   }
 
   private AuthorTopic keyOf(String topic, LogId log) {
     return new AuthorTopic(log.author(), topic.equals(handler.topic()) ? "" : topic);
   }
 
-  private void enqueue(String topic, LogId log, Item item) {
-    AuthorTopic key = keyOf(topic, log);
-    AuthorQueue author = authors.computeIfAbsent(key, none -> new AuthorQueue());
-    Map<LogId, Position> missed = author.missed;
-    if (missed != null) {
-      missed.putIfAbsent(log, first(item));
-      return;
+  private void enqueue(ReaderItem item) {
+    queue.add(item, nanoTime.getAsLong());
+    if (policy.isBatched()) {
+      dispatchLater(); // the rest of this delivery comes first
+    } else {
+      dispatch();
     }
-    item.arrival = arrivals++;
-    author.waiting.add(item);
-    held += item.size;
-    handle(key, author);
     enforceLimit();
   }
 
-  /** The offset at which this item is redelivered. */
-  private static Position first(Item item) {
-    Gap gap = item.gap;
-    long message = gap != null ? gap.from() : item.next.message() - 1;
-    return new Position(item.next.log(), item.next.batch(), message);
+  // Beginning calls.
+
+  private void dispatchLater() {
+    if (!isDispatchQueued) {
+      isDispatchQueued = true;
+      context.runOnContext(turn -> EventLoopBudget.run(context, () -> {
+        isDispatchQueued = false;
+        dispatch();
+      }));
+    }
   }
 
-  /** Delivers an author's next items, unless one is in flight or backing off. */
-  private void handle(AuthorTopic key, AuthorQueue author) {
-    while (!isStopped
-        && !author.isBusy
-        && !author.isBackingOff
-        && !author.waiting.isEmpty()
-        && !retrier.reserved().contains(key)) {
-      long arrival = author.waiting.element().arrival;
-      if (writes > 0 || ready.lowerKey(arrival) != null) {
-        ready.put(arrival, key);
-        break;
-      }
+  private void dispatch() {
+    while (!isStopped && writes == 0 && hasWork()) {
       if (EventLoopBudget.isSpent(context)) {
-        defer(key, author);
+        dispatchLater();
         break;
       }
-      Item item = author.waiting.element();
-      if (stream.isVoid(item.source)) {
-        runner.release(key);
-        dropAll(author);
+      List<ReaderItem> call = woken.isEmpty() ? takeCall() : woken.remove();
+      if (call.isEmpty()) {
         break;
       }
-      if (!admit(key, item)) {
-        break;
+      if (hasWork()) {
+        dispatchLater(); // on a virtual thread the handler may wait, and the others must go on
       }
-      author.isBusy = true; // before the call: on a virtual thread it may wait, and more arrives
-      author.busySince = nanoTime.getAsLong();
-      Future<?> step = call(key, item);
-      if (step.succeeded()) {
-        stepped(key, author, step);
-      } else {
-        step.onComplete(end -> context.runOnContext(turn -> {
-          if (!over) {
-            stepped(key, author, end);
-            handle(key, author);
-          }
-        }));
-      }
+      begin(call);
     }
-    if (author.isIdle()) {
-      authors.remove(key, author);
-    } else if (author.waiting.isEmpty() && author.missed != null) {
+    if (isRetryNext() && nextLimit() != null) {
+      retrier.pollSoon();
+    }
+    if (queue.needsRewind()) {
       scheduleRewind();
     }
-    if (isPaused && held < HELD_MAX / 2) {
+    if (isPaused && queue.isHalfEmpty()) {
       isPaused = false;
       stream.resume();
     }
   }
 
-  private boolean admit(AuthorTopic key, Item item) {
-    Runnable again = () -> resume(key);
-    return (item.message != null && item.gap == null && item.deadLetter == null)
-        ? runner.admit(key, item.message.id(), item.attempts, again)
-        : runner.admit(key, again);
+  private boolean hasWork() {
+    return !woken.isEmpty() || queue.peek() != null;
   }
 
-  private void defer(AuthorTopic key, AuthorQueue author) {
-    if (!author.isDeferred) {
-      author.isDeferred = true;
-      EventLoopBudget.run(context, () -> {
-        author.isDeferred = false;
-        handle(key, author);
-      });
+  private @Nullable BatchLimit nextLimit() {
+    return calls + retrier.running() < policy.concurrency() ? policy.target().next() : null;
+  }
+
+  /** A dead letter's retry gets the next free slot. */
+  private boolean isRetryNext() {
+    return policy.isLimited() && retrier.hasWaiting(author -> !queue.isRunning(author));
+  }
+
+  /** Empty if it must wait. */
+  private List<ReaderItem> takeCall() {
+    ReaderItem first = Objects.requireNonNull(queue.peek());
+    BatchLimit limit = first.needsAttempt() ? nextLimit() : BatchLimit.SINGLE;
+    if (limit == null || isRetryNext()) {
+      return List.of();
+    }
+    if (limit.size() > 1 && !mayShareCall(first)) {
+      limit = BatchLimit.SINGLE;
+    }
+
+    long now = nanoTime.getAsLong();
+    long waitMillis = limit.waitMillis() - (now - first.sinceNanos) / 1_000_000;
+    if (waitMillis > 0 && first.batchMax == Integer.MAX_VALUE && !queue.fills(limit)) {
+      batchTimer.arm(waitMillis, wake);
+      return List.of();
+    }
+    calls++;
+    return queue.take(limit, this::mayShareCall, now);
+  }
+
+  private boolean mayShareCall(ReaderItem item) {
+    return item.needsAttempt()
+        && item.attempts == 0
+        && !stream.isVoid(item.source)
+        && runner.mayShareCall(Objects.requireNonNull(item.message), item.publishedAt);
+  }
+
+  /** Towards the runner, a call goes by its first item. */
+  private void begin(List<ReaderItem> call) {
+    ReaderItem first = call.get(0);
+    if (call.size() == 1 && stream.isVoid(first.source)) {
+      calls--;
+      runner.release(first);
+      queue.dropVoid(first);
+      pollIfReserved(call);
+      return;
+    }
+    Runnable again = () -> wakeCall(call);
+    if (first.needsAttempt()
+        ? !runner.admit(first, first.author, ids(call), first.attempts, again)
+        : !runner.admit(first, again)) {
+      return;
+    }
+
+    Future<?> step = step(call);
+    if (step.succeeded() && !over) {
+      stepped(call, step);
+    } else {
+      step.onComplete(end -> context.runOnContext(turn -> {
+        if (!over) {
+          stepped(call, end);
+          dispatch();
+        }
+      }));
     }
   }
 
-  /** Takes an item's next step: an attempt, its dead letter, or its gap. */
-  private Future<?> call(AuthorTopic key, Item item) {
+  /** Meanwhile a message of a batch may have expired, or become void. */
+  private void wakeCall(List<ReaderItem> call) {
+    if (call.size() == 1 || call.stream().allMatch(this::mayShareCall)) {
+      woken.add(call);
+    } else if (!over) {
+      stepped(call, Future.failedFuture(new NotDeliveredException("the batch has changed")));
+    }
+    dispatch();
+  }
+
+  private static List<MessageId> ids(List<ReaderItem> call) {
+    return call.size() == 1
+        ? List.of(call.get(0).id())
+        : call.stream().map(ReaderItem::id).toList();
+  }
+
+  /** Takes the next step: an attempt, a dead letter, or a gap. */
+  private Future<?> step(List<ReaderItem> call) {
+    if (call.size() > 1) {
+      return handler.attempt(
+          context,
+          call.stream().map(item -> Objects.requireNonNull(item.message)).toList());
+    }
+    ReaderItem item = call.get(0);
     Message<Buffer> message = item.message;
     if (message != null && item.deadLetter != null) {
       return bookmark.call(new AddLetter(
@@ -279,49 +282,74 @@ final class DurableReader<T> {
           Bytes.wrap(message.body().getBytes()),
           item.deadLetter,
           stream.expiry().ageMillis(item.publishedAt),
-          key.topic(),
+          item.author.topic(),
           new DeadLetterFilter(bus.policy()).proofOf(item.source)));
     }
 
-    handler.voidDelegate().accept(() -> stream.isVoid(item.source));
+    Batch source = item.source;
+    handler.voidDelegate().accept(() -> stream.isVoid(source));
     return item.gap != null
-        ? handler.report(key, item.gap, bookmark)
+        ? handler.report(item.author, item.gap, bookmark)
         : runner.attempt(Objects.requireNonNull(message), item.publishedAt);
   }
 
-  private void stepped(AuthorTopic key, AuthorQueue author, AsyncResult<?> step) {
-    Item item = author.waiting.element();
-    author.isBusy = false;
-    if (item.deadLetter != null) {
-      added(key, author, item, step);
+  // Their results.
+
+  private void stepped(List<ReaderItem> call, AsyncResult<?> step) {
+    ReaderItem first = call.get(0);
+    calls--;
+    if (first.deadLetter != null) {
+      added(first, step);
     } else if (step.succeeded()) {
-      finished(key, author, item);
+      finished(call);
+    } else if (call.size() > 1 || step.cause() instanceof NotDeliveredException) {
+      runner.release(first);
+      split(call, step.cause());
+      queue.requeue(call);
     } else {
-      failed(key, author, item, step.cause());
+      failed(first, step.cause());
     }
-    if (retrier.reserved().contains(key)) {
+    pollIfReserved(call);
+  }
+
+  private void pollIfReserved(List<ReaderItem> call) {
+    if (!retrier.reserved().isEmpty()
+        && call.stream().anyMatch(item -> retrier.reserved().contains(item.author))) {
       retrier.poll();
     }
   }
 
-  private void failed(AuthorTopic key, AuthorQueue author, Item item, Throwable problem) {
-    Letter.Status status = item.message != null && item.gap == null
-        ? runner.failed(key, item.message.id(), item.attempts, problem)
+  /** Only a message that fails alone uses up an attempt. */
+  private void split(List<ReaderItem> call, Throwable problem) {
+    if (problem instanceof ReaderHandler.DecodeFailure undecodable) {
+      call.get(undecodable.index()).batchMax = 1;
+    } else if (!(problem instanceof NotDeliveredException)) {
+      // Halving would cost a process at each step.
+      boolean isSecondCrash =
+          problem instanceof HandlerCrashException && call.get(0).batchMax < Integer.MAX_VALUE;
+      call.forEach(item -> item.batchMax = isSecondCrash ? 1 : (call.size() + 1) / 2);
+      handler.reportAttempt(context, call.get(0).id(), call.size(), problem);
+    }
+  }
+
+  private void failed(ReaderItem item, Throwable problem) {
+    Letter.Status status = item.gap == null
+        ? runner.failed(item, item.id(), item.attempts, problem)
         : handler.statusAfter(problem, item.attempts + 1);
     item.attempts = status.attempts();
-    if (item.message == null || item.isDeadLetter || status.isRetrying()) {
-      backOff(key, author, backoffMillis(item));
+    if (item.gap != null || status.isRetrying()) {
+      backOff(item, backoffMillis(item));
     } else {
       item.deadLetter = status;
+      queue.requeue(List.of(item));
     }
     if (status.reason() == Letter.Reason.FAILED) {
-      handler.reportAttempt(
-          context, new MessageId(item.next.log(), first(item).message()), problem);
+      handler.reportAttempt(context, item.id(), 1, problem);
     }
   }
 
   /** A message blocks its author no longer than it lives. */
-  private long backoffMillis(Item item) {
+  private long backoffMillis(ReaderItem item) {
     long backoff = handler.policy().backoffMillis(item.attempts);
     long remaining = item.message == null
         ? 0
@@ -329,24 +357,31 @@ final class DurableReader<T> {
     return remaining > 0 ? Math.min(backoff, remaining) : backoff;
   }
 
+  private void backOff(ReaderItem item, long millis) {
+    queue.backOff(item);
+    after(millis, () -> {
+      queue.endBackoff(item);
+      dispatch();
+    });
+  }
+
   /** Without space for its dead letter, a message blocks its author. */
-  private void added(AuthorTopic key, AuthorQueue author, Item item, AsyncResult<?> reply) {
-    MessageId id = Objects.requireNonNull(item.message).id();
+  private void added(ReaderItem item, AsyncResult<?> reply) {
+    MessageId id = item.id();
     Letter.Status status = Objects.requireNonNull(item.deadLetter);
     if (!(reply.result() instanceof Done done) || done.count() == 0) {
-      backOff(key, author, ReaderHandler.FULL_RETRY_MILLIS);
+      backOff(item, ReaderHandler.FULL_RETRY_MILLIS);
       if (!bookmark.isStale() && !item.hasWaitedForSpace) { // else the reader restarts
-
         item.hasWaitedForSpace = true;
         handler.reportFailure(context, handler.full(id));
       }
     } else if (status.reason() == Letter.Reason.UNDECODABLE) {
       item.deadLetter = null;
-      item.isDeadLetter = true;
       item.attempts = 0;
       item.gap = new Gap(id.log(), id.number(), id.number(), Gap.Reason.UNREADABLE);
+      queue.requeue(List.of(item));
     } else if (status.reason() == Letter.Reason.LATE) {
-      finished(key, author, item);
+      finished(List.of(item));
       if (status.isRetrying()) {
         pollRetries();
       } else {
@@ -355,27 +390,26 @@ final class DurableReader<T> {
     } else {
       bookmark.logSkip("message " + id + " after " + status.attempts()
           + " failed attempts, and keeps it as a dead letter");
-      finished(key, author, item);
+      finished(List.of(item));
     }
   }
 
-  private void finished(AuthorTopic key, AuthorQueue author, Item item) {
-    author.waiting.remove();
-    release(item);
-    if (item.gap != null) {
-      bookmark.skip(item.gap, item.batches);
-      if (item.batches != null) {
+  private void finished(List<ReaderItem> call) {
+    ReaderItem first = call.get(0);
+    if (first.gap != null) {
+      bookmark.skip(first.gap, first.batches);
+      if (first.batches != null) {
         late.refreshSoon();
       }
     }
-    Future<?> written = bookmark.put(item.next);
-    if (item.message != null) {
-      runner.finished(key, item.message.id());
+    for (Position offset : queue.finish(call)) {
+      Future<?> written = bookmark.put(offset);
+      if (!written.succeeded()) {
+        writes++;
+        written.onComplete(end -> context.runOnContext(turn -> offsetWritten(end)));
+      }
     }
-    if (!written.succeeded()) {
-      writes++;
-      written.onComplete(end -> context.runOnContext(turn -> offsetWritten(end)));
-    }
+    runner.finished(first, ids(call));
   }
 
   private void offsetWritten(AsyncResult<?> write) {
@@ -383,88 +417,18 @@ final class DurableReader<T> {
     if (write.failed()) {
       handler.reportFailure(context, write.cause());
     }
-    handleReady();
+    dispatch();
   }
 
-  /** One author in each task: on a virtual thread its handler may wait, and the others must go on. */
-  private void handleReady() {
-    if (writes == 0 && !ready.isEmpty()) {
-      AuthorTopic key = ready.pollFirstEntry().getValue();
-      if (!ready.isEmpty()) {
-        context.runOnContext(turn -> handleReady());
-      }
-      resume(key);
-    }
+  // Retries of dead letters.
+
+  private boolean isBusy(AuthorTopic author) {
+    return queue.isRunning(author) || nextLimit() == null;
   }
 
-  private void resume(AuthorTopic key) {
-    AuthorQueue author = authors.get(key);
-    if (author != null) {
-      handle(key, author);
-    }
-  }
-
-  private void release(Item item) {
-    if (item.isCountedAsFailed) {
-      failedBytes -= item.size;
-      failedCount--;
-      hasReportedBudget &= failedCount > 0;
-    } else {
-      held -= item.size;
-    }
-  }
-
-  /** The author's next message is void. No offset moves, so what is or becomes valid comes again. */
-  private void dropAll(AuthorQueue author) {
-    Map<LogId, Position> missed = new LinkedHashMap<>();
-    for (Item item : author.waiting) {
-      missed.putIfAbsent(item.next.log(), first(item));
-      release(item);
-    }
-    author.waiting.clear();
-    if (author.missed != null) {
-      author.missed.forEach(missed::putIfAbsent);
-    }
-    author.missed = missed;
-  }
-
-  private void backOff(AuthorTopic key, AuthorQueue author, long millis) {
-    author.isBackingOff = true;
-    context
-        .owner()
-        .setTimer(
-            millis,
-            due -> context.runOnContext(turn -> {
-              author.isBackingOff = false;
-              handle(key, author);
-            }));
-    countAsFailed(author.waiting.element());
-  }
-
-  /** Beyond their budget, failed messages take the space of the other authors' messages. */
-  private void countAsFailed(Item item) {
-    if (item.isCountedAsFailed) {
-      return;
-    }
-    if (failedCount < FAILED_COUNT_MAX && failedBytes + item.size <= FAILED_BYTES_MAX) {
-      item.isCountedAsFailed = true;
-      failedBytes += item.size;
-      failedCount++;
-      held -= item.size;
-    } else if (!hasReportedBudget) {
-      hasReportedBudget = true;
-      handler.reportFailure(
-          context,
-          new IllegalStateException("reader '" + handler.name() + "' of '"
-              + TopicSelector.text(handler.topic())
-              + "' may stop for all authors: its failed messages are at their limit"
-              + " of " + FAILED_COUNT_MAX + " authors or " + (FAILED_BYTES_MAX >> 20) + " MiB"));
-    }
-  }
-
-  private boolean isBusy(AuthorTopic key) {
-    AuthorQueue author = authors.get(key);
-    return author != null && author.isBusy;
+  private void resume(AuthorTopic author) {
+    queue.resume(author);
+    dispatch();
   }
 
   /** Looks for dead letters that are to be retried. May be called on any thread. */
@@ -472,43 +436,22 @@ final class DurableReader<T> {
     context.runOnContext(turn -> retrier.poll());
   }
 
-  /** Drops the backlog of blocked authors first. If there is none, pauses the stream. */
+  // Memory.
+
+  /** Drops the backlog of blocked authors, if others could run. Otherwise it pauses the stream. */
   private void enforceLimit() {
-    while (held > HELD_MAX) {
-      List<AuthorQueue> retried = retrier.reserved().stream()
-          .map(authors::get)
-          .filter(one -> one != null && !one.isBusy)
-          .toList();
-      List<AuthorQueue> blocked = authors.values().stream()
-          .filter(one -> !one.waiting.isEmpty())
-          .filter(one -> one.isBackingOff || retried.contains(one) || isSlow(one))
-          .toList();
-      AuthorQueue most = blocked.stream()
-          .filter(one -> one.waiting.size() > 1)
-          .max(Comparator.comparingInt(one -> one.waiting.size()))
-          .orElse(null);
-      if (most == null) {
-        blocked.forEach(one -> countAsFailed(one.waiting.element()));
-        if (!isPaused && held > HELD_MAX) {
-          isPaused = true;
-          stream.pause();
-          context
-              .owner()
-              .setTimer(
-                  SLOW_NANOS / 1_000_000 + 1, due -> context.runOnContext(turn -> recheckLimit()));
-        }
-        return;
-      }
-      drop(most);
+    if (queue.isFull() && nextLimit() != null) {
+      queue.makeRoom(nanoTime.getAsLong());
+    }
+    if (queue.isFull() && !isPaused) {
+      isPaused = true;
+      stream.pause();
+      after(ReaderQueue.SLOW_NANOS / 1_000_000 + 1, this::recheckLimit);
     }
   }
 
-  private boolean isSlow(AuthorQueue author) {
-    return author.isBusy && nanoTime.getAsLong() - author.busySince >= SLOW_NANOS;
-  }
-
   private void recheckLimit() {
-    if (isPaused && !over) {
+    if (isPaused) {
       isPaused = false;
       enforceLimit();
       if (!isPaused) {
@@ -517,46 +460,31 @@ final class DurableReader<T> {
     }
   }
 
-  private void drop(AuthorQueue author) {
-    Map<LogId, Position> missed = new LinkedHashMap<>();
-    Item head = author.waiting.remove();
-    for (Item item : author.waiting) {
-      missed.putIfAbsent(item.next.log(), first(item));
-      held -= item.size;
-    }
-    author.waiting.clear();
-    author.waiting.add(head);
-    author.missed = missed;
-  }
-
-  /** Rewinds the authors whose blocking message is acknowledged, to redeliver what was dropped. */
+  /** Redelivers what was dropped. */
   private void scheduleRewind() {
     if (!isRewindScheduled) {
       isRewindScheduled = true;
-      context
-          .owner()
-          .setTimer(
-              REWIND_MILLIS,
-              due -> context.runOnContext(turn -> {
-                isRewindScheduled = false;
-                Map<LogId, Position> from = new LinkedHashMap<>();
-                Set<AuthorTopic> rewound = new HashSet<>();
-                authors.forEach((key, author) -> {
-                  Map<LogId, Position> missed = author.missed;
-                  if (missed != null && author.waiting.isEmpty()) {
-                    from.putAll(missed);
-                    rewound.add(key);
-                    author.missed = null;
-                  }
-                });
-                stream
-                    .waiting((topic, log) -> rewound.contains(keyOf(topic, log)))
-                    .forEach(from::putIfAbsent);
-                if (!from.isEmpty() && !over) {
-                  stream.readAgain(from);
-                }
-              }));
+      after(REWIND_MILLIS, () -> {
+        isRewindScheduled = false;
+        Map<AuthorTopic, Map<LogId, Position>> rewinds = queue.takeRewinds();
+        Map<LogId, Position> from =
+            stream.waiting((topic, log) -> rewinds.containsKey(keyOf(topic, log)));
+        rewinds.values().forEach(from::putAll);
+        stream.readAgain(from);
+      });
     }
+  }
+
+  private void after(long millis, Runnable task) {
+    context
+        .owner()
+        .setTimer(
+            millis,
+            due -> context.runOnContext(turn -> {
+              if (!over) {
+                task.run();
+              }
+            }));
   }
 
   /** Calls the handler no more. May be called on any thread. */
@@ -571,7 +499,9 @@ final class DurableReader<T> {
     stop();
     context.runOnContext(turn -> {
       over = true;
-      authors.clear();
+      queue.clear();
+      batchTimer.disarm();
+      policy.target().detach(wake);
     });
     return Future.join(stream.cancel(), late.cancel()).mapEmpty();
   }

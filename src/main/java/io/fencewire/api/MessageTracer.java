@@ -159,6 +159,11 @@ final class MessageTracer {
     return result;
   }
 
+  /** Calls a batch handler. It gets no span, because Vert.x can't link one to several traces. It throws nothing. */
+  static <R> Future<R> processBatch(Context context, Supplier<Future<R>> handler) {
+    return VertxInternals.callAs(VertxInternals.duplicate(context), () -> attempt(handler));
+  }
+
   /** A tracer's failure is reported, and costs only its span. */
   private static @Nullable Object startSpan(Context context, Supplier<Object> start) {
     try {

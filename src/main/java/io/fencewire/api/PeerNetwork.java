@@ -248,7 +248,35 @@ public final class PeerNetwork {
       BiConsumer<PeerId, Throwable> unreadable,
       ReaderOptions how,
       Function<Message<T>, Future<Void>> handler) {
-    return register(topic, () -> readers.read(topic, name, codec, unreadable, how, handler));
+    return register(
+        topic,
+        () -> readers.read(
+            topic,
+            name,
+            codec,
+            unreadable,
+            how,
+            given(how, "reader options").dispatchPolicy(false),
+            given(handler, "handler").compose(one -> one.get(0))));
+  }
+
+  <T> Future<Subscription> readBatch(
+      String topic,
+      String name,
+      Codec<T> codec,
+      BiConsumer<PeerId, Throwable> unreadable,
+      ReaderOptions how,
+      Function<List<Message<T>>, Future<Void>> handler) {
+    return register(
+        topic,
+        () -> readers.read(
+            topic,
+            name,
+            codec,
+            unreadable,
+            how,
+            given(how, "reader options").dispatchPolicy(true),
+            given(handler, "handler")));
   }
 
   <T> Latest<T> latest(

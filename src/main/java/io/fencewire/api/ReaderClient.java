@@ -41,11 +41,11 @@ final class ReaderClient {
       Codec<T> codec,
       BiConsumer<PeerId, Throwable> unreadable,
       ReaderOptions how,
-      Function<Message<T>, Future<Void>> handler) {
+      DispatchPolicy dispatch,
+      Function<List<Message<T>>, Future<Void>> handler) {
     return bus.call(() -> {
       check(topic, name);
-      PeerNetwork.given(how, "reader options");
-      PeerNetwork.given(handler, "handler");
+
       PermissionCheck.requireToRead(bus, topic);
       Handler<Throwable> exceptionHandler = how.exceptionHandler();
       boolean isFromNow = how.isFromNow();
@@ -59,6 +59,7 @@ final class ReaderClient {
           how.gaps(),
           unreadable,
           how.retryPolicy(),
+          dispatch,
           how.voidDelegate());
       ReaderClaimExchange claims = new ReaderClaimExchange(vertx, bus, topic, name);
       return new ReaderRegistration(

@@ -12,11 +12,14 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,63 +34,83 @@ record ReaderHandler<T>(
     String topic,
     String name,
     Codec<T> codec,
-    Function<Message<T>, Future<Void>> handler,
+    Function<List<Message<T>>, Future<Void>> handler,
     @Nullable BiConsumer<String, Gap> gaps,
     BiConsumer<PeerId, Throwable> unreadable,
     RetryPolicy policy,
+    DispatchPolicy dispatch,
     Consumer<BooleanSupplier> voidDelegate) {
   private static final Logger LOG = LoggerFactory.getLogger(ReaderHandler.class);
 
   /** The retry interval of a message that finds no space among the dead letters. */
   static final long FULL_RETRY_MILLIS = 1_000;
 
-  /** The codec has thrown its cause. */
-  private static final class DecodeFailure extends Exception {
+  /** The codec has thrown its cause, for the message at this index of a call. */
+  static final class DecodeFailure extends Exception {
     private static final long serialVersionUID = 1;
 
-    private DecodeFailure(Throwable cause) {
+    private final int index;
+
+    DecodeFailure(int index, Throwable cause) {
       super(cause.toString(), cause, false, false);
+      this.index = index;
+    }
+
+    int index() {
+      return index;
     }
   }
 
-  /** Decodes a message and handles it. It throws nothing. */
-  Future<Void> attempt(Context context, Message<Buffer> message) {
-    T body;
-    try {
-      // A handler may change its buffer, and a dead letter needs the original.
-      boolean isKept = policy.maxAttempts() != RetryPolicy.UNLIMITED;
-      body = codec.decode(isKept ? message.body().copy() : message.body());
-    } catch (Throwable problem) { // in Kotlin it may be any
-      if (gaps == null) {
-        unreadable.accept(message.author(), problem);
+  /** Decodes messages and handles them in one call. It throws nothing. */
+  Future<Void> attempt(Context context, List<Message<Buffer>> messages) {
+    // A handler may change its buffer. A dead letter and the rest of a failed batch need the
+    // original.
+    boolean isKept = policy.maxAttempts() != RetryPolicy.UNLIMITED || messages.size() > 1;
+    List<Message<T>> decoded = new ArrayList<>(messages.size());
+    for (Message<Buffer> message : messages) {
+      try {
+        T body = codec.decode(isKept ? message.body().copy() : message.body());
+        decoded.add(new Message<>(message.id(), message.topic(), message.time(), body));
+      } catch (Throwable problem) { // in Kotlin it may be any
+        if (gaps == null) {
+          unreadable.accept(message.author(), problem);
+        }
+        return Future.failedFuture(new DecodeFailure(decoded.size(), problem));
       }
-      return Future.failedFuture(new DecodeFailure(problem));
     }
-    return MessageTracer.process(context, message.topic(), message.id(), message.body(), () -> {
-      Future<Void> done = PeerNetwork.given(
-          handler.apply(new Message<>(message.id(), message.topic(), message.time(), body)),
-          "the handler's future");
+
+    Message<Buffer> first = messages.get(0);
+    Supplier<Future<Void>> call = () -> {
+      Future<Void> done = PeerNetwork.given(handler.apply(decoded), "the handler's future");
       return policy.timeoutMillis() == 0 || done.isComplete()
           ? done
-          : withTimeout(context, done, message.id());
-    });
+          : withTimeout(context, done, first.id(), messages.size());
+    };
+    return dispatch.isBatched()
+        ? MessageTracer.processBatch(context, call)
+        : MessageTracer.process(context, first.topic(), first.id(), first.body(), call);
   }
 
-  private Future<Void> withTimeout(Context context, Future<Void> done, MessageId id) {
+  private static String describe(MessageId first, int count) {
+    return (count == 1 ? "message " : "a batch of " + count + " from message ") + first;
+  }
+
+  private Future<Void> withTimeout(Context context, Future<Void> done, MessageId id, int count) {
     Promise<Void> attempt = Promise.promise();
     long timer = context
         .owner()
         .setTimer(
             policy.timeoutMillis(),
             due -> attempt.tryFail(new TimeoutException("reader '" + name + "' of '"
-                + TopicSelector.text(topic) + "' has not handled message " + id + " within "
+                + TopicSelector.text(topic) + "' has not handled " + describe(id, count)
+                + " within "
                 + policy.timeoutMillis() + " ms")));
     done.onComplete(end -> {
       context.owner().cancelTimer(timer);
       if (end.succeeded()) {
         attempt.tryComplete();
       } else if (!attempt.tryFail(end.cause())) {
-        reportAttempt(context, id, end.cause());
+        reportAttempt(context, id, count, end.cause());
       }
     });
     return attempt.future();
@@ -129,13 +152,13 @@ record ReaderHandler<T>(
   }
 
   /** An attempt has failed. Without an exception handler, the log names the reader and the message. */
-  void reportAttempt(Context context, MessageId id, Throwable problem) {
+  void reportAttempt(Context context, MessageId id, int count, Throwable problem) {
     if (context.exceptionHandler() == null && context.owner().exceptionHandler() == null) {
       LOG.error(
-          "reader '{}' of '{}' has failed to handle message {}",
+          "reader '{}' of '{}' has failed to handle {}",
           name,
           TopicSelector.text(topic),
-          id,
+          describe(id, count),
           problem);
     } else {
       reportFailure(context, problem);
@@ -162,5 +185,13 @@ record ReaderHandler<T>(
         "reader '" + name + "' of '" + TopicSelector.text(topic) + "' stops at message "
             + id + ": its dead letters are at their limit of " + Letter.COUNT_MAX + " messages or "
             + (Letter.BYTES_MAX >> 20) + " MiB; retry or discard some");
+  }
+
+  /** The error when failed messages exceed their memory. */
+  IllegalStateException overloaded() {
+    return new IllegalStateException("reader '" + name + "' of '" + TopicSelector.text(topic)
+        + "' may stop for all authors: its failed messages are at their limit of "
+        + ReaderQueue.FAILED_COUNT_MAX + (dispatch.isKeyed() ? " messages or " : " authors or ")
+        + (ReaderQueue.FAILED_BYTES_MAX >> 20) + " MiB");
   }
 }

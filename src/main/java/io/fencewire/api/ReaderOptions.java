@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Options of a durable consumer (a named reader). By default it starts at the oldest message. */
 public sealed class ReaderOptions permits Reading {
+  static final int CONCURRENCY_MAX = 1_024;
+  static final int BATCH_SIZE_MAX = 10_000;
   private static final Duration DURATION_MAX = Duration.ofDays(365);
 
   private @Nullable Consumer<Predicate<Envelope<?>>> expiryDelegate;
@@ -22,6 +24,9 @@ public sealed class ReaderOptions permits Reading {
   private long backoffMillis = 1_000;
   private long maxBackoffMillis = 300_000;
   private long timeoutMillis;
+  private int concurrency;
+  private int maxBatchSize = 500;
+  private long maxBatchWaitMillis;
   private @Nullable BiConsumer<String, Gap> gaps;
   private @Nullable Handler<Message<Envelope<Buffer>>> expiredHandler;
   private Consumer<BooleanSupplier> voidDelegate = check -> {};
@@ -116,6 +121,47 @@ public sealed class ReaderOptions permits Reading {
   public ReaderOptions setDeliverLate(boolean deliverLate) {
     retriesLate = deliverLate;
     return this;
+  }
+
+  /**
+   * Runs up to this many handler calls at a time, 1 to 1,024. Order then holds per author and {@linkplain Envelope#setKey key}; an
+   * author's messages without a key count as one key. By default {@code read} runs one call for each author, and {@code readBatch} one in all.
+   */
+  public ReaderOptions setConcurrency(int calls) {
+    concurrency = count(calls, CONCURRENCY_MAX, "concurrency");
+    return this;
+  }
+
+  /** The most messages in one call of a {@linkplain Topic#readBatch batch handler}, 1 to 10,000. The default is 500. */
+  public ReaderOptions setMaxBatchSize(int messages) {
+    maxBatchSize = count(messages, BATCH_SIZE_MAX, "maxBatchSize");
+    return this;
+  }
+
+  /** How long a message waits for others to fill its batch. The default is zero: a batch takes what is queued. */
+  public ReaderOptions setMaxBatchWait(Duration wait) {
+    maxBatchWaitMillis = Duration.ZERO.equals(wait) ? 0 : millis(wait, "maximum batch wait");
+    return this;
+  }
+
+  static int count(int count, int max, String what) {
+    if (count < 1 || count > max) {
+      throw new IllegalArgumentException(what + " must be 1 to " + max + ", not " + count);
+    }
+    return count;
+  }
+
+  DispatchPolicy dispatchPolicy(boolean isBatched) {
+    if (!isBatched && concurrency == 0) {
+      return DispatchPolicy.BY_AUTHOR;
+    }
+    BatchLimit limit = isBatched
+        ? new BatchLimit(maxBatchSize, ReaderQueue.WINDOW_BYTES, maxBatchWaitMillis)
+        : BatchLimit.SINGLE;
+    int calls = Math.max(1, concurrency);
+    int window = Math.max(
+        DispatchPolicy.WINDOW_MIN, Math.min(DispatchPolicy.WINDOW_MAX, calls * limit.size()));
+    return new DispatchPolicy(() -> limit, isBatched, calls, concurrency > 0, window);
   }
 
   static long millis(Duration duration, String what) {

@@ -60,4 +60,28 @@ public final class Reading extends ReaderOptions {
     super.setExpiredHandler(handler);
     return this;
   }
+
+  @Override
+  public Reading setConcurrency(int calls) {
+    super.setConcurrency(calls);
+    return this;
+  }
+
+  @Override
+  public Reading setMaxBatchSize(int messages) {
+    super.setMaxBatchSize(messages);
+    return this;
+  }
+
+  @Override
+  public Reading setMaxBatchWait(Duration wait) {
+    super.setMaxBatchWait(wait);
+    return this;
+  }
+
+  @Override
+  public Reading setExceptionHandler(Handler<Throwable> handler) {
+    super.setExceptionHandler(handler);
+    return this;
+  }
 }

@@ -10,6 +10,7 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.Comparator;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -115,6 +116,15 @@ public final class Topic<T> {
   public Future<Subscription> read(
       String reader, Reading how, Function<Message<T>, Future<Void>> handler) {
     return read(reader, (ReaderOptions) how, handler);
+  }
+
+  /**
+   * Starts a durable consumer whose handler gets many messages at once, of any authors. Its future acknowledges all of
+   * them. A failed batch is retried in halves, so one bad message becomes one dead letter.
+   */
+  public Future<Subscription> readBatch(
+      String reader, ReaderOptions how, Function<List<Message<T>>, Future<Void>> handler) {
+    return network.readBatch(name, reader, codec, this::report, how, handler);
   }
 
   /** Like {@link PeerNetwork#reader}. */

@@ -56,6 +56,12 @@ public final class Topics<T> {
     return all.read(reader, how, handler);
   }
 
+  /** Like {@link Topic#readBatch}. */
+  public Future<Subscription> readBatch(
+      String reader, ReaderOptions how, Function<List<Message<T>>, Future<Void>> handler) {
+    return all.readBatch(reader, how, handler);
+  }
+
   /** Like {@link PeerNetwork#reader}. It can't seek to a message. */
   public ReaderAdmin reader(String reader) {
     return all.reader(reader);

@@ -7,6 +7,7 @@ import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** Which crashes count for which message, and which calls wait for a write. */
@@ -28,11 +29,11 @@ class AttemptLedgerTest {
 
   /** Saves only what a call waits for. */
   private boolean begin(MessageId id) {
-    if (!ledger.admit(source(id), id, 0, now)) {
+    if (!ledger.admit(source(id), source(id), List.of(id), 0, now)) {
       saved = saved.with(ledger.counts());
       ledger.saved(ledger.version());
     }
-    return ledger.admit(source(id), id, 0, now);
+    return ledger.admit(source(id), source(id), List.of(id), 0, now);
   }
 
   private void handle(MessageId id) {

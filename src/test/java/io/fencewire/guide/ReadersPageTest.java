@@ -8,13 +8,17 @@ import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.ReaderAdmin;
 import io.fencewire.api.ReaderOptions;
+import io.fencewire.peer.MessageId;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -22,6 +26,8 @@ import org.junit.jupiter.api.Test;
 class ReadersPageTest {
   private final Vertx vertx = Vertx.vertx().exceptionHandler(problem -> {});
   private final PeerNetwork network = await(Fencewire.start(vertx)).network();
+  private final List<MessageId> inserted = new CopyOnWriteArrayList<>();
+  private final List<MessageId> mailed = new CopyOnWriteArrayList<>();
   private final AtomicInteger attempts = new AtomicInteger();
 
   @AfterEach
@@ -59,5 +65,29 @@ class ReadersPageTest {
     billing.seek(Instant.now().minus(Duration.ofHours(1)));
 
     Patience.until(() -> attempts.get() == 7, attempts::toString);
+  }
+
+  private Future<Void> insert(List<Message<Buffer>> orders) {
+    orders.forEach(order -> inserted.add(order.id()));
+    return Future.succeededFuture();
+  }
+
+  private Future<Void> mail(Message<Buffer> order) {
+    mailed.add(order.id());
+    return Future.succeededFuture();
+  }
+
+  @Test
+  void ordersAreReadInBatchesAndConcurrently() {
+    List<MessageId> ids = Stream.of("tea", "milk")
+        .map(text -> await(network.publish("orders", Buffer.buffer(text))))
+        .toList();
+
+    network
+        .topic("orders")
+        .readBatch("billing", new ReaderOptions().setMaxBatchSize(500), orders -> insert(orders));
+    network.read("orders", "mailer", new ReaderOptions().setConcurrency(64), order -> mail(order));
+
+    Patience.until(() -> inserted.equals(ids) && mailed.equals(ids), () -> inserted + " " + mailed);
   }
 }

@@ -1,0 +1,370 @@
+package io.fencewire.api;
+
+import io.fencewire.api.ReaderItem.State;
+import io.fencewire.bus.message.AuthorTopic;
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.peer.LogId;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The unfinished items of a durable reader. It decides which may run, and which offsets may be saved.
+ *
+ * <p>An author's oldest items form its window. There, the items of each key run in order. The offset is the window's
+ * start, so it never passes an unfinished item. A gap has the window to itself. If too much queues up behind a blocked
+ * item, that is dropped and read again later.
+ */
+final class ReaderQueue {
+  /** The limit of one author's window, and of one call. */
+  static final int WINDOW_BYTES = 4 << 20;
+
+  /** Failed and hung messages have their own budget, so that they hold up no other author. */
+  static final long FAILED_BYTES_MAX = 16 << 20;
+
+  static final int FAILED_COUNT_MAX = 10_000;
+
+  /** A call that takes this long no longer blocks other authors. */
+  static final long SLOW_NANOS = 5_000_000_000L;
+
+  private final int windowMax;
+  private final long heldMax;
+  private final Predicate<AuthorTopic> isReserved;
+  private final Runnable onBudgetSpent;
+  private final Map<AuthorTopic, AuthorQueue> authors = new LinkedHashMap<>();
+  // The waiting items that are first of their key, by arrival.
+  private final NavigableMap<Long, ReaderItem> ready = new TreeMap<>();
+  private final Set<AuthorTopic> rewindable = new LinkedHashSet<>();
+  private long arrivals;
+  private long held;
+  private long failedBytes;
+  private int failedCount;
+  private boolean hasReportedBudget;
+
+  private static final class AuthorQueue {
+    private final ArrayDeque<ReaderItem> window = new ArrayDeque<>(1);
+    private final ArrayDeque<ReaderItem> backlog = new ArrayDeque<>(1);
+    // The window's unfinished items.
+    private final Map<String, ArrayDeque<ReaderItem>> keys = new HashMap<>(2);
+    // The offsets to rewind to, if later items were dropped.
+    private final Map<LogId, Position> missed = new LinkedHashMap<>(2);
+    private long windowBytes;
+    private int running;
+    private boolean hasVoidItem;
+
+    private ArrayDeque<ReaderItem> ofKey(ReaderItem item) {
+      return Objects.requireNonNull(keys.get(item.key));
+    }
+
+    /** Whether its newest item can be read again without a loss of state. */
+    private boolean canDrop() {
+      return !backlog.isEmpty()
+          || (window.size() > 1
+              && window.getLast().state == State.WAITING
+              && window.getLast().attempts == 0);
+    }
+  }
+
+  /** An author that {@code isReserved} begins nothing until it is resumed. */
+  ReaderQueue(int windowMax, Predicate<AuthorTopic> isReserved, Runnable onBudgetSpent) {
+    this.windowMax = windowMax;
+    this.heldMax = windowMax == 1 ? 1 << 20 : 4L * WINDOW_BYTES;
+    this.isReserved = isReserved;
+    this.onBudgetSpent = onBudgetSpent;
+  }
+
+  void add(ReaderItem item, long now) {
+    AuthorQueue author = authors.computeIfAbsent(item.author, none -> new AuthorQueue());
+    if (!author.missed.isEmpty()) {
+      author.missed.putIfAbsent(item.first.log(), item.first);
+      return;
+    }
+    item.arrival = arrivals++;
+    item.sinceNanos = now;
+    held += item.size;
+    author.backlog.add(item);
+    fillWindow(author);
+  }
+
+  private void fillWindow(AuthorQueue author) {
+    while (!author.backlog.isEmpty() && (author.window.isEmpty() || hasRoom(author))) {
+      ReaderItem item = author.backlog.remove();
+      author.window.add(item);
+      author.windowBytes += item.size;
+      ArrayDeque<ReaderItem> ofKey =
+          author.keys.computeIfAbsent(item.key, none -> new ArrayDeque<>(1));
+      ofKey.add(item);
+      if (ofKey.size() == 1) {
+        offer(ofKey);
+      }
+    }
+  }
+
+  private boolean hasRoom(AuthorQueue author) {
+    return author.window.size() < windowMax
+        && author.windowBytes < WINDOW_BYTES
+        && author.window.getLast().gap == null
+        && author.backlog.element().gap == null;
+  }
+
+  private void offer(ArrayDeque<ReaderItem> ofKey) {
+    ReaderItem first = ofKey.peek();
+    if (first != null && first.state == State.WAITING) {
+      ready.put(first.arrival, first);
+    }
+  }
+
+  private AuthorQueue authorOf(ReaderItem item) {
+    return Objects.requireNonNull(authors.get(item.author));
+  }
+
+  // Calls.
+
+  /** The oldest item that may run; null if there is none. */
+  @Nullable
+  ReaderItem peek() {
+    for (; !ready.isEmpty(); ready.pollFirstEntry()) {
+      ReaderItem first = ready.firstEntry().getValue();
+      if (!isReserved.test(first.author) && !authorOf(first).hasVoidItem) {
+        return first;
+      }
+    }
+    return null;
+  }
+
+  /** Whether waiting can't give a call more. */
+  boolean fills(BatchLimit limit) {
+    int count = 0;
+    long bytes = 0;
+    for (ReaderItem first : ready.values()) {
+      for (ReaderItem item : authorOf(first).ofKey(first)) {
+        bytes += weight(item);
+        if (++count >= limit.size() || bytes >= limit.bytes()) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static int weight(ReaderItem item) {
+    return item.size + 3 * item.author.topic().length();
+  }
+
+  /** Takes the items of one call, oldest first. It takes whole keys, so that other calls find free ones. */
+  List<ReaderItem> take(BatchLimit limit, Predicate<ReaderItem> mayShareCall, long now) {
+    List<ReaderItem> taken = new ArrayList<>(1);
+    long bytes = 0;
+    int size = limit.size();
+    for (ReaderItem first = peek(); first != null && taken.size() < size; first = peek()) {
+      AuthorQueue author = authorOf(first);
+      for (ReaderItem item : author.ofKey(first)) {
+        if (taken.isEmpty()) {
+          size = Math.min(size, item.batchMax);
+        } else if (taken.size() == size
+            || item.batchMax != taken.get(0).batchMax
+            || bytes + weight(item) > limit.bytes()
+            || !mayShareCall.test(item)) {
+          break;
+        }
+        taken.add(item);
+        bytes += weight(item);
+        item.state = State.RUNNING;
+        item.sinceNanos = now;
+        author.running++;
+      }
+      if (first.state == State.WAITING) {
+        break;
+      }
+      ready.remove(first.arrival);
+    }
+    taken.sort(Comparator.comparingLong(item -> item.arrival));
+    return taken;
+  }
+
+  /** A call has succeeded. Returns the offsets to save, one for each log. */
+  Collection<Position> finish(List<ReaderItem> items) {
+    Map<LogId, Position> offsets = new LinkedHashMap<>(2);
+    for (ReaderItem item : items) {
+      AuthorQueue author = authorOf(item);
+      ArrayDeque<ReaderItem> ofKey = author.ofKey(item);
+      ofKey.remove();
+      if (ofKey.isEmpty()) {
+        author.keys.remove(item.key);
+      }
+      offer(ofKey);
+      author.windowBytes -= item.size;
+      release(item);
+      item.finish();
+      held += item.size;
+
+      while (!author.window.isEmpty() && author.window.element().state == State.DONE) {
+        ReaderItem passed = author.window.remove();
+        release(passed);
+        offsets.put(passed.next.log(), passed.next);
+      }
+      stopped(item, author);
+    }
+    return offsets.values();
+  }
+
+  /** The items of a call wait for their turn again. */
+  void requeue(List<ReaderItem> items) {
+    for (ReaderItem item : items) {
+      item.state = State.WAITING;
+      offer(authorOf(item).ofKey(item));
+      stopped(item, authorOf(item));
+    }
+  }
+
+  /** The only item of a call waits for {@link #endBackoff}. */
+  void backOff(ReaderItem item) {
+    item.state = State.BACKING_OFF;
+    countAsFailed(item);
+    stopped(item, authorOf(item));
+  }
+
+  void endBackoff(ReaderItem item) {
+    if (item.state == State.BACKING_OFF) {
+      item.state = State.WAITING;
+      ready.put(item.arrival, item);
+    }
+  }
+
+  /** The only item of a call is void. No offset passes it, so what is or becomes valid comes again. */
+  void dropVoid(ReaderItem item) {
+    authorOf(item).hasVoidItem = true;
+    requeue(List.of(item));
+  }
+
+  private void stopped(ReaderItem item, AuthorQueue author) {
+    author.running--;
+    while (author.hasVoidItem && author.running == 0 && !author.window.isEmpty()) {
+      dropLast(author);
+    }
+    fillWindow(author);
+    if (author.window.isEmpty() && author.missed.isEmpty()) {
+      authors.remove(item.author);
+    } else if (author.window.isEmpty()) {
+      rewindable.add(item.author);
+    }
+  }
+
+  /** An author may no longer be reserved. */
+  void resume(AuthorTopic key) {
+    AuthorQueue author = authors.get(key);
+    if (author != null) {
+      author.keys.values().forEach(this::offer);
+    }
+  }
+
+  boolean isRunning(AuthorTopic key) {
+    AuthorQueue author = authors.get(key);
+    return author != null && author.running > 0;
+  }
+
+  // Memory.
+
+  boolean isFull() {
+    return held > heldMax;
+  }
+
+  boolean isHalfEmpty() {
+    return held < heldMax / 2;
+  }
+
+  /** Drops what waits behind blocked items, the longest queue first, until it is not full. */
+  void makeRoom(long now) {
+    List<AuthorQueue> blocked = authors.values().stream()
+        .filter(author -> isBlocked(author, now))
+        .sorted(Comparator.comparingInt(author -> -author.window.size() - author.backlog.size()))
+        .toList();
+    for (AuthorQueue author : blocked) {
+      while (author.canDrop()) {
+        dropLast(author);
+      }
+      if (!isFull()) {
+        return;
+      }
+    }
+    blocked.forEach(author -> author.window.forEach(this::countAsFailed));
+  }
+
+  private boolean isBlocked(AuthorQueue author, long now) {
+    ReaderItem first = author.window.peek();
+    return first != null
+        && (first.state == State.RUNNING
+            ? now - first.sinceNanos >= SLOW_NANOS
+            : first.state == State.BACKING_OFF || isReserved.test(first.author));
+  }
+
+  private void dropLast(AuthorQueue author) {
+    boolean isInWindow = author.backlog.isEmpty();
+    ReaderItem item = (isInWindow ? author.window : author.backlog).removeLast();
+    if (isInWindow && item.state != State.DONE) {
+      author.ofKey(item).removeLast();
+      author.windowBytes -= item.size;
+      ready.remove(item.arrival);
+    }
+    author.missed.put(item.first.log(), item.first);
+    release(item);
+    item.finish();
+  }
+
+  boolean needsRewind() {
+    return !rewindable.isEmpty();
+  }
+
+  /** Where to read again, for the authors that have nothing left but dropped items. They take items again. */
+  Map<AuthorTopic, Map<LogId, Position>> takeRewinds() {
+    Map<AuthorTopic, Map<LogId, Position>> rewinds = new LinkedHashMap<>();
+    rewindable.forEach(key -> rewinds.put(key, Objects.requireNonNull(authors.remove(key)).missed));
+    rewindable.clear();
+    return rewinds;
+  }
+
+  private void release(ReaderItem item) {
+    if (item.isCountedAsFailed) {
+      item.isCountedAsFailed = false;
+      failedBytes -= item.size;
+      failedCount--;
+      hasReportedBudget &= failedCount > 0;
+    } else {
+      held -= item.size;
+    }
+  }
+
+  /** Beyond their budget, failed messages take the space of the other authors' messages. */
+  private void countAsFailed(ReaderItem item) {
+    if (item.isCountedAsFailed) {
+      return;
+    }
+    if (failedCount < FAILED_COUNT_MAX && failedBytes + item.size <= FAILED_BYTES_MAX) {
+      item.isCountedAsFailed = true;
+      failedBytes += item.size;
+      failedCount++;
+      held -= item.size;
+    } else if (!hasReportedBudget) {
+      hasReportedBudget = true;
+      onBudgetSpent.run();
+    }
+  }
+
+  void clear() {
+    authors.clear();
+    ready.clear();
+    rewindable.clear();
+  }
+}

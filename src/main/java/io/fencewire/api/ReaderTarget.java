@@ -1,0 +1,30 @@
+package io.fencewire.api;
+
+import org.jspecify.annotations.Nullable;
+
+/** Says when a reader's handler can take a call, and how much. It is called on the reader's context. */
+interface ReaderTarget {
+  /** The limit of the next call; null while it can take none. The call may not follow. */
+  @Nullable
+  BatchLimit next();
+
+  /** The reader runs in this JVM. It must be woken when {@link #next} may allow more. */
+  default void attach(Runnable wake) {}
+
+  /** That reader has ended. Its running calls no longer count. */
+  default void detach(Runnable wake) {}
+
+  /** Whether other processes handle the messages, so that a crash of this one is no attempt. */
+  default boolean isRemote() {
+    return false;
+  }
+
+  /** The handler has not begun a call. Its messages are queued again at once, and use up no attempt. */
+  final class NotDeliveredException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    NotDeliveredException(String why) {
+      super(why, null, false, false);
+    }
+  }
+}
