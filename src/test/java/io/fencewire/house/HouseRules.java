@@ -247,7 +247,7 @@ final class HouseRules {
           "monitor", "CoalescingQuery HealthProbe MeterSet MetricHelp MetricsCollector PartClient"),
       room(
           "service.members",
-          "ManifestCollector ManifestFetcher MemberClient MembershipFile NetworkRecovery NetworkSurvey HeldBatchList LetterCollector RemovalCheckpoint OwnerNode ReplicaPoll OwnerSession PolicyPublisher"),
+          "ManifestCollector ManifestFetcher MemberClient MembershipFile NetworkRecovery NetworkSurvey HeldBatchList PolicyWriter ValidityGuard LetterCollector RemovalCheckpoint OwnerNode ReplicaPoll OwnerSession PolicyPublisher"),
       room("service.history.legacy", "LegacyClient LegacyServer LegacyStream"),
       room("service.history.store", "LocalStoreClient SyncException"),
       room(

@@ -5,33 +5,25 @@ import io.fencewire.api.NetworkReport;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
 import io.fencewire.api.SilentReplicaException;
-import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
-import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.BatchOrigin;
-import io.fencewire.policy.LetterClaim;
-import io.fencewire.policy.Manifest;
 import io.fencewire.policy.MemberNode;
-import io.fencewire.policy.NodeProfile;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
-import io.fencewire.policy.PolicyEntry;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.RightLoss;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.TopicFilter;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.text.Normalizer;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -42,12 +34,6 @@ import org.jspecify.annotations.Nullable;
 
 /** One command of a private network's owner, on a node that the owner key has certified. */
 public final class OwnerSession {
-  /** After a suspension or a notice, the member's messages in flight get this long to reach the replicas. */
-  private static final long SETTLE_MILLIS = 2_000;
-
-  /** A suspension may cost the only connection, so the survey gets this long to make others. */
-  private static final long SURVEY_LEAD_MILLIS = 500;
-
   private final Vertx vertx;
 
   private final OwnerStore store;
@@ -58,9 +44,9 @@ public final class OwnerSession {
   private final NetworkSurvey survey;
   private final OwnerNode owner;
   private final ReplicaPoll poll;
+  private final PolicyWriter writer;
+  private final ValidityGuard validity;
   private List<PeerId> pinned = List.of();
-  private int keptBatches;
-  private boolean isOnline;
 
   /** To be created and called on one context, while the node of this name runs. */
   public OwnerSession(
@@ -77,6 +63,8 @@ public final class OwnerSession {
     this.survey = new NetworkSurvey(vertx, state, publisher.client(), store);
     this.owner = new OwnerNode(vertx, new NodeBus(vertx, node), publisher, survey, key::verify);
     this.poll = new ReplicaPoll(owner);
+    this.writer = new PolicyWriter(vertx, store, key, options, publisher);
+    this.validity = new ValidityGuard(owner, store, key, options, writer, poll);
     state.setForkCheck(store.history()::contradicts);
   }
 
@@ -94,53 +82,56 @@ public final class OwnerSession {
    * member yet.
    */
   public Future<OwnerReport> add(UnaryOperator<PolicyEditor> change) {
-    return add(change.apply(draft()), Future::succeededFuture);
+    return add(change.apply(writer.draft()), Future::succeededFuture);
   }
 
   /** Lists a node. Its entry overrides the invitations that it has used, which must not void or revive messages. */
   public Future<OwnerReport> add(PeerId node, String name, String role) {
     return add(
-        draft().add(node, false, name, role),
-        () -> (isOnline ? survey.identify(node) : Future.succeededFuture()).compose(done -> {
-          MemberStatus known = store.policy().member(node, survey.issuerOf(node));
-          if (known.isActive() && known.role().equals(role) && !survey.hasRejoined(node)) {
-            return Future.succeededFuture();
-          }
-          if (known.isActive() || known.state() == MemberState.SUSPENDED) {
-            throw new IllegalArgumentException(node + " is a node of member '" + known.name()
-                + "' already; give it another role instead");
-          }
-          if (known.state() == MemberState.REMOVED || survey.wasMet(node)) {
-            if (isOnline && !options.isForce()) {
-              return checkRevival(
-                      preview(draft -> draft.add(node, false, name, role)),
-                      List.of(node),
-                      List.of())
-                  .onSuccess(
-                      none -> warn(
-                          node
-                              + " was a member before. No hub has void messages of it, but those on the device itself or on edge nodes are valid again"));
-            }
-            allowRevival(node + " was a member before");
-          }
-          return Future.succeededFuture();
-        }));
+        writer.draft().add(node, false, name, role),
+        () -> (writer.isOnline() ? survey.identify(node) : Future.succeededFuture())
+            .compose(done -> {
+              MemberStatus known = store.policy().member(node, survey.issuerOf(node));
+              if (known.isActive() && known.role().equals(role) && !survey.hasRejoined(node)) {
+                return Future.succeededFuture();
+              }
+              if (known.isActive() || known.state() == MemberState.SUSPENDED) {
+                throw new IllegalArgumentException(node + " is a node of member '" + known.name()
+                    + "' already; give it another role instead");
+              }
+              if (known.state() == MemberState.REMOVED || survey.wasMet(node)) {
+                if (writer.isOnline() && !options.isForce()) {
+                  return validity
+                      .checkRevival(
+                          writer.preview(draft -> draft.add(node, false, name, role)),
+                          List.of(node),
+                          List.of())
+                      .onSuccess(
+                          none -> warn(
+                              node
+                                  + " was a member before. No hub has void messages of it, but those on the device itself or on edge nodes are valid again"));
+                }
+                validity.allowRevival(node + " was a member before");
+              }
+              return Future.succeededFuture();
+            }));
   }
 
   private Future<OwnerReport> add(PolicyEditor draft, Supplier<Future<Void>> check) {
     draft.sign(key); // a full policy is refused before any dial
     Future<Void> connected = options.isOffline()
         ? Future.succeededFuture()
-        : connect()
-            .recover(problem -> store.nodes().isEmpty() && !isForked() && !isOnline
+        : writer
+            .connect()
+            .recover(problem -> store.nodes().isEmpty() && !writer.isForked() && !writer.isOnline()
                 ? Future.succeededFuture()
                 : Future.failedFuture(problem));
     return connected
         .compose(done -> check.get())
-        .compose(done -> publish(draft, List.of()).recover(problem -> {
+        .compose(done -> writer.publish(draft, List.of()).recover(problem -> {
           // Once it is stored, the caller must get the invitation. That then carries the policy.
-          isOnline = false;
-          return draft.isSameAs(store.policy()) && store.isSaved() && !isForked()
+          writer.goOffline();
+          return draft.isSameAs(store.policy()) && store.isSaved() && !writer.isForked()
               ? Future.succeededFuture()
               : Future.failedFuture(problem);
         }))
@@ -149,8 +140,8 @@ public final class OwnerSession {
 
   /** Changes a role that members have. Earlier messages that lose their permission stay valid. */
   public Future<OwnerReport> changeRole(String role, UnaryOperator<PolicyEditor> change) {
-    preview(change); // a wrong argument is refused before any dial
-    return connect().compose(done -> changeRights(null, role, change));
+    writer.preview(change); // a wrong argument is refused before any dial
+    return writer.connect().compose(done -> changeRights(null, role, change));
   }
 
   /** Gives a member another role. */
@@ -163,12 +154,15 @@ public final class OwnerSession {
   private Future<OwnerReport> changeRights(
       @Nullable String member, String role, UnaryOperator<PolicyEditor> change) {
     Policy before = store.policy();
-    Policy after = preview(change);
-    return checkRevival(after)
+    Policy after = writer.preview(change);
+    return validity
+        .checkRevival(after)
         .compose(done -> options.isPurge()
-            ? purge(change, origin -> origin.isPermittedBy(before))
-            : narrow(
-                change, before.format() == 1 ? null : draft().announce(member, role, after), null))
+            ? validity.purge(change, origin -> origin.isPermittedBy(before))
+            : validity.narrow(
+                change,
+                before.format() == 1 ? null : writer.draft().announce(member, role, after),
+                null))
         .compose(done -> {
           if (!new RightLoss(
                   /* before= */ after, /* after= */ before, survey::issuerOf, node -> false)
@@ -186,9 +180,9 @@ public final class OwnerSession {
         .compose(done -> {
           if (states(member).equals(Set.of(MemberState.REMOVED))) {
             warn("'" + member + "' was removed before, and stays removed");
-            return publish(draft(), List.of());
+            return writer.publish(writer.draft(), List.of());
           }
-          return apply(setState(member, MemberState.SUSPENDED));
+          return validity.apply(setState(member, MemberState.SUSPENDED));
         })
         .compose(done -> finishChange("'" + member + "' is suspended"));
   }
@@ -198,7 +192,8 @@ public final class OwnerSession {
     return connectFor(member)
         .compose(done -> {
           boolean wasRemoved = states(member).equals(Set.of(MemberState.REMOVED));
-          return apply(
+          return validity
+              .apply(
                   options.isForce()
                       ? draft -> draft.revive(select(draft, member))
                       : setState(member, MemberState.ACTIVE))
@@ -214,12 +209,15 @@ public final class OwnerSession {
 
   /** Drops removed entries and the oldest manifests; in format 2 also the digests of batches that no replica stores. */
   public Future<OwnerReport> prune(int manifests) {
-    PolicyEditor draft = draft().pruneManifests(manifests);
-    return connect()
+    PolicyEditor draft = writer.draft().pruneManifests(manifests);
+    return writer
+        .connect()
         .compose(done -> survey.askOnline(node -> survey.isReplica(node) && !survey.isEdge(node)))
         .compose(done -> {
-          ManifestEditor editor = edit(draft.pruneEntries(survey::hasRejoined));
-          return dropUnstored(editor, false).compose(dropped -> publish(draft, editor.manifests()));
+          ManifestEditor editor = validity.edit(draft.pruneEntries(survey::hasRejoined));
+          return validity
+              .dropUnstored(editor, false)
+              .compose(dropped -> writer.publish(draft, editor.manifests()));
         })
         .compose(done -> finish());
   }
@@ -233,7 +231,7 @@ public final class OwnerSession {
           Set<MemberState> states = states(member);
           boolean isRemoved = states.equals(Set.of(MemberState.REMOVED));
           if (options.isPurge()) {
-            return purge(removal, signedBy(member, isRemoved));
+            return validity.purge(removal, signedBy(member, isRemoved));
           }
           if (isRemoved) {
             warn(
@@ -243,11 +241,12 @@ public final class OwnerSession {
           // A suspended entry would revive what the node has signed under an earlier invitation.
           boolean skipsSuspension = isRemoved
               || (node != null && !store.policy().lists(node) && survey.hasRejoined(node));
-          return narrow(
+          return validity
+              .narrow(
                   removal,
                   skipsSuspension
                       ? null
-                      : setState(member, MemberState.SUSPENDED).apply(draft()),
+                      : setState(member, MemberState.SUSPENDED).apply(writer.draft()),
                   member)
               .recover(problem -> Future.failedFuture(
                   states(member).contains(MemberState.SUSPENDED)
@@ -271,7 +270,8 @@ public final class OwnerSession {
   /** Lists the void batches that replicas hold: of one member, or with null of all. */
   public Future<HeldBackReport> heldBack(@Nullable String member) {
     Predicate<BatchOrigin> isMeant = member == null ? batch -> true : signedBy(member, true);
-    return connect()
+    return writer
+        .connect()
         .compose(done -> new HeldBatchList(owner).read(isMeant, store.history().listed, this::warn))
         .compose(report -> finish().map(report));
   }
@@ -279,10 +279,14 @@ public final class OwnerSession {
   /** Makes batches of the last list valid. */
   public Future<OwnerReport> approve(List<String> hashes) {
     List<Bytes> digests = HeldBatchList.select(store.history().listed, hashes, owner::isKept);
-    return connect().compose(done -> keep(draft(), digests, null, false)).compose(done -> {
-      warn(keptBatches + " void batches are valid again, and reach readers, replays and tables");
-      return finish();
-    });
+    return writer
+        .connect()
+        .compose(done -> validity.keep(writer.draft(), digests, null, false))
+        .compose(done -> {
+          warn(validity.keptBatches()
+              + " void batches are valid again, and reach readers, replays and tables");
+          return finish();
+        });
   }
 
   /** A member that is shut out can't confirm that, and may not pass it on. So another one must. */
@@ -314,7 +318,7 @@ public final class OwnerSession {
 
   private Set<MemberState> states(String member) {
     Policy policy = store.policy();
-    return select(draft(), member).stream()
+    return select(writer.draft(), member).stream()
         .map(one -> policy
             .entry(policy.entry(one).equals(MemberStatus.UNKNOWN) ? survey.issuerOf(one) : one)
             .state())
@@ -328,7 +332,7 @@ public final class OwnerSession {
     if (node != null) {
       return batch -> batch.author().equals(node);
     }
-    Set<PeerId> keys = select(draft(), member).stream()
+    Set<PeerId> keys = select(writer.draft(), member).stream()
         .filter(one -> withRemoved || policy.entry(one).state() != MemberState.REMOVED)
         .collect(Collectors.toCollection(HashSet::new));
     return batch -> keys.contains(policy.lists(batch.author()) ? batch.author() : batch.issuer());
@@ -336,7 +340,7 @@ public final class OwnerSession {
 
   /** Ends a member's invitation, and lists the nodes that have used it. */
   public Future<OwnerReport> pin(String member) {
-    PeerId invitation = draft().invitation(member);
+    PeerId invitation = writer.draft().invitation(member);
     Set<PeerId> nodes = new LinkedHashSet<>();
     UnaryOperator<PolicyEditor> change = draft -> draft.pin(invitation, nodes);
     Predicate<PeerId> isHub = node -> !survey.isEdge(node);
@@ -347,13 +351,14 @@ public final class OwnerSession {
             .map(MemberNode::identity)
             .toList()));
     ReplicaPoll hubs = new ReplicaPoll(owner);
-    return connect()
+    return writer
+        .connect()
         .compose(done -> survey.askOnline(isHub))
         .compose(done -> addMet.get())
         .compose(done -> {
           // A stored batch also shows that its author has used the invitation.
           ManifestCollector collector =
-              ManifestCollector.between(owner, store.policy(), preview(change));
+              ManifestCollector.between(owner, store.policy(), writer.preview(change));
           return hubs.readAll(isHub, collector::collect)
               .compose(read -> addMet.get())
               .map(collector);
@@ -378,10 +383,10 @@ public final class OwnerSession {
                 + "'; start the node first, or end the invitation with force");
           }
           pinned = List.copyOf(nodes);
-          return apply(change);
+          return validity.apply(change);
         })
         .compose(done -> {
-          if (keptBatches > 0) {
+          if (validity.keptBatches() > 0) {
             warn(
                 "nodes that are not pinned have published with this invitation. Their messages so far stay valid");
           }
@@ -391,15 +396,16 @@ public final class OwnerSession {
 
   /** Changes to format 2, unless that may shut members out. */
   public Future<OwnerReport> upgrade() {
-    PolicyEditor draft = draft().upgrade(store.addresses());
-    return connect()
+    PolicyEditor draft = writer.draft().upgrade(store.addresses());
+    return writer
+        .connect()
         .compose(done -> store.policy().format() > 1
             ? Future.succeededFuture()
             : publisher
                 .awaitDials()
                 .compose(dialled -> survey.askAll())
                 .compose(surveyed -> checkUpgrade()))
-        .compose(done -> publish(draft, List.of()))
+        .compose(done -> writer.publish(draft, List.of()))
         .compose(done -> finish());
   }
 
@@ -446,11 +452,13 @@ public final class OwnerSession {
       return finish();
     }
     publisher.addAddresses(addresses);
-    return connect()
-        .recover(problem -> isForked() ? Future.failedFuture(problem) : Future.succeededFuture())
-        .compose(done -> publish(draft().setBootstrap(addresses), List.of()))
+    return writer
+        .connect()
+        .recover(
+            problem -> writer.isForked() ? Future.failedFuture(problem) : Future.succeededFuture())
+        .compose(done -> writer.publish(writer.draft().setBootstrap(addresses), List.of()))
         .compose(done -> {
-          if (!isOnline) {
+          if (!writer.isOnline()) {
             warn(
                 "no member was reached, so none has the new addresses yet. Repeat the command when one is online");
           }
@@ -466,299 +474,22 @@ public final class OwnerSession {
   public Future<NetworkReport> list() {
     Future<?> surveyed = options.isOffline()
         ? Future.succeededFuture()
-        : connect().compose(done -> survey.askAll()).compose(done -> finish());
+        : writer.connect().compose(done -> survey.askAll()).compose(done -> finish());
     return surveyed.map(
         done -> NetworkReporter.report(store.policy(), survey.nodes(), survey.answers()));
   }
 
   // Steps.
 
-  private PolicyEditor draft() {
-    return PolicyEditor.after(store.policy());
-  }
-
-  /** A draft is signed only to judge by it. It reaches no node. */
-  private Policy preview(UnaryOperator<PolicyEditor> change) {
-    return change.apply(draft()).sign(key);
-  }
-
-  /** Any peer can claim a fork, so that counts only if no other member was reached. */
-  private boolean isForked() {
-    return state.current().version().isAfter(store.policy().version())
-        || (!isOnline && state.lastFork() != null);
-  }
-
-  private Future<Void> checkFork() {
-    return !isForked()
-        ? Future.succeededFuture()
-        : Future.failedFuture(
-            new IllegalStateException(
-                "the network has policy "
-                    + Objects.requireNonNullElse(
-                        state.lastFork(), state.current().version())
-                    + ", which this folder has not signed; its last is "
-                    + store.policy().version()
-                    + ". Use the newest copy of the folder. If there is none, the owner key has leaked: recover with the root key"));
-  }
-
-  private Future<Void> connect() {
-    if (options.isOffline()) {
-      return Future.failedFuture(new IllegalArgumentException(
-          "this change needs the network; only new members and new roles can be added offline"));
-    }
-    return publisher
-        .connect()
-        .andThen(end -> isOnline = end.succeeded())
-        .transform(end -> checkFork()
-            .compose(same ->
-                end.succeeded() ? Future.succeededFuture() : Future.failedFuture(end.cause())));
-  }
-
   /** Only other members know which invitation a node has used. */
   private Future<Void> connectFor(String member) {
     PeerId node = PolicyEditor.identity(member);
     if (node == null) {
-      select(draft(), member);
+      select(writer.draft(), member);
     } // a wrong name is refused before any dial
-    return connect()
+    return writer
+        .connect()
         .compose(done -> node == null ? Future.succeededFuture() : survey.identify(node));
-  }
-
-  /** Publishes a change that is meant to leave all messages as they are. */
-  private Future<Void> apply(UnaryOperator<PolicyEditor> change) {
-    return checkRevival(preview(change)).compose(done -> narrow(change, null, null));
-  }
-
-  /** A node's own entry also judges what it has signed under earlier invitations. */
-  private Future<Void> checkRevival(Policy after) {
-    List<PeerId> rejoined = after.content().entries().stream()
-        .map(PolicyEntry::key)
-        .filter(
-            node -> after.lists(node) && !store.policy().lists(node) && survey.hasRejoined(node))
-        .toList();
-    return rejoined.isEmpty() ? Future.succeededFuture() : checkRevival(after, rejoined, rejoined);
-  }
-
-  /** Asks the hubs, and those of the nodes that are admitted. */
-  private Future<Void> checkRevival(Policy after, List<PeerId> rejoined, List<PeerId> admitted) {
-    Set<PeerId> revived = new LinkedHashSet<>();
-    ReplicaPoll holders = new ReplicaPoll(owner);
-    ReplicaPoll.NodeRead read =
-        (node, deadline) -> ManifestCollector.ofNothing(owner).readHeld(node, deadline, batch -> {
-          if (rejoined.contains(batch.log().author())
-              && after.permits(batch)
-              && state.current().isVoid(batch)) {
-            revived.add(batch.log().author());
-          }
-          return rejoined.contains(batch.log().author())
-              && !revived.contains(batch.log().author());
-        });
-    return holders
-        .readAll(node -> !survey.isEdge(node) && !rejoined.contains(node), read)
-        .compose(done -> holders.readEach(admitted, read))
-        .compose(done -> {
-          if (!revived.isEmpty()) {
-            allowRevival(revived + " signed messages that are void, under an earlier invitation");
-          } else if (!holders.isComplete()) {
-            allowRevival(rejoined + " had an earlier invitation, and " + holders.describe());
-          }
-          return Future.succeededFuture();
-        });
-  }
-
-  private void allowRevival(String cause) {
-    if (!options.isForce()) {
-      throw new IllegalStateException(
-          "nothing was changed: " + cause
-              + ". Listing its key would revive its void messages. Give the node a new key, or force it");
-    }
-    warn(cause + ": its void messages are valid again, as far as its role permits them");
-  }
-
-  /**
-   * Publishes a change, with a manifest of the batches that it would make void.
-   *
-   * @param fence a version that stops the authors first, and voids nothing
-   * @param removed the member, if the change is its removal
-   */
-  private Future<Void> narrow(
-      UnaryOperator<PolicyEditor> change, @Nullable PolicyEditor fence, @Nullable String removed) {
-    boolean isRemoval = removed != null;
-    Policy before = store.policy();
-    Policy after = preview(change);
-    RightLoss loss = new RightLoss(store.policy(), after, survey::issuerOf, survey::hasRejoined);
-    if (loss.isEmpty()) {
-      return publish(change.apply(draft()), List.of());
-    }
-    Predicate<PeerId> isCarrier = node -> survey.mayCarry(node, loss);
-    ManifestCollector collector = ManifestCollector.between(owner, store.policy(), after);
-    LetterCollector letters = new LetterCollector(
-        owner,
-        claim -> claim.origin().isPermittedBy(before) && !claim.origin().isPermittedBy(after));
-    ReplicaPoll.NodeRead read = letters.after(collector::collect);
-    Supplier<List<Bytes>> collected = () -> letters.manifestWith(collector.digests());
-    RemovalCheckpoint checkpoint = removed == null || fence == null
-        ? null
-        : new RemovalCheckpoint(vertx, store, select(draft(), removed), options);
-    Future<Void> found = poll.find(isCarrier)
-        .compose(done -> checkpoint == null
-            ? Future.succeededFuture()
-            : checkpoint.save(() -> poll.tryHubs(isCarrier, read), collected));
-    Future<Void> fenced = fence == null
-        ? Future.succeededFuture()
-        : FutureLoops.awaitAtMost(vertx, found, SURVEY_LEAD_MILLIS)
-            .compose(any -> publish(fence, List.of()))
-            .compose(done -> FutureLoops.delay(vertx, SETTLE_MILLIS));
-    return Future.all(found, fenced)
-        .compose(done -> poll.read(isCarrier, true, read))
-        .map(done -> checkpoint == null
-            ? collected.get()
-            : checkpoint.choose(collected.get(), poll.problems::add))
-        .compose(digests -> digests.equals(collector.digests())
-            ? keep(change.apply(draft()), collector, isRemoval)
-            : keep(change.apply(draft()), digests, null, isRemoval))
-        .compose(
-            done -> isRemoval && fence != null ? Future.succeededFuture() : keepLate(collector));
-  }
-
-  /** The authors were still connected. So a replica may have accepted more between its answer and the new policy. */
-  private Future<Void> keepLate(ManifestCollector collector) {
-    int early = collector.digests().size();
-    if (poll.answered.stream().anyMatch(survey::isOutdated)) {
-      warn(
-          "some nodes run an older release. Messages that reached only them during this command are void");
-    }
-    return poll.readAgain((node, deadline) -> survey.isOutdated(node)
-            ? Future.succeededFuture()
-            : collector.readHeld(node, deadline, collector::take))
-        .compose(done -> {
-          int late = collector.digests().size() - early;
-          if (late == 0) {
-            return Future.succeededFuture();
-          }
-          warn(
-              late
-                  + " batches were published during this command. They were void for a moment, and stay valid");
-          return keep(draft(), collector, true);
-        });
-  }
-
-  private Future<Void> keep(PolicyEditor draft, ManifestCollector collector, boolean mustProceed) {
-    Policy after = draft.sign(key);
-    boolean areAuthorsGone = collector.authors().stream()
-        .allMatch(node -> after.entry(node).state() == MemberState.REMOVED
-            || (!after.lists(node)
-                && survey.wasMet(node)
-                && survey
-                    .issuersOf(node)
-                    .allMatch(issuer -> after.entry(issuer).state() == MemberState.REMOVED)));
-    return keep(
-        draft,
-        collector.digests(),
-        areAuthorsGone ? NodeProfile.summarize(collector.topics(), List.of()) : null,
-        mustProceed);
-  }
-
-  /** Publishes a draft with a manifest of these digests. If that does not fit, it makes space first. */
-  private Future<Void> keep(
-      PolicyEditor draft, List<Bytes> all, @Nullable TopicFilter topics, boolean mustProceed) {
-    List<Bytes> digests = all.stream().filter(digest -> !owner.isKept(digest)).toList();
-    ManifestEditor editor = edit(draft);
-    Future<Void> freed = digests.size() <= draft.manifestCapacity()
-        ? Future.succeededFuture()
-        : dropUnstored(editor, true);
-    return freed.compose(done -> {
-      int kept = editor.add(digests, topics);
-      if (kept < digests.size()) {
-        if (!mustProceed) {
-          throw PolicyEditor.manifestsFull();
-        }
-        poll.problems.add(
-            (digests.size() - kept) + " batches don't fit into the manifests; prune old manifests");
-      }
-      keptBatches += kept;
-      return publish(draft, editor.manifests());
-    });
-  }
-
-  private ManifestEditor edit(PolicyEditor draft) {
-    return new ManifestEditor(draft, state.current().manifests(), store.history().manifestTopics);
-  }
-
-  /** In format 2, drops the digests of batches that no replica stores. A silent one may store all of its topics. */
-  private Future<Void> dropUnstored(ManifestEditor editor, boolean isQuick) {
-    Authorizer policy = state.current();
-    if (store.policy().format() == 1
-        || editor.draft().manifests().isEmpty()
-        || !policy.isComplete()) {
-      return Future.succeededFuture();
-    }
-    Policy after = editor.draft().sign(key);
-    ManifestCollector stored = new ManifestCollector(
-        owner,
-        entry -> !after.permits(entry.log().author(), null, entry.topic()),
-        batch -> !after.permits(batch),
-        batch -> owner.isKept(owner.digest(batch)));
-    ReplicaPoll holders = new ReplicaPoll(owner);
-    LetterCollector letters =
-        new LetterCollector(owner, claim -> !claim.origin().isPermittedBy(after));
-    Predicate<PeerId> isCarrier = node -> editor.isCarriedBy(survey.topicsOf(node));
-    // A node that lacks a manifest hides its batches.
-    return holders
-        .find(isCarrier)
-        .compose(done -> holders.read(
-            isCarrier,
-            isQuick,
-            (node, deadline) -> publisher
-                .awaitCurrent(node)
-                .compose(current -> letters.after(stored::collect).run(node, deadline))))
-        .compose(done -> {
-          if (holders.problems.isEmpty()) {
-            editor.retainStored(
-                letters.referencesWith(stored.digests())::contains,
-                holders.silent.keySet().stream().map(survey::topicsOf).toList());
-          }
-          if (!holders.isComplete()) {
-            warn("some manifests are not shrunk: " + holders.describe());
-          }
-          return Future.succeededFuture();
-        });
-  }
-
-  /** Publishes a change at once. Then it takes these batches out of earlier manifests, unless a role permits them. */
-  private Future<Void> purge(UnaryOperator<PolicyEditor> change, Predicate<BatchOrigin> isMeant) {
-    store.history().forgetCollected();
-    return publish(change.apply(draft()), List.of()).compose(done -> {
-      ManifestEditor editor = edit(draft());
-      if (editor.draft().manifests().isEmpty()) {
-        return Future.succeededFuture();
-      }
-      if (!state.current().isComplete()) {
-        poll.problems.add("a manifest has not arrived");
-      }
-      ManifestCollector kept = ManifestCollector.ofKept(
-          owner, log -> true, batch -> isMeant.test(BatchOrigin.of(batch)));
-      LetterCollector letters = new LetterCollector(
-          owner,
-          claim -> isMeant.test(claim.origin()) && !claim.origin().isPermittedBy(store.policy()));
-      // A false claim must not void the batch of another member.
-      ManifestCollector others = ManifestCollector.ofKept(
-          owner, log -> true, batch -> !isMeant.test(BatchOrigin.of(batch)));
-      Predicate<PeerId> isCarrier = node -> editor.isCarriedBy(survey.topicsOf(node));
-      return poll.find(isCarrier)
-          .compose(found -> poll.read(isCarrier, true, letters.after(kept::collect)))
-          .compose(read -> letters.without(kept.digests()).stream()
-                  .map(LetterClaim::digest)
-                  .anyMatch(owner::isKept)
-              ? poll.readAgain(others::collect)
-              : Future.succeededFuture())
-          .compose(read -> {
-            Set<Bytes> purged = letters.referencesWith(kept.digests());
-            others.digests().forEach(purged::remove);
-            editor.retain(Predicate.not(purged::contains));
-            return publish(editor.draft(), editor.manifests());
-          });
-    });
   }
 
   /** Ends a change that is in force. Unless it is forced, it fails if a carrier was not read. */
@@ -776,38 +507,6 @@ public final class OwnerSession {
       }
       warn(text);
       return report;
-    });
-  }
-
-  /** Signs, stores and delivers a draft. One without a change is not signed. */
-  private Future<Void> publish(PolicyEditor draft, List<Manifest> manifests) {
-    return checkFork().compose(same -> {
-      if (!isOnline
-          && store.policy().format() > 1
-          && store.history().undelivered >= PolicyEditor.ANCESTORS_MAX) {
-        throw new IllegalStateException(
-            "no member has the last " + PolicyEditor.ANCESTORS_MAX
-                + " changes, and members could not tell a further one from a fork. Make this change online");
-      }
-      Policy next = draft.isSameAs(store.policy()) ? store.policy() : draft.sign(key);
-      List<Manifest> all = Stream.concat(
-              manifests.stream(), state.current().manifests().values().stream())
-          .toList();
-      return vertx
-          .executeBlocking(() -> {
-            store.save(next, all);
-            return next;
-          })
-          .compose(saved -> {
-            state.adopt(next, all);
-            return isOnline
-                ? publisher.confirm().andThen(end -> {
-                  if (end.succeeded()) {
-                    store.history().undelivered = 0;
-                  }
-                })
-                : Future.succeededFuture();
-          });
     });
   }
 
@@ -830,8 +529,8 @@ public final class OwnerSession {
     return remember()
         .map(done -> new OwnerReport(
             store.policy().version().toString(),
-            isOnline,
-            keptBatches,
+            writer.isOnline(),
+            validity.keptBatches(),
             List.copyOf(poll.answered),
             List.copyOf(poll.silent.keySet()),
             pinned));
