@@ -14,6 +14,8 @@ enum ComparisonRow {
   DURABLE64,
   DURABLE1,
   READER,
+  COMMIT,
+  BATCHES,
   REPLAY,
   REPLAY1,
   TABLE,
@@ -31,13 +33,17 @@ enum ComparisonRow {
     return compareTo(READER) < 0;
   }
 
+  boolean isBatched() {
+    return this == COMMIT || this == BATCHES;
+  }
+
   boolean isDurable() {
     return this == DURABLE64 || this == DURABLE1;
   }
 
   boolean has(ContenderKind kind) {
     if (kind == ContenderKind.RELEASE) {
-      return this != KEYS && compareTo(START) < 0;
+      return this != KEYS && !isBatched() && compareTo(START) < 0;
     }
     return switch (this) {
       case REQUEST64, REQUEST1, SINGLE, FLOOD, TOPICS, START, IDLE -> true;

@@ -54,6 +54,12 @@ interface ContenderPort {
     throw new UnsupportedOperationException();
   }
 
+  /** Like {@link #read}, with one batch at a time. The backlog is a multiple of the batch size. */
+  default AutoCloseable readBatch(String topic, String name, int batchSize, BatchHandler handler)
+      throws Exception {
+    throw new UnsupportedOperationException();
+  }
+
   default AutoCloseable replay(String topic, Consumer<byte[]> handler, Runnable caughtUp)
       throws Exception {
     throw new UnsupportedOperationException();

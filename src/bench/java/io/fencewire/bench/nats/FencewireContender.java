@@ -5,7 +5,9 @@ import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
 import io.fencewire.api.Codec;
 import io.fencewire.api.Key;
+import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -13,6 +15,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -167,6 +170,27 @@ final class FencewireContender implements ContenderPort {
           return Future.succeededFuture();
         }));
     return () -> reader.cancel().await();
+  }
+
+  @Override
+  public AutoCloseable readBatch(String topic, String name, int batchSize, BatchHandler handler) {
+    var reader = call(
+        context,
+        () -> network
+            .topic(topic)
+            .readBatch(
+                name,
+                new ReaderOptions().setMaxBatchSize(batchSize),
+                batch -> handle(batch, handler)));
+    return () ->
+        reader.cancel().compose(ended -> network.deleteReader(topic, name)).await();
+  }
+
+  static Future<Void> handle(List<Message<Buffer>> batch, BatchHandler handler) {
+    List<byte[]> bodies =
+        batch.stream().map(message -> message.body().getBytes()).toList();
+    return Future.fromCompletionStage(handler.handle(bodies), Vertx.currentContext())
+        .mapEmpty();
   }
 
   @Override

@@ -6,7 +6,7 @@ import java.util.List;
 /** The rows in which B reads what A has stored. An instance serves one row of one contender. */
 final class HistoryRows {
   private static final int WRITE_TIMEOUT_MILLIS = 90_000;
-  private static final int WRITERS = 1024;
+  static final int WRITERS = 1024;
 
   // The figures of an agent's answer, in nanoseconds.
   private static final int LAST_MESSAGE = 0;
@@ -29,7 +29,7 @@ final class HistoryRows {
   RowRound reader() throws IOException {
     int count = 200_000;
     b.tell("open", a.tell("open -", folder), folder + "-b");
-    write("store", WRITERS, count);
+    write(a, "store", WRITERS, count);
     return () -> {
       double before = side.cpu().workMicros();
       double nanos = b.ask("read", CallLoad.TOPIC, count)[CAUGHT_UP];
@@ -51,7 +51,7 @@ final class HistoryRows {
   RowRound table() throws IOException {
     int count = 10_000;
     String address = a.tell("open -", folder);
-    write("put", WRITERS, count);
+    write(a, "put", WRITERS, count);
     a.tell("watch -", count);
     return newcomer("newcomer: table of 10,000 keys", address, "watch -", count);
   }
@@ -66,12 +66,12 @@ final class HistoryRows {
 
   private RowRound replayOf(String title, int writers, int count) throws IOException {
     String address = a.tell("open -", folder);
-    write("store", writers, count);
+    write(a, "store", writers, count);
     return newcomer(title, address, "replay " + CallLoad.TOPIC, count);
   }
 
-  private void write(String kind, int writers, int count) throws IOException {
-    a.tell("call", kind, writers, WRITE_TIMEOUT_MILLIS, count);
+  static void write(AgentProcess author, String kind, int writers, int count) throws IOException {
+    author.tell("call", kind, writers, WRITE_TIMEOUT_MILLIS, count);
   }
 
   /** In each round B starts a new node or client. The time includes that start. */

@@ -61,6 +61,7 @@ public final class LoadAgent {
         stream.run(parseInt(words[1]), parseInt(words[2]), parseInt(words[3]), parseInt(words[4]));
       case "latency" -> latencies.drain();
       case "read", "replay", "watch" -> history(words[0], words[1], parseInt(words[2]));
+      case "batches" -> batches(parseInt(words[1]), parseInt(words[2]), parseInt(words[3]));
       default -> {
         arrange(words);
         contender.flush();
@@ -99,6 +100,12 @@ public final class LoadAgent {
       default -> load.watch();
     };
     return figures + " " + openNanos;
+  }
+
+  private String batches(int count, int batchSize, int commitMillis) throws Exception {
+    BatchLoad load = new BatchLoad(count, batchSize, commitMillis, 1);
+    return load.finish(
+        contender.readBatch(CallLoad.TOPIC, "r" + System.nanoTime(), batchSize, load));
   }
 
   private static @Nullable String optional(String word) {

@@ -5,6 +5,7 @@ import io.nats.client.ConsumeOptions;
 import io.nats.client.Dispatcher;
 import io.nats.client.JetStream;
 import io.nats.client.MessageConsumer;
+import io.nats.client.MessageHandler;
 import io.nats.client.Nats;
 import io.nats.client.Options;
 import io.nats.client.api.AckPolicy;
@@ -138,23 +139,43 @@ final class NatsContender implements ContenderPort {
 
   @Override
   public AutoCloseable read(String topic, String name, Consumer<byte[]> handler) throws Exception {
+    AtomicLong handled = new AtomicLong();
+    // A backlog is a multiple of MESSAGES_PER_ACK, so its last message is acknowledged.
+    return consume(topic, name, message -> {
+      handler.accept(message.getData());
+      if (handled.incrementAndGet() % MESSAGES_PER_ACK == 0) {
+        message.ack();
+      }
+    });
+  }
+
+  @Override
+  public AutoCloseable readBatch(String topic, String name, int batchSize, BatchHandler handler)
+      throws Exception {
+    List<byte[]> batch = new ArrayList<>();
+    return consume(topic, name, message -> {
+      batch.add(message.getData());
+      if (batch.size() == batchSize) {
+        handler.handle(batch).join();
+        batch.clear();
+        message.ack();
+      }
+    });
+  }
+
+  /** Starts a durable consumer with cumulative acks. */
+  private AutoCloseable consume(String topic, String name, MessageHandler handler)
+      throws Exception {
     ConsumerConfiguration configuration = ConsumerConfiguration.builder()
         .durable(name)
         .filterSubject(topic)
         .ackPolicy(AckPolicy.All)
         .maxAckPending(2L * PULL_MESSAGES + MESSAGES_PER_ACK)
         .build();
-    AtomicLong handled = new AtomicLong();
-    // A backlog is a multiple of MESSAGES_PER_ACK, so its last message is acknowledged.
     return connection
         .getStreamContext(STREAM)
         .createOrUpdateConsumer(configuration)
-        .consume(pulls(), message -> {
-          handler.accept(message.getData());
-          if (handled.incrementAndGet() % MESSAGES_PER_ACK == 0) {
-            message.ack();
-          }
-        });
+        .consume(pulls(), handler);
   }
 
   @Override

@@ -19,6 +19,7 @@ final class RowEntrant {
     this.side = side;
     traffic = new TrafficRows(side);
     HistoryRows history = new HistoryRows(side, side.folder(row));
+    BatchRows batches = new BatchRows(side, side.folder(row));
     ProgramRows programs = new ProgramRows(side);
     round = switch (row) {
       case REQUEST64 -> traffic.request(64);
@@ -31,6 +32,8 @@ final class RowEntrant {
       case DURABLE64 -> traffic.durable(side.folder(row), 64);
       case DURABLE1 -> traffic.durable(side.folder(row), 1);
       case READER -> history.reader();
+      case COMMIT -> batches.commit();
+      case BATCHES -> batches.batches();
       case REPLAY -> history.replay();
       case REPLAY1 -> history.replayOfSingles();
       case TABLE -> history.table();

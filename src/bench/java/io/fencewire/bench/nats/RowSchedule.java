@@ -10,6 +10,8 @@ record RowSchedule(ComparisonRow row, ComparisonSettings settings) {
     if (row == ComparisonRow.IDLE) {
       return 0;
     }
-    return row.isTraffic() ? settings.warmSeconds() : Math.min(settings.warmSeconds(), 2);
+    return row.isTraffic()
+        ? settings.warmSeconds()
+        : Math.min(settings.warmSeconds(), row.isBatched() ? 15 : 2);
   }
 }
