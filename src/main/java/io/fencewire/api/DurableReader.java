@@ -54,12 +54,12 @@ final class DurableReader<T> {
   private final AttemptRunner runner;
   private final DeadLetterRetrier retrier;
   private final LateMessageWatcher late;
-  private final ReaderQueue queue;
+  private final ReaderQueue<Buffer> queue;
   private final LongSupplier nanoTime;
   private final SingleTimer batchTimer;
   private final Runnable wake = this::dispatchLater;
   // The calls that the runner has refused, and may admit now.
-  private final ArrayDeque<List<ReaderItem>> woken = new ArrayDeque<>();
+  private final ArrayDeque<List<ReaderItem<Buffer>>> woken = new ArrayDeque<>();
   private int calls;
   private int writes;
   private boolean isPaused;
@@ -89,7 +89,7 @@ final class DurableReader<T> {
         context, bookmark, position.attempts(), handler, stream.expiry(), hasClaim);
     this.retrier =
         new DeadLetterRetrier(context, bus, bookmark, handler, runner, this::isBusy, this::resume);
-    this.queue = new ReaderQueue(
+    this.queue = new ReaderQueue<>(
         policy.window(),
         retrier.reserved()::contains,
         () -> handler.reportFailure(context, handler.overloaded()));
@@ -99,13 +99,16 @@ final class DurableReader<T> {
     stream.goTo(position.offsets());
     stream.startAt(position.start(), bookmark::moveStart, bookmark::foundStart);
     stream.topicGapHandler((topic, gap) -> {
-      ReaderItem item = new ReaderItem(keyOf(topic, gap.log()), gap, stream.batch());
+      ReaderItem<Buffer> item = new ReaderItem<>(keyOf(topic, gap.log()), gap, stream.batch());
       item.batches = stream.gapBatches();
       enqueue(item);
     });
     stream.handler(message -> {
-      ReaderItem item =
-          new ReaderItem(keyOf(message.topic(), message.id().log()), message, stream.batch());
+      ReaderItem<Buffer> item = new ReaderItem<>(
+          keyOf(message.topic(), message.id().log()),
+          message,
+          message.body().length(),
+          stream.batch());
       if (policy.isKeyed()) {
         item.key = Objects.requireNonNullElse(
             EnvelopeCodec.head(message.body()).get(EnvelopeFormat.KEY), "");
@@ -130,7 +133,7 @@ final class DurableReader<T> {
     return new AuthorTopic(log.author(), topic.equals(handler.topic()) ? "" : topic);
   }
 
-  private void enqueue(ReaderItem item) {
+  private void enqueue(ReaderItem<Buffer> item) {
     queue.add(item, nanoTime.getAsLong());
     if (policy.isBatched()) {
       dispatchLater(); // the rest of this delivery comes first
@@ -158,7 +161,7 @@ final class DurableReader<T> {
         dispatchLater();
         break;
       }
-      List<ReaderItem> call = woken.isEmpty() ? takeCall() : woken.remove();
+      List<ReaderItem<Buffer>> call = woken.isEmpty() ? takeCall() : woken.remove();
       if (call.isEmpty()) {
         break;
       }
@@ -193,8 +196,8 @@ final class DurableReader<T> {
   }
 
   /** Empty if it must wait. */
-  private List<ReaderItem> takeCall() {
-    ReaderItem first = Objects.requireNonNull(queue.peek());
+  private List<ReaderItem<Buffer>> takeCall() {
+    ReaderItem<Buffer> first = Objects.requireNonNull(queue.peek());
     BatchLimit limit = first.needsAttempt() ? nextLimit() : BatchLimit.SINGLE;
     if (limit == null || isRetryNext()) {
       return List.of();
@@ -213,7 +216,7 @@ final class DurableReader<T> {
     return queue.take(limit, this::mayShareCall, now);
   }
 
-  private boolean mayShareCall(ReaderItem item) {
+  private boolean mayShareCall(ReaderItem<Buffer> item) {
     return item.needsAttempt()
         && item.attempts == 0
         && !stream.isVoid(item.source)
@@ -221,8 +224,8 @@ final class DurableReader<T> {
   }
 
   /** Towards the runner, a call goes by its first item. */
-  private void begin(List<ReaderItem> call) {
-    ReaderItem first = call.get(0);
+  private void begin(List<ReaderItem<Buffer>> call) {
+    ReaderItem<Buffer> first = call.get(0);
     if (call.size() == 1 && stream.isVoid(first.source)) {
       calls--;
       runner.release(first);
@@ -251,7 +254,7 @@ final class DurableReader<T> {
   }
 
   /** Meanwhile a message of a batch may have expired, or become void. */
-  private void wakeCall(List<ReaderItem> call) {
+  private void wakeCall(List<ReaderItem<Buffer>> call) {
     if (call.size() == 1 || call.stream().allMatch(this::mayShareCall)) {
       woken.add(call);
     } else if (!over) {
@@ -260,20 +263,20 @@ final class DurableReader<T> {
     dispatch();
   }
 
-  private static List<MessageId> ids(List<ReaderItem> call) {
+  private static List<MessageId> ids(List<ReaderItem<Buffer>> call) {
     return call.size() == 1
         ? List.of(call.get(0).id())
         : call.stream().map(ReaderItem::id).toList();
   }
 
   /** Takes the next step: an attempt, a dead letter, or a gap. */
-  private Future<?> step(List<ReaderItem> call) {
+  private Future<?> step(List<ReaderItem<Buffer>> call) {
     if (call.size() > 1) {
       return handler.attempt(
           context,
           call.stream().map(item -> Objects.requireNonNull(item.message)).toList());
     }
-    ReaderItem item = call.get(0);
+    ReaderItem<Buffer> item = call.get(0);
     Message<Buffer> message = item.message;
     if (message != null && item.deadLetter != null) {
       return bookmark.call(new AddLetter(
@@ -295,8 +298,8 @@ final class DurableReader<T> {
 
   // Their results.
 
-  private void stepped(List<ReaderItem> call, AsyncResult<?> step) {
-    ReaderItem first = call.get(0);
+  private void stepped(List<ReaderItem<Buffer>> call, AsyncResult<?> step) {
+    ReaderItem<Buffer> first = call.get(0);
     calls--;
     if (first.deadLetter != null) {
       added(first, step);
@@ -312,7 +315,7 @@ final class DurableReader<T> {
     pollIfReserved(call);
   }
 
-  private void pollIfReserved(List<ReaderItem> call) {
+  private void pollIfReserved(List<ReaderItem<Buffer>> call) {
     if (!retrier.reserved().isEmpty()
         && call.stream().anyMatch(item -> retrier.reserved().contains(item.author))) {
       retrier.poll();
@@ -320,7 +323,7 @@ final class DurableReader<T> {
   }
 
   /** Only a message that fails alone uses up an attempt. */
-  private void split(List<ReaderItem> call, Throwable problem) {
+  private void split(List<ReaderItem<Buffer>> call, Throwable problem) {
     if (problem instanceof ReaderHandler.DecodeFailure undecodable) {
       call.get(undecodable.index()).batchMax = 1;
     } else if (!(problem instanceof NotDeliveredException)) {
@@ -332,7 +335,7 @@ final class DurableReader<T> {
     }
   }
 
-  private void failed(ReaderItem item, Throwable problem) {
+  private void failed(ReaderItem<Buffer> item, Throwable problem) {
     Letter.Status status = item.gap == null
         ? runner.failed(item, item.id(), item.attempts, problem)
         : handler.statusAfter(problem, item.attempts + 1);
@@ -349,7 +352,7 @@ final class DurableReader<T> {
   }
 
   /** A message blocks its author no longer than it lives. */
-  private long backoffMillis(ReaderItem item) {
+  private long backoffMillis(ReaderItem<Buffer> item) {
     long backoff = handler.policy().backoffMillis(item.attempts);
     long remaining = item.message == null
         ? 0
@@ -357,7 +360,7 @@ final class DurableReader<T> {
     return remaining > 0 ? Math.min(backoff, remaining) : backoff;
   }
 
-  private void backOff(ReaderItem item, long millis) {
+  private void backOff(ReaderItem<Buffer> item, long millis) {
     queue.backOff(item);
     after(millis, () -> {
       queue.endBackoff(item);
@@ -366,7 +369,7 @@ final class DurableReader<T> {
   }
 
   /** Without space for its dead letter, a message blocks its author. */
-  private void added(ReaderItem item, AsyncResult<?> reply) {
+  private void added(ReaderItem<Buffer> item, AsyncResult<?> reply) {
     MessageId id = item.id();
     Letter.Status status = Objects.requireNonNull(item.deadLetter);
     if (!(reply.result() instanceof Done done) || done.count() == 0) {
@@ -394,8 +397,8 @@ final class DurableReader<T> {
     }
   }
 
-  private void finished(List<ReaderItem> call) {
-    ReaderItem first = call.get(0);
+  private void finished(List<ReaderItem<Buffer>> call) {
+    ReaderItem<Buffer> first = call.get(0);
     if (first.gap != null) {
       bookmark.skip(first.gap, first.batches);
       if (first.batches != null) {

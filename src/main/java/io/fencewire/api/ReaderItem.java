@@ -7,11 +7,10 @@ import io.fencewire.peer.Gap;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
-import io.vertx.core.buffer.Buffer;
 import org.jspecify.annotations.Nullable;
 
 /** A message or a gap that a durable reader has queued. An undecodable message is both. */
-final class ReaderItem {
+final class ReaderItem<B> {
   /** What an item counts besides its body. */
   static final int OVERHEAD = 128;
 
@@ -27,7 +26,7 @@ final class ReaderItem {
   int size;
 
   @Nullable
-  Message<Buffer> message;
+  Message<B> message;
 
   @Nullable
   Gap gap;
@@ -66,10 +65,10 @@ final class ReaderItem {
     DONE
   }
 
-  ReaderItem(AuthorTopic author, Message<Buffer> message, long batch) {
+  ReaderItem(AuthorTopic author, Message<B> message, int bytes, long batch) {
     this(author, new Position(message.id().log(), batch, message.number()), message.number());
     this.message = message;
-    this.size += message.body().length();
+    this.size += bytes;
   }
 
   ReaderItem(AuthorTopic author, Gap gap, long batch) {

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * start, so it never passes an unfinished item. A gap has the window to itself. If too much queues up behind a blocked
  * item, that is dropped and read again later.
  */
-final class ReaderQueue {
+final class ReaderQueue<B> {
   /** The limit of one author's window, and of one call. */
   static final int WINDOW_BYTES = 4 << 20;
 
@@ -43,9 +43,9 @@ final class ReaderQueue {
   private final long heldMax;
   private final Predicate<AuthorTopic> isReserved;
   private final Runnable onBudgetSpent;
-  private final Map<AuthorTopic, AuthorQueue> authors = new LinkedHashMap<>();
+  private final Map<AuthorTopic, AuthorQueue<B>> authors = new LinkedHashMap<>();
   // The waiting items that are first of their key, by arrival.
-  private final NavigableMap<Long, ReaderItem> ready = new TreeMap<>();
+  private final NavigableMap<Long, ReaderItem<B>> ready = new TreeMap<>();
   private final Set<AuthorTopic> rewindable = new LinkedHashSet<>();
   private long arrivals;
   private long held;
@@ -53,18 +53,18 @@ final class ReaderQueue {
   private int failedCount;
   private boolean hasReportedBudget;
 
-  private static final class AuthorQueue {
-    private final ArrayDeque<ReaderItem> window = new ArrayDeque<>(1);
-    private final ArrayDeque<ReaderItem> backlog = new ArrayDeque<>(1);
+  private static final class AuthorQueue<B> {
+    private final ArrayDeque<ReaderItem<B>> window = new ArrayDeque<>(1);
+    private final ArrayDeque<ReaderItem<B>> backlog = new ArrayDeque<>(1);
     // The window's unfinished items.
-    private final Map<String, ArrayDeque<ReaderItem>> keys = new HashMap<>(2);
+    private final Map<String, ArrayDeque<ReaderItem<B>>> keys = new HashMap<>(2);
     // The offsets to rewind to, if later items were dropped.
     private final Map<LogId, Position> missed = new LinkedHashMap<>(2);
     private long windowBytes;
     private int running;
     private boolean hasVoidItem;
 
-    private ArrayDeque<ReaderItem> ofKey(ReaderItem item) {
+    private ArrayDeque<ReaderItem<B>> ofKey(ReaderItem<B> item) {
       return Objects.requireNonNull(keys.get(item.key));
     }
 
@@ -85,8 +85,8 @@ final class ReaderQueue {
     this.onBudgetSpent = onBudgetSpent;
   }
 
-  void add(ReaderItem item, long now) {
-    AuthorQueue author = authors.computeIfAbsent(item.author, none -> new AuthorQueue());
+  void add(ReaderItem<B> item, long now) {
+    AuthorQueue<B> author = authors.computeIfAbsent(item.author, none -> new AuthorQueue<>());
     if (!author.missed.isEmpty()) {
       author.missed.putIfAbsent(item.first.log(), item.first);
       return;
@@ -98,12 +98,12 @@ final class ReaderQueue {
     fillWindow(author);
   }
 
-  private void fillWindow(AuthorQueue author) {
+  private void fillWindow(AuthorQueue<B> author) {
     while (!author.backlog.isEmpty() && (author.window.isEmpty() || hasRoom(author))) {
-      ReaderItem item = author.backlog.remove();
+      ReaderItem<B> item = author.backlog.remove();
       author.window.add(item);
       author.windowBytes += item.size;
-      ArrayDeque<ReaderItem> ofKey =
+      ArrayDeque<ReaderItem<B>> ofKey =
           author.keys.computeIfAbsent(item.key, none -> new ArrayDeque<>(1));
       ofKey.add(item);
       if (ofKey.size() == 1) {
@@ -112,21 +112,21 @@ final class ReaderQueue {
     }
   }
 
-  private boolean hasRoom(AuthorQueue author) {
+  private boolean hasRoom(AuthorQueue<B> author) {
     return author.window.size() < windowMax
         && author.windowBytes < WINDOW_BYTES
         && author.window.getLast().gap == null
         && author.backlog.element().gap == null;
   }
 
-  private void offer(ArrayDeque<ReaderItem> ofKey) {
-    ReaderItem first = ofKey.peek();
+  private void offer(ArrayDeque<ReaderItem<B>> ofKey) {
+    ReaderItem<B> first = ofKey.peek();
     if (first != null && first.state == State.WAITING) {
       ready.put(first.arrival, first);
     }
   }
 
-  private AuthorQueue authorOf(ReaderItem item) {
+  private AuthorQueue<B> authorOf(ReaderItem<B> item) {
     return Objects.requireNonNull(authors.get(item.author));
   }
 
@@ -134,9 +134,9 @@ final class ReaderQueue {
 
   /** The oldest item that may run; null if there is none. */
   @Nullable
-  ReaderItem peek() {
+  ReaderItem<B> peek() {
     for (; !ready.isEmpty(); ready.pollFirstEntry()) {
-      ReaderItem first = ready.firstEntry().getValue();
+      ReaderItem<B> first = ready.firstEntry().getValue();
       if (!isReserved.test(first.author) && !authorOf(first).hasVoidItem) {
         return first;
       }
@@ -148,8 +148,8 @@ final class ReaderQueue {
   boolean fills(BatchLimit limit) {
     int count = 0;
     long bytes = 0;
-    for (ReaderItem first : ready.values()) {
-      for (ReaderItem item : authorOf(first).ofKey(first)) {
+    for (ReaderItem<B> first : ready.values()) {
+      for (ReaderItem<B> item : authorOf(first).ofKey(first)) {
         bytes += weight(item);
         if (++count >= limit.size() || bytes >= limit.bytes()) {
           return true;
@@ -159,18 +159,18 @@ final class ReaderQueue {
     return false;
   }
 
-  private static int weight(ReaderItem item) {
+  private static int weight(ReaderItem<?> item) {
     return item.size + 3 * item.author.topic().length();
   }
 
   /** Takes the items of one call, oldest first. It takes whole keys, so that other calls find free ones. */
-  List<ReaderItem> take(BatchLimit limit, Predicate<ReaderItem> mayShareCall, long now) {
-    List<ReaderItem> taken = new ArrayList<>(1);
+  List<ReaderItem<B>> take(BatchLimit limit, Predicate<ReaderItem<B>> mayShareCall, long now) {
+    List<ReaderItem<B>> taken = new ArrayList<>(1);
     long bytes = 0;
     int size = limit.size();
-    for (ReaderItem first = peek(); first != null && taken.size() < size; first = peek()) {
-      AuthorQueue author = authorOf(first);
-      for (ReaderItem item : author.ofKey(first)) {
+    for (ReaderItem<B> first = peek(); first != null && taken.size() < size; first = peek()) {
+      AuthorQueue<B> author = authorOf(first);
+      for (ReaderItem<B> item : author.ofKey(first)) {
         if (taken.isEmpty()) {
           size = Math.min(size, item.batchMax);
         } else if (taken.size() == size
@@ -195,11 +195,11 @@ final class ReaderQueue {
   }
 
   /** A call has succeeded. Returns the offsets to save, one for each log. */
-  Collection<Position> finish(List<ReaderItem> items) {
+  Collection<Position> finish(List<ReaderItem<B>> items) {
     Map<LogId, Position> offsets = new LinkedHashMap<>(2);
-    for (ReaderItem item : items) {
-      AuthorQueue author = authorOf(item);
-      ArrayDeque<ReaderItem> ofKey = author.ofKey(item);
+    for (ReaderItem<B> item : items) {
+      AuthorQueue<B> author = authorOf(item);
+      ArrayDeque<ReaderItem<B>> ofKey = author.ofKey(item);
       ofKey.remove();
       if (ofKey.isEmpty()) {
         author.keys.remove(item.key);
@@ -211,7 +211,7 @@ final class ReaderQueue {
       held += item.size;
 
       while (!author.window.isEmpty() && author.window.element().state == State.DONE) {
-        ReaderItem passed = author.window.remove();
+        ReaderItem<B> passed = author.window.remove();
         release(passed);
         offsets.put(passed.next.log(), passed.next);
       }
@@ -221,8 +221,8 @@ final class ReaderQueue {
   }
 
   /** The items of a call wait for their turn again. */
-  void requeue(List<ReaderItem> items) {
-    for (ReaderItem item : items) {
+  void requeue(List<ReaderItem<B>> items) {
+    for (ReaderItem<B> item : items) {
       item.state = State.WAITING;
       offer(authorOf(item).ofKey(item));
       stopped(item, authorOf(item));
@@ -230,13 +230,13 @@ final class ReaderQueue {
   }
 
   /** The only item of a call waits for {@link #endBackoff}. */
-  void backOff(ReaderItem item) {
+  void backOff(ReaderItem<B> item) {
     item.state = State.BACKING_OFF;
     countAsFailed(item);
     stopped(item, authorOf(item));
   }
 
-  void endBackoff(ReaderItem item) {
+  void endBackoff(ReaderItem<B> item) {
     if (item.state == State.BACKING_OFF) {
       item.state = State.WAITING;
       ready.put(item.arrival, item);
@@ -244,12 +244,12 @@ final class ReaderQueue {
   }
 
   /** The only item of a call is void. No offset passes it, so what is or becomes valid comes again. */
-  void dropVoid(ReaderItem item) {
+  void dropVoid(ReaderItem<B> item) {
     authorOf(item).hasVoidItem = true;
     requeue(List.of(item));
   }
 
-  private void stopped(ReaderItem item, AuthorQueue author) {
+  private void stopped(ReaderItem<B> item, AuthorQueue<B> author) {
     author.running--;
     while (author.hasVoidItem && author.running == 0 && !author.window.isEmpty()) {
       dropLast(author);
@@ -264,14 +264,14 @@ final class ReaderQueue {
 
   /** An author may no longer be reserved. */
   void resume(AuthorTopic key) {
-    AuthorQueue author = authors.get(key);
+    AuthorQueue<B> author = authors.get(key);
     if (author != null) {
       author.keys.values().forEach(this::offer);
     }
   }
 
   boolean isRunning(AuthorTopic key) {
-    AuthorQueue author = authors.get(key);
+    AuthorQueue<B> author = authors.get(key);
     return author != null && author.running > 0;
   }
 
@@ -287,11 +287,11 @@ final class ReaderQueue {
 
   /** Drops what waits behind blocked items, the longest queue first, until it is not full. */
   void makeRoom(long now) {
-    List<AuthorQueue> blocked = authors.values().stream()
+    List<AuthorQueue<B>> blocked = authors.values().stream()
         .filter(author -> isBlocked(author, now))
         .sorted(Comparator.comparingInt(author -> -author.window.size() - author.backlog.size()))
         .toList();
-    for (AuthorQueue author : blocked) {
+    for (AuthorQueue<B> author : blocked) {
       while (author.canDrop()) {
         dropLast(author);
       }
@@ -302,17 +302,17 @@ final class ReaderQueue {
     blocked.forEach(author -> author.window.forEach(this::countAsFailed));
   }
 
-  private boolean isBlocked(AuthorQueue author, long now) {
-    ReaderItem first = author.window.peek();
+  private boolean isBlocked(AuthorQueue<B> author, long now) {
+    ReaderItem<B> first = author.window.peek();
     return first != null
         && (first.state == State.RUNNING
             ? now - first.sinceNanos >= SLOW_NANOS
             : first.state == State.BACKING_OFF || isReserved.test(first.author));
   }
 
-  private void dropLast(AuthorQueue author) {
+  private void dropLast(AuthorQueue<B> author) {
     boolean isInWindow = author.backlog.isEmpty();
-    ReaderItem item = (isInWindow ? author.window : author.backlog).removeLast();
+    ReaderItem<B> item = (isInWindow ? author.window : author.backlog).removeLast();
     if (isInWindow && item.state != State.DONE) {
       author.ofKey(item).removeLast();
       author.windowBytes -= item.size;
@@ -335,7 +335,7 @@ final class ReaderQueue {
     return rewinds;
   }
 
-  private void release(ReaderItem item) {
+  private void release(ReaderItem<B> item) {
     if (item.isCountedAsFailed) {
       item.isCountedAsFailed = false;
       failedBytes -= item.size;
@@ -347,7 +347,7 @@ final class ReaderQueue {
   }
 
   /** Beyond their budget, failed messages take the space of the other authors' messages. */
-  private void countAsFailed(ReaderItem item) {
+  private void countAsFailed(ReaderItem<B> item) {
     if (item.isCountedAsFailed) {
       return;
     }

@@ -9,7 +9,6 @@ import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
-import io.vertx.core.buffer.Buffer;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -22,7 +21,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class ReaderQueueTest {
   private static final int COUNT = 300;
-  private static final Buffer LARGE = Buffer.buffer(new byte[128 * 1024]);
 
   /** Calls succeed, fail, hang and meet void items at random, and memory runs out. */
   @ParameterizedTest
@@ -36,9 +34,9 @@ class ReaderQueueTest {
 
   private static final class Run {
     private final SplittableRandom random;
-    private final ReaderQueue queue;
-    private final List<List<ReaderItem>> calls = new ArrayList<>();
-    private final List<ReaderItem> failed = new ArrayList<>();
+    private final ReaderQueue<String> queue;
+    private final List<List<ReaderItem<String>>> calls = new ArrayList<>();
+    private final List<ReaderItem<String>> failed = new ArrayList<>();
     // By author.
     private final int[] read = new int[3];
     private final int[] saved = new int[3];
@@ -47,7 +45,7 @@ class ReaderQueueTest {
 
     private Run(int seed, int window) {
       random = new SplittableRandom(seed);
-      queue = new ReaderQueue(window, author -> false, () -> {});
+      queue = new ReaderQueue<>(window, author -> false, () -> {});
     }
 
     private void toEnd() {
@@ -82,11 +80,12 @@ class ReaderQueueTest {
       AuthorTopic author = new AuthorTopic(log.author(), "t" + index);
       for (int left = 9; left > 0 && read[index] < COUNT && !queue.isFull(); left--) {
         int number = ++read[index];
-        ReaderItem item = isGap(number)
-            ? new ReaderItem(author, new Gap(log, number, number, Gap.Reason.LOST), 1)
-            : new ReaderItem(
+        ReaderItem<String> item = isGap(number)
+            ? new ReaderItem<>(author, new Gap(log, number, number, Gap.Reason.LOST), 1)
+            : new ReaderItem<>(
                 author,
-                new Message<>(new MessageId(log, number), author.topic(), Instant.EPOCH, LARGE),
+                new Message<>(new MessageId(log, number), author.topic(), Instant.EPOCH, ""),
+                128 * 1024,
                 1);
         item.key = "k" + number % 5;
         done[index].clear(number);
@@ -96,13 +95,13 @@ class ReaderQueueTest {
 
     private void take() {
       BatchLimit limit = new BatchLimit(1 + random.nextInt(9), 1 << 20, 0);
-      List<ReaderItem> call = queue.take(limit, item -> true, now);
+      List<ReaderItem<String>> call = queue.take(limit, item -> true, now);
       assertThat(call).hasSizeLessThanOrEqualTo(limit.size());
       assertThat(call.stream().mapToInt(item -> item.size).sum())
           .isLessThanOrEqualTo(limit.bytes());
       BitSet[] before =
           Stream.of(done).map(BitSet::clone).map(BitSet.class::cast).toArray(BitSet[]::new);
-      for (ReaderItem item : call) {
+      for (ReaderItem<String> item : call) {
         BitSet finished = before[(int) item.id().log().run()];
         int number = (int) item.id().number();
         for (int open = finished.nextClearBit(1);
@@ -120,7 +119,7 @@ class ReaderQueueTest {
     }
 
     private void end() {
-      List<ReaderItem> call =
+      List<ReaderItem<String>> call =
           calls.isEmpty() ? List.of() : calls.remove(random.nextInt(calls.size()));
       if (random.nextInt(4) > 0) {
         call.forEach(

@@ -227,7 +227,7 @@ final class HouseRules {
               + " BridgedAddress EventBusBridge EventBusBridgeOptions EventBusFormat EventBusReceiver EventBusSender"
               + " KeyFieldProbe MissingValueMonitor TableHeapBudget"
               + " TableAuditor TableDecoder TableSession TableSubscription Topic Topics UndeployHook"
-              + " ValidatorRegistration Work Membership PermissionCheck ReaderItem ReadGuard HeldBackReport HeldBatch SilentReplicaException OwnerOptions RoleOptions Presence JsonPresenceCommands"),
+              + " ValidatorRegistration Work Membership PermissionCheck ReadGuard HeldBackReport HeldBatch SilentReplicaException OwnerOptions RoleOptions Presence JsonPresenceCommands"),
       room("storage.table", "TablePolicyFilter TableProgress TableReplica TableServer"),
       room(
           "bus",
