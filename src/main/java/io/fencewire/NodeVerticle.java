@@ -2,7 +2,9 @@ package io.fencewire;
 
 import io.fencewire.api.ConfiguredTable;
 import io.fencewire.api.Discovery;
+import io.fencewire.api.GroupHub;
 import io.fencewire.api.JsonGateway;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.DrainVerticle;
 import io.fencewire.bus.EventLoopRegistry;
@@ -17,6 +19,7 @@ import io.fencewire.gossip.GossipVerticle;
 import io.fencewire.heartbeat.HeartbeatVerticle;
 import io.fencewire.monitor.HealthProbe;
 import io.fencewire.options.ConfigurationException;
+import io.fencewire.options.GroupSpec;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.peer.DialTarget;
@@ -469,6 +472,9 @@ public final class NodeVerticle extends VerticleBase {
         parts.add(
             new ConfiguredTable(node, table.topic(), table.name(), table.key(), table.removed()));
       }
+      if (!chosen.groups().isEmpty()) {
+        parts.add(groupHub(chosen, known.peerId()));
+      }
     }
     if (roles.contains(Role.SERVER)) {
       servers.add(new PeerServerVerticle(node, chosen.server().share(0), known));
@@ -505,6 +511,27 @@ public final class NodeVerticle extends VerticleBase {
         journal = null; // its users close it
       }
     });
+  }
+
+  private GroupHub groupHub(NodeOptions chosen, PeerId self) {
+    GroupHub hub = new GroupHub(chosen.node(), self);
+    for (GroupSpec group : chosen.groups()) {
+      if (membership == null && group.instances().isEmpty()) {
+        throw new ConfigurationException(
+            "groups is wrong: in an open network, group '" + group.name()
+                + "' needs instances, the identities that may consume; else any stranger could take its messages");
+      }
+      hub.add(
+          group.name(),
+          group.selector(),
+          group.instances(),
+          new ReaderOptions()
+              .setMaxAttempts(group.maxAttempts())
+              .setBackoff(group.backoff(), group.maxBackoff())
+              .setHandlerTimeout(group.timeout())
+              .setFromNow(group.isFromNow()));
+    }
+    return hub;
   }
 
   private Future<List<DialTarget>> discover() {

@@ -9,10 +9,12 @@ import com.tngtech.archunit.core.importer.ClassFileImporter;
 import io.fencewire.api.Asking;
 import io.fencewire.api.Codec;
 import io.fencewire.api.ConfiguredTable;
+import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.EventBusBridge;
 import io.fencewire.api.EventBusBridgeOptions;
 import io.fencewire.api.From;
+import io.fencewire.api.GroupHub;
 import io.fencewire.api.JsonCommands;
 import io.fencewire.api.JsonGateway;
 import io.fencewire.api.Key;
@@ -76,8 +78,12 @@ class PublicMethodsTest {
   private static final Set<String> CALLED = Set.of("io.fencewire", "io.fencewire.api");
 
   /** The program alone makes these. */
-  private static final Set<Class<?>> OF_THE_PROGRAM =
-      Set.of(NodeVerticle.class, JsonCommands.class, JsonGateway.class, ConfiguredTable.class);
+  private static final Set<Class<?>> OF_THE_PROGRAM = Set.of(
+      NodeVerticle.class,
+      JsonCommands.class,
+      JsonGateway.class,
+      ConfiguredTable.class,
+      GroupHub.class);
 
   private final Vertx vertx = Vertx.vertx();
   private final Node node = start();
@@ -117,6 +123,7 @@ class PublicMethodsTest {
             network.presence().get(peer.identity()),
             From.beginning(),
             new ReaderOptions(),
+            new ConsumerOptions().setHubs(peer.identity()),
             new Reading(),
             new PublishOptions(),
             new PeerId[] {peer.identity()},

@@ -187,7 +187,10 @@ final class DurableReader<T> {
   }
 
   private @Nullable BatchLimit nextLimit() {
-    return calls + retrier.running() < policy.concurrency() ? policy.target().next() : null;
+    return calls + retrier.running()
+            < Math.min(policy.concurrency(), policy.target().capacity())
+        ? policy.target().next()
+        : null;
   }
 
   /** A dead letter's retry gets the next free slot. */

@@ -49,7 +49,7 @@ final class HandlerRegistration implements Subscription {
   }
 
   Future<Subscription> start() {
-    return bus.call(this::drainOnUndeploy)
+    return bus.call(() -> drainOnUndeploy(vertx, this, jobs))
         .compose(guarded -> RequestClient.listen(bus, topic, this::arrived))
         .<Subscription>map(consumer -> {
           consumers = new MessageConsumer<?>[] {consumer};
@@ -58,15 +58,17 @@ final class HandlerRegistration implements Subscription {
         .onFailure(problem -> jobs.cancel());
   }
 
-  private Future<String> drainOnUndeploy() {
+  /** Cancels a handler before the calling verticle stops. */
+  static Future<String> drainOnUndeploy(
+      Vertx vertx, Subscription handler, JobRegistry.Handler jobs) {
     Context context = vertx.getOrCreateContext();
     if (!VertxInternals.isDeployment(context)) {
       return Future.succeededFuture();
     }
     VerticleHandlers all = (VerticleHandlers) VertxInternals.contextData(context)
         .computeIfAbsent(VerticleHandlers.class, none -> new VerticleHandlers(vertx));
-    all.add(this);
-    jobs.whenRemoved().onComplete(removed -> all.remove(this));
+    all.add(handler);
+    jobs.whenRemoved().onComplete(removed -> all.remove(handler));
     return all.deployed;
   }
 
@@ -109,23 +111,23 @@ final class HandlerRegistration implements Subscription {
 
   /** The handlers of one verticle instance. A child verticle drains them before that stops. */
   private static final class VerticleHandlers {
-    private final List<HandlerRegistration> all = new ArrayList<>();
+    private final List<Subscription> all = new ArrayList<>();
     private final Future<String> deployed;
 
     private VerticleHandlers(Vertx vertx) {
       deployed = vertx.deployVerticle(new DrainVerticle(
-          () -> Future.join(list().stream().map(HandlerRegistration::cancel).toList())));
+          () -> Future.join(list().stream().map(Subscription::cancel).toList())));
     }
 
-    private synchronized void add(HandlerRegistration handler) {
+    private synchronized void add(Subscription handler) {
       all.add(handler);
     }
 
-    private synchronized void remove(HandlerRegistration handler) {
+    private synchronized void remove(Subscription handler) {
       all.remove(handler);
     }
 
-    private synchronized List<HandlerRegistration> list() {
+    private synchronized List<Subscription> list() {
       return List.copyOf(all);
     }
   }

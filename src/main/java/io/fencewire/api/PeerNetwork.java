@@ -313,6 +313,30 @@ public final class PeerNetwork {
     return readers;
   }
 
+  /** The consumer groups of which this node is the hub. {@link #reader} manages their dead letters and offsets. */
+  public Future<List<GroupStatus>> groups() {
+    return bus.call(() -> readers.known().compose(known -> GroupHub.list(bus, known)));
+  }
+
+  <T> Future<Subscription> consume(
+      String topic,
+      String group,
+      Codec<T> codec,
+      ConsumerOptions how,
+      boolean isBatched,
+      Function<List<Message<T>>, Future<Void>> handler) {
+    return register(
+        topic,
+        () -> new GroupInstance<>(
+                this,
+                given(how, "consumer options").toJoin(group, topic, isBatched),
+                how,
+                codec,
+                isBatched,
+                given(handler, "handler"))
+            .start());
+  }
+
   /**
    * The gaps that a durable consumer has skipped, oldest first, with adjacent ones merged. The last
    * 10,000 are retained.
@@ -493,7 +517,7 @@ public final class PeerNetwork {
         .map(EnvelopeCodec.ENVELOPES::decode));
   }
 
-  private Future<Buffer> requestEncoded(PeerId peer, String topic, Buffer body, Duration timeout) {
+  Future<Buffer> requestEncoded(PeerId peer, String topic, Buffer body, Duration timeout) {
     return RequestClient.traced(
         topic,
         body,

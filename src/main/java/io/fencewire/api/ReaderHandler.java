@@ -65,7 +65,8 @@ record ReaderHandler<T>(
   Future<Void> attempt(Context context, List<Message<Buffer>> messages) {
     // A handler may change its buffer. A dead letter and the rest of a failed batch need the
     // original.
-    boolean isKept = policy.maxAttempts() != RetryPolicy.UNLIMITED || messages.size() > 1;
+    boolean isKept = !dispatch.target().isRemote()
+        && (policy.maxAttempts() != RetryPolicy.UNLIMITED || messages.size() > 1);
     List<Message<T>> decoded = new ArrayList<>(messages.size());
     for (Message<Buffer> message : messages) {
       try {
@@ -82,7 +83,9 @@ record ReaderHandler<T>(
     Message<Buffer> first = messages.get(0);
     Supplier<Future<Void>> call = () -> {
       Future<Void> done = PeerNetwork.given(handler.apply(decoded), "the handler's future");
-      return policy.timeoutMillis() == 0 || done.isComplete()
+      return policy.timeoutMillis() == 0
+              || done.isComplete()
+              || dispatch.target().isRemote()
           ? done
           : withTimeout(context, done, first.id(), messages.size());
     };

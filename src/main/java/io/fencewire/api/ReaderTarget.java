@@ -8,13 +8,18 @@ interface ReaderTarget {
   @Nullable
   BatchLimit next();
 
+  /** The present limit of calls, with those that run or wait to begin. */
+  default int capacity() {
+    return Integer.MAX_VALUE;
+  }
+
   /** The reader runs in this JVM. It must be woken when {@link #next} may allow more. */
   default void attach(Runnable wake) {}
 
   /** That reader has ended. Its running calls no longer count. */
   default void detach(Runnable wake) {}
 
-  /** Whether other processes handle the messages, so that a crash of this one is no attempt. */
+  /** Whether other processes handle the messages, and apply the timeout. A crash of this one is then no attempt. */
   default boolean isRemote() {
     return false;
   }

@@ -127,6 +127,28 @@ public final class Topic<T> {
     return network.readBatch(name, reader, codec, this::report, how, handler);
   }
 
+  /**
+   * Joins a consumer group that a hub runs for this topic. Each message goes to one instance, at least once, and in order per author and key.
+   *
+   * @return fails if the hubs refuse the instance. If they can't be reached, it succeeds, and the instance keeps trying
+   */
+  public Future<Subscription> consume(
+      String group, ConsumerOptions how, Function<Message<T>, Future<Void>> handler) {
+    return network.call(() -> network.consume(
+        name,
+        group,
+        codec,
+        how,
+        false,
+        PeerNetwork.given(handler, "handler").compose(one -> one.get(0))));
+  }
+
+  /** Like {@link #consume}, with the batches of {@link #readBatch}. */
+  public Future<Subscription> consumeBatch(
+      String group, ConsumerOptions how, Function<List<Message<T>>, Future<Void>> handler) {
+    return network.consume(name, group, codec, how, true, handler);
+  }
+
   /** Like {@link PeerNetwork#reader}. */
   public ReaderAdmin reader(String reader) {
     return network.reader(name, reader);

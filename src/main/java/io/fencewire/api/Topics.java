@@ -62,6 +62,18 @@ public final class Topics<T> {
     return all.readBatch(reader, how, handler);
   }
 
+  /** Like {@link Topic#consume}. The group must have the same pattern. */
+  public Future<Subscription> consume(
+      String group, ConsumerOptions how, Function<Message<T>, Future<Void>> handler) {
+    return all.consume(group, how, handler);
+  }
+
+  /** Like {@link Topic#consumeBatch}. */
+  public Future<Subscription> consumeBatch(
+      String group, ConsumerOptions how, Function<List<Message<T>>, Future<Void>> handler) {
+    return all.consumeBatch(group, how, handler);
+  }
+
   /** Like {@link PeerNetwork#reader}. It can't seek to a message. */
   public ReaderAdmin reader(String reader) {
     return all.reader(reader);

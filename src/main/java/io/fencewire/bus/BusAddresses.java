@@ -1,5 +1,6 @@
 package io.fencewire.bus;
 
+import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
@@ -156,6 +157,21 @@ public record BusAddresses(String node) {
   /** Where a witness answers the watchers of its own node. */
   public String presence() {
     return prefix() + "presence";
+  }
+
+  /** Where a hub lists its consumer groups. */
+  public String groups() {
+    return prefix() + "groups";
+  }
+
+  /** Where a hub with this identity answers its own instances. */
+  public String groups(PeerId hub) {
+    return groups() + "." + hub;
+  }
+
+  /** The JVM in which a consumer group is active. */
+  public String group(String name) {
+    return prefix() + "group." + name;
   }
 
   /** Where commands in JSON are answered. */

@@ -26,6 +26,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,7 @@ import org.slf4j.LoggerFactory;
  * @param drain how long a drain waits for running jobs
  * @param member how the node joins a private network
  * @param isWitness whether it reports its peers to presence watchers
+ * @param groups the consumer groups of which it is the hub
  */
 public record NodeOptions(
     String node,
@@ -59,7 +61,8 @@ public record NodeOptions(
     JournalOptions journal,
     Duration drain,
     MemberOptions member,
-    boolean isWitness) {
+    boolean isWitness,
+    List<GroupSpec> groups) {
   /** The options of a node without an invitation. */
   public NodeOptions(
       String node,
@@ -84,7 +87,8 @@ public record NodeOptions(
         journal,
         drain,
         MemberOptions.NONE,
-        false);
+        false,
+        List.of());
   }
 
   /** The default of {@link #drain}. */
@@ -165,7 +169,8 @@ public record NodeOptions(
         journal(all),
         all.get(OptionKeys.WORK_DRAIN),
         NetworkKeys.member(all),
-        all.get(OptionKeys.PRESENCE_WITNESS));
+        all.get(OptionKeys.PRESENCE_WITNESS),
+        GroupKeys.groups(all));
   }
 
   private static JournalOptions journal(NodeSettings all) {
@@ -185,14 +190,14 @@ public record NodeOptions(
   public NodeOptions withKey(Path file) {
     return new NodeOptions(
         node, roles, file, server, heartbeat, gossip, refresh, reach, journal, drain, member,
-        isWitness);
+        isWitness, groups);
   }
 
   /** The same for a node with this name. */
   public NodeOptions named(String name) {
     return new NodeOptions(
         name, roles, key, server, heartbeat, gossip, refresh, reach, journal, drain, member,
-        isWitness);
+        isWitness, groups);
   }
 
   /**
@@ -233,7 +238,8 @@ public record NodeOptions(
         journal,
         drain,
         member,
-        isWitness);
+        isWitness,
+        groups);
   }
 
   /** The folder of a private network's member, if it has a key file. */

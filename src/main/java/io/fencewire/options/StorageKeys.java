@@ -59,7 +59,7 @@ final class StorageKeys {
   private StorageKeys() {}
 
   static List<OptionKey<?>> all() {
-    return List.of(RETENTION, TABLES);
+    return List.of(RETENTION, TABLES, GroupKeys.GROUPS);
   }
 
   /** The rules, once they are checked against the other keys. */
@@ -127,7 +127,7 @@ final class StorageKeys {
     return rule;
   }
 
-  private static String topic(RuleList.Entry entry) {
+  static String topic(RuleList.Entry entry) {
     String topic = entry.required("topic", TOPIC);
     try {
       TopicMessage.check(topic);
@@ -141,7 +141,7 @@ final class StorageKeys {
   }
 
   /** Topics and fields may hold any letter, so what looks like a slip is only a warning. */
-  private static Optional<String> warning(RuleList.Entry entry) {
+  static Optional<String> warning(RuleList.Entry entry) {
     return Stream.of("topic", "table", "key", "removed", "keepFor")
         .flatMap(field -> entry.json().getValue(field) instanceof String text
             ? warning(field, text)

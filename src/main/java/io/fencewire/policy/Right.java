@@ -28,6 +28,7 @@ public enum Right {
           "lookups",
           "devices",
           "hubs",
+          "kept.groups",
           "kept.sync",
           "kept.issuer",
           "kept.replica",

@@ -225,6 +225,7 @@ final class HouseRules {
               + " ReaderAdmin ReaderClaimExchange ReaderClient ReaderHandler ReaderRegistration ReaderOptions Reading RequestClient"
               + " RttCache ServerDirectory StatusListener StreamClient SubscriptionClient"
               + " BridgedAddress EventBusBridge EventBusBridgeOptions EventBusFormat EventBusReceiver EventBusSender"
+              + " ConsumerOptions GroupClient GroupCodec GroupDispatcher GroupInstance GroupStatus"
               + " KeyFieldProbe MissingValueMonitor TableHeapBudget"
               + " TableAuditor TableDecoder TableSession TableSubscription Topic Topics UndeployHook"
               + " ValidatorRegistration Work Membership PermissionCheck ReadGuard HeldBackReport HeldBatch SilentReplicaException OwnerOptions RoleOptions Presence JsonPresenceCommands"),

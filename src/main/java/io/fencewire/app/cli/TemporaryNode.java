@@ -84,7 +84,8 @@ final class TemporaryNode implements AutoCloseable {
             JournalOptions.NONE,
             NodeOptions.DRAIN,
             member,
-            false),
+            false,
+            List.of()),
         identity);
     try {
       await(network -> vertx.deployVerticle(node));

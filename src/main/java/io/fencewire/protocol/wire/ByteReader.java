@@ -107,7 +107,7 @@ public final class ByteReader {
   }
 
   /** One byte that counts through the constants of an enum. */
-  <E extends Enum<E>> E constant(E[] constants, String field) throws WireException {
+  public <E extends Enum<E>> E constant(E[] constants, String field) throws WireException {
     return constants[upTo(constants.length - 1, field)];
   }
 

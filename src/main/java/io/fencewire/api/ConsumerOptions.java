@@ -1,0 +1,86 @@
+package io.fencewire.api;
+
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.vertx.core.Handler;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Options of one instance of a consumer group. Retries and the timeout are configured on the hub. */
+public final class ConsumerOptions {
+  private List<PeerId> hubs = List.of();
+  private int concurrency = 1;
+  private int maxBatchSize = 500;
+  private long maxBatchWaitMillis;
+  private @Nullable Handler<Throwable> exceptionHandler;
+
+  /** Creates the defaults. The hubs must be set. */
+  public ConsumerOptions() {}
+
+  /**
+   * The only nodes from which the instance takes messages. It works for one at a time: the first that accepts it. Hubs
+   * share no offsets, so a group that is configured on two handles each message twice.
+   */
+  public ConsumerOptions setHubs(PeerId... identities) {
+    hubs = Stream.of(PeerNetwork.given(identities, "hubs"))
+        .map(one -> PeerNetwork.given(one, "hub"))
+        .distinct()
+        .toList();
+    return this;
+  }
+
+  /** Runs up to this many handler calls at a time, 1 to 1,024. The default is 1. */
+  public ConsumerOptions setConcurrency(int calls) {
+    concurrency = ReaderOptions.count(calls, ReaderOptions.CONCURRENCY_MAX, "concurrency");
+    return this;
+  }
+
+  /** The most messages in one call of a {@linkplain Topic#consumeBatch batch handler}, 1 to 10,000. The default is 500. */
+  public ConsumerOptions setMaxBatchSize(int messages) {
+    maxBatchSize = ReaderOptions.count(messages, ReaderOptions.BATCH_SIZE_MAX, "maxBatchSize");
+    return this;
+  }
+
+  /** How long a message waits for others to fill its batch. The default is zero: a batch takes what is queued. */
+  public ConsumerOptions setMaxBatchWait(Duration wait) {
+    maxBatchWaitMillis =
+        Duration.ZERO.equals(wait) ? 0 : ReaderOptions.millis(wait, "maximum batch wait");
+    return this;
+  }
+
+  /**
+   * Sets the handler for errors that keep the instance out of its group. A {@link PeerException} means that no hub is
+   * available, and an {@link IllegalStateException} that all refuse. The instance keeps trying. Without a handler, they are logged.
+   */
+  public ConsumerOptions setExceptionHandler(Handler<Throwable> handler) {
+    exceptionHandler = PeerNetwork.given(handler, "handler");
+    return this;
+  }
+
+  List<PeerId> hubs() {
+    if (hubs.isEmpty()) {
+      throw new IllegalArgumentException(
+          "an instance of a group needs its hub's identity: call setHubs");
+    }
+    return hubs;
+  }
+
+  int concurrency() {
+    return concurrency;
+  }
+
+  @Nullable
+  Handler<Throwable> exceptionHandler() {
+    return exceptionHandler;
+  }
+
+  GroupMessage.Join toJoin(String group, String selector, boolean isBatched) {
+    int length = PeerNetwork.given(group, "group name").getBytes(StandardCharsets.UTF_8).length;
+    ReaderOptions.count(length, TopicMessage.TOPIC_MAX, "the length of a group name");
+    return new GroupMessage.Join(
+        group, selector, isBatched ? maxBatchSize : 1, isBatched ? maxBatchWaitMillis : 0);
+  }
+}

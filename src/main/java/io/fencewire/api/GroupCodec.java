@@ -1,0 +1,181 @@
+package io.fencewire.api;
+
+import io.fencewire.api.GroupMessage.CallEnd;
+import io.fencewire.api.GroupMessage.CallResult;
+import io.fencewire.api.GroupMessage.Chunk;
+import io.fencewire.api.GroupMessage.Intent;
+import io.fencewire.api.GroupMessage.Join;
+import io.fencewire.api.GroupMessage.Joined;
+import io.fencewire.api.GroupMessage.Poll;
+import io.fencewire.api.GroupMessage.Rejected;
+import io.fencewire.api.GroupMessage.Rejection;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.WireException;
+import io.vertx.core.buffer.Buffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+
+/** The bytes of a {@link GroupMessage}, and of the calls in a session's chunks. */
+final class GroupCodec {
+  /** So many results with the longest texts fit a request. */
+  static final int RESULTS_MAX = 128;
+
+  private static final int TEXT_CHARS = 320;
+
+  private GroupCodec() {}
+
+  /** The messages for one call of a handler. */
+  record GroupCall(long id, List<Message<Buffer>> messages) {}
+
+  static Bytes encode(GroupMessage message) {
+    ByteWriter out = new ByteWriter(64);
+    if (message instanceof Join join) {
+      TopicMessage.encode(join.group(), out.u8(1));
+      TopicMessage.encode(join.selector(), out);
+      out.u16(join.batchSize()).u64(join.batchWaitMillis());
+    } else if (message instanceof Poll poll) {
+      TopicMessage.encode(poll.group(), out.u8(2));
+      out.u64(poll.session())
+          .constant(poll.intent())
+          .u16(poll.capacity())
+          .u64(poll.received())
+          .u8(poll.results().size());
+      for (CallResult result : poll.results()) {
+        writeText(out.u64(result.call()).constant(result.end()).u16(result.index()), result.why());
+      }
+    } else if (message instanceof Joined joined) {
+      out.u8(3).u64(joined.session()).u64(joined.timeoutMillis());
+    } else if (message instanceof Chunk chunk) {
+      out.u8(4).u32(chunk.bytes().size()).bytes(chunk.bytes());
+    } else if (message instanceof Rejected rejected) {
+      writeText(out.u8(5).constant(rejected.kind()), rejected.why());
+    }
+    return Bytes.wrap(out.toArray());
+  }
+
+  /** Ignores trailing bytes, which a later release may add. */
+  static GroupMessage decode(Bytes bytes) throws WireException {
+    ByteReader in = ByteReader.of(bytes);
+    int kind = in.u8("kind");
+    return switch (kind) {
+      case 1 ->
+        new Join(
+            TopicMessage.decode(in),
+            TopicMessage.decode(in),
+            (int) within(in.u16("batch size"), 1, ReaderOptions.BATCH_SIZE_MAX, "batch size"),
+            within(in.u64("batch wait"), 0, 1L << 40, "batch wait"));
+      case 2 ->
+        new Poll(
+            TopicMessage.decode(in),
+            in.u64("session"),
+            in.constant(Intent.values(), "intent"),
+            (int) within(in.u16("capacity"), 0, ReaderOptions.CONCURRENCY_MAX, "capacity"),
+            within(in.u64("received"), 0, Long.MAX_VALUE, "received"),
+            readResults(in));
+      case 3 -> new Joined(in.u64("session"), within(in.u64("timeout"), 1, 1L << 40, "timeout"));
+      case 4 -> new Chunk(in.bytes(in.u32("length"), "chunk"));
+      case 5 -> new Rejected(in.constant(Rejection.values(), "rejection"), readText(in));
+      default -> throw new WireException("a group message has the unknown kind " + kind);
+    };
+  }
+
+  private static List<CallResult> readResults(ByteReader in) throws WireException {
+    List<CallResult> results = new ArrayList<>();
+    for (int left = in.u8("results"); left > 0; left--) {
+      results.add(new CallResult(
+          in.u64("call"), in.constant(CallEnd.values(), "end"), in.u16("index"), readText(in)));
+    }
+    return results;
+  }
+
+  static Bytes encodeCall(GroupCall call) {
+    ByteWriter out = new ByteWriter(
+        128 + call.messages.stream().mapToInt(one -> 21 + one.body().length()).sum());
+    out.u32(0).u64(call.id).u16(call.messages.size());
+    LogId log = null;
+    String topic = "";
+    for (Message<Buffer> message : call.messages) {
+      if (message.id().log().equals(log) && message.topic().equals(topic)) {
+        out.u8(0);
+      } else {
+        log = message.id().log();
+        topic = message.topic();
+        TopicMessage.encode(topic, out.u8(1).log(log));
+      }
+      out.u64(message.number())
+          .u64(message.time().toEpochMilli())
+          .u32(message.body().length())
+          .bytes(message.body().getBytes());
+    }
+    return Bytes.wrap(out.u32At(0, out.size() - Integer.BYTES).toArray());
+  }
+
+  /** Adds the complete calls in these bytes to a list, and returns the rest. */
+  static Bytes decodeCalls(Bytes rest, Bytes chunk, List<GroupCall> calls) throws WireException {
+    Bytes all = rest.size() == 0
+        ? chunk
+        : Bytes.wrap(
+            new ByteWriter(rest.size() + chunk.size()).bytes(rest).bytes(chunk).toArray());
+    ByteReader in = ByteReader.of(all);
+    int end = 0;
+    while (in.remaining() >= Integer.BYTES) {
+      long length = within(in.u32("call length"), 1, 2L * GroupMessage.CALL_BYTES, "call length");
+      if (length > in.remaining()) {
+        break;
+      }
+      calls.add(readCall(in.part(length, "call")));
+      end = all.size() - in.remaining();
+    }
+    return end == 0 ? all : all.slice(end, all.size());
+  }
+
+  private static GroupCall readCall(ByteReader in) throws WireException {
+    long id = in.u64("call");
+    List<Message<Buffer>> messages = new ArrayList<>();
+    LogId log = null;
+    String topic = "";
+    for (long left = within(in.u16("count"), 1, ReaderOptions.BATCH_SIZE_MAX, "count");
+        left > 0;
+        left--) {
+      if (in.flag("new log")) {
+        log = in.log();
+        topic = TopicMessage.decode(in);
+      } else if (log == null) {
+        throw new WireException("the first message of a call has no log");
+      }
+      messages.add(new Message<>(
+          new MessageId(log, in.u64("number")),
+          topic,
+          Instant.ofEpochMilli(in.u64("time")),
+          Buffer.buffer(in.array(in.u32("length"), "body"))));
+    }
+    return new GroupCall(id, messages);
+  }
+
+  private static void writeText(ByteWriter out, String text) {
+    byte[] utf8 =
+        text.substring(0, Math.min(text.length(), TEXT_CHARS)).getBytes(StandardCharsets.UTF_8);
+    out.u16(utf8.length).bytes(utf8);
+  }
+
+  private static String readText(ByteReader in) throws WireException {
+    int length = in.u16("text length");
+    return length == 0
+        ? ""
+        : Topic.printable(new String(in.array(length, "text"), StandardCharsets.UTF_8));
+  }
+
+  private static long within(long value, long min, long max, String field) throws WireException {
+    if (value < min || value > max) {
+      throw new WireException(field + " is " + value + "; expected " + min + " to " + max);
+    }
+    return value;
+  }
+}

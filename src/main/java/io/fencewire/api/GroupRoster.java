@@ -1,0 +1,284 @@
+package io.fencewire.api;
+
+import io.fencewire.api.GroupMessage.CallEnd;
+import io.fencewire.api.GroupMessage.CallResult;
+import io.fencewire.api.GroupMessage.Intent;
+import io.fencewire.api.GroupMessage.Poll;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Bytes;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The members of one consumer group, and their calls. It decides who gets a call, and what a result counts as.
+ *
+ * <p>A member is a suspect while it has failed more calls in a row than another. It then gets one call at a time, with
+ * a backoff, and its failures use up no attempt. Times are in milliseconds.
+ */
+final class GroupRoster {
+  static final int MEMBERS_MAX = 1_024;
+
+  private static final long BACKOFF_STEP_MILLIS = 250;
+  private static final long BACKOFF_MAX_MILLIS = 5_000;
+
+  /** An instance times out its own calls. This is the allowance for their transfer. */
+  private static final long TRANSFER_MILLIS = 60_000;
+
+  private static final Comparator<Seat> PREFERENCE = Comparator.<Seat>comparingLong(
+          member -> member.failures)
+      .thenComparing(member -> !member.isFetching)
+      .thenComparingInt(Seat::inFlight)
+      .thenComparingLong(member -> member.lastCall);
+
+  private final long timeoutMillis;
+  private final long opensAt;
+  private final Map<Long, Seat> members = new LinkedHashMap<>();
+  private long lastCall;
+  private long checkedAt;
+
+  /** A call in flight. Its bytes end at this offset of the session. */
+  private record Assignment(int count, long end, long since, Consumer<CallResult> listener) {}
+
+  /** One member's session. */
+  static final class Seat {
+    final PeerId peer;
+    final @Nullable PeerId issuer;
+    final BatchLimit limit;
+
+    /** Whether the hub holds its fetch, so that a call leaves at once. */
+    boolean isFetching;
+
+    private final Map<Long, Assignment> calls = new LinkedHashMap<>();
+    private final ArrayDeque<Bytes> outbox = new ArrayDeque<>();
+    private long outboxStart;
+    private long outboxEnd;
+    private long received;
+    private long sent;
+    private int capacity;
+    private long heardAt;
+    private long lastCall;
+    private long handled;
+    private long failures;
+    private long probeAt = Long.MIN_VALUE;
+    private long resumeAt = Long.MIN_VALUE;
+    private boolean isLeaving;
+    private boolean isEvicted;
+
+    Seat(PeerId peer, @Nullable PeerId issuer, BatchLimit limit) {
+      this.peer = peer;
+      this.issuer = issuer;
+      this.limit = limit;
+    }
+
+    int inFlight() {
+      return calls.size();
+    }
+
+    long handled() {
+      return handled;
+    }
+
+    boolean hasChunk() {
+      return !isEvicted && received < outboxEnd;
+    }
+
+    /** The next bytes that it has not confirmed. */
+    Bytes chunk() {
+      if (!hasChunk()) {
+        return Bytes.EMPTY;
+      }
+      byte[] chunk = new byte[(int) Math.min(GroupMessage.CHUNK_BYTES, outboxEnd - received)];
+      int skip = (int) (received - outboxStart);
+      Iterator<Bytes> all = outbox.iterator();
+      for (int at = 0; at < chunk.length; skip = 0) {
+        Bytes call = all.next();
+        int length = Math.min(call.size() - skip, chunk.length - at);
+        System.arraycopy(call.unwrap(), skip, chunk, at, length);
+        at += length;
+      }
+      sent = received + chunk.length;
+      return Bytes.wrap(chunk);
+    }
+
+    /** It gets nothing more. Its calls wait for the end of its lease, because they may still begin. */
+    void evict() {
+      isEvicted = true;
+      capacity = 0;
+    }
+  }
+
+  /** It assigns nothing before {@code opensAt}. */
+  GroupRoster(long timeoutMillis, long opensAt, long now) {
+    this.timeoutMillis = timeoutMillis;
+    this.opensAt = opensAt;
+    this.checkedAt = now;
+  }
+
+  /** False if the group is full. A member gets no call before its first poll. */
+  boolean join(long session, Seat member, long now) {
+    member.heardAt = now;
+    return members.size() < MEMBERS_MAX && members.putIfAbsent(session, member) == null;
+  }
+
+  List<Seat> members() {
+    return members.values().stream().filter(member -> !member.isEvicted).toList();
+  }
+
+  /** Applies a poll. Null if that peer has no such session. */
+  @Nullable
+  Seat poll(PeerId peer, Poll poll, long now) {
+    Seat member = members.get(poll.session());
+    if (member == null
+        || !member.peer.equals(peer)
+        || member.isEvicted
+        || isSilent(member, now)
+        || poll.received() > member.sent) {
+      return null;
+    }
+    member.heardAt = now;
+    member.isLeaving |= poll.intent() == Intent.DRAIN || poll.intent() == Intent.LEAVE;
+    member.capacity = member.isLeaving ? 0 : poll.capacity();
+    member.received = Math.max(member.received, poll.received());
+    while (!member.outbox.isEmpty()
+        && member.outboxStart + member.outbox.element().size() <= member.received) {
+      member.outboxStart += member.outbox.remove().size();
+    }
+    for (CallResult result : poll.results()) {
+      Assignment call = member.calls.get(result.call());
+      if (call != null && call.end <= member.received && result.index() < call.count) {
+        member.calls.remove(result.call());
+        call.listener.accept(judge(member, call, result, now));
+      }
+    }
+    if (poll.intent() == Intent.LEAVE) {
+      remove(poll.session(), false);
+    }
+    return member;
+  }
+
+  private CallResult judge(Seat member, Assignment call, CallResult result, long now) {
+    if (result.end() == CallEnd.HANDLED) {
+      member.handled += call.count;
+      member.failures = 0;
+      return result;
+    }
+    boolean isSuspect = member.failures > fewestFailures();
+    member.probeAt = now
+        + (result.end() == CallEnd.TIMED_OUT
+            ? BACKOFF_MAX_MILLIS
+            : Math.min(BACKOFF_MAX_MILLIS, member.failures * BACKOFF_STEP_MILLIS));
+    member.failures++;
+    if (result.end() == CallEnd.HANDED_BACK) { // the reader retries these without a backoff
+      member.resumeAt = now + BACKOFF_STEP_MILLIS;
+    }
+    return isSuspect && result.end() != CallEnd.CRASHED
+        ? new CallResult(result.call(), CallEnd.HANDED_BACK, result.why())
+        : result;
+  }
+
+  private long fewestFailures() {
+    long fewest = Long.MAX_VALUE;
+    for (Seat member : members.values()) {
+      if (member.capacity > 0) {
+        fewest = Math.min(fewest, member.failures);
+      }
+    }
+    return fewest;
+  }
+
+  private int freeSlots(Seat member, long fewestFailures, long now) {
+    if (now < opensAt
+        || now < member.resumeAt
+        || now - member.heardAt > GroupMessage.START_MILLIS) {
+      return 0;
+    }
+    int slots = member.failures > fewestFailures
+        ? Math.min(member.capacity, now < member.probeAt ? 0 : 1)
+        : member.capacity;
+    return Math.max(0, slots - member.calls.size());
+  }
+
+  /** The calls in flight, and those that could be assigned. */
+  int capacity(long now) {
+    long fewest = fewestFailures();
+    int sum = 0;
+    for (Seat member : members.values()) {
+      sum += member.calls.size() + freeSlots(member, fewest, now);
+    }
+    return sum;
+  }
+
+  /** Who gets a call of so many messages; null if nobody is free. */
+  @Nullable
+  Seat choose(int count, long now) {
+    long fewest = fewestFailures();
+    Seat best = null;
+    for (Seat member : members.values()) {
+      if (member.limit.size() >= count
+          && freeSlots(member, fewest, now) > 0
+          && (best == null || PREFERENCE.compare(member, best) < 0)) {
+        best = member;
+      }
+    }
+    return best;
+  }
+
+  /** Queues a call. The encoder gets its id, and the listener its result. */
+  void assign(
+      Seat member,
+      int count,
+      LongFunction<Bytes> encoder,
+      Consumer<CallResult> listener,
+      long now) {
+    member.lastCall = ++lastCall;
+    Bytes bytes = encoder.apply(lastCall);
+    member.outbox.add(bytes);
+    member.outboxEnd += bytes.size();
+    member.calls.put(lastCall, new Assignment(count, member.outboxEnd, now, listener));
+  }
+
+  /** Removes the members whose lease has ended, and returns them. Call it at each tick. */
+  List<Seat> expire(long now) {
+    boolean wasPaused = now - checkedAt > GroupMessage.START_MILLIS;
+    checkedAt = now;
+    List<Seat> lost = new ArrayList<>();
+    new LinkedHashMap<>(members).forEach((session, member) -> {
+      if (isSilent(member, now)) {
+        lost.add(member);
+        remove(session, !wasPaused && !member.isLeaving && !member.isEvicted);
+      } else if (!member.calls.isEmpty()
+          && now - member.calls.values().iterator().next().since
+              > 2 * timeoutMillis + TRANSFER_MILLIS) {
+        member.evict();
+      }
+    });
+    return lost;
+  }
+
+  private static boolean isSilent(Seat member, long now) {
+    return now - member.heardAt > GroupMessage.LEASE_MILLIS;
+  }
+
+  /** Removes all members, and hands back their calls. */
+  void clear() {
+    List.copyOf(members.keySet()).forEach(session -> remove(session, false));
+  }
+
+  private void remove(long session, boolean isCrash) {
+    Seat member = Objects.requireNonNull(members.remove(session));
+    member.evict();
+    member.calls.forEach((id, call) -> call.listener.accept(new CallResult(
+        id,
+        isCrash && call.end <= member.sent ? CallEnd.CRASHED : CallEnd.HANDED_BACK,
+        "it has left")));
+  }
+}

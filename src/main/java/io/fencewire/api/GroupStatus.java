@@ -1,0 +1,110 @@
+package io.fencewire.api;
+
+import io.fencewire.bus.message.ReaderMessage.KnownReader;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.TopicSelector;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+import java.util.Optional;
+
+/** A consumer group, as its hub sees it. */
+public final class GroupStatus {
+  private final KnownReader reader;
+  private final List<Member> members;
+
+  GroupStatus(JsonObject json, List<KnownReader> readers) {
+    String name = json.getString("name");
+    String selector = json.getString("selector");
+    reader = readers.stream()
+        .filter(one -> one.name().equals(name) && one.topic().equals(selector))
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException(
+            "the reader of group '" + name + "' has not started yet; retry"));
+    members = json.getJsonArray("members").stream()
+        .map(one -> new Member((JsonObject) one))
+        .toList();
+  }
+
+  static JsonObject encode(GroupAccess group, JsonArray members) {
+    return JsonObject.of("name", group.name(), "selector", group.selector(), "members", members);
+  }
+
+  /** Its name, which is also that of its reader. */
+  public String name() {
+    return reader.name();
+  }
+
+  /** Its topic, or the text of its pattern. */
+  public String topic() {
+    return reader.topicText();
+  }
+
+  /** Its pattern; empty if it reads one topic. */
+  public Optional<TopicPattern> pattern() {
+    return Optional.of(reader.topic())
+        .filter(TopicSelector::isPattern)
+        .map(TopicSelector::of)
+        .map(TopicPattern::new);
+  }
+
+  /** See {@link ReaderStatus#lag}. */
+  public long lag() {
+    return reader.lag();
+  }
+
+  /** How many dead letters it has. */
+  public long deadLetters() {
+    return reader.deadLetters();
+  }
+
+  /** Its instances, the oldest first. */
+  public List<Member> members() {
+    return members;
+  }
+
+  @Override
+  public String toString() {
+    return "GroupStatus[name=" + name() + ", topic=" + topic() + ", lag=" + lag() + ", deadLetters="
+        + deadLetters() + ", members=" + members + "]";
+  }
+
+  /** One instance. A node may run several. */
+  public static final class Member {
+    private final JsonObject json;
+
+    private Member(JsonObject json) {
+      this.json = json;
+    }
+
+    static JsonObject encode(PeerId identity, String name, int inFlight, long handled) {
+      return JsonObject.of(
+          "identity", identity.toString(), "name", name, "inFlight", inFlight, "handled", handled);
+    }
+
+    /** The identity of its node. */
+    public PeerId identity() {
+      return PeerId.parse(json.getString("identity"));
+    }
+
+    /** Its node's member name; empty in an open network. */
+    public String name() {
+      return json.getString("name");
+    }
+
+    /** Its calls without a result. */
+    public int inFlight() {
+      return json.getInteger("inFlight");
+    }
+
+    /** The messages that it has handled since it last joined. */
+    public long handled() {
+      return json.getLong("handled");
+    }
+
+    @Override
+    public String toString() {
+      return json.encode();
+    }
+  }
+}

@@ -1,0 +1,129 @@
+package io.fencewire.options;
+
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Role;
+import io.fencewire.protocol.wire.TopicSelector;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+
+/** The key for consumer groups. */
+final class GroupKeys {
+  private static final int GROUPS_MAX = 64;
+  private static final Duration BACKOFF = Duration.ofSeconds(1);
+  private static final Duration MAX_BACKOFF = Duration.ofMinutes(5);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  private static final OptionType<String> NAME = OptionType.text(
+      "1 to 60 letters, digits, dots, dashes or underscores", "[\\p{L}\\p{N}._-]{1,60}");
+  private static final OptionType<String> PATTERN =
+      OptionType.text("a pattern such as orders.*", "(?s).+");
+  private static final OptionType<List<PeerId>> INSTANCES =
+      OptionType.list("a list of identities, of 64 hexadecimal digits each", PeerId::parse);
+
+  static final OptionKey<List<GroupSpec>> GROUPS = OptionKey.of(
+      "groups",
+      RuleList.kind(
+          "a list such as [{\"name\": \"billing\", \"topic\": \"orders\"}]",
+          GROUPS_MAX,
+          List.of(
+              "name",
+              "topic",
+              "pattern",
+              "instances",
+              "maxAttempts",
+              "backoff",
+              "maxBackoff",
+              "timeout",
+              "fromNow"),
+          GroupKeys::read,
+          GroupKeys::write,
+          StorageKeys::warning),
+      List.of(),
+      "consumer groups of which this node is the hub");
+
+  private GroupKeys() {}
+
+  /** The groups that this JVM runs, once they are checked against the other keys. */
+  static List<GroupSpec> groups(NodeSettings all) {
+    List<GroupSpec> groups =
+        all.get(OptionKeys.COMPONENTS).contains(Role.GOSSIP) ? all.get(GROUPS) : List.of();
+    if (!groups.isEmpty() && all.get(OptionKeys.STORAGE_DIRECTORY).isEmpty()) {
+      throw all.wrong(
+          GROUPS,
+          groups.stream().map(GroupSpec::name).toList(),
+          "it needs storage.directory, where the messages and offsets are stored");
+    }
+    return groups;
+  }
+
+  private static GroupSpec read(RuleList.Entry entry, List<GroupSpec> earlier) {
+    String name = entry.required("name", NAME);
+    if (earlier.stream().anyMatch(one -> one.name().equals(name))) {
+      throw entry.wrong("another group has the name " + name);
+    }
+    List<PeerId> instances = entry.optional("instances", INSTANCES);
+    if (instances != null && instances.isEmpty()) {
+      throw entry.wrong(
+          "instances is empty; list identities, or in a private network leave it out");
+    }
+    Duration max = entry.optional("maxBackoff", OptionType.duration());
+    Duration backoff = Objects.requireNonNullElse(
+        entry.optional("backoff", OptionType.duration()),
+        max != null && max.compareTo(BACKOFF) < 0 ? max : BACKOFF);
+    if (max != null && max.compareTo(backoff) < 0) {
+      throw entry.wrong("maxBackoff is less than backoff");
+    }
+    return new GroupSpec(
+        name,
+        selector(entry),
+        Objects.requireNonNullElse(instances, List.of()),
+        Objects.requireNonNullElse(
+            entry.optional("maxAttempts", OptionType.integer(1, Integer.MAX_VALUE)),
+            Integer.MAX_VALUE),
+        backoff,
+        Objects.requireNonNullElse(max, Collections.max(List.of(backoff, MAX_BACKOFF))),
+        Objects.requireNonNullElse(entry.optional("timeout", OptionType.duration()), TIMEOUT),
+        Objects.requireNonNullElse(entry.optional("fromNow", OptionType.flag()), false));
+  }
+
+  private static String selector(RuleList.Entry entry) {
+    String pattern = entry.optional("pattern", PATTERN);
+    if ((pattern == null) == (entry.json().getValue("topic") == null)) {
+      throw entry.wrong("a group needs either topic or pattern");
+    }
+    if (pattern == null) {
+      String topic = StorageKeys.topic(entry);
+      if (topic.contains("*")) {
+        throw entry.wrong("topic has no wildcards; use the field pattern");
+      }
+      return topic;
+    }
+    try {
+      return TopicSelector.ofPattern(pattern).name();
+    } catch (IllegalArgumentException cause) {
+      throw entry.wrong(String.valueOf(cause.getMessage()));
+    }
+  }
+
+  private static JsonObject write(GroupSpec group) {
+    JsonObject json = JsonObject.of(
+        "name",
+        group.name(),
+        TopicSelector.isPattern(group.selector()) ? "pattern" : "topic",
+        TopicSelector.text(group.selector()));
+    if (!group.instances().isEmpty()) {
+      json.put("instances", INSTANCES.write().apply(group.instances()));
+    }
+    if (group.maxAttempts() != Integer.MAX_VALUE) {
+      json.put("maxAttempts", group.maxAttempts());
+    }
+    var duration = OptionType.duration().write();
+    return json.put("backoff", duration.apply(group.backoff()))
+        .put("maxBackoff", duration.apply(group.maxBackoff()))
+        .put("timeout", duration.apply(group.timeout()))
+        .put("fromNow", group.isFromNow());
+  }
+}
