@@ -16,6 +16,8 @@ enum ComparisonRow {
   READER,
   COMMIT,
   BATCHES,
+  SCALE,
+  GROUP,
   REPLAY,
   REPLAY1,
   TABLE,
@@ -34,7 +36,7 @@ enum ComparisonRow {
   }
 
   boolean isBatched() {
-    return this == COMMIT || this == BATCHES;
+    return this == COMMIT || this == BATCHES || this == GROUP;
   }
 
   boolean isDurable() {
@@ -43,7 +45,7 @@ enum ComparisonRow {
 
   boolean has(ContenderKind kind) {
     if (kind == ContenderKind.RELEASE) {
-      return this != KEYS && !isBatched() && compareTo(START) < 0;
+      return this != KEYS && this != SCALE && !isBatched() && compareTo(START) < 0;
     }
     return switch (this) {
       case REQUEST64, REQUEST1, SINGLE, FLOOD, TOPICS, START, IDLE -> true;

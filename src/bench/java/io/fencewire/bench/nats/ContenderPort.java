@@ -74,4 +74,9 @@ interface ContenderPort {
   default void watch(Consumer<byte[]> handler, Runnable complete) throws Exception {
     throw new UnsupportedOperationException();
   }
+
+  /** Used in place of {@link #open}. */
+  default GroupPort group() {
+    throw new UnsupportedOperationException();
+  }
 }

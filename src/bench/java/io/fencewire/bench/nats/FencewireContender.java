@@ -36,10 +36,7 @@ final class FencewireContender implements ContenderPort {
 
   @Override
   public String open(@Nullable String peer, @Nullable String folder) {
-    int loops = Integer.getInteger("loops", VertxOptions.DEFAULT_EVENT_LOOP_POOL_SIZE);
-    vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(loops));
-    context = newContext();
-    Node node = start(context, folder);
+    Node node = start(startVertx(), folder, new FencewireOptions());
     network = node.network();
     if (peer != null) {
       other = call(context, () -> network.connect(peer)).peer();
@@ -47,7 +44,14 @@ final class FencewireContender implements ContenderPort {
     return node.address();
   }
 
-  private Context newContext() {
+  Context startVertx() {
+    int loops = Integer.getInteger("loops", VertxOptions.DEFAULT_EVENT_LOOP_POOL_SIZE);
+    vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(loops));
+    context = newContext();
+    return context;
+  }
+
+  Context newContext() {
     if (!IN_VERTICLE) {
       return vertx.getOrCreateContext();
     }
@@ -62,7 +66,7 @@ final class FencewireContender implements ContenderPort {
   }
 
   /** Calls from the verticle, if there is one, and waits for the result. */
-  private static <T> T call(Context from, Supplier<Future<T>> call) {
+  static <T> T call(Context from, Supplier<Future<T>> call) {
     return IN_VERTICLE
         ? Future.<T>future(result -> from.runOnContext(now -> call.get().onComplete(result)))
             .await()
@@ -73,8 +77,7 @@ final class FencewireContender implements ContenderPort {
     return call(context, () -> Future.succeededFuture(registration.get()));
   }
 
-  private Node start(Context from, @Nullable String folder) {
-    FencewireOptions options = new FencewireOptions();
+  Node start(Context from, @Nullable String folder, FencewireOptions options) {
     if (folder != null) {
       options.set("gossip.folder", folder).setKeyFile(folder + ".key");
     }
@@ -139,7 +142,7 @@ final class FencewireContender implements ContenderPort {
   @Override
   public void worker(String peer, Runnable counter) {
     Context own = newContext();
-    PeerNetwork worker = start(own, null).network();
+    PeerNetwork worker = start(own, null, new FencewireOptions()).network();
     call(
         own,
         () -> worker.handle("job", request -> {
@@ -216,5 +219,10 @@ final class FencewireContender implements ContenderPort {
         .onChange(change -> handler.accept(Objects.requireNonNull(change.value())))
         .complete()
         .onComplete(all -> complete.run(), FailureLatch::fail));
+  }
+
+  @Override
+  public GroupPort group() {
+    return new FencewireGroup(this);
   }
 }

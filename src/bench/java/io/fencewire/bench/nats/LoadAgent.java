@@ -16,6 +16,7 @@ public final class LoadAgent {
   private final ArrivalCounter arrivals = new ArrivalCounter();
   private final CallLoad calls;
   private final StreamLoad stream;
+  private @Nullable GroupLoad group;
   private long openedAt;
 
   private LoadAgent(ContenderPort contender) {
@@ -53,12 +54,19 @@ public final class LoadAgent {
       }
       case "close" -> {
         contender.close();
+        group = null;
         yield "";
       }
       case "call" ->
         calls.run(words[1], parseInt(words[2]), parseInt(words[3]), parseInt(words[4]));
       case "stream" ->
         stream.run(parseInt(words[1]), parseInt(words[2]), parseInt(words[3]), parseInt(words[4]));
+      case "group" -> {
+        if (group == null) {
+          group = new GroupLoad(contender.group());
+        }
+        yield group.obey(words);
+      }
       case "latency" -> latencies.drain();
       case "read", "replay", "watch" -> history(words[0], words[1], parseInt(words[2]));
       case "batches" -> batches(parseInt(words[1]), parseInt(words[2]), parseInt(words[3]));

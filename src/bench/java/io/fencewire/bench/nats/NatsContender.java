@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 /** jnats over TLS. Streams are files, with one replica. The benchmark's README explains the settings. */
 @SuppressWarnings("NullAway.Init") // open sets the fields.
 final class NatsContender implements ContenderPort {
-  private static final String STREAM = "kept";
+  static final String STREAM = "kept";
   private static final int PULL_MESSAGES = 10_000;
   private static final int MESSAGES_PER_ACK = 1000;
 
@@ -62,7 +62,7 @@ final class NatsContender implements ContenderPort {
     return "server";
   }
 
-  private Connection connect() throws Exception {
+  Connection connect() throws Exception {
     Options options = new Options.Builder()
         .server("tls://127.0.0.1:4222")
         .noReconnect()
@@ -218,5 +218,10 @@ final class NatsContender implements ContenderPort {
         complete.run();
       }
     });
+  }
+
+  @Override
+  public GroupPort group() {
+    return new NatsGroup(this);
   }
 }

@@ -34,6 +34,8 @@ final class RowEntrant {
       case READER -> history.reader();
       case COMMIT -> batches.commit();
       case BATCHES -> batches.batches();
+      case SCALE -> batches.scale();
+      case GROUP -> batches.group();
       case REPLAY -> history.replay();
       case REPLAY1 -> history.replayOfSingles();
       case TABLE -> history.table();

@@ -8,6 +8,6 @@ record RowFigure(String name, String unit, double value) {
   }
 
   boolean isHigherBetter() {
-    return unit.equals("/s");
+    return unit.equals("/s") || unit.equals("%");
   }
 }
