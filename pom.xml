@@ -584,6 +584,7 @@
               <include>src/test/java/**/*.java</include>
               <include>src/bench/java/**/*.java</include>
               <include>docs/examples/src/**/*.java</include>
+              <include>docs/examples/postgres/**/*.java</include>
               <include>src/it/packaging/**/*.java</include>
               <include>src/it/eventbus/**/*.java</include>
               <include>junit5/src/**/*.java</include>
@@ -1323,6 +1324,34 @@
             </executions>
           </plugin>
         </plugins>
+      </build>
+    </profile>
+
+    <!--
+      The PostgreSQL example, with killed instances and hubs: mvn -Ppostgres, after a build. It needs
+      Debian's server, and fails where that is missing.
+    -->
+    <profile>
+      <id>postgres</id>
+      <properties>
+        <test.sources>${project.basedir}/docs/examples/postgres</test.sources>
+        <test.classes>${project.build.directory}/postgres/classes</test.classes>
+        <test.forks>1</test.forks>
+        <test.leaks/>
+        <maven.test.additionalClasspath>${project.basedir}/src/main/runnable</maven.test.additionalClasspath>
+        <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
+        <!-- An incremental build would delete the classes of the other tests. -->
+        <maven.compiler.useIncrementalCompilation>false</maven.compiler.useIncrementalCompilation>
+      </properties>
+      <dependencies>
+        <dependency>
+          <groupId>io.vertx</groupId>
+          <artifactId>vertx-pg-client</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <defaultGoal>compiler:testCompile@default-testCompile surefire:test</defaultGoal>
       </build>
     </profile>
   </profiles>
