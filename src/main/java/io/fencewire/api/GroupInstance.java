@@ -13,6 +13,7 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
+import io.fencewire.peer.Failure;
 import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
@@ -141,6 +142,13 @@ final class GroupInstance<T> implements Subscription {
     for (HandlerCall call : List.copyOf(calls)) {
       if (isOver || now - call.since >= call.session.timeoutMillis) {
         boolean hasBegun = call.isTaken.getAndSet(true);
+        if (unconfirmed.remove(call)) {
+          report(new PeerException(
+              Failure.TIMEOUT,
+              "group '" + client.join().group()
+                  + "' can't begin a call: a round trip to its hub must take less than "
+                  + GroupMessage.START_MILLIS + " ms"));
+        }
         finish(
             call,
             call.result(

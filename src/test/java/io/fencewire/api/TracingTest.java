@@ -382,4 +382,36 @@ class TracingTest {
 
     assertThat(await(network.request("last", Buffer.buffer("seat")))).hasToString("seat");
   }
+
+  @Test
+  void anInstanceOfAGroupContinuesTheTrace() {
+    Node shop = start("shop");
+    Node billing = start("billing");
+    await(all.get(0)
+        .deployVerticle(new GroupHub("shop", shop.identity())
+            .add(
+                "billing",
+                "orders",
+                List.of(billing.identity()),
+                new ReaderOptions().setHandlerTimeout(Duration.ofMinutes(1)))));
+    await(billing.network().connect(shop.address()));
+    Queue<Boolean> isOwnTrace = new ConcurrentLinkedQueue<>();
+    await(billing
+        .network()
+        .topic("orders")
+        .consume(
+            "billing",
+            new ConsumerOptions().setHubs(shop.identity()),
+            order -> Future.succeededFuture(
+                    isOwnTrace.add(order.body().toString().equals(traceId())))
+                .mapEmpty()));
+    overHttp(
+        20,
+        () -> shop.network()
+            .topic("orders")
+            .withHeaders()
+            .publish(Envelope.of(Buffer.buffer(traceId()))));
+    assertThat(awaitSpans(60)).hasSize(60);
+    assertThat(isOwnTrace).hasSize(20).containsOnly(true);
+  }
 }

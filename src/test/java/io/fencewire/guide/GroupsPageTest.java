@@ -2,6 +2,7 @@ package io.fencewire.guide;
 
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
@@ -11,21 +12,28 @@ import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.GroupStatus;
 import io.fencewire.api.Message;
+import io.fencewire.api.NotReplicatedException;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PublishOptions;
 import io.fencewire.api.Topic;
 import io.fencewire.peer.PeerId;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -109,5 +117,130 @@ class GroupsPageTest {
     assertThat(status.members())
         .allMatch(one -> one.handled() > 0 && one.identity().equals(worker.identity()));
     assertThat(await(network.groups())).isEmpty();
+  }
+
+  @Test
+  void messagesOfFullSizeArriveAsTheyWerePublished() {
+    Node hub = startHub(hubOptions());
+    Topic<Envelope<Buffer>> source = hub.network().topic("orders").withHeaders();
+    await(source.publish(
+        Envelope.of(Buffer.buffer("tea")).setKey("till").addHeader("tenant", "north")));
+    for (int n = 0; n < 10; n++) {
+      await(hub.network().publish("orders", Buffer.buffer(String.valueOf(n).repeat(128 << 10))));
+    }
+    Function<Message<Envelope<Buffer>>, String> text = one -> one.id()
+        + one.topic()
+        + one.time()
+        + one.body().key()
+        + one.body().headers()
+        + one.body().value().hashCode();
+    List<String> originals = new CopyOnWriteArrayList<>();
+    List<String> copies = new CopyOnWriteArrayList<>();
+    source.replay().handler(one -> originals.add(text.apply(one)));
+    await(network
+        .topic("orders")
+        .withHeaders()
+        .consumeBatch(
+            "billing",
+            new ConsumerOptions().setHubs(hub.identity()),
+            batch -> Future.succeededFuture(
+                    copies.addAll(batch.stream().map(text).toList()))
+                .mapEmpty()));
+    Patience.until(() -> originals.size() == 11 && copies.size() == 11, copies::toString);
+    assertThat(copies).isEqualTo(originals);
+  }
+
+  private Future<?> join(PeerNetwork from, String topic, String group, Node... hubs) {
+    return from.topic(topic)
+        .consume(
+            group,
+            new ConsumerOptions()
+                .setHubs(Stream.of(hubs).map(Node::identity).toArray(PeerId[]::new)),
+            this::book);
+  }
+
+  @Test
+  void eachRefusalNamesItsCause() {
+    Node hub = startHub(hubOptions());
+    Node plain = startHub(new FencewireOptions());
+    assertThatThrownBy(() -> await(join(network, "orders", "biling", hub)))
+        .hasMessageContaining("no such group");
+    assertThatThrownBy(() -> await(join(network, "order", "billing", hub)))
+        .hasMessageContaining("reads topic 'orders', not topic 'order'");
+    assertThatThrownBy(() -> await(join(network, "orders", "billing", plain)))
+        .hasMessageContaining("has no key 'groups'");
+    assertThatThrownBy(() -> await(join(network, "orders", "billing")))
+        .hasMessageContaining("setHubs");
+    assertThatThrownBy(() -> await(join(hub.network(), "orders", "billing", hub)))
+        .hasMessageContaining("is not listed");
+    await(join(network, "orders", "billing", plain, hub));
+    assertThat(await(hub.network().groups()).get(0).members()).hasSize(1);
+  }
+
+  @Test
+  void anUnsafeOrWrongGroupStopsTheStart() {
+    assertThatThrownBy(() -> start(hubOptions().setStorageDirectory(null)))
+        .hasMessageContaining("needs storage.directory");
+    Map.of(
+            "'topic': 'a'",
+            "needs instances",
+            "'topic': 'a', 'instances': []",
+            "instances is empty",
+            "'topic': 'a.*'",
+            "use the field pattern",
+            "'pattern': 'a.>'",
+            "NATS",
+            "'fromNow': true",
+            "either topic or pattern",
+            "'topic': 'a'}, {'name': 'g', 'topic': 'b'",
+            "another group")
+        .forEach((fields, error) -> assertThatThrownBy(() -> start(hubOptions()
+                .set(
+                    "groups",
+                    new JsonArray(("[{'name': 'g', " + fields + "}]").replace('\'', '"')))))
+            .hasMessageContaining(error));
+  }
+
+  @Test
+  void aClosingNodeFinishesItsCallAndLeaves() {
+    Node hub = startHub(hubOptions());
+    Promise<Void> closed = Promise.promise();
+    await(network
+        .topic("orders")
+        .consume("billing", new ConsumerOptions().setHubs(hub.identity()), message -> {
+          worker.close().onComplete(closed);
+          return vertx.timer(300);
+        }));
+    await(hub.network().publish("orders", Buffer.buffer("{}")));
+    await(closed.future());
+    assertThat(await(hub.network().groups()).get(0).members()).isEmpty();
+    assertThat(awaitStatus(hub, group -> group.lag() == 0).deadLetters()).isZero();
+  }
+
+  @Test
+  void aRefusingRuleMakesAWorkQueue() {
+    Node hub = startHub(hubOptions()
+        .set(
+            "gossip.retention",
+            JsonArray.of(JsonObject.of(
+                "topic",
+                "orders",
+                "keep",
+                "4MiB",
+                "whenFull",
+                "refuse",
+                "readers",
+                JsonArray.of(JsonObject.of("name", "billing"))))));
+    Node shop = start(new FencewireOptions());
+    await(shop.network().connect(hub.address()));
+    // The hub's own messages would also wait for a copy.
+    IntStream.range(0, 60)
+        .forEach(n -> await(shop.network().publish("orders", Buffer.buffer(new byte[100_000]))));
+    assertThatThrownBy(() ->
+            await(shop.network().flush(new PublishOptions().setTimeout(Duration.ofSeconds(2)))))
+        .isInstanceOf(NotReplicatedException.class);
+    await(join(network, "orders", "billing", hub));
+    await(shop.network().flush());
+    Patience.until(() -> seen.size() == 60, () -> seen.size() + " messages");
   }
 }

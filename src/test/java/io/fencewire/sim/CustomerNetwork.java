@@ -50,6 +50,7 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -139,6 +140,12 @@ final class CustomerNetwork {
     policy =
         PolicyEditor.after(policy).setReads(host.node.name(), List.of(patterns)).sign(root);
     reads.put(id(host), List.of(patterns));
+    readsByVersion.put(policy.version(), Map.copyOf(reads));
+  }
+
+  /** The same for a change that leaves the read rights alone. */
+  void edit(UnaryOperator<PolicyEditor> change) {
+    policy = change.apply(PolicyEditor.after(policy)).sign(root);
     readsByVersion.put(policy.version(), Map.copyOf(reads));
   }
 

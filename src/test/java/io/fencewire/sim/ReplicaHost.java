@@ -3,6 +3,7 @@ package io.fencewire.sim;
 import static io.fencewire.sim.ReplicaNetwork.MILLI;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
+import io.fencewire.api.GroupHub;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.protocol.wire.Batch;
@@ -33,6 +34,10 @@ final class ReplicaHost {
   final List<ReplicaHost> dialled;
   long memoryBytes;
   boolean isGateway;
+
+  @Nullable
+  Supplier<GroupHub> groups;
+
   ReplicaApp.Plan plan;
   Consumer<ReplicaApp> onStart = started -> {};
   BiConsumer<PeerConnection, byte[]> onFrame = (connection, frame) -> {};

@@ -1,6 +1,7 @@
 package io.fencewire.sim;
 
 import io.fencewire.api.ConfiguredTable;
+import io.fencewire.bus.DrainVerticle;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.gossip.GossipOptions;
 import io.fencewire.gossip.ItemFormat;
@@ -109,11 +110,17 @@ final class ReplicaProcess implements SimServers.Deployer {
             "gossip",
             actor -> SimGossip.of(node, gossip, identity, start, journal, jvm.environment())))
         .compose(done -> deployTables())
+        .compose(done -> host.groups == null
+            ? Future.succeededFuture()
+            : deploy("groups", actor -> host.groups.get()))
         .compose(done -> servers.start(ServerOptions.Purpose.PEERS))
         .compose(done -> deploy("refresh", actor -> SimRefresh.of(node, refreshOptions(), actor)))
         .compose(done -> deploy(
             "reach", actor -> new ReachVerticle(node, identity.peerId(), kind, reach, servers)))
         .compose(done -> deploy("work", actor -> new WorkVerticle(node, identity.peerId())))
+        .compose(done -> host.groups == null
+            ? Future.succeededFuture()
+            : deploy("drain", actor -> DrainVerticle.ofNode(main.context(), node)))
         .compose(done -> this.<Deployable>deploy("app", actor -> context -> {
           application.accept(jvm.current());
           return Future.succeededFuture();

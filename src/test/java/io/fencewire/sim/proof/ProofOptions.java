@@ -33,6 +33,7 @@ record ProofOptions(
             new Leg("loops", node.seeds() / 10),
             new Leg("copies", node.seeds() / 10),
             new Leg("expiry", node.seeds() / 10),
+            new Leg("groups", node.seeds() / 10),
             new Leg("backpressure", node.seeds() / 10),
             new Leg("members", node.seeds() / 10),
             new Leg("drain", node.seeds() / 10),

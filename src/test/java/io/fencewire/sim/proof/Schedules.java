@@ -8,6 +8,7 @@ import io.fencewire.sim.DrainSchedule;
 import io.fencewire.sim.EdgeAuthorSchedule;
 import io.fencewire.sim.ExpirySchedule;
 import io.fencewire.sim.FleetSchedule;
+import io.fencewire.sim.GroupSchedule;
 import io.fencewire.sim.HubSchedule;
 import io.fencewire.sim.LinkSchedule;
 import io.fencewire.sim.LoopsSchedule;
@@ -41,6 +42,7 @@ final class Schedules {
       Map.entry("released", () -> new ReplicaSchedule(true)),
       Map.entry("operations", OperationsSchedule::new),
       Map.entry("expiry", ExpirySchedule::new),
+      Map.entry("groups", GroupSchedule::new),
       Map.entry("drain", DrainSchedule::new),
       Map.entry("reader", ReaderSchedule::new),
       Map.entry("backpressure", BackpressureSchedule::new),

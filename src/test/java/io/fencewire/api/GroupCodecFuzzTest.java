@@ -1,0 +1,109 @@
+package io.fencewire.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.api.GroupCodec.GroupCall;
+import io.fencewire.api.GroupMessage.CallEnd;
+import io.fencewire.api.GroupMessage.CallResult;
+import io.fencewire.api.GroupMessage.Chunk;
+import io.fencewire.api.GroupMessage.Intent;
+import io.fencewire.api.GroupMessage.Join;
+import io.fencewire.api.GroupMessage.Joined;
+import io.fencewire.api.GroupMessage.Poll;
+import io.fencewire.api.GroupMessage.Rejected;
+import io.fencewire.api.GroupMessage.Rejection;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.WireException;
+import io.fencewire.protocol.wire.WireLimits;
+import io.vertx.core.buffer.Buffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The codec returns what it was given, and throws only its own exception for damaged bytes. */
+class GroupCodecFuzzTest {
+  private static final List<GroupMessage> SAMPLES = List.of(
+      new Join("g", "orders", 500, 7),
+      new Poll(
+          "g", -1, Intent.DRAIN, 3, 9, List.of(new CallResult(1, CallEnd.UNDECODABLE, 2, "bad"))),
+      new Joined(5, 6),
+      new Chunk(Bytes.parse("ff00")),
+      new Rejected(Rejection.DENIED, "no"));
+
+  private static GroupCall call(Random random) {
+    return new GroupCall(
+        random.nextLong(),
+        Stream.generate(() -> new Message<>(
+                new MessageId(
+                    new LogId(PeerId.of(new byte[32]), random.nextInt(2)), random.nextLong()),
+                "t" + random.nextInt(2),
+                Instant.ofEpochMilli(random.nextLong()),
+                Buffer.buffer("x".repeat(random.nextInt(9)))))
+            .limit(1 + random.nextInt(5))
+            .toList());
+  }
+
+  private static Bytes damage(Bytes bytes, Random random) {
+    byte[] copy = Arrays.copyOf(
+        bytes.unwrap(), random.nextBoolean() ? bytes.size() : 1 + random.nextInt(2 * bytes.size()));
+    copy[random.nextInt(copy.length)] = (byte) random.nextInt();
+    return Bytes.wrap(copy);
+  }
+
+  @Test
+  void callsSurviveAnySplit() throws WireException {
+    for (int seed = 0; seed < 300; seed++) {
+      Random random = new Random(seed);
+      List<GroupCall> sent = List.of(call(random), call(random), call(random));
+      ByteWriter out = new ByteWriter(0);
+      sent.forEach(call -> out.bytes(GroupCodec.encodeCall(call)));
+      ByteReader in = ByteReader.of(Bytes.wrap(out.toArray()));
+      List<GroupCall> received = new ArrayList<>();
+      Bytes rest = Bytes.EMPTY;
+      while (in.remaining() > 0) {
+        rest = GroupCodec.decodeCalls(
+            rest, in.bytes(random.nextInt(in.remaining() + 1), "chunk"), received);
+      }
+      assertThat(received).as("seed %d", seed).isEqualTo(sent);
+    }
+  }
+
+  @Test
+  void damageIsAWireException() throws WireException {
+    int refused = 0;
+    for (int seed = 0; seed < 10_000; seed++) {
+      Random random = new Random(seed);
+      GroupMessage sample = SAMPLES.get(seed % SAMPLES.size());
+      assertThat(GroupCodec.decode(GroupCodec.encode(sample))).isEqualTo(sample);
+      try {
+        GroupCodec.decode(damage(GroupCodec.encode(sample), random));
+        GroupCodec.decodeCalls(
+            Bytes.EMPTY, damage(GroupCodec.encodeCall(call(random)), random), new ArrayList<>());
+      } catch (WireException expected) {
+        refused++;
+      } catch (RuntimeException problem) {
+        throw new AssertionError("seed " + seed, problem);
+      }
+    }
+    assertThat(refused).isBetween(1_000, 9_000);
+  }
+
+  @Test
+  void theLongestPollFitsARequest() {
+    List<CallResult> results = Collections.nCopies(
+        GroupCodec.RESULTS_MAX, new CallResult(1, CallEnd.FAILED, "€".repeat(5_000)));
+    assertThat(GroupCodec.encode(new Poll("g".repeat(255), 1, Intent.FETCH, 1, 0, results))
+            .size())
+        .isLessThan(WireLimits.PRIVATE_BODY_MAX);
+  }
+}

@@ -1,0 +1,80 @@
+package io.fencewire.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.api.GroupMessage.CallEnd;
+import io.fencewire.api.GroupMessage.CallResult;
+import io.fencewire.api.GroupMessage.Intent;
+import io.fencewire.api.GroupMessage.Poll;
+import io.fencewire.api.GroupRoster.Seat;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+
+/** What a hub makes of wrong polls, and of silence. */
+class GroupRosterTest {
+  private static final PeerId MEMBER = PeerId.parse("01".repeat(32));
+
+  private final GroupRoster roster = new GroupRoster(1_000, 0, 0);
+  private final Seat seat = new Seat(MEMBER, null, BatchLimit.SINGLE);
+  private final List<CallEnd> ends = new ArrayList<>();
+
+  /** One call is sent, and one is queued. */
+  GroupRosterTest() {
+    roster.join(7, seat, 0);
+    roster.assign(seat, 1, id -> Bytes.parse("0102"), result -> ends.add(result.end()), 0);
+    seat.chunk();
+    roster.assign(seat, 1, id -> Bytes.parse("03"), result -> ends.add(result.end()), 0);
+  }
+
+  private static Poll poll(long received, CallResult... results) {
+    return new Poll("g", 7, Intent.FETCH, 2, received, List.of(results));
+  }
+
+  @Test
+  void onlyTheMemberEndsACallThatItHasGotAndOnlyOnce() {
+    CallResult done = new CallResult(1, CallEnd.HANDLED, "");
+    assertThat(roster.poll(PeerId.parse("02".repeat(32)), poll(2, done), 1)).isNull();
+    assertThat(roster.poll(MEMBER, poll(3, done), 1)).isNull();
+    roster.poll(
+        MEMBER,
+        poll(
+            2,
+            new CallResult(2, CallEnd.HANDLED, ""),
+            new CallResult(1, CallEnd.UNDECODABLE, 1, "")),
+        1);
+    assertThat(ends).isEmpty();
+    roster.poll(MEMBER, poll(2, done, done), 1);
+    assertThat(ends).containsExactly(CallEnd.HANDLED);
+  }
+
+  @Test
+  void aLostChunkIsSentAgain() {
+    roster.poll(MEMBER, poll(1), 1);
+    assertThat(seat.chunk()).isEqualTo(Bytes.parse("0203"));
+  }
+
+  @Test
+  void onlyASentCallCountsAsACrash() {
+    LongStream.rangeClosed(1, 7).forEach(second -> roster.expire(1_000 * second));
+    assertThat(ends).containsExactly(CallEnd.CRASHED, CallEnd.HANDED_BACK);
+  }
+
+  @Test
+  void aPauseOfTheHubIsNoCrash() {
+    roster.expire(7_000);
+    assertThat(ends).containsExactly(CallEnd.HANDED_BACK, CallEnd.HANDED_BACK);
+  }
+
+  @Test
+  void aMemberThatPollsButNeverReportsIsEvicted() {
+    for (long now = 0; now <= 70_000; now += 1_000) {
+      roster.poll(MEMBER, poll(2), now);
+      roster.expire(now);
+    }
+    assertThat(ends).hasSize(2);
+  }
+}
