@@ -34,6 +34,7 @@ class PagesTest {
         "docs/PERSISTENCE.md",
         "docs/HEADERS.md",
         "docs/PATTERNS.md",
+        "docs/GROUPS.md",
         "docs/PEERS.md",
         "docs/MEMBERS.md",
         "docs/BUILD.md",
