@@ -496,7 +496,7 @@ public final class NodeVerticle extends VerticleBase {
     if (roles.contains(Role.SERVER) && chosen.isWitness()) {
       parts.add(new WitnessVerticle(node, known.peerId()));
     }
-    parts.add(new JsonGateway(node));
+    parts.add(new JsonGateway(node, chosen.groups().isEmpty() ? null : known.peerId()));
     parts.add(DrainVerticle.ofNode(context, node)); // on top: draining jobs need all other parts
     jobs = JobRegistry.acquire(vertx, node);
     jobs.setLimit(chosen.drain());

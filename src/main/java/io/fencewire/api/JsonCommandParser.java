@@ -199,6 +199,13 @@ final class JsonCommandParser {
     });
   }
 
+  /** A duration that may be {@code 0} or {@code 0ms}. */
+  Duration durationOrZero(String key) {
+    return has(key) && String.valueOf(json.getValue(key)).strip().matches("0(\\.0+)? ?(ms|s)?")
+        ? Duration.ZERO
+        : duration(key);
+  }
+
   /** A topic or a pattern, as the name of its selector. */
   String selector() {
     if (!has("pattern")) {

@@ -36,7 +36,7 @@ public final class JsonCommands {
   private static final long TIMEOUT_SECONDS = 5;
   private static final String COMMANDS =
       "publish, flush, subscribe, unsubscribe, continue, cancel, readers, deadLetters, retry, discard, seek,"
-          + " read, latest, forget, request, handle, drain, peers, presence,"
+          + " consume, leave, groups, read, latest, forget, request, handle, drain, peers, presence,"
           + " connect, disconnect or ban";
 
   /** The default number of messages per page. */
@@ -73,6 +73,7 @@ public final class JsonCommands {
         case "read" -> read(request);
         case "forget" -> forget(request);
         case "readers" -> readers(request);
+        case "groups" -> JsonGroupCommands.list(network, request);
         case "deadLetters", "retry", "discard", "seek" ->
           new JsonReaderCommands(network).execute(command, request);
         case "request" -> request(request);

@@ -126,11 +126,7 @@ final class JsonConsumerCommands {
         .deliver(JsonCommands.messageWithHeaders(message), delivery.expiryOf(message))
         .transform(reply -> {
           if (reply.succeeded()) {
-            return reply.result() instanceof JsonObject body && body.isEmpty()
-                ? Future.succeededFuture()
-                : Future.failedFuture(
-                    "the reader did not acknowledge the message with {}; it replied: "
-                        + reply.result());
+            return JsonDelivery.acknowledgement(reply.result());
           }
           if (JsonBus.code(reply.cause()) == JsonBus.CRASHED) {
             return Future.failedFuture(new HandlerCrashException());

@@ -3,6 +3,7 @@ package io.fencewire.api;
 import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -84,6 +85,22 @@ final class JsonDelivery {
     return reply.future();
   }
 
+  /** Sends a message once, for a caller that can give it to another consumer. A handed-back one fails after a delay. */
+  Future<Object> offer(JsonObject message) {
+    if (isStopped) {
+      return Future.failedFuture("the consumer of " + address + " was cancelled");
+    }
+    return json.deliver(address, message, timeoutMillis)
+        .andThen(this::noteConsumer)
+        .recover(problem ->
+            isHandedBack(problem) || (NodeBus.isAbsence(problem) && isAwaitingConsumer())
+                ? Future.future(later -> vertx.setTimer(
+                    RETRY_MILLIS,
+                    due -> later.fail(new ReaderTarget.NotDeliveredException(
+                        "the consumer has not taken the message"))))
+                : Future.failedFuture(problem));
+  }
+
   private void attempt(
       JsonObject message,
       BooleanSupplier isVoid,
@@ -102,7 +119,7 @@ final class JsonDelivery {
     Future<Object> sent =
         notice == null ? json.deliver(address, message, timeoutMillis) : noticeSender.apply(notice);
     sent.onComplete(result -> {
-      hasConsumer |= result.succeeded() || !NodeBus.isAbsence(result.cause());
+      noteConsumer(result);
       if (result.failed() && mayRetry(result.cause(), since)) {
         vertx.setTimer(
             RETRY_MILLIS,
@@ -115,17 +132,38 @@ final class JsonDelivery {
     });
   }
 
+  private void noteConsumer(AsyncResult<?> result) {
+    hasConsumer |= result.succeeded() || !NodeBus.isAbsence(result.cause());
+  }
+
+  /** Whether the client still has time to register. */
+  private boolean isAwaitingConsumer() {
+    return !hasConsumer && nanoTime.getAsLong() - startedAt < REGISTER_NANOS;
+  }
+
   private boolean mayRetry(Throwable problem, long since) {
     long now = nanoTime.getAsLong();
     if (NodeBus.isAbsence(problem)) {
-      return !hasConsumer && now - startedAt < REGISTER_NANOS;
+      return isAwaitingConsumer();
     }
+    return isHandedBack(problem) && (now - since) / 1_000_000 < timeoutMillis;
+  }
+
+  /** Whether this failure of a message is no attempt of its consumer. */
+  boolean isHandedBack(Throwable problem) {
     int code = JsonBus.code(problem);
-    boolean isHandedBack = code == JsonBus.GONE
+    return code == JsonBus.GONE
         || (code == JsonBus.CRASHED && !countsCrashes)
         || code == NodeBus.BUSY
         || NodeBus.isDiscarded(problem);
-    return isHandedBack && (now - since) / 1_000_000 < timeoutMillis;
+  }
+
+  /** Fails unless this reply acknowledges a message. */
+  static Future<Void> acknowledgement(@Nullable Object reply) {
+    return reply instanceof JsonObject body && body.isEmpty()
+        ? Future.succeededFuture()
+        : Future.failedFuture(
+            "the reader did not acknowledge the message with {}; it replied: " + reply);
   }
 
   boolean isStopped() {

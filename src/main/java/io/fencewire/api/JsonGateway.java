@@ -3,6 +3,7 @@ package io.fencewire.api;
 import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.JsonMapper;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.Vertx;
@@ -17,15 +18,22 @@ import org.jspecify.annotations.Nullable;
  */
 public final class JsonGateway extends VerticleBase {
   private final String node;
+  private final @Nullable PeerId hub;
 
   /** The gateway of the node with this name. */
   public JsonGateway(String node) {
+    this(node, null);
+  }
+
+  /** The same for a node that may have consumer groups. {@code hub} is then its identity. */
+  public JsonGateway(String node, @Nullable PeerId hub) {
     this.node = node;
+    this.hub = hub;
   }
 
   @Override
   public Future<?> start() {
-    return new CommandRouter(vertx, node).listen();
+    return new CommandRouter(vertx, node, hub).listen();
   }
 
   /** Takes each command to the class that holds its state. */
@@ -35,16 +43,18 @@ public final class JsonGateway extends VerticleBase {
     private final JsonCommands commands;
     private final JsonSubscriptionCommands subscriptions;
     private final JsonConsumerCommands readers;
+    private final JsonGroupCommands groups;
     private final JsonTableCommands tables;
     private final JsonHandlerCommands handlers;
 
-    private CommandRouter(Vertx vertx, String node) {
+    private CommandRouter(Vertx vertx, String node, @Nullable PeerId hub) {
       PeerNetwork network = PeerNetwork.of(vertx, node);
       this.bus = new NodeBus(vertx, node);
       this.json = new JsonBus(vertx, bus);
       this.commands = new JsonCommands(network);
       this.subscriptions = new JsonSubscriptionCommands(vertx, bus, json, network);
       this.readers = new JsonConsumerCommands(vertx, bus, json, network);
+      this.groups = new JsonGroupCommands(vertx, bus, json, network, hub);
       this.tables = new JsonTableCommands(vertx, node, network);
       this.handlers = new JsonHandlerCommands(vertx, bus, network);
     }
@@ -52,6 +62,7 @@ public final class JsonGateway extends VerticleBase {
     private Future<?> listen() {
       return Future.all(
           bus.listenInJson(json.gateway(bus.jvm()), this::onEnd).completion(),
+          groups.serveMetrics(),
           bus.listenInJson(this::onCommand).completion());
     }
 
@@ -70,6 +81,8 @@ public final class JsonGateway extends VerticleBase {
       return switch (verb) {
         case "subscribe" -> Future.succeededFuture(subscriptions.subscribe(request, client));
         case "continue" -> readers.start(request, client);
+        case "consume" -> groups.consume(request, client);
+        case "leave" -> groups.leaveEverywhere(request, client);
         case "latest" -> tables.read(command);
         case "handle" -> handlers.handle(request, client);
         case "unsubscribe", "cancel", "drain" -> endEverywhere(verb, request, client);
@@ -84,7 +97,10 @@ public final class JsonGateway extends VerticleBase {
     /** Only the WebSocket bridge sends this: a client has left an address. */
     private Future<JsonObject> release(String address, String client) {
       handlers.release(address, client);
-      return Future.all(readers.release(address, client), subscriptions.release(address, client))
+      return Future.all(
+              readers.release(address, client),
+              subscriptions.release(address, client),
+              groups.release(address))
           .map(done -> new JsonObject());
     }
 
@@ -113,6 +129,7 @@ public final class JsonGateway extends VerticleBase {
       String topic = command.getString("topic");
       bus.call(() -> switch (command.getString("do")) {
             case "drain" -> handlers.drain(topic);
+            case "leave" -> groups.leave(command.getString("address"), command.getString("client"));
             case "cancel" -> readers.cancel(topic, command.getString("as"));
             default ->
               subscriptions.unsubscribe(

@@ -56,15 +56,19 @@ final class JsonReaderCommands {
 
   /** Executes {@code deadLetters}, {@code retry}, {@code discard} or {@code seek}. */
   Future<JsonObject> execute(String command, JsonCommandParser request) {
-    return network.call(() -> {
-      ReaderAdmin reader = network.reader(request.selector(), request.text("as"));
-      return switch (command) {
-        case "retry" -> change(request, reader::retry, reader::retryAll);
-        case "discard" -> change(request, reader::discard, reader::discardAll);
-        case "seek" -> seek(request, reader).map(done -> new JsonObject());
-        default -> list(request, reader);
-      };
+    return network.call(() -> find(request)).compose(reader -> switch (command) {
+      case "retry" -> change(request, reader::retry, reader::retryAll);
+      case "discard" -> change(request, reader::discard, reader::discardAll);
+      case "seek" -> seek(request, reader).map(done -> new JsonObject());
+      default -> list(request, reader);
     });
+  }
+
+  private Future<ReaderAdmin> find(JsonCommandParser request) {
+    return request.has("group")
+        ? JsonGroupCommands.find(network, request.text("group"), "")
+            .map(group -> network.reader(JsonGroupCommands.selector(group), group.name()))
+        : Future.succeededFuture(network.reader(request.selector(), request.text("as")));
   }
 
   private static Future<JsonObject> change(

@@ -230,6 +230,16 @@ public record BusAddresses(String node) {
     return json("subscription", topic) + escaped(TopicSelector.text(topic)) + "." + escaped(name);
   }
 
+  /** Where a hub reports the metrics of its consumer groups. */
+  public String groupMetrics() {
+    return prefix() + "group-metrics";
+  }
+
+  /** The start of the addresses of JSON clients that are instances of consumer groups. */
+  public String jsonInstancePrefix() {
+    return json() + ".consume.";
+  }
+
   private static String escaped(String part) {
     return part.replace("%", "%25").replace(".", "%2E");
   }

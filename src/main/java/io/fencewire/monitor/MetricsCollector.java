@@ -61,6 +61,9 @@ public final class MetricsCollector {
         ask(bus.addresses().readers(jvm), new AskStats(), KnownReaders.class),
         known -> samples.addReaders(jvm, known.readers())));
     asked.add(take(
+        ask(bus.addresses().groupMetrics(), new AskStats(), RoleStats.class),
+        stats -> samples.addGroups(jvm, stats)));
+    asked.add(take(
         ask(bus.addresses().role(Role.GOSSIP), new AskStatus(), NodeStatus.class),
         answer -> samples.addSyncStatus(jvm, answer.status())));
     return Future.join(asked).transform(all -> Future.succeededFuture(samples));

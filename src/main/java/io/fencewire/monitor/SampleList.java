@@ -122,6 +122,14 @@ public final class SampleList {
     series.forEach((labels, stats) -> add("history", labels, stats));
   }
 
+  /** The name of each gauge is its measure, a dot and its group. */
+  void addGroups(String jvm, RoleStats stats) {
+    stats.gauges().forEach((name, level) -> {
+      String[] parts = name.split("\\.", 2);
+      add(Kind.GAUGE, "group", parts[0], with(member(jvm), "group", label(parts[1])), level);
+    });
+  }
+
   private Map<String, String> readerLabels(String jvm, String topic, String reader) {
     return with(with(member(jvm), "topic", topic), "reader", reader);
   }

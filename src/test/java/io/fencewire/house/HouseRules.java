@@ -219,7 +219,7 @@ final class HouseRules {
               + " Envelope EnvelopeCodec MessageTracer"
               + " DeadLetterRetrier DialClient Discovery DurableReader From HandlerRegistration JobCaller"
               + " JsonCommandParser JsonCommands JsonGateway JsonHandlerCommands JsonReaderCommands JsonTableCommands"
-              + " JsonConsumerCommands JsonDelivery JsonPage JsonSubscription JsonSubscriptionCommands KeyedTaskQueue"
+              + " JsonConsumerCommands JsonDelivery JsonGroupCommands JsonGroupInstance JsonPage JsonSubscription JsonSubscriptionCommands KeyedTaskQueue"
               + " Key LateMessageWatcher Latest LenientJsonDecoder MessageStream PeerDirectory"
               + " PeerException PeerNetwork PeerRequest PeerStream PublishClient PublishOptions"
               + " ReaderAdmin ReaderClaimExchange ReaderClient ReaderHandler ReaderRegistration ReaderOptions Reading RequestClient"

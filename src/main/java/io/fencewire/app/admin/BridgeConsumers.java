@@ -122,6 +122,21 @@ final class BridgeConsumers {
     }
   }
 
+  /** Whether this is the address of a group's instance. Only the client that started it consumes it. */
+  boolean isInstance(String address) {
+    return address.startsWith(bus.addresses().jsonInstancePrefix());
+  }
+
+  /** The gateway has ended the instance at this address. */
+  void remove(String address) {
+    Endpoint endpoint = endpoints.get(address);
+    if (endpoint != null) {
+      endpoint.registered.clear();
+      endpoint.claims.clear();
+      tidy(address, endpoint);
+    }
+  }
+
   /** Moves each reader from its silent clients to a waiting one, if there is any. */
   void moveSilentReaders() {
     endpoints.forEach((address, endpoint) -> {

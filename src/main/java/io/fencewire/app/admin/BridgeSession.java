@@ -25,7 +25,7 @@ final class BridgeSession {
   private static final int ADDRESSES_MAX = 4_096;
   private static final int ADDRESS_LENGTH_MAX = 2_048;
   private static final Set<String> PAGES =
-      Set.of("read", "latest", "deadLetters", "readers", "presence");
+      Set.of("read", "latest", "deadLetters", "readers", "groups", "presence");
 
   private final String id = UUID.randomUUID().toString();
   private final List<BridgeConsumers> nodes;
@@ -117,7 +117,7 @@ final class BridgeSession {
     BridgeConsumers node = nodeOf(address);
     String topic = node == null ? null : BridgeSubscription.topicOf(node.bus(), address);
     boolean isNew = !addresses.containsKey(address) && !subscriptions.containsKey(address);
-    if (node == null) {
+    if (node == null || (isNew && node.isInstance(address))) {
       error("access_denied", null);
     } else if (isNew && addresses.size() + subscriptions.size() >= ADDRESSES_MAX) {
       error(
@@ -196,6 +196,11 @@ final class BridgeSession {
     return node.json().command(body, id).andThen(reply -> {
       if (reply.succeeded() && reply.result().getValue("address") instanceof String address) {
         started(node, address, reply.result());
+      } else if (reply.succeeded()
+          && verb.equals("leave")
+          && !reply.result().containsKey("error")) {
+        addresses.remove(command.getString("address"));
+        node.remove(command.getString("address"));
       }
     });
   }
@@ -227,6 +232,9 @@ final class BridgeSession {
     if (BridgeSubscription.topicOf(node.bus(), address) == null) {
       if (!isEnded()) {
         addresses.put(address, node);
+        if (node.isInstance(address)) {
+          node.register(address, this);
+        }
       }
       node.claim(address, this, reply.getInteger("atOnce"));
     } else if (subscriptions.containsKey(address)) {
@@ -328,6 +336,10 @@ final class BridgeSession {
 
   void expireReplies(long now) {
     replies.expire(now);
+  }
+
+  boolean isInGroup() {
+    return addresses.entrySet().stream().anyMatch(one -> one.getValue().isInstance(one.getKey()));
   }
 
   boolean hasRoomForJobs() {

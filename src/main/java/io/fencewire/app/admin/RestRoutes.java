@@ -110,6 +110,9 @@ final class RestRoutes {
     command(router, "/readers/seek", "seek");
     command(router, "/readers/retry", "retry");
     command(router, "/readers/discard", "discard");
+    ofNode(
+        router.get(ROOT + "/groups"),
+        (node, routing) -> node.command("groups", parameters(routing, "group")));
     ofNode(router.get(ROOT + "/tables"), (node, routing) -> store(node, routing).tables());
   }
 
@@ -148,7 +151,7 @@ final class RestRoutes {
   private static Future<JsonObject> deadLetters(NodeClient node, RoutingContext routing) {
     return node.command(
         "deadLetters",
-        parameters(routing, TOPIC, "pattern", "as", "after")
+        parameters(routing, TOPIC, "pattern", "as", "group", "after")
             .put(MOST, most(routing, DEAD_LETTERS_PAGE, DEAD_LETTERS_MAX)));
   }
 

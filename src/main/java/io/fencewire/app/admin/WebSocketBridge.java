@@ -137,6 +137,13 @@ final class WebSocketBridge {
     nodes.forEach(BridgeConsumers::moveSilentReaders);
     List.copyOf(sessions).forEach(session -> {
       session.expireReplies(now);
+      if (session.socket().isSilent() && session.isInGroup()) { // its host may be gone
+        drop(
+            session.socket(),
+            BridgeSocket.POLICY_VIOLATION,
+            "an instance of a group has answered no ping for " + BridgeSocket.SILENT_SECONDS
+                + " s");
+      }
       if (session.socket().stalledNanos(now) < timeoutNanos) {
         return;
       }

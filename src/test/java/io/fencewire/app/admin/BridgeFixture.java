@@ -18,9 +18,7 @@ import java.util.List;
 /** A node with a cache of 2 MiB, and an admin port with the limits of a small heap. */
 final class BridgeFixture implements AutoCloseable {
   final Vertx vertx = Vertx.vertx();
-  final PeerNetwork network = await(Fencewire.start(
-          vertx, new FencewireOptions().setName("alpha").set("gossip.journal", "2MiB")))
-      .network();
+  final PeerNetwork network;
   final WebSocketClient clients = vertx.createWebSocketClient();
   final int port;
   final String deployment;
@@ -29,6 +27,12 @@ final class BridgeFixture implements AutoCloseable {
   private final List<BridgeClient> connected = new ArrayList<>();
 
   BridgeFixture(Duration timeout) {
+    this(timeout, new FencewireOptions());
+  }
+
+  BridgeFixture(Duration timeout, FencewireOptions options) {
+    network = await(Fencewire.start(vertx, options.setName("alpha").set("gossip.journal", "2MiB")))
+        .network();
     admin = new AdminVerticle(
         AdminOptions.at(0), List.of("alpha"), new JsonObject(), timeout, 64 << 20);
     deployment = await(vertx.deployVerticle(admin));

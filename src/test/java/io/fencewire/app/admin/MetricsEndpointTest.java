@@ -89,6 +89,7 @@ class MetricsEndpointTest {
         Files.readString(Path.of("src/main/resources/io/fencewire/monitor/metrics.properties"))));
     help.keySet()
         .removeIf(name -> name.toString().startsWith("membership_")); // see MemberRoutesTest
+    help.keySet().removeIf(name -> name.toString().startsWith("group_")); // see BridgeGroupTest
     help.keySet()
         .removeIf(name -> name.toString().startsWith("gossip_backlog_")); // see RefusingRuleTest
 
@@ -139,6 +140,7 @@ class MetricsEndpointTest {
     Set<String> exported = new TreeSet<>(names(scrape()));
 
     asked.remove("fencewire_gossip_backlog_percent"); // needs a rule: see RefusingRuleTest
+    asked.removeAll(Set.of("fencewire_group_lag", "fencewire_group_members")); // BridgeGroupTest
     assertThat(asked).hasSizeGreaterThan(5);
     assertThat(exported).containsAll(asked);
   }

@@ -1,0 +1,205 @@
+package io.fencewire.api;
+
+import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.bus.JsonBus;
+import io.fencewire.bus.JsonMapper;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.message.RoleAnswer.RoleStats;
+import io.fencewire.bus.message.RoleQuestion.AskStats;
+import io.fencewire.peer.PeerId;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The JSON commands {@code consume}, {@code leave} and {@code groups}. Each {@code consume} starts an instance with its own address. */
+final class JsonGroupCommands {
+  private static final int INSTANCES_MAX = 1_024;
+
+  private final Vertx vertx;
+  private final NodeBus bus;
+  private final JsonBus json;
+  private final PeerNetwork network;
+  private final @Nullable PeerId hub;
+  private final Map<String, Registration> byAddress = new LinkedHashMap<>();
+
+  private record Registration(
+      String client, JsonGroupInstance instance, Future<Subscription> started) {}
+
+  JsonGroupCommands(
+      Vertx vertx, NodeBus bus, JsonBus json, PeerNetwork network, @Nullable PeerId hub) {
+    this.hub = hub;
+    this.vertx = vertx;
+    this.bus = bus;
+    this.json = json;
+    this.network = network;
+  }
+
+  /** Replies with the address at which messages arrive. */
+  Future<JsonObject> consume(JsonCommandParser request, String client) {
+    String selector = request.selector();
+    String group = request.text("group");
+    List<PeerId> named = request.texts("hubs", PeerId::parse);
+    boolean isBatched = request.has("maxBatchSize");
+    ConsumerOptions how = options(request, isBatched);
+    long timeoutMillis = request.has("timeout")
+        ? request.duration("timeout").toMillis()
+        : JsonDelivery.TIMEOUT_MILLIS;
+    request.end();
+    if (byAddress.size() >= INSTANCES_MAX) {
+      throw new IllegalStateException("can't join group '" + group
+          + "': the gateway is at its limit of " + INSTANCES_MAX + " instances");
+    }
+    String address = bus.addresses().jsonInstancePrefix()
+        + Long.toHexString(RuntimeEnvironment.of(vertx).random().nextLong());
+    JsonGroupInstance instance = new JsonGroupInstance(
+        vertx, json, address, timeoutMillis, () -> release(address).onFailure(bus.reporter()));
+    how.setExceptionHandler(problem ->
+        instance.report(JsonCommands.error(problem).put("group", group)).onFailure(bus.reporter()));
+    Topic<Envelope<Buffer>> topic = network.topic(selector).withHeaders();
+    Future<Subscription> started = (named.isEmpty() ? ownHub(group) : Future.succeededFuture(named))
+        .map(hubs -> how.setHubs(hubs.toArray(PeerId[]::new)))
+        .compose(options -> isBatched
+            ? topic.consumeBatch(group, options, instance::deliverBatch)
+            : topic.consume(group, options, instance::deliver));
+    byAddress.put(address, new Registration(client, instance, started));
+    return started
+        .onFailure(problem -> {
+          byAddress.remove(address);
+          instance.stop();
+        })
+        .map(running -> JsonObject.of("address", address));
+  }
+
+  private static ConsumerOptions options(JsonCommandParser request, boolean isBatched) {
+    ConsumerOptions how = new ConsumerOptions()
+        .setConcurrency((int) request.number("concurrency", 1, ReaderOptions.CONCURRENCY_MAX, 1));
+    if (isBatched) {
+      how.setMaxBatchSize((int) request.number("maxBatchSize", 1, ReaderOptions.BATCH_SIZE_MAX));
+    }
+    if (request.has("maxBatchWait")) {
+      if (!isBatched) {
+        throw new JsonCommandParser.Fault("maxBatchWait", "maxBatchWait needs maxBatchSize");
+      }
+      how.setMaxBatchWait(request.durationOrZero("maxBatchWait"));
+    }
+    return how;
+  }
+
+  private Future<List<PeerId>> ownHub(String name) {
+    return find(network, name, "; if another node has it, name that in hubs")
+        .map(group -> Stream.ofNullable(hub).toList());
+  }
+
+  /** In a cluster, another gateway may have the instance. */
+  Future<JsonObject> leaveEverywhere(JsonCommandParser request, String client) {
+    String address = request.text("address");
+    request.end();
+    return json.askAll(JsonObject.of("do", "leave", "address", address, "client", client))
+        .map(isFound -> {
+          if (!isFound) {
+            throw new JsonCommandParser.Fault(
+                "address", "can't leave: this client has no instance at '" + address + "'");
+          }
+          return new JsonObject();
+        });
+  }
+
+  /** Ends an instance after its running calls. Completes with whether this client has it at this gateway. */
+  Future<Boolean> leave(String address, String client) {
+    Registration one = byAddress.get(address);
+    return one == null || !one.client.equals(client)
+        ? Future.succeededFuture(false)
+        : one.started
+            .compose(Subscription::cancel)
+            .eventually(() -> release(address))
+            .map(true);
+  }
+
+  /** The client at this address is gone. */
+  Future<Void> release(String address) {
+    Registration one = byAddress.remove(address);
+    if (one == null) {
+      return Future.succeededFuture();
+    }
+    one.instance.stop();
+    return one.started.compose(Subscription::cancel);
+  }
+
+  /** A group of which this node is the hub. The hint ends the error if there is none. */
+  static Future<GroupStatus> find(PeerNetwork network, String name, String hint) {
+    return network
+        .groups()
+        .map(all -> all.stream()
+            .filter(group -> group.name().equals(name))
+            .findFirst()
+            .orElseThrow(() -> new JsonCommandParser.Fault(
+                "group",
+                "this node has no group '" + name + "'"
+                    + (all.isEmpty()
+                        ? ""
+                        : ", only " + all.stream().map(GroupStatus::name).toList())
+                    + hint)));
+  }
+
+  static Future<JsonObject> list(PeerNetwork network, JsonCommandParser request) {
+    String name = request.has("group") ? request.text("group") : null;
+    request.end();
+    Future<List<GroupStatus>> groups =
+        name == null ? network.groups() : find(network, name, "").map(one -> List.of(one));
+    return groups.map(all -> JsonObject.of(
+        "groups", new JsonArray(all.stream().map(JsonGroupCommands::toJson).toList())));
+  }
+
+  private static JsonObject toJson(GroupStatus group) {
+    JsonArray members = new JsonArray();
+    group
+        .members()
+        .forEach(member -> members.add(new JsonObject()
+            .put("peer", member.identity().toString())
+            .put("name", member.name().isEmpty() ? null : member.name())
+            .put("inFlight", member.inFlight())
+            .put("handled", member.handled())));
+    return JsonObject.of("group", group.name())
+        .mergeIn(JsonMapper.ofSelector(selector(group)))
+        .put("lag", group.lag())
+        .put("deadLetters", group.deadLetters())
+        .put("members", members);
+  }
+
+  static String selector(GroupStatus group) {
+    return group.pattern().map(TopicPattern::name).orElse(group.topic());
+  }
+
+  /** On a hub, reports the list as gauges. A name is the measure, a dot and the group. */
+  Future<Void> serveMetrics() {
+    return hub == null
+        ? Future.succeededFuture()
+        : bus.listen(
+                bus.addresses().groupMetrics(),
+                AskStats.class,
+                query -> network
+                    .groups()
+                    .onComplete(
+                        all -> NodeBus.answer(query, stats(all)),
+                        problem -> NodeBus.fail(
+                            query, NodeBus.BUSY, String.valueOf(problem.getMessage()))))
+            .completion();
+  }
+
+  private static RoleStats stats(List<GroupStatus> groups) {
+    Map<String, Long> gauges = new LinkedHashMap<>();
+    for (GroupStatus group : groups) {
+      gauges.put("members." + group.name(), (long) group.members().size());
+      gauges.put("lag." + group.name(), group.lag());
+    }
+    return new RoleStats(gauges, Map.of());
+  }
+}

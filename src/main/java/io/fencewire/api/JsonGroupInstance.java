@@ -1,0 +1,86 @@
+package io.fencewire.api;
+
+import io.fencewire.bus.JsonBus;
+import io.fencewire.bus.NodeBus;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.List;
+
+/** One JSON client as an instance of a consumer group. It passes the hub's calls to the client's address. */
+final class JsonGroupInstance {
+  private final JsonDelivery delivery;
+  private final Runnable onGone;
+
+  /** {@code onGone} runs when a call finds that the client has disconnected. */
+  JsonGroupInstance(
+      Vertx vertx, JsonBus json, String address, long timeoutMillis, Runnable onGone) {
+    this.onGone = onGone;
+    this.delivery = new JsonDelivery(vertx, json, address, timeoutMillis, true);
+    delivery.setNoticeSender(notice -> json.deliverNotice(address, notice, timeoutMillis));
+  }
+
+  Future<Void> deliver(Message<Envelope<Buffer>> message) {
+    return send(JsonCommands.messageWithHeaders(message), true);
+  }
+
+  /** As JSON a batch may have seven times its size. It is then sent in parts, each after the last one's acknowledgement. */
+  Future<Void> deliverBatch(List<Message<Envelope<Buffer>>> batch) {
+    return sendParts(batch, true);
+  }
+
+  private Future<Void> sendParts(List<Message<Envelope<Buffer>>> batch, boolean isFirst) {
+    JsonPage page = new JsonPage(batch.size());
+    JsonArray part = new JsonArray();
+    for (Message<Envelope<Buffer>> message : batch) {
+      JsonObject json = JsonCommands.messageWithHeaders(message);
+      if (!page.add(json)) {
+        break;
+      }
+      part.add(json);
+    }
+    List<Message<Envelope<Buffer>>> rest = batch.subList(part.size(), batch.size());
+    return send(JsonObject.of("messages", part), isFirst)
+        .compose(done -> rest.isEmpty() ? Future.succeededFuture() : sendParts(rest, false));
+  }
+
+  /** Only a call that has begun waits for its client. Another goes back to the hub, or its timeout would use an attempt. */
+  private Future<Void> send(JsonObject body, boolean isFirst) {
+    return (isFirst ? delivery.offer(body) : delivery.deliver(body, () -> null))
+        .compose(JsonDelivery::acknowledgement, this::failed);
+  }
+
+  private Future<Void> failed(Throwable problem) {
+    if (JsonBus.code(problem) == JsonBus.CRASHED) {
+      onGone.run();
+      return Future.failedFuture(new HandlerCrashException());
+    }
+    if (NodeBus.isAbsence(problem)) {
+      onGone.run();
+    }
+    return Future.failedFuture(
+        isUndelivered(problem)
+            ? new ReaderTarget.NotDeliveredException("the client has left, or takes no messages")
+            : problem);
+  }
+
+  private boolean isUndelivered(Throwable problem) {
+    return delivery.isStopped() || NodeBus.isAbsence(problem) || delivery.isHandedBack(problem);
+  }
+
+  /** Sends the client an error. It need not reply. */
+  Future<?> report(JsonObject error) {
+    return delivery
+        .deliver(error, () -> error)
+        .recover(problem -> isUndelivered(problem) || NodeBus.isTimeout(problem)
+            ? Future.succeededFuture()
+            : Future.failedFuture(problem));
+  }
+
+  /** Sends nothing more. */
+  void stop() {
+    delivery.stop();
+  }
+}
