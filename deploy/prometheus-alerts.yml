@@ -93,6 +93,14 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "reader {{ $labels.reader }} of {{ $labels.topic }} on {{ $labels.node }} is {{ $value }} messages behind"
+      - alert: FencewireGroupWithoutMember
+        expr: |
+          max by (node, group) (last_over_time(fencewire_group_lag[3m])) > 0
+          and max by (node, group) (last_over_time(fencewire_group_members[3m])) == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "group {{ $labels.group }} on {{ $labels.node }} has no member, and {{ $value }} messages wait"
       - alert: FencewireDeadLetters
         expr: max by (node, topic, reader) (fencewire_history_reader_dead_letters) > 0
         for: 1m

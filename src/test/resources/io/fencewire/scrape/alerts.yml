@@ -170,6 +170,23 @@ tests:
             exp_annotations: {summary: reader stuck of orders on alpha has 2 dead letters}
       - {eval_time: 20m, alertname: FencewireDeadLetters}
 
+  - name: a group that loses its members, a served one and an idle one
+    interval: 1m
+    input_series:
+      - {series: 'fencewire_group_lag{node="alpha", group="left"}', values: 7x20}
+      - {series: 'fencewire_group_members{node="alpha", group="left"}', values: 2x4 0x15}
+      - {series: 'fencewire_group_lag{node="alpha", group="served"}', values: 7x20}
+      - {series: 'fencewire_group_members{node="alpha", group="served"}', values: 1x20}
+      - {series: 'fencewire_group_lag{node="alpha", group="idle"}', values: 0x20}
+      - {series: 'fencewire_group_members{node="alpha", group="idle"}', values: 0x20}
+    alert_rule_test:
+      - {eval_time: 8m, alertname: FencewireGroupWithoutMember}
+      - eval_time: 12m
+        alertname: FencewireGroupWithoutMember
+        exp_alerts:
+          - exp_labels: {severity: warning, node: alpha, group: left}
+            exp_annotations: {summary: "group left on alpha has no member, and 7 messages wait"}
+
   - name: one topic of a busy alpha gets no copies, beta gets them a moment late, and gamma has no folder
     interval: 1m
     input_series:

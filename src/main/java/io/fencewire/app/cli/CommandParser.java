@@ -69,6 +69,7 @@ public final class CommandParser implements Callable<Integer> {
       RequestCommand.class,
       TopicsCommand.class,
       ReadersCommand.class,
+      GroupsCommand.class,
       TablesCommand.class,
       PeersCommand.class,
       ConnectCommand.class,
@@ -377,6 +378,7 @@ public final class CommandParser implements Callable<Integer> {
     private static final Map<Class<?>, Function<AdminPortMixin, ?>> ADMIN_COMMANDS = Map.ofEntries(
         entry(TopicsCommand.class, TopicsCommand::new),
         entry(ReadersCommand.class, ReadersCommand::new),
+        entry(GroupsCommand.class, GroupsCommand::new),
         entry(TablesCommand.class, TablesCommand::new),
         entry(PeersCommand.class, PeersCommand::new),
         entry(PublishCommand.class, PublishCommand::new),

@@ -24,6 +24,7 @@ public final class ProgramRunner {
       "subscribe",
       "topics",
       "readers",
+      "groups",
       "tables",
       "connect",
       "disconnect",

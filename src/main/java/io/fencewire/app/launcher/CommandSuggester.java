@@ -22,6 +22,12 @@ public final class CommandSuggester {
           .keySet()
           .forEach(inner -> commands.putIfAbsent(inner, name + " " + inner));
     });
+    // The plural of a command means that command, even if an inner one has this name.
+    parent
+        .subcommands()
+        .keySet()
+        .forEach(name -> commands.computeIfPresent(
+            name + "s", (plural, meant) -> meant.equals(plural) ? meant : name));
     String word = typed.strip().toLowerCase(Locale.ROOT);
     int least = Math.min(EDITS_MAX, word.length() / 3) + 1;
     String hint = "";

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
+import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.Reading;
 import io.fencewire.api.TopicPattern;
@@ -164,11 +165,54 @@ class ReadersCommandTest {
     awaitDeadLetters(2);
   }
 
+  @Test
+  @Tag("slow")
+  void anOperatorManagesAGroupByItsName() {
+    FencewireOptions options =
+        new FencewireOptions().setKeyFile(folder.resolve("key").toString());
+    Node first = await(Fencewire.start(vertx, options));
+    String hub = first.identity().toString();
+    await(first.close());
+    Node node = start(options.set(
+        "groups",
+        JsonArray.of(JsonObject.of(
+            "name",
+            READER,
+            "pattern",
+            "orders.*",
+            "maxAttempts",
+            1,
+            "instances",
+            JsonArray.of(hub)))));
+    String id = done("publish", "orders.eu", "tea");
+    assertThat(done("groups", "members", READER)).isEqualTo("no members");
+    await(node.network()
+        .topics(TopicPattern.of("orders.*"))
+        .consume(
+            READER,
+            new ConsumerOptions().setHubs(node.identity()),
+            order -> Future.failedFuture("no paper")));
+    awaitDeadLetters(1);
+
+    assertThat(done("groups")).containsPattern("billing +\\Qorders.* (pattern)\\E +1 +0 +1");
+    assertThat(done("groups", "members", READER)).containsPattern(hub + " +- +0 +0");
+    assertThat(done("groups", "dead-letters", READER)).contains(id, "no paper", "orders.eu");
+    assertThat(run("groups", "seek", "biling", "end").err()).contains("no group 'biling'", READER);
+    assertThat(done("groups", "discard", READER, id)).isEqualTo("1 dead letter discarded");
+    assertThat(done("groups", "seek", READER, "start")).isEqualTo("moved group billing to start");
+    awaitDeadLetters(1);
+    assertThat(done("groups", "retry", READER, "--all")).isEqualTo("1 dead letter will be retried");
+  }
+
   private Node start() {
+    return start(new FencewireOptions());
+  }
+
+  private Node start(FencewireOptions options) {
     await(vertx.deployVerticle(admin));
     return await(Fencewire.start(
         vertx,
-        new FencewireOptions()
+        options
             .setName("shop")
             .setListen("127.0.0.1", 0)
             .setKeyFile(folder.resolve("key").toString())

@@ -1,4 +1,4 @@
-// The lists of topics, readers, tables, members and online nodes, and the sync status.
+// The lists of topics, groups, readers, tables, members and online nodes, and the sync status.
 import { call } from './api.js';
 import { badge, button, filter, name, row, rows, set, words } from './tables.js';
 import { visible } from './text.js';
@@ -52,7 +52,7 @@ export class Data {
     this.loading = new Map();
     find('topics-next').addEventListener('click', () => this.turn(() => this.starts.push(this.last)));
     find('topics-previous').addEventListener('click', () => this.turn(() => this.starts.pop()));
-    ['readers', 'tables', 'members', 'presence']
+    ['groups', 'readers', 'tables', 'members', 'presence']
       .forEach(list => find(`${list}-filter`).addEventListener('input', () => this.load(list)));
     find('presence-watch').addEventListener('click', () => { // a watcher causes traffic, so the user starts it
       find('presence-watch').hidden = true;
@@ -82,6 +82,7 @@ export class Data {
   refresh() {
     if (this.node !== undefined) {
       this.load('topics', { most: TOPICS_PAGE, after: this.starts.at(-1) });
+      this.load('groups');
       this.load('readers');
       this.load('tables');
       this.load('members');
@@ -135,6 +136,29 @@ export class Data {
       name(cells[5], retention(topic.retention));
       sync(cells[6], topic.sync);
     }
+  }
+
+  /** Only a hub has the section. An error shows it, with the cause. */
+  groups(all, { groups }) {
+    find('consumer-groups').hidden = groups?.length === 0;
+    const byKey = new Map(all.map(one => [JSON.stringify([one.group, one.topic, one.pattern]), one]));
+    const made = rows(find('groups'), [...byKey.keys()], key => {
+      const { group: as, topic, pattern } = byKey.get(key);
+      const one = row(8);
+      name(one.cells[0], as);
+      name(one.cells[1], pattern ? `${pattern} (pattern)` : topic);
+      one.cells[7].append(button('Manage', () => this.onReader(this.node, pattern ? { pattern, as } : { topic, as })));
+      return one;
+    });
+    byKey.forEach(({ lag, deadLetters, members }, key) => {
+      const { cells } = made.get(key);
+      set(cells[2], count(lag));
+      set(cells[3], count(deadLetters));
+      cells[3].classList.toggle('error', deadLetters > 0);
+      set(cells[4], count(members.reduce((sum, member) => sum + member.inFlight, 0)));
+      badge(cells[5], words.count(members.length, 'member'), members.length > 0 ? 'good' : lag > 0 ? 'warn' : 'plain');
+      name(cells[6], [...new Set(members.map(member => member.name ?? member.peer.slice(0, 12)))].join(', ') || '–');
+    });
   }
 
   readers(all, { readers }) {

@@ -1,0 +1,140 @@
+package io.fencewire.app.cli;
+
+import static io.fencewire.app.cli.ListFormatter.cell;
+
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code fencewire groups}: lists and moves a hub's consumer groups, and handles their dead letters. */
+@Command(
+    name = "groups",
+    description =
+        "Lists and moves consumer groups, and handles their dead letters. Without a COMMAND it lists the groups of a running hub, with their lag.",
+    mixinStandardHelpOptions = true)
+public final class GroupsCommand implements Callable<Integer> {
+  private static final List<String> HEAD =
+      List.of("GROUP", "TOPIC", "MEMBERS", "LAG", "DEAD-LETTERS");
+  private static final List<String> MEMBER_HEAD = List.of("NODE", "NAME", "IN-FLIGHT", "HANDLED");
+
+  @Mixin
+  private final AdminPortMixin admin;
+
+  GroupsCommand(AdminPortMixin admin) {
+    this.admin = admin;
+  }
+
+  /** The argument that names a group. */
+  static class GroupArgument {
+    @Parameters(
+        index = "0",
+        paramLabel = "GROUP",
+        parameterConsumer = RawArgumentConsumer.class,
+        description = "The group's name.")
+    private String name = "";
+
+    ReaderOperations at(AdminPortMixin admin) {
+      return new ReaderOperations(
+          admin, JsonObject.of("group", name), "group " + TerminalFormat.escaped(name));
+    }
+  }
+
+  /** The arguments that select dead letters. */
+  static final class GroupLetterArguments extends GroupArgument {
+    @Parameters(
+        index = "1",
+        arity = "0..1",
+        paramLabel = "ID",
+        description = "The id of one dead letter.")
+    private @Nullable String id;
+
+    @Option(names = "--all", description = "All dead letters of the group.")
+    private boolean all;
+  }
+
+  @Override
+  public Integer call() throws IOException {
+    admin.print(
+        admin.client().get("/groups"),
+        list -> ListFormatter.table(
+            list.getJsonArray("groups"),
+            "no groups on this node; only a group's hub lists it",
+            HEAD,
+            GroupsCommand::row));
+    return 0;
+  }
+
+  @Command(
+      name = "members",
+      description = "Lists the instances of a group.",
+      mixinStandardHelpOptions = true)
+  void members(@Mixin GroupArgument group) throws IOException {
+    admin.print(
+        status(group),
+        one -> ListFormatter.table(
+            one.getJsonArray("members"),
+            "no members",
+            MEMBER_HEAD,
+            member -> List.of(
+                cell(member, "peer"),
+                cell(member, "name"),
+                cell(member, "inFlight"),
+                cell(member, "handled"))));
+  }
+
+  @Command(
+      name = "dead-letters",
+      description =
+          "Lists the dead letters of a group. Long causes and bodies are cut; --json has them whole.",
+      mixinStandardHelpOptions = true)
+  void deadLetters(@Mixin GroupArgument group) throws IOException {
+    group.at(admin).listDeadLetters(status(group).containsKey("pattern"));
+  }
+
+  @Command(name = "seek", description = "Moves a group.", mixinStandardHelpOptions = true)
+  void seek(
+      @Mixin GroupArgument group,
+      @Parameters(index = "1", paramLabel = "TO", description = ReaderOperations.SEEK_TARGETS)
+          String to)
+      throws IOException {
+    group.at(admin).seek(to);
+  }
+
+  @Command(
+      name = "retry",
+      description = "Delivers dead letters to their group again.",
+      mixinStandardHelpOptions = true)
+  void retry(@Mixin GroupLetterArguments letters) throws IOException {
+    letters.at(admin).retry(letters.id, letters.all);
+  }
+
+  @Command(name = "discard", description = "Deletes dead letters.", mixinStandardHelpOptions = true)
+  void discard(@Mixin GroupLetterArguments letters) throws IOException {
+    letters.at(admin).discard(letters.id, letters.all);
+  }
+
+  private JsonObject status(GroupArgument group) throws IOException {
+    return admin
+        .client()
+        .get("/groups?group=" + AdminClient.encode(group.name))
+        .getJsonArray("groups")
+        .getJsonObject(0);
+  }
+
+  private static List<String> row(JsonObject group) {
+    return List.of(
+        group.getString("group"),
+        group.containsKey("pattern")
+            ? group.getString("pattern") + " (pattern)"
+            : group.getString("topic"),
+        String.valueOf(group.getJsonArray("members").size()),
+        cell(group, "lag"),
+        cell(group, "deadLetters"));
+  }
+}
