@@ -238,7 +238,7 @@ class GroupsPageTest {
         .forEach(n -> await(shop.network().publish("orders", Buffer.buffer(new byte[100_000]))));
     assertThatThrownBy(() ->
             await(shop.network().flush(new PublishOptions().setTimeout(Duration.ofSeconds(2)))))
-        .isInstanceOf(NotReplicatedException.class);
+        .hasCauseInstanceOf(NotReplicatedException.class);
     await(join(network, "orders", "billing", hub));
     await(shop.network().flush());
     Patience.until(() -> seen.size() == 60, () -> seen.size() + " messages");
