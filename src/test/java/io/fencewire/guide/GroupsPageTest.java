@@ -18,8 +18,10 @@ import io.fencewire.api.PublishOptions;
 import io.fencewire.api.Topic;
 import io.fencewire.peer.PeerId;
 import io.fencewire.storm.Patience;
+import io.vertx.core.DeploymentOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.ThreadingModel;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -28,7 +30,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -242,5 +246,25 @@ class GroupsPageTest {
     await(join(network, "orders", "billing", hub));
     await(shop.network().flush());
     Patience.until(() -> seen.size() == 60, () -> seen.size() + " messages");
+  }
+
+  @Test
+  void aWorkerVerticleMayBlockBeyondTheLeaseAndItsUndeployWaits() {
+    Node hub = startHub(hubOptions());
+    String id = await(vertx.deployVerticle(
+        context -> PeerNetwork.of(vertx, worker.name())
+            .topic("orders")
+            .consume("billing", new ConsumerOptions().setHubs(hub.identity()), message -> {
+              new CompletableFuture<Boolean>()
+                  .completeOnTimeout(true, 7, TimeUnit.SECONDS)
+                  .join();
+              return book(message).compose(booked -> vertx.timer(300));
+            }),
+        new DeploymentOptions().setThreadingModel(ThreadingModel.WORKER)));
+    await(hub.network().publish("orders", Buffer.buffer("{}")));
+    Patience.until(() -> !seen.isEmpty(), seen::toString);
+    await(vertx.undeploy(id));
+    assertThat(await(hub.network().groups()).get(0).members()).isEmpty();
+    assertThat(awaitStatus(hub, group -> group.lag() == 0).deadLetters()).isZero();
   }
 }

@@ -28,6 +28,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Consumer groups on simulated nodes. The hub may only read, like a relay, and the others are behind NAT. */
 @Tag("slow")
@@ -140,13 +142,14 @@ class ConsumerGroupTest {
     assertThat(begun).containsExactly("two 1", "two 2");
   }
 
-  @Test
-  void aMovedReaderWaitsUntilOldCallsCanNoLongerBegin() {
+  @ParameterizedTest
+  @ValueSource(longs = {1_600, 4_700})
+  void anOldCallNeverBeginsAfterThoseOfAMovedReader(long frozenMillis) {
     start();
     consume(one, 1);
-    one.freeze(2_500 * MILLI);
+    one.freeze(frozenMillis * MILLI);
     publish(2, 1);
-    net.run(1);
+    net.await(() -> status().members().get(0).inFlight() == 1);
     net.get(hub, peers -> peers.reader("jobs", "db").seek(Instant.EPOCH));
     consume(two, 1);
     net.run(8);
@@ -230,6 +233,9 @@ class ConsumerGroupTest {
   void aHundredInstancesShareOneConnection() {
     start();
     IntStream.range(0, 100).forEach(n -> consume(one, 5_000));
+    long before = net.world.now();
+    IntStream.range(0, 5).forEach(n -> consume(one, 5_000));
+    assertThat(net.world.now() - before).as("held fetches delay other requests").isLessThan(SECOND);
     publish(100, 100);
     net.run(1);
     assertThat(begun).hasSize(100);
