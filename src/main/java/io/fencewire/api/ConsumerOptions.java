@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.GroupMessage;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.Handler;
 import java.nio.charset.StandardCharsets;

@@ -1,16 +1,17 @@
 package io.fencewire.api;
 
-import io.fencewire.api.GroupMessage.Intent;
-import io.fencewire.api.GroupMessage.Join;
-import io.fencewire.api.GroupMessage.Joined;
-import io.fencewire.api.GroupMessage.Poll;
-import io.fencewire.api.GroupMessage.Rejected;
-import io.fencewire.api.GroupMessage.ToHub;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.GroupMessage;
+import io.fencewire.protocol.wire.GroupMessage.Intent;
+import io.fencewire.protocol.wire.GroupMessage.Join;
+import io.fencewire.protocol.wire.GroupMessage.Joined;
+import io.fencewire.protocol.wire.GroupMessage.Poll;
+import io.fencewire.protocol.wire.GroupMessage.Rejected;
+import io.fencewire.protocol.wire.GroupMessage.ToHub;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

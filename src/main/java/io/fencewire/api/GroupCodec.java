@@ -1,19 +1,20 @@
 package io.fencewire.api;
 
-import io.fencewire.api.GroupMessage.CallEnd;
-import io.fencewire.api.GroupMessage.CallResult;
-import io.fencewire.api.GroupMessage.Chunk;
-import io.fencewire.api.GroupMessage.Intent;
-import io.fencewire.api.GroupMessage.Join;
-import io.fencewire.api.GroupMessage.Joined;
-import io.fencewire.api.GroupMessage.Poll;
-import io.fencewire.api.GroupMessage.Rejected;
-import io.fencewire.api.GroupMessage.Rejection;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.GroupMessage;
+import io.fencewire.protocol.wire.GroupMessage.CallEnd;
+import io.fencewire.protocol.wire.GroupMessage.CallResult;
+import io.fencewire.protocol.wire.GroupMessage.Chunk;
+import io.fencewire.protocol.wire.GroupMessage.Intent;
+import io.fencewire.protocol.wire.GroupMessage.Join;
+import io.fencewire.protocol.wire.GroupMessage.Joined;
+import io.fencewire.protocol.wire.GroupMessage.Poll;
+import io.fencewire.protocol.wire.GroupMessage.Rejected;
+import io.fencewire.protocol.wire.GroupMessage.Rejection;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.buffer.Buffer;
@@ -24,9 +25,6 @@ import java.util.List;
 
 /** The bytes of a {@link GroupMessage}, and of the calls in a session's chunks. */
 final class GroupCodec {
-  /** So many results with the longest texts fit a request. */
-  static final int RESULTS_MAX = 128;
-
   private static final int TEXT_CHARS = 320;
 
   private GroupCodec() {}

@@ -1,8 +1,5 @@
 package io.fencewire.api;
 
-import io.fencewire.api.GroupMessage.Rejected;
-import io.fencewire.api.GroupMessage.Rejection;
-import io.fencewire.api.GroupMessage.ToHub;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.DirectMessage.Asked;
@@ -10,6 +7,10 @@ import io.fencewire.bus.message.DirectMessage.Handled;
 import io.fencewire.bus.message.ReaderMessage.KnownReader;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.GroupMessage;
+import io.fencewire.protocol.wire.GroupMessage.Rejected;
+import io.fencewire.protocol.wire.GroupMessage.Rejection;
+import io.fencewire.protocol.wire.GroupMessage.ToHub;
 import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;

@@ -1,12 +1,6 @@
 package io.fencewire.api;
 
 import io.fencewire.api.GroupCodec.GroupCall;
-import io.fencewire.api.GroupMessage.CallEnd;
-import io.fencewire.api.GroupMessage.CallResult;
-import io.fencewire.api.GroupMessage.Chunk;
-import io.fencewire.api.GroupMessage.Intent;
-import io.fencewire.api.GroupMessage.Join;
-import io.fencewire.api.GroupMessage.Poll;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
@@ -14,6 +8,13 @@ import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.peer.Failure;
+import io.fencewire.protocol.wire.GroupMessage;
+import io.fencewire.protocol.wire.GroupMessage.CallEnd;
+import io.fencewire.protocol.wire.GroupMessage.CallResult;
+import io.fencewire.protocol.wire.GroupMessage.Chunk;
+import io.fencewire.protocol.wire.GroupMessage.Intent;
+import io.fencewire.protocol.wire.GroupMessage.Join;
+import io.fencewire.protocol.wire.GroupMessage.Poll;
 import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
@@ -237,7 +238,10 @@ final class GroupInstance<T> implements Subscription {
       open.failed(poll, now());
     } else if (!isLeave && reply.result() instanceof Chunk chunk) {
       try {
-        for (GroupCall content : open.accepted(poll, sentAt, chunk.bytes(), now())) {
+        open.accepted(poll, sentAt, chunk.bytes(), now());
+        List<GroupCall> arrived = new ArrayList<>();
+        open.partial = GroupCodec.decodeCalls(open.partial, chunk.bytes(), arrived);
+        for (GroupCall content : arrived) {
           add(new HandlerCall(open, content, now()));
         }
         unconfirmed.forEach(call -> bus.run(application, () -> run(call)));

@@ -1,11 +1,12 @@
 package io.fencewire.api;
 
-import io.fencewire.api.GroupMessage.CallEnd;
-import io.fencewire.api.GroupMessage.CallResult;
-import io.fencewire.api.GroupMessage.Intent;
-import io.fencewire.api.GroupMessage.Poll;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.GroupMessage;
+import io.fencewire.protocol.wire.GroupMessage.CallEnd;
+import io.fencewire.protocol.wire.GroupMessage.CallResult;
+import io.fencewire.protocol.wire.GroupMessage.Intent;
+import io.fencewire.protocol.wire.GroupMessage.Poll;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;

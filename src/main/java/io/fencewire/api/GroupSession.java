@@ -1,13 +1,12 @@
 package io.fencewire.api;
 
-import io.fencewire.api.GroupCodec.GroupCall;
-import io.fencewire.api.GroupMessage.CallResult;
-import io.fencewire.api.GroupMessage.Intent;
-import io.fencewire.api.GroupMessage.Joined;
-import io.fencewire.api.GroupMessage.Poll;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.WireException;
+import io.fencewire.protocol.wire.GroupMessage;
+import io.fencewire.protocol.wire.GroupMessage.CallResult;
+import io.fencewire.protocol.wire.GroupMessage.Intent;
+import io.fencewire.protocol.wire.GroupMessage.Joined;
+import io.fencewire.protocol.wire.GroupMessage.Poll;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,10 +23,13 @@ final class GroupSession {
   final boolean isLocal;
   final long timeoutMillis;
 
+  /** The start of a call whose rest has not arrived. */
+  Bytes partial = Bytes.EMPTY;
+
   private final String group;
   private final long id;
   private final ArrayDeque<CallResult> results = new ArrayDeque<>();
-  private Bytes partial = Bytes.EMPTY;
+
   private long received;
   private long sentAt;
   private long answeredAt;
@@ -77,7 +79,7 @@ final class GroupSession {
     // A leave must not overtake a result.
     boolean isLast = isDraining
         && calls == 0
-        && results.size() <= GroupCodec.RESULTS_MAX
+        && results.size() <= GroupMessage.RESULTS_MAX
         && (fetch == null || fetch.results().isEmpty());
     boolean isDue = isLast
         || !results.isEmpty()
@@ -94,29 +96,28 @@ final class GroupSession {
 
   private Poll poll(Intent intent, int capacity, long now) {
     List<CallResult> taken = new ArrayList<>();
-    while (!results.isEmpty() && taken.size() < GroupCodec.RESULTS_MAX) {
+    while (!results.isEmpty() && taken.size() < GroupMessage.RESULTS_MAX) {
       taken.add(results.remove());
     }
     sentAt = now;
     return new Poll(group, id, intent, capacity, received, taken);
   }
 
-  /** The hub has accepted a poll that was sent at this time. Returns the new calls. */
-  List<GroupCall> accepted(Poll poll, long since, Bytes chunk, long now) throws WireException {
+  /** The hub has accepted a poll that was sent at this time. */
+  void accepted(Poll poll, long since, Bytes chunk, long now) {
     answeredAt = now;
     startsUntil = Math.max(startsUntil, since + GroupMessage.START_MILLIS);
-    List<GroupCall> calls = new ArrayList<>();
+
     if (poll.intent() == Intent.FETCH) {
       fetch = null;
       // A hub that holds too many fetches answers at once.
       fetchAt =
           chunk.size() == 0 && poll.results().isEmpty() ? since + GroupMessage.TICK_MILLIS : now;
       received += chunk.size();
-      partial = GroupCodec.decodeCalls(partial, chunk, calls);
+
     } else {
       isReporting = false;
     }
-    return calls;
   }
 
   /** A poll has got no answer. Its results are sent again. */

@@ -3,21 +3,22 @@ package io.fencewire.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.GroupCodec.GroupCall;
-import io.fencewire.api.GroupMessage.CallEnd;
-import io.fencewire.api.GroupMessage.CallResult;
-import io.fencewire.api.GroupMessage.Chunk;
-import io.fencewire.api.GroupMessage.Intent;
-import io.fencewire.api.GroupMessage.Join;
-import io.fencewire.api.GroupMessage.Joined;
-import io.fencewire.api.GroupMessage.Poll;
-import io.fencewire.api.GroupMessage.Rejected;
-import io.fencewire.api.GroupMessage.Rejection;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.GroupMessage;
+import io.fencewire.protocol.wire.GroupMessage.CallEnd;
+import io.fencewire.protocol.wire.GroupMessage.CallResult;
+import io.fencewire.protocol.wire.GroupMessage.Chunk;
+import io.fencewire.protocol.wire.GroupMessage.Intent;
+import io.fencewire.protocol.wire.GroupMessage.Join;
+import io.fencewire.protocol.wire.GroupMessage.Joined;
+import io.fencewire.protocol.wire.GroupMessage.Poll;
+import io.fencewire.protocol.wire.GroupMessage.Rejected;
+import io.fencewire.protocol.wire.GroupMessage.Rejection;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.protocol.wire.WireLimits;
 import io.vertx.core.buffer.Buffer;
@@ -101,7 +102,7 @@ class GroupCodecFuzzTest {
   @Test
   void theLongestPollFitsARequest() {
     List<CallResult> results = Collections.nCopies(
-        GroupCodec.RESULTS_MAX, new CallResult(1, CallEnd.FAILED, "€".repeat(5_000)));
+        GroupMessage.RESULTS_MAX, new CallResult(1, CallEnd.FAILED, "€".repeat(5_000)));
     assertThat(GroupCodec.encode(new Poll("g".repeat(255), 1, Intent.FETCH, 1, 0, results))
             .size())
         .isLessThan(WireLimits.PRIVATE_BODY_MAX);

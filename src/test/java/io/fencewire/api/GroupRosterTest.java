@@ -2,13 +2,13 @@ package io.fencewire.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.api.GroupMessage.CallEnd;
-import io.fencewire.api.GroupMessage.CallResult;
-import io.fencewire.api.GroupMessage.Intent;
-import io.fencewire.api.GroupMessage.Poll;
 import io.fencewire.api.GroupRoster.Seat;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.GroupMessage.CallEnd;
+import io.fencewire.protocol.wire.GroupMessage.CallResult;
+import io.fencewire.protocol.wire.GroupMessage.Intent;
+import io.fencewire.protocol.wire.GroupMessage.Poll;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;

@@ -1,12 +1,9 @@
-package io.fencewire.api;
+package io.fencewire.protocol.wire;
 
-import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.TopicMessage;
-import io.fencewire.protocol.wire.WireLimits;
 import java.util.List;
 
 /** What an instance of a consumer group and its hub send each other. Only the instance sends requests. */
-sealed interface GroupMessage {
+public sealed interface GroupMessage {
   String TOPIC = TopicMessage.OF_KEEPERS + "groups";
 
   /** The hub keeps a member's calls for this long after its last poll. */
@@ -14,6 +11,9 @@ sealed interface GroupMessage {
 
   /** A call may begin for this long after an accepted poll was sent. So it can't begin after its retry. */
   long START_MILLIS = 3_000;
+
+  /** So many results with the longest texts fit a request. */
+  int RESULTS_MAX = 128;
 
   long TICK_MILLIS = 250;
   int CHUNK_BYTES = WireLimits.PRIVATE_BODY_MAX - 16;
@@ -54,7 +54,7 @@ sealed interface GroupMessage {
 
   /** How a call has ended. The index is that of an undecodable message. */
   record CallResult(long call, CallEnd end, int index, String why) {
-    CallResult(long call, CallEnd end, String why) {
+    public CallResult(long call, CallEnd end, String why) {
       this(call, end, 0, why);
     }
   }
