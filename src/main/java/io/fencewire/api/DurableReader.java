@@ -210,7 +210,7 @@ final class DurableReader<T> {
     }
 
     long now = nanoTime.getAsLong();
-    long waitMillis = limit.waitMillis() - (now - first.sinceNanos) / 1_000_000;
+    long waitMillis = limit.waitMillis() - (now - first.queuedNanos) / 1_000_000;
     if (waitMillis > 0 && first.batchMax == Integer.MAX_VALUE && !queue.fills(limit)) {
       batchTimer.arm(waitMillis, wake);
       return List.of();

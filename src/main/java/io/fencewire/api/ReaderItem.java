@@ -49,8 +49,8 @@ final class ReaderItem<B> {
   // These are the queue's.
   State state = State.WAITING;
   long arrival;
-  /** When it was queued, or last taken. */
-  long sinceNanos;
+  long queuedNanos;
+  long takenNanos;
 
   boolean isCountedAsFailed;
 

@@ -92,7 +92,7 @@ final class ReaderQueue<B> {
       return;
     }
     item.arrival = arrivals++;
-    item.sinceNanos = now;
+    item.queuedNanos = now;
     held += item.size;
     author.backlog.add(item);
     fillWindow(author);
@@ -182,7 +182,7 @@ final class ReaderQueue<B> {
         taken.add(item);
         bytes += weight(item);
         item.state = State.RUNNING;
-        item.sinceNanos = now;
+        item.takenNanos = now;
         author.running++;
       }
       if (first.state == State.WAITING) {
@@ -306,7 +306,7 @@ final class ReaderQueue<B> {
     ReaderItem<B> first = author.window.peek();
     return first != null
         && (first.state == State.RUNNING
-            ? now - first.sinceNanos >= SLOW_NANOS
+            ? now - first.takenNanos >= SLOW_NANOS
             : first.state == State.BACKING_OFF || isReserved.test(first.author));
   }
 

@@ -183,4 +183,14 @@ class BatchReaderTest {
     assertThat(letters()).singleElement().asString().startsWith("377 ");
     assertThat(Set.copyOf(booked)).hasSize(599);
   }
+
+  @Test
+  void anUndecodableMessageDoesNotRestartTheWait() {
+    options.setMaxBatchWait(Duration.ofSeconds(5));
+    undecodable = 5;
+    publish(0, 10);
+    read(all -> failIf(false));
+    net.run(6);
+    assertThat(calls).containsExactly(range(0, 5), range(6, 10));
+  }
 }
