@@ -299,7 +299,30 @@ final class ReaderQueue<B> {
         return;
       }
     }
-    blocked.forEach(author -> author.window.forEach(this::countAsFailed));
+    shrinkWindows(blocked);
+    for (AuthorQueue<B> author : blocked) {
+      countAsFailed(author.window.element());
+      author.window.stream()
+          .filter(item -> item.state == State.RUNNING)
+          .forEach(this::countAsFailed);
+    }
+  }
+
+  /** Blocked windows may keep a quarter of the memory. Beyond that, what has run ahead is dropped, and runs again. */
+  private void shrinkWindows(List<AuthorQueue<B>> blocked) {
+    long kept = blocked.stream()
+        .flatMap(author -> author.window.stream())
+        .filter(item -> !item.isCountedAsFailed && item.state != State.RUNNING)
+        .mapToLong(item -> item.size)
+        .sum();
+    long target = held - kept + heldMax / 4;
+    for (AuthorQueue<B> author : blocked) {
+      while (held > target
+          && author.window.size() > 1
+          && author.window.getLast().state != State.RUNNING) {
+        dropLast(author);
+      }
+    }
   }
 
   private boolean isBlocked(AuthorQueue<B> author, long now) {

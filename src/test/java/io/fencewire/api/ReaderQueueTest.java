@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -29,6 +30,34 @@ class ReaderQueueTest {
     for (int seed = 0; seed < 20; seed++) {
       Run run = new Run(seed, window);
       assertThatCode(run::toEnd).as("seed %d", seed).doesNotThrowAnyException();
+    }
+  }
+
+  @Test
+  void aFewAuthorsWithOneBadMessageEachLeaveRoomForTheOthers() {
+    ReaderQueue<String> queue =
+        new ReaderQueue<>(DispatchPolicy.WINDOW_MAX, author -> false, () -> {});
+    for (int index = 0; index < 20; index++) {
+      LogId log = new LogId(PeerId.of(new byte[32]), index);
+      for (int number = 1; number <= 10_000; number++) {
+        ReaderItem<String> item = new ReaderItem<>(
+            new AuthorTopic(log.author(), "t" + index),
+            new Message<>(new MessageId(log, number), "t" + index, Instant.EPOCH, ""),
+            1_000,
+            1);
+        item.key = "k" + number % 10;
+        queue.add(item, 0);
+        List<ReaderItem<String>> call = queue.take(BatchLimit.SINGLE, any -> true, 0);
+        if (number == 1) {
+          queue.backOff(item);
+        } else {
+          assertThat(queue.finish(call)).isEmpty();
+        }
+        if (queue.isFull()) {
+          queue.makeRoom(0);
+          assertThat(queue.isFull()).as("full at author %d", index).isFalse();
+        }
+      }
     }
   }
 
