@@ -60,7 +60,8 @@ final class ReaderClient {
           unreadable,
           how.retryPolicy(),
           dispatch,
-          how.voidDelegate());
+          how.voidDelegate(),
+          new AttemptLogLimiter());
       ReaderClaimExchange claims = new ReaderClaimExchange(vertx, bus, topic, name);
       return new ReaderRegistration(
               vertx,

@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.ReaderOffsets.Bookmark;
+import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.Letter;
@@ -39,7 +40,8 @@ record ReaderHandler<T>(
     BiConsumer<PeerId, Throwable> unreadable,
     RetryPolicy policy,
     DispatchPolicy dispatch,
-    Consumer<BooleanSupplier> voidDelegate) {
+    Consumer<BooleanSupplier> voidDelegate,
+    AttemptLogLimiter logLimiter) {
   private static final Logger LOG = LoggerFactory.getLogger(ReaderHandler.class);
 
   /** The retry interval of a message that finds no space among the dead letters. */
@@ -156,15 +158,24 @@ record ReaderHandler<T>(
 
   /** An attempt has failed. Without an exception handler, the log names the reader and the message. */
   void reportAttempt(Context context, MessageId id, int count, Throwable problem) {
-    if (context.exceptionHandler() == null && context.owner().exceptionHandler() == null) {
+    if (context.exceptionHandler() != null || context.owner().exceptionHandler() != null) {
+      reportFailure(context, problem);
+      return;
+    }
+    long number =
+        logLimiter.count(RuntimeEnvironment.of(context.owner()).nanoTime().getAsLong());
+    if (number <= AttemptLogLimiter.ENTRIES_MAX) {
       LOG.error(
           "reader '{}' of '{}' has failed to handle {}",
           name,
           TopicSelector.text(topic),
           describe(id, count),
           problem);
-    } else {
-      reportFailure(context, problem);
+    } else if (number == AttemptLogLimiter.ENTRIES_MAX + 1) {
+      LOG.error(
+          "reader '{}' of '{}' logs no more failed attempts in this minute",
+          name,
+          TopicSelector.text(topic));
     }
   }
 

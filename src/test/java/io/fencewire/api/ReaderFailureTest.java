@@ -16,7 +16,9 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -130,5 +132,26 @@ class ReaderFailureTest {
       case FAILED_FUTURE -> Future.failedFuture(problem);
       case FUTURE_THAT_FAILS_LATER -> vertx.timer(1).compose(due -> Future.failedFuture(problem));
     };
+  }
+
+  @Test
+  void anOutageWithManyKeysDoesNotFloodTheLog() {
+    await(Future.all(IntStream.range(0, 300)
+        .mapToObj(number -> orders.withHeaders().publish(Envelope.of(number).setKey("k" + number)))
+        .toList()));
+    AtomicInteger calls = new AtomicInteger();
+    await(orders.read(
+        "billing",
+        new ReaderOptions().setConcurrency(4),
+        order -> calls.incrementAndGet() < 300 ? fail(Fault.FAILED_FUTURE) : handle(order)));
+
+    await(handled.future());
+    assertThat(logged.stream()
+            .filter(line -> line.contains("has failed to handle"))
+            .count())
+        .isEqualTo(100);
+    assertThat(logged)
+        .filteredOn(line -> line.contains("logs no more failed attempts"))
+        .hasSize(1);
   }
 }
