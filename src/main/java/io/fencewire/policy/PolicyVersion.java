@@ -33,7 +33,7 @@ public record PolicyVersion(long epoch, long number, Bytes hash)
     return compareTo(other) > 0;
   }
 
-  /** Tells accidental forks apart. Whoever has the owner key can name any ancestor anyway. */
+  /** Tells accidental forks apart. The owner key can name any ancestor anyway. */
   Bytes shortHash() {
     return hash.slice(0, Integer.BYTES);
   }

@@ -260,7 +260,7 @@ public final class OwnerSession {
           MemberStatus fleet = store.policy().entry(node == null ? null : survey.issuerOf(node));
           if (fleet.isActive() || fleet.state() == MemberState.SUSPENDED) {
             warn("the invitation of '" + fleet.name()
-                + "' is still open, so whoever has this device can join again with a new key. To end it, pin '"
+                + "' is still open, so this device can join again with a new key. To end it, pin '"
                 + fleet.name() + "'");
           }
           return finishChange("'" + member + "' is removed");
