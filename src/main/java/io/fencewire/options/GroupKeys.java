@@ -3,6 +3,8 @@ package io.fencewire.options;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.protocol.wire.TopicSelector;
+import io.fencewire.storage.journal.Backpressure;
+import io.fencewire.storage.journal.RetentionRule;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Collections;
@@ -57,6 +59,22 @@ final class GroupKeys {
           "it needs storage.directory, where the messages and offsets are stored");
     }
     return groups;
+  }
+
+  /** A refusing rule that names a group of this node is a work queue. */
+  static RetentionRule markWorkQueue(RetentionRule rule, NodeSettings all) {
+    Backpressure given = rule.backpressure();
+    if (given == null
+        || all.get(GROUPS).stream()
+            .noneMatch(group ->
+                given.readers().contains(new Backpressure.AwaitedReader(group.name(), "")))) {
+      return rule;
+    }
+    return new RetentionRule(
+        rule.topic(),
+        rule.keepBytes(),
+        rule.keepFor(),
+        new Backpressure(given.readers(), given.authorBytes(), true));
   }
 
   private static GroupSpec read(RuleList.Entry entry, List<GroupSpec> earlier) {

@@ -83,7 +83,9 @@ final class StorageKeys {
               + QuantityFormatter.text(JournalOptions.KEEP_MIN)
               + " for other topics");
     }
-    return new StorageRules(retention, all.get(TABLES));
+    return new StorageRules(
+        retention.stream().map(rule -> GroupKeys.markWorkQueue(rule, all)).toList(),
+        all.get(TABLES));
   }
 
   private static RetentionRule readRetention(RuleList.Entry entry, List<RetentionRule> earlier) {

@@ -7,10 +7,16 @@ import java.util.List;
  *
  * @param readers the durable readers that it waits for, in each of its topics
  * @param authorBytes the limit of one author's backlog; {@link #NO_SHARE} for none
+ * @param isWorkQueue whether a reader is a consumer group of this node. Handled own messages then need no copy
  */
-public record Backpressure(List<AwaitedReader> readers, long authorBytes) {
+public record Backpressure(List<AwaitedReader> readers, long authorBytes, boolean isWorkQueue) {
   /** One author may fill the rule. */
   public static final long NO_SHARE = Long.MAX_VALUE;
+
+  /** That of a rule without a consumer group. */
+  public Backpressure(List<AwaitedReader> readers, long authorBytes) {
+    this(readers, authorBytes, false);
+  }
 
   /**
    * A reader that a rule names.

@@ -118,6 +118,20 @@ public final class CopyTracker {
     return messages.intersect(log.uncopied());
   }
 
+  /** Whether the application waits for copies of a log, or has named replicas for it. */
+  boolean wantsCopies(LogId id) {
+    OwnLogCopies log = ledger.find(id);
+    return log != null && (isAwaited(log) || log.hasNamedReplicas());
+  }
+
+  /** A work queue has handled and freed these own messages. That is no loss. */
+  void untrack(LogId id, RangeSet messages) {
+    OwnLogCopies log = ledger.find(id);
+    if (log != null && !log.tracked.intersect(messages).isEmpty()) {
+      ledger.abandon(log, messages);
+    }
+  }
+
   /** Asks the peers about a log again. One that has space again sends no notice of that. */
   void askAgain(LogId id) {
     OwnLogCopies log = ledger.find(id);

@@ -221,11 +221,14 @@ final class OwnLogCopies {
     return levels.get(count - 1);
   }
 
+  boolean hasNamedReplicas() {
+    return !named.isEmpty() || copies.values().stream().anyMatch(one -> one.wasNamed);
+  }
+
   /** The messages without any copy. */
   RangeSet uncopied() {
     RangeSet rest = tracked.copy();
-    boolean needsNamed =
-        isInBacklog && (!named.isEmpty() || copies.values().stream().anyMatch(one -> one.wasNamed));
+    boolean needsNamed = isInBacklog && hasNamedReplicas();
     copies.forEach((peer, copy) -> {
       if (copy.wasNamed || (needsNamed ? named.contains(peer) : copy.isRetained)) {
         rest.removeAll(copy.fsynced);

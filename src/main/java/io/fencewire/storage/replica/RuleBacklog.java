@@ -46,6 +46,7 @@ final class RuleBacklog {
   private final RetentionClass retentionClass;
   private final RetentionRule rule;
   private final RuleQuota quota;
+  private final boolean isWorkQueue;
   private final Runnable onOffset;
   private final TaskScheduler.Task sweep;
   // The logs of which a batch has found no space, and its size.
@@ -79,6 +80,7 @@ final class RuleBacklog {
     this.onOffset = onOffset;
     this.rule = Objects.requireNonNull(retentionClass.rule());
     Backpressure backpressure = Objects.requireNonNull(rule.backpressure());
+    this.isWorkQueue = backpressure.isWorkQueue();
     this.quota = new RuleQuota(rule.keepBytes(), segmentBytes, backpressure.authorBytes());
     this.sweep = node.clock().task(this::sweep);
     this.readers = backpressure.readers().stream()
@@ -229,8 +231,23 @@ final class RuleBacklog {
         + (causes.isEmpty() ? "" : ": " + String.join("; ", causes));
   }
 
+  /** Whether it is an own log that only the readers keep. */
+  private boolean needsNoCopy(LogIndex log) {
+    return isWorkQueue && store.isOwn(log) && !copies.wantsCopies(log.id);
+  }
+
+  private void untrackFreed() {
+    for (LogIndex log : logs()) {
+      RangeSet freed =
+          needsNoCopy(log) && disk.floor(log.id) > 0 ? handled(log.topic.name, log.id) : null;
+      if (freed != null) {
+        copies.untrack(log.id, freed);
+      }
+    }
+  }
+
   private RangeSet uncopied(LogIndex log) {
-    return store.isOwn(log)
+    return store.isOwn(log) && !needsNoCopy(log)
         ? copies.withoutCopy(log.id, disk.storedMessages(log.id))
         : new RangeSet();
   }
@@ -309,6 +326,9 @@ final class RuleBacklog {
     sweptAt = node.clock().now();
     sweptBytes = usedBytes();
     pauseMillis = pause;
+    if (isWorkQueue) {
+      untrackFreed();
+    }
     store.applyRemovals();
     resume();
   }
