@@ -7,6 +7,8 @@ import io.vertx.core.Handler;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +18,7 @@ public final class ConsumerOptions {
   private int concurrency = 1;
   private int maxBatchSize = 500;
   private long maxBatchWaitMillis;
+  private Consumer<BooleanSupplier> endDelegate = check -> {};
   private @Nullable Handler<Throwable> exceptionHandler;
 
   /** Creates the defaults. The hubs must be set. */
@@ -83,5 +86,14 @@ public final class ConsumerOptions {
     ReaderOptions.count(length, TopicMessage.TOPIC_MAX, "the length of a group name");
     return new GroupMessage.Join(
         group, selector, isBatched ? maxBatchSize : 1, isBatched ? maxBatchWaitMillis : 0);
+  }
+
+  /** Before each call, the delegate gets the check whether that call has timed out or lost its session. */
+  void setEndDelegate(Consumer<BooleanSupplier> delegate) {
+    endDelegate = delegate;
+  }
+
+  Consumer<BooleanSupplier> endDelegate() {
+    return endDelegate;
   }
 }

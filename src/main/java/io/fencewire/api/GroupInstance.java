@@ -29,6 +29,8 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,7 @@ final class GroupInstance<T> implements Subscription {
   private final int concurrency;
   private final Function<List<Message<T>>, Future<Void>> handler;
   private final @Nullable Handler<Throwable> exceptionHandler;
+  private final Consumer<BooleanSupplier> endDelegate;
   private final JobRegistry.Handler jobs;
   private final Promise<Subscription> started = Promise.promise();
   // With those of earlier sessions, which still take a slot.
@@ -112,6 +115,7 @@ final class GroupInstance<T> implements Subscription {
     this.isBatched = isBatched;
     this.concurrency = options.concurrency();
     this.handler = handler;
+    this.endDelegate = options.endDelegate();
     this.exceptionHandler = options.exceptionHandler();
     this.jobs = JobRegistry.register(
         vertx,
@@ -335,6 +339,8 @@ final class GroupInstance<T> implements Subscription {
         return Future.failedFuture(new ReaderHandler.DecodeFailure(decoded.size(), problem));
       }
     }
+    endDelegate.accept(
+        () -> call.session.hasEnded() || now() - call.since >= call.session.timeoutMillis);
     return PeerNetwork.given(handler.apply(decoded), "the handler's future");
   }
 

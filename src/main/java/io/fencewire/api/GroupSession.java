@@ -61,6 +61,11 @@ final class GroupSession {
     return now - answeredAt > GroupMessage.LEASE_MILLIS;
   }
 
+  /** For a session that has begun a call. May be called on any thread. */
+  boolean hasEnded() {
+    return startsUntil == Long.MIN_VALUE;
+  }
+
   void end() {
     startsUntil = Long.MIN_VALUE;
   }

@@ -85,6 +85,12 @@ final class JsonDelivery {
     return reply.future();
   }
 
+  /** Like {@link #deliver}, with its own check whether the message is void. */
+  Future<Object> deliverUnless(JsonObject message, BooleanSupplier isVoid) {
+    return Future.future(
+        reply -> attempt(message, isVoid, () -> null, nanoTime.getAsLong(), reply));
+  }
+
   /** Sends a message once, for a caller that can give it to another consumer. A handed-back one fails after a delay. */
   Future<Object> offer(JsonObject message) {
     if (isStopped) {

@@ -61,6 +61,7 @@ final class JsonGroupCommands {
         + Long.toHexString(RuntimeEnvironment.of(vertx).random().nextLong());
     JsonGroupInstance instance = new JsonGroupInstance(
         vertx, json, address, timeoutMillis, () -> release(address).onFailure(bus.reporter()));
+    how.setEndDelegate(instance::setEndCheck);
     how.setExceptionHandler(problem ->
         instance.report(JsonCommands.error(problem).put("group", group)).onFailure(bus.reporter()));
     Topic<Envelope<Buffer>> topic = network.topic(selector).withHeaders();

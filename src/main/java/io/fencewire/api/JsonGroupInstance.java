@@ -8,11 +8,13 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 
 /** One JSON client as an instance of a consumer group. It passes the hub's calls to the client's address. */
 final class JsonGroupInstance {
   private final JsonDelivery delivery;
   private final Runnable onGone;
+  private BooleanSupplier endCheck = () -> false;
 
   /** {@code onGone} runs when a call finds that the client has disconnected. */
   JsonGroupInstance(
@@ -22,16 +24,22 @@ final class JsonGroupInstance {
     delivery.setNoticeSender(notice -> json.deliverNotice(address, notice, timeoutMillis));
   }
 
+  /** Takes the check whether the next call has ended. Another instance may then have its messages. */
+  void setEndCheck(BooleanSupplier check) {
+    endCheck = check;
+  }
+
   Future<Void> deliver(Message<Envelope<Buffer>> message) {
-    return send(JsonCommands.messageWithHeaders(message), true);
+    return send(JsonCommands.messageWithHeaders(message), true, endCheck);
   }
 
   /** As JSON a batch may have seven times its size. It is then sent in parts, each after the last one's acknowledgement. */
   Future<Void> deliverBatch(List<Message<Envelope<Buffer>>> batch) {
-    return sendParts(batch, true);
+    return sendParts(batch, true, endCheck);
   }
 
-  private Future<Void> sendParts(List<Message<Envelope<Buffer>>> batch, boolean isFirst) {
+  private Future<Void> sendParts(
+      List<Message<Envelope<Buffer>>> batch, boolean isFirst, BooleanSupplier hasEnded) {
     JsonPage page = new JsonPage(batch.size());
     JsonArray part = new JsonArray();
     for (Message<Envelope<Buffer>> message : batch) {
@@ -42,13 +50,14 @@ final class JsonGroupInstance {
       part.add(json);
     }
     List<Message<Envelope<Buffer>>> rest = batch.subList(part.size(), batch.size());
-    return send(JsonObject.of("messages", part), isFirst)
-        .compose(done -> rest.isEmpty() ? Future.succeededFuture() : sendParts(rest, false));
+    return send(JsonObject.of("messages", part), isFirst, hasEnded)
+        .compose(
+            done -> rest.isEmpty() ? Future.succeededFuture() : sendParts(rest, false, hasEnded));
   }
 
   /** Only a call that has begun waits for its client. Another goes back to the hub, or its timeout would use an attempt. */
-  private Future<Void> send(JsonObject body, boolean isFirst) {
-    return (isFirst ? delivery.offer(body) : delivery.deliver(body, () -> null))
+  private Future<Void> send(JsonObject body, boolean isFirst, BooleanSupplier hasEnded) {
+    return (isFirst ? delivery.offer(body) : delivery.deliverUnless(body, hasEnded))
         .compose(JsonDelivery::acknowledgement, this::failed);
   }
 
@@ -56,6 +65,9 @@ final class JsonGroupInstance {
     if (JsonBus.code(problem) == JsonBus.CRASHED) {
       onGone.run();
       return Future.failedFuture(new HandlerCrashException());
+    }
+    if (problem instanceof PermissionDeniedException) { // the part is void
+      return Future.failedFuture("the batch has timed out, or lost its hub, before its last part");
     }
     if (NodeBus.isAbsence(problem)) {
       onGone.run();
