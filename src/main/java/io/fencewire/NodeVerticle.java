@@ -516,11 +516,6 @@ public final class NodeVerticle extends VerticleBase {
   private GroupHub groupHub(NodeOptions chosen, PeerId self) {
     GroupHub hub = new GroupHub(chosen.node(), self);
     for (GroupSpec group : chosen.groups()) {
-      if (membership == null && group.instances().isEmpty()) {
-        throw new ConfigurationException(
-            "groups is wrong: in an open network, group '" + group.name()
-                + "' needs instances, the identities that may consume; else any stranger could take its messages");
-      }
       hub.add(
           group.name(),
           group.selector(),

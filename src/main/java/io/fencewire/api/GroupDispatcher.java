@@ -5,6 +5,8 @@ import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.DirectMessage;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyState;
@@ -44,6 +46,9 @@ final class GroupDispatcher implements ReaderTarget {
   /** Held fetches of one node, in all groups. They must leave room for its connection's other requests. */
   private static final int HELD_MAX = 24;
 
+  /** A partition or a kill looks like a crash. So a message's first lost instances use no attempt. */
+  private static final int FREE_LOSSES = 2;
+
   private static final Chunk EMPTY = new Chunk(Bytes.EMPTY);
   private static final Rejected NO_SESSION =
       new Rejected(Rejection.UNAVAILABLE, "the session has ended");
@@ -54,11 +59,13 @@ final class GroupDispatcher implements ReaderTarget {
   private final NodeBus bus;
   private final Context context;
   private final RuntimeEnvironment environment;
+  private final PeerId self;
   private final GroupAccess access;
   private final ReaderOptions options;
   private final JobRegistry.Handler jobs;
   private final Map<PeerId, Integer> heldByNode;
   private final Map<Seat, HeldFetch> held = new LinkedHashMap<>();
+  private final Map<MessageId, Integer> losses = new BoundedMap<>(4 * DispatchPolicy.WINDOW_MAX);
   private GroupRoster roster;
   private Authorizer applied = Authorizer.OPEN;
   private @Nullable Runnable wake;
@@ -70,6 +77,7 @@ final class GroupDispatcher implements ReaderTarget {
 
   GroupDispatcher(
       PeerNetwork network,
+      PeerId self,
       GroupAccess access,
       ReaderOptions options,
       JobRegistry.Handler jobs,
@@ -78,6 +86,7 @@ final class GroupDispatcher implements ReaderTarget {
     this.bus = network.bus();
     this.context = network.vertx().getOrCreateContext();
     this.environment = RuntimeEnvironment.of(network.vertx());
+    this.self = self;
     this.access = access;
     this.options = options;
     this.jobs = jobs;
@@ -174,7 +183,7 @@ final class GroupDispatcher implements ReaderTarget {
         messages.size(),
         id -> GroupCodec.encodeCall(new GroupCodec.GroupCall(id, messages)),
         result -> {
-          done.complete(null, problem(member, result));
+          done.complete(null, problem(member, messages, result));
           job.end();
         },
         now());
@@ -185,16 +194,27 @@ final class GroupDispatcher implements ReaderTarget {
     return done.future();
   }
 
-  private static @Nullable Throwable problem(Seat member, CallResult result) {
+  private @Nullable Throwable problem(
+      Seat member, List<Message<Buffer>> messages, CallResult result) {
     return switch (result.end()) {
       case HANDLED -> null;
       case FAILED, TIMED_OUT -> new InstanceException(member.peer, result.why());
       case UNDECODABLE ->
         new ReaderHandler.DecodeFailure(
             result.index(), new InstanceException(member.peer, result.why()));
-      case CRASHED -> new HandlerCrashException();
+      case CRASHED -> lost(member, messages);
       case HANDED_BACK -> new NotDeliveredException(result.why());
     };
+  }
+
+  private Throwable lost(Seat member, List<Message<Buffer>> messages) {
+    int most = 0;
+    for (Message<Buffer> message : messages) {
+      most = Math.max(most, losses.merge(message.id(), 1, Integer::sum));
+    }
+    String why =
+        "instance " + member.peer.brief() + " has crashed or was cut off while it had the message";
+    return most > FREE_LOSSES ? new HandlerCrashException(why) : new NotDeliveredException(why);
   }
 
   /** An instance's error. Its text is that of the dead letter. */
@@ -264,6 +284,9 @@ final class GroupDispatcher implements ReaderTarget {
   }
 
   private @Nullable String denial(PeerId peer, @Nullable PeerId issuer) {
+    if (applied.isOpen() && peer.equals(self)) {
+      return null;
+    }
     PolicyState state = bus.policy();
     return state == null || access.isReadable(state.readScope())
         ? access.denial(applied, peer, issuer)
@@ -295,7 +318,7 @@ final class GroupDispatcher implements ReaderTarget {
       return Future.succeededFuture(EMPTY);
     }
     if (member.hasChunk() || heldByNode.getOrDefault(peer, 0) >= HELD_MAX) {
-      return Future.succeededFuture(new Chunk(member.chunk()));
+      return Future.succeededFuture(new Chunk(member.chunk(now())));
     }
     Promise<GroupMessage> reply = Promise.promise();
     held.put(member, new HeldFetch(now(), reply));
@@ -321,7 +344,7 @@ final class GroupDispatcher implements ReaderTarget {
         .filter(one -> one.getKey().hasChunk() || now - one.getValue().since >= HOLD_MILLIS)
         .map(Map.Entry::getKey)
         .toList()
-        .forEach(member -> release(member, new Chunk(member.chunk())));
+        .forEach(member -> release(member, new Chunk(member.chunk(now()))));
   }
 
   void tick() {

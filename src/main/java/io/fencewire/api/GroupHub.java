@@ -14,6 +14,7 @@ import io.fencewire.protocol.wire.GroupMessage.ToHub;
 import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
+import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.json.JsonArray;
@@ -59,6 +60,9 @@ public final class GroupHub extends VerticleBase {
   public Future<?> start() {
     PeerNetwork network = PeerNetwork.of(vertx, node);
     bus = network.bus();
+    configured
+        .keySet()
+        .forEach(group -> selectors(vertx).put(key(node, group.name()), group.selector()));
     jobs = JobRegistry.register(vertx, node, "groups/*", () -> {});
     vertx.setPeriodic(
         GroupMessage.TICK_MILLIS, timer -> groups.values().forEach(GroupDispatcher::tick));
@@ -82,7 +86,7 @@ public final class GroupHub extends VerticleBase {
 
   private Future<?> start(
       PeerNetwork network, GroupAccess access, ReaderOptions options, List<KnownReader> known) {
-    GroupDispatcher group = new GroupDispatcher(network, access, options, jobs, heldByNode);
+    GroupDispatcher group = new GroupDispatcher(network, self, access, options, jobs, heldByNode);
     groups.put(access.name(), group);
     return group
         .start(
@@ -96,11 +100,28 @@ public final class GroupHub extends VerticleBase {
   @Override
   public Future<?> stop() {
     groups.values().forEach(GroupDispatcher::close);
+    configured.keySet().forEach(group -> selectors(vertx).remove(key(node, group.name())));
     return jobs.cancel()
         .compose(drained ->
             Future.join(readers.stream().map(PeerNetwork.Subscription::cancel).toList()))
         .onFailure(bus.reporter())
         .otherwiseEmpty();
+  }
+
+  private static Map<String, String> selectors(Vertx vertx) {
+    return vertx.sharedData().getLocalMap("fencewire.groups");
+  }
+
+  private static String key(String node, String group) {
+    return node + "/" + group;
+  }
+
+  /** Throws if a group of this JVM has this reader. As a standby, another would take its messages after a seek. */
+  static void requireNoGroup(Vertx vertx, String node, String selector, String reader) {
+    if (selector.equals(selectors(vertx).get(key(node, reader)))) {
+      throw new IllegalStateException(
+          "reader '" + reader + "' belongs to a consumer group; use consume, or another name");
+    }
   }
 
   private Future<GroupMessage> route(PeerId peer, ToHub request) {

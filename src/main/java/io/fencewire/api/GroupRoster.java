@@ -34,6 +34,11 @@ final class GroupRoster {
   /** An instance times out its own calls. This is the allowance for their transfer. */
   private static final long TRANSFER_MILLIS = 60_000;
 
+  /** A chunk delays the answers to reports. So its size follows the link, and it adds about this much to a round trip. */
+  private static final long CHUNK_MILLIS = 1_500;
+
+  private static final int CHUNK_BYTES_MIN = 4 << 10;
+
   private static final Comparator<Seat> PREFERENCE = Comparator.<Seat>comparingLong(
           member -> member.failures)
       .thenComparing(member -> !member.isFetching)
@@ -64,6 +69,12 @@ final class GroupRoster {
     private long outboxEnd;
     private long received;
     private long sent;
+    private long sentAt;
+    // From its join to its first poll.
+    private long roundTrip = -1;
+    private int chunkBytes = CHUNK_BYTES_MIN;
+    // When the last full chunk of its oldest call arrived.
+    private long transferredAt = Long.MIN_VALUE;
     private int capacity;
     private long heardAt;
     private long lastCall;
@@ -93,11 +104,11 @@ final class GroupRoster {
     }
 
     /** The next bytes that it has not confirmed. */
-    Bytes chunk() {
+    Bytes chunk(long now) {
       if (!hasChunk()) {
         return Bytes.EMPTY;
       }
-      byte[] chunk = new byte[(int) Math.min(GroupMessage.CHUNK_BYTES, outboxEnd - received)];
+      byte[] chunk = new byte[(int) Math.min(chunkBytes, outboxEnd - received)];
       int skip = (int) (received - outboxStart);
       Iterator<Bytes> all = outbox.iterator();
       for (int at = 0; at < chunk.length; skip = 0) {
@@ -107,7 +118,25 @@ final class GroupRoster {
         at += length;
       }
       sent = received + chunk.length;
+      sentAt = now;
       return Bytes.wrap(chunk);
+    }
+
+    /** It has the bytes up to this offset. */
+    private void confirm(long offset, long now) {
+      if (offset - received >= chunkBytes) {
+        long fitting =
+            chunkBytes * CHUNK_MILLIS / Math.max(CHUNK_MILLIS / 4, now - sentAt - roundTrip);
+        chunkBytes = (int) Math.max(CHUNK_BYTES_MIN, Math.min(GroupMessage.CHUNK_BYTES, fitting));
+        if (!calls.isEmpty() && received < oldestCall().end) {
+          transferredAt = now;
+        }
+      }
+      received = Math.max(received, offset);
+    }
+
+    private Assignment oldestCall() {
+      return calls.values().iterator().next();
     }
 
     /** It gets nothing more. Its calls wait for the end of its lease, because they may still begin. */
@@ -145,10 +174,13 @@ final class GroupRoster {
         || poll.received() > member.sent) {
       return null;
     }
+    if (member.roundTrip < 0) {
+      member.roundTrip = Math.min(now - member.heardAt, GroupMessage.START_MILLIS);
+    }
     member.heardAt = now;
     member.isLeaving |= poll.intent() == Intent.DRAIN || poll.intent() == Intent.LEAVE;
     member.capacity = member.isLeaving ? 0 : poll.capacity();
-    member.received = Math.max(member.received, poll.received());
+    member.confirm(poll.received(), now);
     while (!member.outbox.isEmpty()
         && member.outboxStart + member.outbox.element().size() <= member.received) {
       member.outboxStart += member.outbox.remove().size();
@@ -257,7 +289,7 @@ final class GroupRoster {
         lost.add(member);
         remove(session, !wasPaused && !member.isLeaving && !member.isEvicted);
       } else if (!member.calls.isEmpty()
-          && now - member.calls.values().iterator().next().since
+          && now - Math.max(member.oldestCall().since, member.transferredAt)
               > 2 * timeoutMillis + TRANSFER_MILLIS) {
         member.evict();
       }

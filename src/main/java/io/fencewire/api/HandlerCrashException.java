@@ -5,6 +5,10 @@ final class HandlerCrashException extends Exception {
   private static final long serialVersionUID = 1;
 
   HandlerCrashException() {
-    super("the reader has crashed while it handled the message", null, false, false);
+    this("the reader has crashed while it handled the message");
+  }
+
+  HandlerCrashException(String message) {
+    super(message, null, false, false);
   }
 }

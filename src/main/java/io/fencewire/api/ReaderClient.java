@@ -46,7 +46,11 @@ final class ReaderClient {
     return bus.call(() -> {
       check(topic, name);
 
-      PermissionCheck.requireToRead(bus, topic);
+      // A group waits for its right. Only a running hub can get the policy that grants it.
+      if (!dispatch.target().isRemote()) {
+        PermissionCheck.requireToRead(bus, topic);
+        GroupHub.requireNoGroup(vertx, bus.addresses().node(), topic, name);
+      }
       Handler<Throwable> exceptionHandler = how.exceptionHandler();
       boolean isFromNow = how.isFromNow();
       Handler<SyncStatus> statusHandler = how.statusHandler();

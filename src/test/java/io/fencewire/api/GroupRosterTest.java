@@ -26,7 +26,7 @@ class GroupRosterTest {
   GroupRosterTest() {
     roster.join(7, seat, 0);
     roster.assign(seat, 1, id -> Bytes.parse("0102"), result -> ends.add(result.end()), 0);
-    seat.chunk();
+    seat.chunk(0);
     roster.assign(seat, 1, id -> Bytes.parse("03"), result -> ends.add(result.end()), 0);
   }
 
@@ -54,7 +54,7 @@ class GroupRosterTest {
   @Test
   void aLostChunkIsSentAgain() {
     roster.poll(MEMBER, poll(1), 1);
-    assertThat(seat.chunk()).isEqualTo(Bytes.parse("0203"));
+    assertThat(seat.chunk(0)).isEqualTo(Bytes.parse("0203"));
   }
 
   @Test

@@ -175,7 +175,8 @@ class GroupsPageTest {
         .hasMessageContaining("has no key 'groups'");
     assertThatThrownBy(() -> await(join(network, "orders", "billing")))
         .hasMessageContaining("setHubs");
-    assertThatThrownBy(() -> await(join(hub.network(), "orders", "billing", hub)))
+    await(plain.network().connect(hub.address()));
+    assertThatThrownBy(() -> await(join(plain.network(), "orders", "billing", hub)))
         .hasMessageContaining("is not listed");
     await(join(network, "orders", "billing", plain, hub));
     assertThat(await(hub.network().groups()).get(0).members()).hasSize(1);
@@ -186,8 +187,8 @@ class GroupsPageTest {
     assertThatThrownBy(() -> start(hubOptions().setStorageDirectory(null)))
         .hasMessageContaining("needs storage.directory");
     Map.of(
-            "'topic': 'a'",
-            "needs instances",
+            "'topic': 'a', 'maxAtempts': 3",
+            "maxAttempts",
             "'topic': 'a', 'instances': []",
             "instances is empty",
             "'topic': 'a.*'",
@@ -221,9 +222,8 @@ class GroupsPageTest {
     assertThat(awaitStatus(hub, group -> group.lag() == 0).deadLetters()).isZero();
   }
 
-  @Test
-  void aRefusingRuleMakesAWorkQueue() {
-    Node hub = startHub(hubOptions()
+  private FencewireOptions queueOptions() {
+    return hubOptions()
         .set(
             "gossip.retention",
             JsonArray.of(JsonObject.of(
@@ -234,10 +234,38 @@ class GroupsPageTest {
                 "whenFull",
                 "refuse",
                 "readers",
-                JsonArray.of(JsonObject.of("name", "billing"))))));
+                JsonArray.of(JsonObject.of("name", "billing")))));
+  }
+
+  @Test
+  void aLoneHubIsAWorkQueueForItsOwnJobs(@TempDir Path other) {
+    Node hub = start(queueOptions());
+    Supplier<Boolean> publish = () -> await(hub.network()
+        .publish("orders", Buffer.buffer(new byte[100_000]))
+        .map(true)
+        .otherwise(false));
+    long accepted = Stream.generate(publish).limit(60).takeWhile(fits -> fits).count();
+    assertThat(accepted).isBetween(20L, 45L);
+
+    await(join(hub.network(), "orders", "billing", hub));
+    IntStream.range(0, 60).forEach(n -> Patience.until(publish::get, () -> "the queue stays full"));
+    awaitStatus(hub, group -> group.lag() == 0);
+    assertThat(seen).hasSize((int) accepted + 60);
+
+    // The freed jobs are no loss.
+    Node replica = start(new FencewireOptions()
+        .setStorageDirectory(other.toString())
+        .set("gossip.retention", JsonArray.of(JsonObject.of("topic", "orders", "keep", "16MiB"))));
+    await(replica.network().connect(hub.address()));
+    await(hub.network().flush());
+  }
+
+  @Test
+  void aRefusingRuleMakesAWorkQueue() {
+    Node hub = startHub(queueOptions());
     Node shop = start(new FencewireOptions());
     await(shop.network().connect(hub.address()));
-    // The hub's own messages would also wait for a copy.
+
     IntStream.range(0, 60)
         .forEach(n -> await(shop.network().publish("orders", Buffer.buffer(new byte[100_000]))));
     assertThatThrownBy(() ->
@@ -266,5 +294,14 @@ class GroupsPageTest {
     await(vertx.undeploy(id));
     assertThat(await(hub.network().groups()).get(0).members()).isEmpty();
     assertThat(awaitStatus(hub, group -> group.lag() == 0).deadLetters()).isZero();
+  }
+
+  @Test
+  void aGroupWithoutAListServesOnlyItsHub() {
+    Node hub = startHub(hubOptions()
+        .set("groups", JsonArray.of(JsonObject.of("name", "billing", "topic", "orders"))));
+    assertThatThrownBy(() -> await(join(network, "orders", "billing", hub)))
+        .hasMessageContaining("is not listed");
+    await(join(hub.network(), "orders", "billing", hub));
   }
 }

@@ -164,7 +164,7 @@ class ConsumerGroupTest {
     how.setConcurrency(8);
     consume(one, 1, number -> true);
     publish(50, 50);
-    net.run(15);
+    net.run(16);
     assertThat(handled).hasSize(49);
     assertThat(status().deadLetters()).isOne();
     assertThat(begun.size()).isLessThan(80);
@@ -275,5 +275,15 @@ class ConsumerGroupTest {
       jvm.start();
       net.run(10);
     }
+  }
+
+  @Test
+  void theStatusFailsWhileTheActiveJvmIsSilent() {
+    layOut(Kind.TWO_JVMS);
+    net.start();
+    consume(one, 1);
+    net.run(5);
+    hub.freeze(20 * SECOND);
+    assertThat(net.call(net.replicas.hosts.get(1), PeerNetwork::groups)).matches(Future::failed);
   }
 }

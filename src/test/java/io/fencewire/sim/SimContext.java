@@ -175,10 +175,10 @@ final class SimContext {
       }
       case "reportException" -> {
         String message = String.valueOf(((Throwable) args[0]).getMessage());
-        boolean isFailedAttempt =
-            message.matches("reader .* has not handled .*|the reader has crashed .*")
-                || message.matches(
-                    "(" + INJECTED + "|the handler has not finished .*) \\(instance \\w+\\)");
+        boolean isFailedAttempt = message.matches(
+                "reader .* has not handled .*|(the reader|instance \\w+) has crashed .*")
+            || message.matches(
+                "(" + INJECTED + "|the handler has not finished .*) \\(instance \\w+\\)");
         if (!INJECTED.equals(message) && !isFailedAttempt) {
           world.fail("crash", actor + ": " + Actor.describe((Throwable) args[0]));
         }

@@ -59,10 +59,9 @@ class BridgeGroupTest {
             .set(
                 "groups",
                 JsonArray.of(
-                    json("{'name':'billing','topic':'orders','maxAttempts':1}")
-                        .put("instances", JsonArray.of(hub)),
-                    json("{'name':'audit','pattern':'logs.*','backoff':'10ms'}")
-                        .put("instances", JsonArray.of(hub)))));
+                    json("{'name':'billing','topic':'orders','maxAttempts':1}"),
+                    json("{'name':'scans','topic':'parcels','timeout':'500ms','backoff':'1m'}"),
+                    json("{'name':'audit','pattern':'logs.*','backoff':'10ms'}"))));
     operator = node.connect();
   }
 
@@ -107,16 +106,19 @@ class BridgeGroupTest {
   }
 
   @Test
-  void onlyACrashOrARefusalUsesAnAttempt() {
+  void onlyARefusalOrAThirdCrashUsesAnAttempt() {
     node.publish("orders", "tea");
     Instance closing = join(json(BILLING));
     closing.next();
     closing.client.close();
-    Instance crashing = join(json(BILLING));
-    crashing.next();
-    crashing.client.abort();
+    for (int i = 0; i < 3; i++) {
+      Instance crashing = join(json(BILLING));
+      crashing.next();
+      crashing.client.abort();
+    }
     awaitGroup(0, 0, 1);
-    assertThat(call("{'do':'deadLetters','group':'billing'}").encode()).contains("crashed");
+    assertThat(call("{'do':'deadLetters','group':'billing'}").encode())
+        .contains("instance", "crashed or was cut off");
 
     Instance last = join(json(BILLING));
     call("{'do':'retry','group':'billing','all':true}");
@@ -205,6 +207,25 @@ class BridgeGroupTest {
         () -> "no call");
 
     assertThat(join(mail).acknowledge().getString("text")).isEqualTo("hello");
+  }
+
+  @Test
+  void noPartOfABatchIsSentAfterItsTimeout() {
+    for (int i = 0; i < 4; i++) {
+      await(node.network.publish("parcels", Buffer.buffer(new byte[100_000])));
+    }
+    JsonObject scans = json("{'do':'consume','topic':'parcels','group':'scans'}");
+    Instance slow = join(scans.copy().put("maxBatchSize", 4).put("maxBatchWait", "5s"));
+    JsonObject part = slow.next();
+    assertThat(part.getJsonObject("body").getJsonArray("messages")).hasSizeLessThan(4);
+    Instance other = join(scans);
+    for (int i = 0; i < 4; i++) {
+      other.acknowledge();
+    }
+
+    slow.client.reply(part, ACK);
+    slow.client.call(json("{'do':'groups'}"));
+    assertThat(slow.client.at(slow.address).size()).isZero();
   }
 
   @Test
