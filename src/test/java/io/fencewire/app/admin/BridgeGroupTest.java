@@ -134,10 +134,10 @@ class BridgeGroupTest {
   void theMessageOfASilentClientGoesToAnother() {
     JsonObject audit = json("{'do':'consume','pattern':'logs.*','group':'audit'}");
     Instance silent = join(audit);
-    silent.client.pause();
     node.publish("logs.eu", "login");
     silent.next();
-    node.passSeconds(BridgeSocket.SILENT_SECONDS);
+    silent.client.pause(); // it may still answer one ping
+    node.passSeconds(2 * BridgeSocket.SILENT_SECONDS);
 
     assertThat(join(audit).acknowledge().getString("topic")).isEqualTo("logs.eu");
   }
