@@ -165,7 +165,7 @@ class GroupFaultTest {
     consume(one);
     for (int n = 0; n < 20; n++) {
       net.replicas.net.shape(
-          one.address, new SimNet.Uplink(n % 3 == 0 ? 1_000_000 : 8_000, n % 5 * 200 * MILLI));
+          one.address, new SimNet.Uplink(n % 3 == 0 ? 1_000_000 : 8_000, n % 5 * 200L * MILLI));
       net.run(5);
     }
     net.replicas.net.shape(one.address, new SimNet.Uplink(30_000, MILLI));
