@@ -87,9 +87,8 @@ final class AttemptRunner {
   }
 
   /** Whether a message may be part of a batch. */
-  boolean mayShareCall(Message<Buffer> message, long publishedAt) {
-    return ledger.mayShareCall(message.id())
-        && expiry.remainingMillis(message.body(), publishedAt) > 0;
+  boolean mayShareCall(MessageId id) {
+    return ledger.mayShareCall(id);
   }
 
   /** Makes an admitted attempt, or reports that the message has expired. */

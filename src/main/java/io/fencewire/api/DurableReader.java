@@ -45,6 +45,9 @@ final class DurableReader<T> {
   /** The minimum interval between rewinds for dropped messages. */
   private static final long REWIND_MILLIS = 1_000;
 
+  /** After each so many items, it checks whether it has read far enough. */
+  private static final int AHEAD_CHECK = 128;
+
   private final Context context;
   private final NodeBus bus;
   private final MessageStream<Buffer> stream;
@@ -54,12 +57,13 @@ final class DurableReader<T> {
   private final AttemptRunner runner;
   private final DeadLetterRetrier retrier;
   private final LateMessageWatcher late;
-  private final ReaderQueue<Buffer> queue;
+  private final ReaderQueue<BodySlice> queue;
   private final LongSupplier nanoTime;
   private final SingleTimer batchTimer;
+  private final SingleTimer limitTimer;
   private final Runnable wake = this::dispatchLater;
   // The calls that the runner has refused, and may admit now.
-  private final ArrayDeque<List<ReaderItem<Buffer>>> woken = new ArrayDeque<>();
+  private final ArrayDeque<List<ReaderItem<BodySlice>>> woken = new ArrayDeque<>();
   private int calls;
   private int writes;
   private boolean isPaused;
@@ -84,6 +88,7 @@ final class DurableReader<T> {
     this.bookmark = bookmark;
     this.handler = handler;
     this.policy = handler.dispatch();
+    this.limitTimer = new SingleTimer(context.owner());
     this.batchTimer = new SingleTimer(context.owner());
     this.runner = new AttemptRunner(
         context, bookmark, position.attempts(), handler, stream.expiry(), hasClaim);
@@ -99,19 +104,22 @@ final class DurableReader<T> {
     stream.goTo(position.offsets());
     stream.startAt(position.start(), bookmark::moveStart, bookmark::foundStart);
     stream.topicGapHandler((topic, gap) -> {
-      ReaderItem<Buffer> item = new ReaderItem<>(keyOf(topic, gap.log()), gap, stream.batch());
+      ReaderItem<BodySlice> item = new ReaderItem<>(keyOf(topic, gap.log()), gap, stream.batch());
       item.batches = stream.gapBatches();
       enqueue(item);
     });
-    stream.handler(message -> {
-      ReaderItem<Buffer> item = new ReaderItem<>(
+    stream.setReader(message -> {
+      ReaderItem<BodySlice> item = new ReaderItem<>(
           keyOf(message.topic(), message.id().log()),
           message,
           message.body().length(),
           stream.batch());
-      if (policy.isKeyed()) {
-        item.key = Objects.requireNonNullElse(
-            EnvelopeCodec.head(message.body()).get(EnvelopeFormat.KEY), "");
+      if (policy.isLimited()) {
+        EnvelopeFormat.Head head = message.body().head();
+        item.key =
+            policy.isKeyed() ? Objects.requireNonNullElse(head.get(EnvelopeFormat.KEY), "") : "";
+        item.timeToLiveMillis =
+            EnvelopeFormat.timeToLiveMillis(head.get(EnvelopeFormat.TIME_TO_LIVE));
       }
       item.source = stream.source();
       item.publishedAt = stream.publishedAt();
@@ -133,7 +141,7 @@ final class DurableReader<T> {
     return new AuthorTopic(log.author(), topic.equals(handler.topic()) ? "" : topic);
   }
 
-  private void enqueue(ReaderItem<Buffer> item) {
+  private void enqueue(ReaderItem<BodySlice> item) {
     queue.add(item, nanoTime.getAsLong());
     if (policy.isBatched()) {
       dispatchLater(); // the rest of this delivery comes first
@@ -141,6 +149,10 @@ final class DurableReader<T> {
       dispatch();
     }
     enforceLimit();
+    if (item.arrival % AHEAD_CHECK == AHEAD_CHECK - 1 && !isPaused && isAhead()) {
+      isPaused = true;
+      stream.pause();
+    }
   }
 
   // Beginning calls.
@@ -161,7 +173,7 @@ final class DurableReader<T> {
         dispatchLater();
         break;
       }
-      List<ReaderItem<Buffer>> call = woken.isEmpty() ? takeCall() : woken.remove();
+      List<ReaderItem<BodySlice>> call = woken.isEmpty() ? takeCall() : woken.remove();
       if (call.isEmpty()) {
         break;
       }
@@ -176,10 +188,19 @@ final class DurableReader<T> {
     if (queue.needsRewind()) {
       scheduleRewind();
     }
-    if (isPaused && queue.isHalfEmpty()) {
+    if (isPaused && (policy.isLimited() ? !queue.isFull() && !isAhead() : queue.isHalfEmpty())) {
       isPaused = false;
       stream.resume();
     }
+  }
+
+  /** Reading on would only take memory. */
+  private boolean isAhead() {
+    if (!policy.isLimited() || !queue.isAhead()) {
+      return false;
+    }
+    BatchLimit limit = nextLimit();
+    return limit == null || queue.fills(limit);
   }
 
   private boolean hasWork() {
@@ -199,8 +220,8 @@ final class DurableReader<T> {
   }
 
   /** Empty if it must wait. */
-  private List<ReaderItem<Buffer>> takeCall() {
-    ReaderItem<Buffer> first = Objects.requireNonNull(queue.peek());
+  private List<ReaderItem<BodySlice>> takeCall() {
+    ReaderItem<BodySlice> first = Objects.requireNonNull(queue.peek());
     BatchLimit limit = first.needsAttempt() ? nextLimit() : BatchLimit.SINGLE;
     if (limit == null || isRetryNext()) {
       return List.of();
@@ -219,16 +240,18 @@ final class DurableReader<T> {
     return queue.take(limit, this::mayShareCall, now);
   }
 
-  private boolean mayShareCall(ReaderItem<Buffer> item) {
+  private boolean mayShareCall(ReaderItem<BodySlice> item) {
     return item.needsAttempt()
         && item.attempts == 0
         && !stream.isVoid(item.source)
-        && runner.mayShareCall(Objects.requireNonNull(item.message), item.publishedAt);
+        && runner.mayShareCall(item.id())
+        && (item.timeToLiveMillis == 0
+            || stream.expiry().ageMillis(item.publishedAt) < item.timeToLiveMillis);
   }
 
   /** Towards the runner, a call goes by its first item. */
-  private void begin(List<ReaderItem<Buffer>> call) {
-    ReaderItem<Buffer> first = call.get(0);
+  private void begin(List<ReaderItem<BodySlice>> call) {
+    ReaderItem<BodySlice> first = call.get(0);
     if (call.size() == 1 && stream.isVoid(first.source)) {
       calls--;
       runner.release(first);
@@ -247,6 +270,9 @@ final class DurableReader<T> {
     if (step.succeeded() && !over) {
       stepped(call, step);
     } else {
+      if (first.message != null) {
+        first.message.body().detach();
+      }
       step.onComplete(end -> context.runOnContext(turn -> {
         if (!over) {
           stepped(call, end);
@@ -257,7 +283,7 @@ final class DurableReader<T> {
   }
 
   /** Meanwhile a message of a batch may have expired, or become void. */
-  private void wakeCall(List<ReaderItem<Buffer>> call) {
+  private void wakeCall(List<ReaderItem<BodySlice>> call) {
     if (call.size() == 1 || call.stream().allMatch(this::mayShareCall)) {
       woken.add(call);
     } else if (!over) {
@@ -266,26 +292,24 @@ final class DurableReader<T> {
     dispatch();
   }
 
-  private static List<MessageId> ids(List<ReaderItem<Buffer>> call) {
+  private static List<MessageId> ids(List<ReaderItem<BodySlice>> call) {
     return call.size() == 1
         ? List.of(call.get(0).id())
         : call.stream().map(ReaderItem::id).toList();
   }
 
   /** Takes the next step: an attempt, a dead letter, or a gap. */
-  private Future<?> step(List<ReaderItem<Buffer>> call) {
+  private Future<?> step(List<ReaderItem<BodySlice>> call) {
     if (call.size() > 1) {
-      return handler.attempt(
-          context,
-          call.stream().map(item -> Objects.requireNonNull(item.message)).toList());
+      return handler.attempt(context, call.stream().map(DurableReader::copyOf).toList());
     }
-    ReaderItem<Buffer> item = call.get(0);
-    Message<Buffer> message = item.message;
+    ReaderItem<BodySlice> item = call.get(0);
+    Message<BodySlice> message = item.message;
     if (message != null && item.deadLetter != null) {
       return bookmark.call(new AddLetter(
           message.id(),
           message.time().toEpochMilli(),
-          Bytes.wrap(message.body().getBytes()),
+          Bytes.wrap(message.body().toArray()),
           item.deadLetter,
           stream.expiry().ageMillis(item.publishedAt),
           item.author.topic(),
@@ -296,13 +320,19 @@ final class DurableReader<T> {
     handler.voidDelegate().accept(() -> stream.isVoid(source));
     return item.gap != null
         ? handler.report(item.author, item.gap, bookmark)
-        : runner.attempt(Objects.requireNonNull(message), item.publishedAt);
+        : runner.attempt(copyOf(item), item.publishedAt);
+  }
+
+  private static Message<Buffer> copyOf(ReaderItem<BodySlice> item) {
+    Message<BodySlice> queued = Objects.requireNonNull(item.message);
+    return new Message<>(
+        queued.id(), queued.topic(), queued.time(), queued.body().toBuffer());
   }
 
   // Their results.
 
-  private void stepped(List<ReaderItem<Buffer>> call, AsyncResult<?> step) {
-    ReaderItem<Buffer> first = call.get(0);
+  private void stepped(List<ReaderItem<BodySlice>> call, AsyncResult<?> step) {
+    ReaderItem<BodySlice> first = call.get(0);
     calls--;
     if (first.deadLetter != null) {
       added(first, step);
@@ -318,7 +348,7 @@ final class DurableReader<T> {
     pollIfReserved(call);
   }
 
-  private void pollIfReserved(List<ReaderItem<Buffer>> call) {
+  private void pollIfReserved(List<ReaderItem<BodySlice>> call) {
     if (!retrier.reserved().isEmpty()
         && call.stream().anyMatch(item -> retrier.reserved().contains(item.author))) {
       retrier.poll();
@@ -326,7 +356,7 @@ final class DurableReader<T> {
   }
 
   /** Only a message that fails alone uses up an attempt. */
-  private void split(List<ReaderItem<Buffer>> call, Throwable problem) {
+  private void split(List<ReaderItem<BodySlice>> call, Throwable problem) {
     if (problem instanceof ReaderHandler.DecodeFailure undecodable) {
       call.get(undecodable.index()).batchMax = 1;
     } else if (!(problem instanceof NotDeliveredException)) {
@@ -338,7 +368,7 @@ final class DurableReader<T> {
     }
   }
 
-  private void failed(ReaderItem<Buffer> item, Throwable problem) {
+  private void failed(ReaderItem<BodySlice> item, Throwable problem) {
     Letter.Status status = item.gap == null
         ? runner.failed(item, item.id(), item.attempts, problem)
         : handler.statusAfter(problem, item.attempts + 1);
@@ -355,15 +385,15 @@ final class DurableReader<T> {
   }
 
   /** A message blocks its author no longer than it lives. */
-  private long backoffMillis(ReaderItem<Buffer> item) {
+  private long backoffMillis(ReaderItem<BodySlice> item) {
     long backoff = handler.policy().backoffMillis(item.attempts);
     long remaining = item.message == null
         ? 0
-        : stream.expiry().remainingMillis(item.message.body(), item.publishedAt);
+        : stream.expiry().remainingMillis(item.message.body().toBuffer(), item.publishedAt);
     return remaining > 0 ? Math.min(backoff, remaining) : backoff;
   }
 
-  private void backOff(ReaderItem<Buffer> item, long millis) {
+  private void backOff(ReaderItem<BodySlice> item, long millis) {
     queue.backOff(item);
     after(millis, () -> {
       queue.endBackoff(item);
@@ -372,7 +402,7 @@ final class DurableReader<T> {
   }
 
   /** Without space for its dead letter, a message blocks its author. */
-  private void added(ReaderItem<Buffer> item, AsyncResult<?> reply) {
+  private void added(ReaderItem<BodySlice> item, AsyncResult<?> reply) {
     MessageId id = item.id();
     Letter.Status status = Objects.requireNonNull(item.deadLetter);
     if (!(reply.result() instanceof Done done) || done.count() == 0) {
@@ -400,8 +430,8 @@ final class DurableReader<T> {
     }
   }
 
-  private void finished(List<ReaderItem<Buffer>> call) {
-    ReaderItem<Buffer> first = call.get(0);
+  private void finished(List<ReaderItem<BodySlice>> call) {
+    ReaderItem<BodySlice> first = call.get(0);
     if (first.gap != null) {
       bookmark.skip(first.gap, first.batches);
       if (first.batches != null) {
@@ -452,12 +482,14 @@ final class DurableReader<T> {
     if (queue.isFull() && !isPaused) {
       isPaused = true;
       stream.pause();
-      after(ReaderQueue.SLOW_NANOS / 1_000_000 + 1, this::recheckLimit);
+      limitTimer.arm(
+          ReaderQueue.SLOW_NANOS / 1_000_000 + 1,
+          () -> context.runOnContext(turn -> recheckLimit()));
     }
   }
 
   private void recheckLimit() {
-    if (isPaused) {
+    if (isPaused && !over) {
       isPaused = false;
       enforceLimit();
       if (!isPaused) {
@@ -507,6 +539,7 @@ final class DurableReader<T> {
       over = true;
       queue.clear();
       batchTimer.disarm();
+      limitTimer.disarm();
       policy.target().detach(wake);
     });
     return Future.join(stream.cancel(), late.cancel()).mapEmpty();

@@ -96,6 +96,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   // own log. Null for other topics.
   private final @Nullable Map<Long, MessageId> items;
   private @Nullable Handler<Message<T>> handler;
+  private @Nullable Consumer<Message<BodySlice>> reader;
   private @Nullable BiConsumer<String, Gap> gapHandler;
   private @Nullable Handler<Void> endHandler;
   private @Nullable Handler<Throwable> exceptionHandler;
@@ -175,11 +176,13 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         new SubscriptionClient(bus, context, id, this::subscribeCommand, this::take, nanoTime);
     this.expiry = new ExpiryReporter(bus.addresses().node(), nanoTime, feed::countExpired);
     this.nextTask = task -> bus.run(context, task);
-    // A slow handler must not keep the node from its sockets.
+    // A slow handler must not keep the node from its sockets. A reader checks before each call
+    // itself.
+
     this.waiting = new DispatchQueue<>(
-        () -> handler != null && demand > 0 && !over,
+        () -> (handler != null || reader != null) && demand > 0 && !over,
         this::dispatch,
-        handled -> EventLoopBudget.isSpent(context),
+        handled -> (reader == null || handled % 64 == 0) && EventLoopBudget.isSpent(context),
         rest -> EventLoopBudget.run(context, rest),
         feed::grantCredit);
     this.hook = new UndeployHook(context, () -> {
@@ -207,7 +210,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       MessageId name,
       long batch,
       Instant time,
-      Buffer body,
+      BodySlice body,
       int bytes,
       @Nullable Batch source,
       long publishedAt) {}
@@ -372,7 +375,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     Batch judged = policy == null ? null : batch;
     for (int i = 0; i <= last; i++) {
       MessageId name = new MessageId(batch.log(), batch.first() + i);
-      Buffer body = batch.message(i, MessageStream::copy);
+      BodySlice body = batch.message(i, BodySlice::new);
       int bytes = i == last ? batch.size() : 0;
       if (name.number() >= first
           && batch.verdicts().isFailed(i)
@@ -385,6 +388,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         feed.took(bytes);
       } else if (newest != null) {
         feed.took(bytes);
+        body.detach();
         newest.add(
             new Waiting(batch.topic(), name, batch.number(), time, body, 0, judged, publishedAt),
             batch.log(),
@@ -398,21 +402,17 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   }
 
   /** Whether another message had this body. A message that is read again is no repeat of itself. */
-  private boolean isRepeat(String itemTopic, MessageId name, Buffer body) {
+  private boolean isRepeat(String itemTopic, MessageId name, BodySlice body) {
     if (items == null || !TopicMessage.isItem(itemTopic) || feed.keepsRepeats()) {
       return false;
     }
     MessageId first = items.putIfAbsent(
-        TopicMessage.solutionId(Bytes.wrap(body.getBytes())) ^ itemTopic.hashCode(), name);
+        TopicMessage.solutionId(Bytes.wrap(body.toArray())) ^ itemTopic.hashCode(), name);
     boolean isRepeat = first != null && !first.equals(name);
     if (isRepeat) {
       feed.countRepeat(itemTopic);
     }
     return isRepeat;
-  }
-
-  private static Buffer copy(byte[] source, int from, int to) {
-    return Buffer.buffer(to - from).appendBytes(source, from, to - from);
   }
 
   /** The first message of a log that is neither before the offset nor before the replay's start. */
@@ -559,7 +559,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       LogId log = message.name.log();
       readAgain(Map.of(log, new Position(log, message.batch, message.name.number())));
     } else if (next instanceof Waiting message) {
-      deliver(message, Objects.requireNonNull(handler));
+      deliver(message);
     } else if (next instanceof WaitingGap lost && gapHandler != null) {
       batch = lost.batch;
       gapBatches = lost.batches;
@@ -583,20 +583,26 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
   }
 
   /** Decodes only on delivery, so that a queued message takes no more memory than its bytes. */
-  private void deliver(Waiting next, Handler<Message<T>> taker) {
+  private void deliver(Waiting next) {
     feed.took(next.bytes);
     batch = next.batch;
     source = next.source;
     publishedAt = next.publishedAt;
-    // A reader checks before each of its attempts.
-    if (!codec.equals(EnvelopeCodec.RAW) && expiry.isExpired(next.body, publishedAt)) {
+    if (reader != null) {
+      reader.accept(new Message<>(next.name, next.topic, next.time, next.body));
+      return;
+    }
+
+    Handler<Message<T>> taker = Objects.requireNonNull(handler);
+    Buffer bytes = next.body.toBuffer();
+    if (expiry.isExpired(bytes, publishedAt)) {
       VertxInternals.dispatch(
-          context, new Message<>(next.name, next.topic, next.time, next.body), expiry::report);
+          context, new Message<>(next.name, next.topic, next.time, bytes), expiry::report);
       return;
     }
     T body;
     try {
-      body = codec.decode(next.body);
+      body = codec.decode(bytes);
     } catch (Throwable problem) { // in Kotlin it may be any
       reportUndecodable(next.topic, next.name, problem);
       return;
@@ -604,11 +610,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     demand -= demand == Long.MAX_VALUE ? 0 : 1;
     // If the handler throws, that is logged, and delivery continues.
     Message<T> message = new Message<>(next.name, next.topic, next.time, body);
-    if (codec.equals(EnvelopeCodec.RAW)) { // a reader traces its own attempts
-      VertxInternals.dispatch(context, message, taker);
-    } else {
-      MessageTracer.deliver(context, message, next.body, taker);
-    }
+    MessageTracer.deliver(context, message, bytes, taker);
   }
 
   private void report(String gapTopic, Gap gap, BiConsumer<String, Gap> taker) {
@@ -622,6 +624,11 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     } else {
       unreadable.accept(name.log().author(), problem);
     }
+  }
+
+  /** Takes the place of a handler. A reader decodes, traces and checks the time to live at each attempt. */
+  void setReader(Consumer<Message<BodySlice>> taker) {
+    inTurn(() -> reader = taker);
   }
 
   /** Sets the listener for undecodable messages, used if there is no {@link #gapHandler}. */
@@ -753,6 +760,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         VertxInternals.dispatch(context, null, endHandler);
       }
       handler = null; // a stream that is kept does not keep these
+      reader = null;
       gapHandler = null;
       expiry.setHandler(null);
       caughtUpHandler = null;

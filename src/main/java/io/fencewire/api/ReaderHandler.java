@@ -65,14 +65,10 @@ record ReaderHandler<T>(
 
   /** Decodes messages and handles them in one call. It throws nothing. */
   Future<Void> attempt(Context context, List<Message<Buffer>> messages) {
-    // A handler may change its buffer. A dead letter and the rest of a failed batch need the
-    // original.
-    boolean isKept = !dispatch.target().isRemote()
-        && (policy.maxAttempts() != RetryPolicy.UNLIMITED || messages.size() > 1);
     List<Message<T>> decoded = new ArrayList<>(messages.size());
     for (Message<Buffer> message : messages) {
       try {
-        T body = codec.decode(isKept ? message.body().copy() : message.body());
+        T body = codec.decode(message.body());
         decoded.add(new Message<>(message.id(), message.topic(), message.time(), body));
       } catch (Throwable problem) { // in Kotlin it may be any
         if (gaps == null) {

@@ -15,10 +15,9 @@ final class ReaderItem<B> {
   static final int OVERHEAD = 128;
 
   final AuthorTopic author;
-  /** The offset at which it is redelivered. */
-  final Position first;
-  /** The offset after it. */
-  final Position next;
+  private final MessageId id;
+  private final long batch;
+  private final long last;
 
   /** Items of one author and key are handled in order. */
   String key = "";
@@ -38,6 +37,9 @@ final class ReaderItem<B> {
   Batch source;
 
   long publishedAt;
+  /** For forming batches; 0 if it has none. */
+  long timeToLiveMillis;
+
   int attempts;
   /** The largest call that it may be part of. A failed call lowers it. */
   int batchMax = Integer.MAX_VALUE;
@@ -66,25 +68,36 @@ final class ReaderItem<B> {
   }
 
   ReaderItem(AuthorTopic author, Message<B> message, int bytes, long batch) {
-    this(author, new Position(message.id().log(), batch, message.number()), message.number());
+    this(author, message.id(), batch, message.number());
     this.message = message;
     this.size += bytes;
   }
 
   ReaderItem(AuthorTopic author, Gap gap, long batch) {
-    this(author, new Position(gap.log(), batch, gap.from()), gap.to());
+    this(author, new MessageId(gap.log(), gap.from()), batch, gap.to());
     this.gap = gap;
   }
 
-  private ReaderItem(AuthorTopic author, Position first, long last) {
+  private ReaderItem(AuthorTopic author, MessageId id, long batch, long last) {
     this.author = author;
-    this.first = first;
-    this.next = new Position(first.log(), first.batch(), last + 1);
+    this.id = id;
+    this.batch = batch;
+    this.last = last;
     this.size = OVERHEAD;
   }
 
   MessageId id() {
-    return new MessageId(first.log(), first.message());
+    return id;
+  }
+
+  /** The offset at which it is redelivered. */
+  Position first() {
+    return new Position(id.log(), batch, id.number());
+  }
+
+  /** The offset after it. */
+  Position next() {
+    return new Position(id.log(), batch, last + 1);
   }
 
   /** Whether its next step is an attempt, and not its gap or its dead letter. */

@@ -49,6 +49,7 @@ final class ReaderQueue<B> {
   private final Set<AuthorTopic> rewindable = new LinkedHashSet<>();
   private long arrivals;
   private long held;
+  private int unfinished;
   private long failedBytes;
   private int failedCount;
   private boolean hasReportedBudget;
@@ -88,12 +89,13 @@ final class ReaderQueue<B> {
   void add(ReaderItem<B> item, long now) {
     AuthorQueue<B> author = authors.computeIfAbsent(item.author, none -> new AuthorQueue<>());
     if (!author.missed.isEmpty()) {
-      author.missed.putIfAbsent(item.first.log(), item.first);
+      author.missed.putIfAbsent(item.id().log(), item.first());
       return;
     }
     item.arrival = arrivals++;
     item.queuedNanos = now;
     held += item.size;
+    unfinished++;
     author.backlog.add(item);
     fillWindow(author);
   }
@@ -190,34 +192,52 @@ final class ReaderQueue<B> {
       }
       ready.remove(first.arrival);
     }
-    taken.sort(Comparator.comparingLong(item -> item.arrival));
+    if (taken.size() > 1) {
+      taken.sort(Comparator.comparingLong(item -> item.arrival));
+    }
     return taken;
   }
 
   /** A call has succeeded. Returns the offsets to save, one for each log. */
   Collection<Position> finish(List<ReaderItem<B>> items) {
     Map<LogId, Position> offsets = new LinkedHashMap<>(2);
-    for (ReaderItem<B> item : items) {
-      AuthorQueue<B> author = authorOf(item);
-      ArrayDeque<ReaderItem<B>> ofKey = author.ofKey(item);
-      ofKey.remove();
-      if (ofKey.isEmpty()) {
-        author.keys.remove(item.key);
-      }
-      offer(ofKey);
-      author.windowBytes -= item.size;
-      release(item);
-      item.finish();
-      held += item.size;
+    for (int at = 0; at < items.size(); ) {
+      ReaderItem<B> first = items.get(at);
+      AuthorQueue<B> author = authorOf(first);
+      do {
+        markDone(items.get(at++), author);
+      } while (at < items.size() && items.get(at).author.equals(first.author));
 
-      while (!author.window.isEmpty() && author.window.element().state == State.DONE) {
+      while (isDone(author.window.peek())) {
         ReaderItem<B> passed = author.window.remove();
         release(passed);
-        offsets.put(passed.next.log(), passed.next);
+        if (!isDone(author.window.peek())
+            || !author.window.element().id().log().equals(passed.id().log())) {
+          offsets.put(passed.id().log(), passed.next());
+        }
       }
-      stopped(item, author);
+      settle(first.author, author);
     }
     return offsets.values();
+  }
+
+  private static boolean isDone(@Nullable ReaderItem<?> item) {
+    return item != null && item.state == State.DONE;
+  }
+
+  private void markDone(ReaderItem<B> item, AuthorQueue<B> author) {
+    ArrayDeque<ReaderItem<B>> ofKey = author.ofKey(item);
+    ofKey.remove();
+    if (ofKey.isEmpty()) {
+      author.keys.remove(item.key);
+    }
+    offer(ofKey);
+    unfinished--;
+    author.running--;
+    author.windowBytes -= item.size;
+    release(item);
+    item.finish();
+    held += item.size;
   }
 
   /** The items of a call wait for their turn again. */
@@ -251,14 +271,18 @@ final class ReaderQueue<B> {
 
   private void stopped(ReaderItem<B> item, AuthorQueue<B> author) {
     author.running--;
+    settle(item.author, author);
+  }
+
+  private void settle(AuthorTopic key, AuthorQueue<B> author) {
     while (author.hasVoidItem && author.running == 0 && !author.window.isEmpty()) {
       dropLast(author);
     }
     fillWindow(author);
     if (author.window.isEmpty() && author.missed.isEmpty()) {
-      authors.remove(item.author);
+      authors.remove(key);
     } else if (author.window.isEmpty()) {
-      rewindable.add(item.author);
+      rewindable.add(key);
     }
   }
 
@@ -276,6 +300,11 @@ final class ReaderQueue<B> {
   }
 
   // Memory.
+
+  /** Whether it has the items for the running calls, and for the next two of each. */
+  boolean isAhead() {
+    return unfinished >= 3 * windowMax;
+  }
 
   boolean isFull() {
     return held > heldMax;
@@ -341,7 +370,8 @@ final class ReaderQueue<B> {
       author.windowBytes -= item.size;
       ready.remove(item.arrival);
     }
-    author.missed.put(item.first.log(), item.first);
+    unfinished -= item.state == State.DONE ? 0 : 1;
+    author.missed.put(item.id().log(), item.first());
     release(item);
     item.finish();
   }

@@ -228,7 +228,7 @@ final class HouseRules {
               + " ConsumerOptions GroupClient GroupCodec GroupDispatcher GroupInstance GroupStatus"
               + " KeyFieldProbe MissingValueMonitor TableHeapBudget"
               + " TableAuditor TableDecoder TableSession TableSubscription Topic Topics UndeployHook"
-              + " ValidatorRegistration Work Membership PermissionCheck ReadGuard HeldBackReport HeldBatch SilentReplicaException OwnerOptions RoleOptions Presence JsonPresenceCommands"),
+              + " ValidatorRegistration Work Membership PermissionCheck BodySlice ReadGuard HeldBackReport HeldBatch SilentReplicaException OwnerOptions RoleOptions Presence JsonPresenceCommands"),
       room("storage.table", "TablePolicyFilter TableProgress TableReplica TableServer"),
       room(
           "bus",
