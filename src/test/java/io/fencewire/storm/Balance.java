@@ -27,7 +27,8 @@ import java.util.stream.Stream;
  * What a node holds when all is quiet, and what must be there again after a storm.
  *
  * @param files open ones of this process, by what they are, sockets included
- * @param timers armed ones of the whole Vert.x
+ * @param timers periodic ones of the whole Vert.x
+ * @param oneShots its other armed timers
  * @param consumers of the whole event bus, those that wait for an answer included
  * @param entries connections in the server's table
  * @param sockets that the server has open
@@ -36,6 +37,7 @@ import java.util.stream.Stream;
 record Balance(
     Map<String, Long> files,
     long timers,
+    long oneShots,
     long consumers,
     long entries,
     long sockets,
@@ -46,9 +48,15 @@ record Balance(
   /** As it is now. */
   static Balance of(StormNode node) {
     Map<String, Long> gauges = node.stats().gauges();
+    List<?> armed =
+        List.copyOf(((Map<?, ?>) field(VertxImpl.class, "timeouts", node.vertx())).values());
+    long periodic = armed.stream()
+        .filter(timer -> (boolean) field(timer.getClass(), "periodic", timer))
+        .count();
     return new Balance(
         openFiles(),
-        ((Map<?, ?>) field(VertxImpl.class, "timeouts", node.vertx())).size(),
+        periodic,
+        armed.size() - periodic,
         consumersOf(node.vertx()),
         gauges.get("connections"),
         gauges.get("sockets"),
@@ -102,10 +110,12 @@ record Balance(
     return lines;
   }
 
-  /** Tests that ran before in this JVM may close their last files meanwhile. */
+  /** Tests that ran before in this JVM may close their last files meanwhile. A timer of the warm-up may fire. */
   private boolean isNoMoreThan(Balance before) {
     return count(files) <= count(before.files)
-        && new Balance(before.files, timers, consumers, entries, sockets, heartbeats)
+        && oneShots <= before.oneShots
+        && new Balance(
+                before.files, timers, before.oneShots, consumers, entries, sockets, heartbeats)
             .equals(before);
   }
 
