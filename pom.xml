@@ -826,7 +826,7 @@
 
     <!--
       The long proof: every mutant is hunted, the product runs through thousands of schedules. The
-      sizes are for an hour on 2 cores; docs/TESTING.md tells what is run, and what came of it.
+      sizes are for an hour on 2 cores; docs/internals/testing.md tells what is run, and what came of it.
     -->
     <profile>
       <id>proof</id>
@@ -922,7 +922,7 @@
 
     <!--
       Replication on real processes that are killed, stopped and partitioned:
-      mvn -Pblackbox -DskipTests verify. docs/TESTING.md explains the properties.
+      mvn -Pblackbox -DskipTests verify. docs/internals/testing.md explains the properties.
     -->
     <profile>
       <id>blackbox</id>
@@ -957,7 +957,7 @@
 
     <!--
       A retail chain on real processes, under faults for two hours:
-      mvn -Psoak -DskipTests verify. docs/TESTING.md explains the properties.
+      mvn -Psoak -DskipTests verify. docs/internals/testing.md explains the properties.
     -->
     <profile>
       <id>soak</id>
@@ -1008,7 +1008,7 @@
 
     <!--
       Real threads and sockets at full size: mvn -Pstorm verify, which takes hours. Sizes are
-      properties, as in -Dstorm.cycles=10000; docs/TESTING.md names them all.
+      properties, as in -Dstorm.cycles=10000; docs/internals/testing.md names them all.
     -->
     <profile>
       <id>storm</id>

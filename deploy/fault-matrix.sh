@@ -5,7 +5,7 @@
 # --only takes rows by their name, as in --only 'kill.*'; --jvms, 3 to 8, adds JVMs that only gossip.
 # Logs are in target/matrix. It needs Linux, a JDK and Maven. With root or user namespaces it makes
 # network namespaces, which vanish with it, and cuts JVMs off in them. Else all is on loopback, and no
-# JVM is cut off. docs/TESTING.md says what it checks.
+# JVM is cut off. docs/internals/testing.md says what it checks.
 set -euo pipefail
 cd "$(dirname "$0")/.."
 

@@ -2,7 +2,7 @@
 # peers at ports 4130, 4131 and 4132 of the machine.
 #
 #   java -jar target/fencewire.jar keygen --out deploy/compose/node.key
-#   keytool … -keystore deploy/compose/bus.p12 …              (the command is in docs/CLUSTER.md)
+#   keytool … -keystore deploy/compose/bus.p12 …              (the command is in docs/how-to/cluster.md)
 #   chown 10001 deploy/compose/node.key deploy/compose/bus.p12
 #   java -jar target/fencewire.jar network create shops --format 2 --bootstrap HOST:4130    (prints the invitation)
 #   export FENCEWIRE_NETWORK_INVITATION=fwinv1…

@@ -1,4 +1,4 @@
-# A hub in one container. Edit hub.json first; docs/PERSISTENCE.md explains it.
+# A hub in one container. Edit hub.json first; docs/how-to/persistence.md explains it.
 #
 #   mvn -q -DskipTests package
 #   java -jar target/fencewire.jar network create shops --format 2 --bootstrap HOST:4130    (prints the invitation)

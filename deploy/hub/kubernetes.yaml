@@ -1,4 +1,4 @@
-# A hub in one pod. Edit hub.json first; docs/PERSISTENCE.md explains it.
+# A hub in one pod. Edit hub.json first; docs/how-to/persistence.md explains it.
 #
 #   java -jar target/fencewire.jar network create shops --format 2 --bootstrap HOST:4130    (prints the invitation)
 #   kubectl create secret generic fencewire-hub --from-literal=invitation=fwinv1…

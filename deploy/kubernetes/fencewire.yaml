@@ -3,7 +3,7 @@
 # policy that keeps strangers away from the event bus and from Hazelcast.
 #
 #   java -jar fencewire.jar keygen --out node.key
-#   keytool … -keystore bus.p12 …                            (the command is in docs/CLUSTER.md)
+#   keytool … -keystore bus.p12 …                            (the command is in docs/how-to/cluster.md)
 #   java -jar fencewire.jar network create shops --format 2 --bootstrap HOST:4130    (prints the invitation)
 #   kubectl create secret generic fencewire --from-file=node.key --from-file=bus.p12 --from-literal=invitation=fwinv1…
 #   kubectl apply -f fencewire.yaml

@@ -10,7 +10,7 @@
 # or in INTEROP_BUILD. INTEROP_JOBS compiles on more cores. Each peer names its Rust in
 # rust-toolchain.toml; where that can't be had, the newest that is installed is taken, or the one in
 # INTEROP_RUST. Exit code 0: all checks hold; 1: one does not; 2: it could not be run.
-# docs/TESTING.md has what came of it.
+# docs/internals/testing.md has what came of it.
 set -euo pipefail
 
 minutes=10

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Fencewire and real snarkOS code on loopback: see {@code docs/TESTING.md}. */
+/** Fencewire and real snarkOS code on loopback: see {@code docs/internals/testing.md}. */
 public final class Interop {
   private static final String NOISE = "noise-";
 

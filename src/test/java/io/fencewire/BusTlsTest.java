@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The key pair of docs/CLUSTER.md and the options of deploy/bus.json, in two JVMs that talk, and a
+ * The key pair of docs/how-to/cluster.md and the options of deploy/bus.json, in two JVMs that talk, and a
  * third that is a member of the same Hazelcast cluster without that key pair.
  */
 @Tag("cluster")
@@ -108,7 +108,7 @@ class BusTlsTest {
 
   /** Runs the command of the documentation, for a key pair in this file. */
   private Path keyPair(String name) throws Exception {
-    Matcher command = KEYTOOL.matcher(Files.readString(Path.of("docs", "CLUSTER.md")));
+    Matcher command = KEYTOOL.matcher(Files.readString(Path.of("docs/how-to/cluster.md")));
     assertThat(command.find()).isTrue();
     String bin = Path.of(System.getProperty("java.home"), "bin").toString();
     ProcessBuilder shell = new ProcessBuilder("sh", "-c", command.group().replace("bus.p12", name));

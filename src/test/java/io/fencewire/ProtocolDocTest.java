@@ -39,7 +39,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Holds docs/PROTOCOL.md to the code: its frames, signatures, keys, limits and codes. */
+/** Holds docs/internals/protocol.md to the code: its frames, signatures, keys, limits and codes. */
 class ProtocolDocTest {
   private static final Pattern FRAME = Pattern.compile("```frame\n(.*?)```", Pattern.DOTALL);
   private static final Pattern REPEATED = Pattern.compile("([0-9a-f]{2})\\*([0-9]+)");
@@ -53,7 +53,7 @@ class ProtocolDocTest {
 
   @BeforeAll
   static void read() throws IOException, WireException {
-    text = Files.readString(Path.of("docs/PROTOCOL.md"));
+    text = Files.readString(Path.of("docs/internals/protocol.md"));
     messages = new ArrayList<>();
     for (byte[] frame : frames()) {
       messages.add(decoded(frame));

@@ -85,7 +85,7 @@ final class BusRecordFilter {
     long now = System.nanoTime();
     long quiet = quietUntil.get();
     if (now - quiet >= 0 && quietUntil.compareAndSet(quiet, now + LOG_NANOS)) {
-      // Operators search for "refused at" during a rolling upgrade; see docs/CLUSTER.md.
+      // Operators search for "refused at" during a rolling upgrade; see docs/how-to/cluster.md.
       LOG.warn("Bus message refused at {}: {} ({} refused so far)", address, fault, count);
     }
   }

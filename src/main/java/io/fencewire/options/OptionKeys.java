@@ -42,7 +42,7 @@ import java.util.stream.Stream;
 
 /**
  * Every key of a node's configuration. A new one is described here, used in {@link NodeOptions} or
- * by the launcher, and given a row in docs/CONFIGURATION.md, which a test compares with this list.
+ * by the launcher, and given a row in docs/reference/configuration.md, which a test compares with this list.
  */
 final class OptionKeys {
   private static final ServerOptions SERVER =

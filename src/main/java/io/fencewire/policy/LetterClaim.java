@@ -27,7 +27,7 @@ public record LetterClaim(BatchOrigin origin, Bytes digest) {
         && policy.isVoid(origin.author(), origin.issuer(), origin.topic(), hash());
   }
 
-  /** docs/PROTOCOL.md has the format. */
+  /** docs/internals/protocol.md has the format. */
   public void encode(ByteWriter out) {
     PeerId issuer = origin.issuer();
     byte[] topic = origin.topic().getBytes(StandardCharsets.UTF_8);

@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** The bytes of a policy, without its signature. docs/PROTOCOL.md has the format. */
+/** The bytes of a policy, without its signature. docs/internals/protocol.md has the format. */
 final class PolicyCodec {
   static final int SIGNATURE_SIZE = 64;
   static final int ROLES_MAX = 64;

@@ -11,7 +11,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** The messages that docs/PROTOCOL.md has as examples: at least one of each kind. */
+/** The messages that docs/internals/protocol.md has as examples: at least one of each kind. */
 final class Examples {
   private static final Pattern FRAME = Pattern.compile("```frame\n(.*?)```", Pattern.DOTALL);
   private static final Pattern REPEATED = Pattern.compile("([0-9a-f]{2})\\*(\\d+)");
@@ -20,7 +20,7 @@ final class Examples {
 
   static List<Frame> all() {
     try {
-      String page = Files.readString(Path.of("docs", "PROTOCOL.md"));
+      String page = Files.readString(Path.of("docs/internals/protocol.md"));
       return FRAME.matcher(page).results().map(found -> frame(found.group(1))).toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

@@ -258,7 +258,7 @@ final class Node implements AutoCloseable {
     process.destroyForcibly().onExit().join();
   }
 
-  /** {@code peers.inbound} is FENCEWIRE_PEERS_INBOUND, as docs/CONFIGURATION.md has it. */
+  /** {@code peers.inbound} is FENCEWIRE_PEERS_INBOUND, as docs/reference/configuration.md has it. */
   private static String variable(String key) {
     String words = key.replaceAll("([a-z])([A-Z])", "$1_$2").replace('.', '_');
     return "FENCEWIRE_" + words.toUpperCase(Locale.ROOT);

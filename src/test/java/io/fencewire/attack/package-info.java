@@ -1,5 +1,5 @@
 /**
- * Strangers who attack a real node. They are written from docs/PROTOCOL.md and share no code with
+ * Strangers who attack a real node. They are written from docs/internals/protocol.md and share no code with
  * the product, so that a mistake of its own is not made twice.
  */
 @NullMarked

@@ -24,7 +24,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
-/** Runs fault schedules on real processes of any runnable jar. docs/TESTING.md lists its properties. */
+/** Runs fault schedules on real processes of any runnable jar. docs/internals/testing.md lists its properties. */
 public final class BlackBoxRunner {
   private final Path jar;
   private final Path folder;

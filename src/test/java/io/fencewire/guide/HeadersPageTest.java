@@ -31,7 +31,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The code and the statements of docs/HEADERS.md. */
+/** The code and the statements of docs/how-to/headers.md. */
 class HeadersPageTest {
 
   private final Vertx vertx = Vertx.vertx().exceptionHandler(expected -> {});

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The code of docs/MEMBERS.md. */
+/** The code of docs/how-to/members.md. */
 class MembersPageTest {
   private final List<String> lines = new CopyOnWriteArrayList<>();
   private final List<MessageId> cancelled = new CopyOnWriteArrayList<>();

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * The Java code of our pages is code that is compiled and run somewhere, but for white space and
@@ -27,25 +27,11 @@ class PagesTest {
       "junit5");
 
   @ParameterizedTest
-  @ValueSource(
-      strings = {
-        "README.md",
-        "docs/GUIDE.md",
-        "docs/PERSISTENCE.md",
-        "docs/HEADERS.md",
-        "docs/PATTERNS.md",
-        "docs/GROUPS.md",
-        "docs/PEERS.md",
-        "docs/MEMBERS.md",
-        "docs/BUILD.md",
-        "docs/JSON.md",
-        "docs/EVENTBUS.md",
-        "junit5/README.md"
-      })
-  void codeOnAPageIsCompiled(String page) throws IOException {
+  @MethodSource("pages")
+  void codeOnAPageIsCompiled(Path page) throws IOException {
     String compiled = SOURCES.stream().map(PagesTest::sourcesBelow).collect(Collectors.joining());
 
-    List<String> blocks = JAVA.matcher(Files.readString(Path.of(page)))
+    List<String> blocks = JAVA.matcher(Files.readString(page))
         .results()
         .map(block -> block.group(1))
         .toList();
@@ -57,20 +43,31 @@ class PagesTest {
             .contains(dense(block)));
   }
 
+  /** The pages for users that show Java. */
+  static List<Path> pages() throws IOException {
+    try (Stream<Path> docs = Files.walk(Path.of("docs"))) {
+      return Stream.concat(Stream.of(Path.of("README.md"), Path.of("junit5/README.md")), docs)
+          .filter(page -> page.toString().endsWith(".md") && !page.startsWith("docs/internals"))
+          .filter(page -> JAVA.matcher(text(page)).find())
+          .sorted()
+          .toList();
+    }
+  }
+
   private static String sourcesBelow(String folder) {
     try (Stream<Path> files = Files.walk(Path.of(folder))) {
       return files
           .filter(file -> file.toString().endsWith(".java"))
-          .map(PagesTest::read)
+          .map(file -> dense(text(file)))
           .collect(Collectors.joining());
     } catch (IOException problem) {
       throw new UncheckedIOException(problem);
     }
   }
 
-  private static String read(Path file) {
+  private static String text(Path file) {
     try {
-      return dense(Files.readString(file));
+      return Files.readString(file);
     } catch (IOException problem) {
       throw new UncheckedIOException(problem);
     }

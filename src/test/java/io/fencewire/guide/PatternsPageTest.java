@@ -41,7 +41,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
-/** The code and the statements of docs/PATTERNS.md. */
+/** The code and the statements of docs/how-to/patterns.md. */
 class PatternsPageTest {
   private final Vertx vertx = Vertx.vertx().exceptionHandler(expected -> {});
   private final List<String> seen = new CopyOnWriteArrayList<>();

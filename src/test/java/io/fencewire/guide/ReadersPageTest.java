@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The code of the section on readers in docs/PERSISTENCE.md. */
+/** The code of the section on readers in docs/how-to/persistence.md. */
 class ReadersPageTest {
   private final Vertx vertx = Vertx.vertx().exceptionHandler(problem -> {});
   private final PeerNetwork network = await(Fencewire.start(vertx)).network();

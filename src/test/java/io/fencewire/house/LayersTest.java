@@ -11,7 +11,7 @@ import java.util.TreeSet;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
-/** Compares the table of layers in ARCHITECTURE.md with the imports. */
+/** Compares the table of layers in architecture.md with the imports. */
 class LayersTest {
   private static final Path MAIN = SourceFiles.ROOT.resolve("src/main/java/io/fencewire");
   private static final Pattern IMPORT =
@@ -51,11 +51,12 @@ class LayersTest {
         return row;
       }
     }
-    throw new AssertionError("ARCHITECTURE.md has no layer for the package " + name);
+    throw new AssertionError("architecture.md has no layer for the package " + name);
   }
 
   private static Map<String, Integer> readRows() {
-    List<String> table = SourceFiles.read(SourceFiles.ROOT.resolve("docs/ARCHITECTURE.md"))
+    List<String> table = SourceFiles.read(
+            SourceFiles.ROOT.resolve("docs/internals/architecture.md"))
         .lines()
         .dropWhile(line -> !line.startsWith("| layer |"))
         .skip(2)

@@ -144,7 +144,7 @@ class NodeSettingsTest {
 
   @Test
   void everyKeyStandsOnItsPageWithItsDefaultAndNoOther() throws IOException {
-    String page = Files.readString(Path.of("docs/CONFIGURATION.md"));
+    String page = Files.readString(Path.of("docs/reference/configuration.md"));
     List<String> rows = Pattern.compile("^\\| `([^`]+)` \\| ([^|]+) \\|", Pattern.MULTILINE)
         .matcher(page)
         .results()

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tills offer more orders than their refusing rules and the hub's can hold, while the reader is off,
- * stuck or disturbed. docs/TESTING.md states the rules, B1 to B5.
+ * stuck or disturbed. docs/internals/testing.md states the rules, B1 to B5.
  */
 public final class BackpressureSchedule implements Schedule {
   private static final String TOPIC = "quiet";

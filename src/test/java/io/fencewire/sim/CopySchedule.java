@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Whole nodes publish and flush with two copies while faults strike. Then a publisher and one replica
- * lose their disks. docs/TESTING.md states the rules, C1 to C3.
+ * lose their disks. docs/internals/testing.md states the rules, C1 to C3.
  */
 public final class CopySchedule implements Schedule {
   private static final String TOPIC = "busy";

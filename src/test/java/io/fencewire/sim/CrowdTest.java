@@ -19,7 +19,7 @@ class CrowdTest {
   private static final long TENTH = 100_000_000L;
   private static final long MINUTE = 600 * TENTH;
 
-  /** Of docs/TESTING.md: mvn -Pstorm test -Dtest=CrowdTest, which prints what it measures. */
+  /** Of docs/internals/testing.md: mvn -Pstorm test -Dtest=CrowdTest, which prints what it measures. */
   @Test
   @Tag("storm")
   void aThousandNodesThatKnowOneAddressBecomeOneNetwork() {

@@ -13,7 +13,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Edge nodes have published what their hub lacks, and another node replays it. docs/TESTING.md states
+ * Edge nodes have published what their hub lacks, and another node replays it. docs/internals/testing.md states
  * the rules, F4 and F5.
  */
 public final class EdgeAuthorSchedule implements Schedule {

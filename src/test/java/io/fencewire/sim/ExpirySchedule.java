@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Messages with a time to live, among hosts whose clocks differ by hours. Streams pause, validators are slow,
- * and readers fail and retry their dead letters. docs/TESTING.md states the rules, TTL1 to TTL3.
+ * and readers fail and retry their dead letters. docs/internals/testing.md states the rules, TTL1 to TTL3.
  */
 public final class ExpirySchedule implements Schedule {
 

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Finished runs cost a device nothing, and none of their messages is skipped. See G1 and G2 in docs/TESTING.md. */
+/** Finished runs cost a device nothing, and none of their messages is skipped. See G1 and G2 in docs/internals/testing.md. */
 @Tag("slow")
 class FleetAgeTest {
   private static final int SWEPT_SECONDS = 620;

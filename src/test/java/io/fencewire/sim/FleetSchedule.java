@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Many edge nodes start at once behind one hub, open a table and send a request. The offices that
- * they need are behind NAT, too. docs/TESTING.md states the rules, F1 to F3.
+ * they need are behind NAT, too. docs/internals/testing.md states the rules, F1 to F3.
  */
 public final class FleetSchedule implements Schedule {
   private static final int EDGES_MAX = 26;

@@ -39,7 +39,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** A consumer group whose instances join, leave, fail and crash. docs/TESTING.md states the rules, CG1 to CG6. */
+/** A consumer group whose instances join, leave, fail and crash. docs/internals/testing.md states the rules, CG1 to CG6. */
 public final class GroupSchedule implements Schedule {
   private static final String GROUP = "billing";
 

@@ -3,7 +3,7 @@ package io.fencewire.sim;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A small {@link HubFleet}, whose hubs expire, stall and fail. docs/TESTING.md states the rules, U1 to U5. */
+/** A small {@link HubFleet}, whose hubs expire, stall and fail. docs/internals/testing.md states the rules, U1 to U5. */
 public final class HubSchedule implements Schedule {
   /** A push, an acknowledgement and a share of the pings and lookups, with packet headers. */
   private static final int MESSAGE_BYTES_MAX = 800;

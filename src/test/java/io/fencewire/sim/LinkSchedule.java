@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A home node uses an access link of a random rate, delay and queue. docs/TESTING.md states the
+ * A home node uses an access link of a random rate, delay and queue. docs/internals/testing.md states the
  * rules, N1 to N7.
  */
 public final class LinkSchedule implements Schedule {

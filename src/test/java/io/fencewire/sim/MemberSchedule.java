@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Whole nodes in a private network. A member loses its right while a node is off, and then feeds that
- * node forged batches. docs/TESTING.md states the rules, M1 to M8.
+ * node forged batches. docs/internals/testing.md states the rules, M1 to M8.
  */
 public final class MemberSchedule implements Schedule {
   private static final String RECEIPTS = "receipts";

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Tills publish orders with a copy at a hub, and billing reads them. Validators, clocks and operators
- * interfere. docs/TESTING.md states the rules, O1 to O4.
+ * interfere. docs/internals/testing.md states the rules, O1 to O4.
  */
 public final class OperationsSchedule implements Schedule {
   private static final String OTHER_TOPIC = "busy";

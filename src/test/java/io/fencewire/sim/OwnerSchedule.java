@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Random commands of an owner against a model, while devices publish. docs/TESTING.md states the rules, M9 to M12. */
+/** Random commands of an owner against a model, while devices publish. docs/internals/testing.md states the rules, M9 to M12. */
 public final class OwnerSchedule implements Schedule {
   private static final int COMMANDS = 12;
   private static final int DEVICES = 3;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Topics appear during partitions and restarts. One node reads them by a pattern, and another one by one.
- * docs/TESTING.md states the rules, PA1 to PA4.
+ * docs/internals/testing.md states the rules, PA1 to PA4.
  */
 public final class PatternSchedule implements Schedule {
   private static final int ROUNDS = 3;

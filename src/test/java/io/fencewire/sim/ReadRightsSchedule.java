@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Two customers share hubs while their rights change. docs/TESTING.md states the rules, RR1 to RR3. */
+/** Two customers share hubs while their rights change. docs/internals/testing.md states the rules, RR1 to RR3. */
 public final class ReadRightsSchedule implements Schedule {
   @Override
   public String name() {

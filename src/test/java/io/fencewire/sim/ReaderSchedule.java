@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Named readers with failing, hanging, crashing and undecodable messages, under the faults of a {@link
  * ReplicaSchedule}. An operator retries, discards and seeks. In the end the program is fixed, and
- * retries all dead letters. docs/TESTING.md states the rules, L1 to L4.
+ * retries all dead letters. docs/internals/testing.md states the rules, L1 to L4.
  */
 public final class ReaderSchedule implements Schedule {
   private static final int FAULT_MILLIS = 30_000;

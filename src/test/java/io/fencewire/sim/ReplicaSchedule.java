@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Whole nodes with folders, replays, readers and tables. They publish more than memory holds while
- * faults strike, and then have to converge. docs/TESTING.md states the rules, D1 to D6.
+ * faults strike, and then have to converge. docs/internals/testing.md states the rules, D1 to D6.
  */
 public final class ReplicaSchedule implements Schedule {
   private static final int FAULT_MILLIS = 40_000;

@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Two sites with a gateway each, and a backend. docs/TESTING.md states the rules, Y1 to Y6. */
+/** Two sites with a gateway each, and a backend. docs/internals/testing.md states the rules, Y1 to Y6. */
 public final class SiteSchedule implements Schedule {
   @Override
   public String name() {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A till's table gets values that it can't decode, or that are ahead of its clock. Then all logs
- * expire. docs/TESTING.md states the rules, V1 to V3.
+ * expire. docs/internals/testing.md states the rules, V1 to V3.
  */
 public final class TableSchedule implements Schedule {
   private static final String TOPIC = "busy";

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
 
-/** Runs the soak test on a runnable jar. docs/TESTING.md lists its properties. */
+/** Runs the soak test on a runnable jar. docs/internals/testing.md lists its properties. */
 public final class SoakRunner {
   private SoakRunner() {}
 

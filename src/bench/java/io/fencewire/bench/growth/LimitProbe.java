@@ -22,7 +22,7 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** Goes past limits of docs/BOUNDS.md, and prints each refusal with its CPU time. */
+/** Goes past limits of docs/internals/bounds.md, and prints each refusal with its CPU time. */
 final class LimitProbe {
   private LimitProbe() {}
 

@@ -65,7 +65,7 @@ final class WebSocketBridge {
     if (!routing.request().canUpgradeToWebSocket()) {
       routing.response().putHeader("Upgrade", "websocket");
       throw HttpProblem.of(
-          426, "this is the address of a WebSocket; docs/JSON.md says how to use it");
+          426, "this is the address of a WebSocket; docs/reference/json.md says how to use it");
     }
     if (slots >= CLIENTS_MAX) {
       throw HttpProblem.of(

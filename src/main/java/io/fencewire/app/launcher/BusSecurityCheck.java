@@ -69,7 +69,7 @@ public record BusSecurityCheck(@Nullable String byDefault, boolean members, bool
           "the event bus's host",
           host,
           "off loopback its options need " + String.join(", ", missing)
-              + " (docs/CLUSTER.md has a complete example); cluster.insecure = true skips "
+              + " (docs/how-to/cluster.md has a complete example); cluster.insecure = true skips "
               + "this check");
     }
     LOG.warn("cluster.insecure at {}: anyone who reaches the event bus controls the node", host);

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Anti-entropy. The gossip verticle decides what to compare and fetch. The history verticle of the
- * same JVM finds replicas and carries requests to them. docs/PROTOCOL.md has the wire format.
+ * same JVM finds replicas and carries requests to them. docs/internals/protocol.md has the wire format.
  */
 public sealed interface SyncMessage extends BusRecord {
   /** The most entries in one {@link CatalogPage}. */

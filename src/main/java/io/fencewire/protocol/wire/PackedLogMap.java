@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Two numbers for each of many logs, in five to twelve bytes a log. Neighbouring runs of an author share
- * a chunk, which is the same on the heap and in files. docs/FORMATS.md has its layout.
+ * a chunk, which is the same on the heap and in files. docs/internals/formats.md has its layout.
  */
 public final class PackedLogMap {
   /** With its author, a chunk fits into a record of the state file. */

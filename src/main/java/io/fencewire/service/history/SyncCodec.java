@@ -50,7 +50,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The wire format of sync requests and replies. docs/PROTOCOL.md describes it. */
+/** The wire format of sync requests and replies. docs/internals/protocol.md describes it. */
 final class SyncCodec {
   private static final int VERSION = 1;
   private static final int CATALOG = 1;

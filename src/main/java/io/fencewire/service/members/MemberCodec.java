@@ -17,7 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.TreeMap;
 
-/** The requests between the members of a private network. docs/PROTOCOL.md has the format. */
+/** The requests between the members of a private network. docs/internals/protocol.md has the format. */
 final class MemberCodec {
   static final String TOPIC = TopicMessage.OF_KEEPERS + "members";
 

@@ -13,7 +13,7 @@ import io.fencewire.protocol.wire.WireException;
 import java.util.List;
 
 /**
- * The content of the file {@code membership}. It has no secret. docs/FORMATS.md has the format.
+ * The content of the file {@code membership}. It has no secret. docs/internals/formats.md has the format.
  *
  * @param self in an owner's folder, the owner key without a certificate
  * @param lowest no older policy is taken

@@ -19,7 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** The file {@code history} of an owner: what it has signed and listed. docs/FORMATS.md has the format. */
+/** The file {@code history} of an owner: what it has signed and listed. docs/internals/formats.md has the format. */
 final class OwnerHistory {
   static final String NAME = "history";
   private static final String HEAD = "fwsigned";

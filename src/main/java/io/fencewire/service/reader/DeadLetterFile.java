@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A reader's dead letters on disk. Changes are appended, and the file is rewritten when most of it
- * is obsolete. docs/FORMATS.md has the format. The methods block.
+ * is obsolete. docs/internals/formats.md has the format. The methods block.
  */
 final class DeadLetterFile {
   static final String ENDING = ".letters";

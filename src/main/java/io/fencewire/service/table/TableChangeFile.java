@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The file of a table's changes since its snapshot. Each record is the difference between two saves.
- * docs/FORMATS.md has the format.
+ * docs/internals/formats.md has the format.
  */
 final class TableChangeFile {
   static final String ENDING = ".changes";

@@ -23,7 +23,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshot file of a last-value table. docs/FORMATS.md has the format. If it is missing or
+ * The snapshot file of a last-value table. docs/internals/formats.md has the format. If it is missing or
  * damaged, the table is rebuilt from the journal and from other nodes.
  */
 final class TableFile {

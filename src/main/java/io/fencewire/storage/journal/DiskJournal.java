@@ -34,7 +34,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The journal on disk. Thread-safe. docs/FORMATS.md describes its files. */
+/** The journal on disk. Thread-safe. docs/internals/formats.md describes its files. */
 public final class DiskJournal implements BatchStore, Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(DiskJournal.class);
 

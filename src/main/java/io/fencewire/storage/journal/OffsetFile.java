@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The offsets of a named reader (a durable consumer), in a file. Each log has two slots, which are
  * written alternately. Finished runs move to an {@link OffsetArchive}.
- * docs/FORMATS.md has the format. A saved offset survives a process crash
+ * docs/internals/formats.md has the format. A saved offset survives a process crash
  * immediately, and a power cut after {@link #fsync}.
  */
 public final class OffsetFile implements Closeable {

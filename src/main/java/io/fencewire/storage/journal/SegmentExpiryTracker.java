@@ -12,7 +12,7 @@ import java.util.function.LongSupplier;
 /**
  * Decides what is too old for its retention class. At a start, a long downtime and a clock that is
  * ahead look the same. So the wall clock may hide messages, which the next start can undo, but only
- * time without jumps deletes them. docs/FORMATS.md has the rules.
+ * time without jumps deletes them. docs/internals/formats.md has the rules.
  */
 final class SegmentExpiryTracker {
   /** A larger step of the wall clock is a jump. */

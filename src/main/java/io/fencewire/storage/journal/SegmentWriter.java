@@ -10,7 +10,7 @@ import java.nio.ByteOrder;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 
-/** Writes one segment file: a header, then appended records. docs/FORMATS.md has the format. */
+/** Writes one segment file: a header, then appended records. docs/internals/formats.md has the format. */
 final class SegmentWriter implements Closeable {
   /** The version of the format. */
   static final int FORMAT = 1;

@@ -17,7 +17,7 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The file with what a node knows of other nodes' readers and rules. docs/FORMATS.md describes it.
+ * The file with what a node knows of other nodes' readers and rules. docs/internals/formats.md describes it.
  *
  * @param rules see {@link OffsetServer#rules}
  * @param readers the last reports of each awaited reader

@@ -13,7 +13,7 @@ import java.util.Collection;
 import java.util.List;
 
 /**
- * The file {@code copies.state}: what other nodes have acknowledged. docs/FORMATS.md has its
+ * The file {@code copies.state}: what other nodes have acknowledged. docs/internals/formats.md has its
  * layout.
  */
 public final class CopyFile {

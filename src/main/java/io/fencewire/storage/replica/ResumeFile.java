@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the {@link ResumeMarks} across restarts. After a crash the latest marks are lost, so a
- * resume repeats what the streams still had to deliver at the last save. docs/FORMATS.md has the
+ * resume repeats what the streams still had to deliver at the last save. docs/internals/formats.md has the
  * layout.
  */
 public final class ResumeFile {

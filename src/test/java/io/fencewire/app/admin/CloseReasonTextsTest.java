@@ -19,7 +19,7 @@ class CloseReasonTextsTest {
   @EnumSource
   void aReasonIsASentence(CloseReason reason) throws Exception {
     String words = CloseReasonTexts.of(reason, CloseOrigin.SERVER);
-    String page = Files.readString(Path.of("docs/CONFIGURATION.md"));
+    String page = Files.readString(Path.of("docs/reference/configuration.md"));
 
     assertThat(words).startsWith("This node's server decided to close it: ").endsWith(".");
     Pattern.compile("[a-z]+\\.[a-zA-Z]+")

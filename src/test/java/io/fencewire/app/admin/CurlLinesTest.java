@@ -35,7 +35,7 @@ class CurlLinesTest {
 
   private static List<String> lines() throws IOException {
     Path docs = Path.of("docs");
-    try (Stream<Path> pages = Files.list(docs)) {
+    try (Stream<Path> pages = Files.walk(docs)) {
       return Stream.concat(Stream.of(Path.of("README.md")), pages.sorted())
           .filter(page -> page.toString().endsWith(".md"))
           .flatMap(CurlLinesTest::linesOf)

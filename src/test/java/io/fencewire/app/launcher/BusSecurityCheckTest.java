@@ -67,7 +67,7 @@ class BusSecurityCheckTest {
         .hasMessage(
             "the event bus's host = " + host + " is wrong: off loopback its options need"
                 + " ssl = true, clientAuth = REQUIRED, trustAll = false, a key pair, a trust store"
-                + " (docs/CLUSTER.md has a complete example); cluster.insecure = true skips this check");
+                + " (docs/how-to/cluster.md has a complete example); cluster.insecure = true skips this check");
   }
 
   @Test
@@ -151,7 +151,7 @@ class BusSecurityCheckTest {
 
   private static void assertMissing(EventBusOptions bus, String part) {
     assertThatCode(() -> GUARD.check(bus.setHost("0.0.0.0")))
-        .hasMessageContaining("its options need " + part + " (docs/CLUSTER.md");
+        .hasMessageContaining("its options need " + part + " (docs/how-to/cluster.md");
   }
 
   private static EventBusOptions secure() {

@@ -33,7 +33,7 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The bytes of docs/PROTOCOL.md and docs/FORMATS.md. */
+/** The bytes of docs/internals/protocol.md and docs/internals/formats.md. */
 class MemberCodecTest {
   static final MemberCodec.NodeStatus STATUS = new MemberCodec.NodeStatus(
       new PolicyVersion(1, 258, seed(0xaa)),

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The folder of a simulated node. It knows which batches are durable by parsing the segments itself,
- * as docs/FORMATS.md describes them, and not by asking the journal.
+ * as docs/internals/formats.md describes them, and not by asking the journal.
  */
 public final class SimFolder {
   private static final int HEAD = 28;
