@@ -190,7 +190,7 @@ class KeyAliasesTest {
 
   @Test
   void everyAliasIsTestedAndListedOnce() throws Exception {
-    String page = Files.readString(Path.of("docs/reference/configuration.md"));
+    String page = Files.readString(Path.of("docs/internals/old-names.md"));
 
     assertThat(OptionKeys.all()).filteredOn(KeyAliases::isRenamed).hasSameSizeAs(rows());
     rows()

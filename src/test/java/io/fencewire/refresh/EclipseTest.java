@@ -20,7 +20,7 @@ class EclipseTest {
   private static final int RESTARTS = 50;
 
   /**
-   * Prints the table of docs/explanation/security.md: mvn test -Dtest=EclipseTest -Dsim.times=4
+   * Prints the table of docs/internals/threat-model.md: mvn test -Dtest=EclipseTest -Dsim.times=4
    *
    * @param honestHours for how long the node has had honest company before the stranger comes
    * @param most restarts, of fifty, after which it may dial nobody but him

@@ -30,7 +30,7 @@ import java.util.List;
 import java.util.function.LongFunction;
 import org.junit.jupiter.api.Test;
 
-/** The rules of "Caught up" and "Gaps" in guarantees.md. */
+/** The rules of "Caught up" and "Gaps" in delivery.md. */
 class CompletenessPolicyTest {
   private static final PeerId AUTHOR = Fakes.peer(1);
   private static final long HOUR = 3_600_000;
