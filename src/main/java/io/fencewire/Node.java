@@ -3,6 +3,7 @@ package io.fencewire;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.VertxInternals;
+import io.fencewire.monitor.DegradationProbe;
 import io.fencewire.monitor.HealthProbe;
 import io.fencewire.monitor.PartHealth;
 import io.fencewire.peer.PeerId;
@@ -69,8 +70,8 @@ public final class Node {
 
   /**
    * Checks that a server and the heartbeat, gossip and refresh roles reply, as {@code
-   * /health/ready} does for the standalone node. It does not check services such as readers and
-   * jobs. It takes at most 4 seconds, and never fails: a node that is closed or hangs is down.
+   * /health/ready} does for the standalone node. It also finds whether the node is
+   * {@linkplain NodeHealth#isDegraded degraded}. It takes at most 4 seconds, and never fails: a node that is closed or hangs is down.
    */
   public Future<NodeHealth> health() {
     return bus.call(() -> isClosed()
@@ -85,15 +86,16 @@ public final class Node {
     if (vertx.isClustered()) {
       checks.put("cluster", Future.succeededFuture(HealthProbe.membership(vertx)));
     }
-    return Future.all(List.copyOf(checks.values())).map(all -> {
+    Future<Map<String, String>> causes = DegradationProbe.causes(bus);
+    return Future.all(List.copyOf(checks.values())).compose(all -> causes).map(found -> {
       Map<String, PartHealth> parts = new LinkedHashMap<>();
       checks.forEach((part, check) -> parts.put(part, check.result()));
-      return new NodeHealth(parts);
+      return new NodeHealth(parts, found);
     });
   }
 
   private static NodeHealth down(String reason) {
-    return new NodeHealth(Map.of("node", PartHealth.down(reason)));
+    return new NodeHealth(Map.of("node", PartHealth.down(reason)), Map.of());
   }
 
   /** A later node with the same name would reply in place of this one. */

@@ -8,6 +8,7 @@ import io.fencewire.api.ReaderOptions;
 import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.DrainVerticle;
 import io.fencewire.bus.EventLoopRegistry;
+import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
@@ -17,7 +18,6 @@ import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.gossip.GossipOptions;
 import io.fencewire.gossip.GossipVerticle;
 import io.fencewire.heartbeat.HeartbeatVerticle;
-import io.fencewire.monitor.HealthProbe;
 import io.fencewire.options.ConfigurationException;
 import io.fencewire.options.GroupSpec;
 import io.fencewire.options.NodeOptions;
@@ -99,7 +99,7 @@ public final class NodeVerticle extends VerticleBase {
   private @Nullable DiskJournal journal;
   private @Nullable MembershipStore membership;
   private @Nullable JobRegistry jobs;
-  private @Nullable String exposure;
+  private Runnable removeExposure = () -> {};
   private UnaryOperator<StorageDirectory> diskWrapper = UnaryOperator.identity();
   private final List<PeerServerVerticle> servers = new ArrayList<>();
   private final Set<Supplier<Future<?>>> stopListeners = ConcurrentHashMap.newKeySet();
@@ -332,9 +332,7 @@ public final class NodeVerticle extends VerticleBase {
       if (membership != null) {
         PolicyRegistry.set(vertx, reservations.node(), null); // also after a failed start
       }
-      if (exposure != null) {
-        HealthProbe.warnings(vertx).remove(reservations.node());
-      }
+      removeExposure.run();
       reservations.release();
     }
     return diskThreads
@@ -446,10 +444,11 @@ public final class NodeVerticle extends VerticleBase {
   private Future<?> deployAll(NodeOptions chosen, SigningIdentity known) {
     String node = chosen.node();
     Set<Role> roles = chosen.roles();
-    exposure = membership == null ? chosen.exposure() : null;
+    String exposure = membership == null ? chosen.exposure() : null;
     if (exposure != null) {
       LOG.warn("{}: {}", node, exposure);
-      HealthProbe.warnings(vertx).put(node, exposure);
+      removeExposure = new HealthRegistry(vertx, node)
+          .add(HealthRegistry.Subject.EXPOSURE, () -> Future.succeededFuture(exposure));
     }
     ArrayDeque<Deployable> parts = new ArrayDeque<>();
     if (membership != null) {

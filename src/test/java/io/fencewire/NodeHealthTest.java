@@ -3,18 +3,23 @@ package io.fencewire;
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.storm.Patience;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import java.io.File;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -110,5 +115,56 @@ class NodeHealthTest {
 
   private Node start() {
     return await(Fencewire.start(vertx, new FencewireOptions().setName("shop")));
+  }
+
+  @Test
+  void aFailingReaderDegradesTheNodeUntilItSucceedsOrIsCancelled() {
+    MeterRegistry registry = new SimpleMeterRegistry();
+    NodeMeterBinder binder = new NodeMeterBinder(node);
+    binder.bindTo(registry);
+    AtomicBoolean fails = new AtomicBoolean(true);
+    vertx.exceptionHandler(expected -> {});
+    var reader = await(node.network()
+        .read(
+            "orders",
+            "billing",
+            new ReaderOptions().setBackoff(Duration.ofMillis(1), Duration.ofMillis(10)),
+            order -> fails.get() ? Future.failedFuture("no database") : Future.succeededFuture()));
+    await(node.network().publish("orders", Buffer.buffer("1")));
+    awaitCauses(node, "reader");
+    assertThat(await(node.health()).toJson().encode())
+        .contains("\"degraded\":true", "'billing' of 'orders' is stuck");
+    await(binder.refresh());
+    assertThat(registry
+            .get("fencewire.health.degraded")
+            .tag("cause", "reader")
+            .gauge()
+            .value())
+        .isOne();
+    assertThat(registry
+            .get("fencewire.health.degraded")
+            .tag("cause", "disk")
+            .gauge()
+            .value())
+        .isZero();
+
+    fails.set(false);
+    awaitCauses(node);
+    fails.set(true);
+    await(node.network().publish("orders", Buffer.buffer("2")));
+    awaitCauses(node, "reader");
+    await(reader.cancel());
+    awaitCauses(node);
+  }
+
+  static void awaitCauses(Node node, String... causes) {
+    Patience.until(
+        () -> {
+          NodeHealth health = await(node.health());
+          return health.isUp()
+              && health.isDegraded() == (causes.length > 0)
+              && health.causes().keySet().equals(Set.of(causes));
+        },
+        () -> await(node.health()).toString());
   }
 }

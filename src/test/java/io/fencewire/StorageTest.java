@@ -430,4 +430,16 @@ class StorageTest {
         .handler(one -> {});
     return Ear.failure(end.future());
   }
+
+  @Test
+  @Tag("slow")
+  void aFailingDiskDegradesTheNodeUntilItWorksAgain() {
+    AtomicBoolean isFull = new AtomicBoolean(true);
+    Node node =
+        await(start(in(folder), operation -> isFull.get() && operation.equals("fsync log")));
+    Ear.failure(publish(node, "orders", "one"));
+    NodeHealthTest.awaitCauses(node, "disk");
+    isFull.set(false);
+    NodeHealthTest.awaitCauses(node);
+  }
 }

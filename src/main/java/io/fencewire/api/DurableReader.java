@@ -3,6 +3,7 @@ package io.fencewire.api;
 import io.fencewire.api.ReaderTarget.NotDeliveredException;
 import io.fencewire.bus.DeadLetterFilter;
 import io.fencewire.bus.EventLoopBudget;
+import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.RuntimeEnvironment;
@@ -64,6 +65,7 @@ final class DurableReader<T> {
   private final Runnable wake = this::dispatchLater;
   // The calls that the runner has refused, and may admit now.
   private final ArrayDeque<List<ReaderItem<BodySlice>>> woken = new ArrayDeque<>();
+  private final Runnable removeCheck;
   private int calls;
   private int writes;
   private boolean isPaused;
@@ -135,6 +137,30 @@ final class DurableReader<T> {
     });
     late.refresh();
     policy.target().attach(wake);
+    long callNanos = ReaderStallPolicy.callNanos(handler.policy().timeoutMillis());
+    ReaderStallProbe probe =
+        new ReaderStallProbe(context, () -> stallCause(callNanos), callNanos, nanoTime);
+    this.removeCheck = bus.health()
+        .add(
+            HealthRegistry.Subject.READER,
+            () -> probe.ask().map(cause -> cause.isEmpty() ? "" : handler.stuck(cause)));
+  }
+
+  private String stallCause(long callNanos) {
+    long now = nanoTime.getAsLong();
+    if (calls == 0
+        && policy.target().capacity() == 0
+        && queue
+            .windows()
+            .anyMatch(item -> now - item.queuedNanos >= ReaderStallPolicy.STUCK_NANOS)) {
+      return "its group has no instance";
+    }
+    return queue
+        .windows()
+        .map(item -> ReaderStallPolicy.cause(item, callNanos, now))
+        .filter(cause -> !cause.isEmpty())
+        .findFirst()
+        .orElse("");
   }
 
   private AuthorTopic keyOf(String topic, LogId log) {
@@ -372,6 +398,9 @@ final class DurableReader<T> {
     Letter.Status status = item.gap == null
         ? runner.failed(item, item.id(), item.attempts, problem)
         : handler.statusAfter(problem, item.attempts + 1);
+    if (item.attempts == 0) {
+      item.firstFailedNanos = nanoTime.getAsLong();
+    }
     item.attempts = status.attempts();
     if (item.gap != null || status.isRetrying()) {
       backOff(item, backoffMillis(item));
@@ -528,6 +557,7 @@ final class DurableReader<T> {
   /** Calls the handler no more. May be called on any thread. */
   void stop() {
     isStopped = true;
+    removeCheck.run();
     runner.stop();
     retrier.stop();
   }

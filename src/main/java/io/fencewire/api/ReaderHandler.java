@@ -204,4 +204,9 @@ record ReaderHandler<T>(
         + ReaderQueue.FAILED_COUNT_MAX + (dispatch.isKeyed() ? " messages or " : " authors or ")
         + (ReaderQueue.FAILED_BYTES_MAX >> 20) + " MiB");
   }
+
+  /** The health finding for a stuck reader. */
+  String stuck(String cause) {
+    return "reader '" + name + "' of '" + TopicSelector.text(topic) + "' is stuck: " + cause;
+  }
 }

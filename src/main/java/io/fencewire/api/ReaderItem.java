@@ -41,6 +41,7 @@ final class ReaderItem<B> {
   long timeToLiveMillis;
 
   int attempts;
+  long firstFailedNanos;
   /** The largest call that it may be part of. A failed call lowers it. */
   int batchMax = Integer.MAX_VALUE;
   /** Set from the last attempt until the node has taken the dead letter. */

@@ -18,6 +18,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -297,6 +298,11 @@ final class ReaderQueue<B> {
   boolean isRunning(AuthorTopic key) {
     AuthorQueue<B> author = authors.get(key);
     return author != null && author.running > 0;
+  }
+
+  /** The items in all windows. */
+  Stream<ReaderItem<B>> windows() {
+    return authors.values().stream().flatMap(author -> author.window.stream());
   }
 
   // Memory.

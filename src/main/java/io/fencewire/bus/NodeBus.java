@@ -133,6 +133,11 @@ public final class NodeBus {
     return addresses;
   }
 
+  /** The health checks that were added in this JVM. */
+  public HealthRegistry health() {
+    return new HealthRegistry(vertx, addresses.node());
+  }
+
   /** The node's services in this JVM. */
   public ServiceRegistry services() {
     return new ServiceRegistry(vertx, this);

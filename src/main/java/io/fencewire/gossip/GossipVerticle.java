@@ -397,7 +397,7 @@ public final class GossipVerticle extends VerticleBase {
     DiskJournal disk = journal;
     gauges.put("disk_bytes", disk == null ? 0 : disk.bytes());
     gauges.put("disk_wanted_bytes", disk == null ? 0 : disk.bytes(RetentionClass.WANTED));
-    gauges.put("disk_failing", disk == null || disk.trouble().isEmpty() ? 0L : 1L);
+    gauges.put("disk_failing", disk != null && disk.isFailing() ? 1L : 0L);
     counters.put("disk_dropped", disk == null ? 0 : disk.dropped());
     counters.put("disk_damaged_bytes", disk == null ? 0 : disk.damaged());
     adapter.validationTimes().into(counters);

@@ -1,5 +1,6 @@
 package io.fencewire.monitor;
 
+import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.VertxInternals;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /** The health checks of a node. A part is up if it replies, even without peers. */
 public final class HealthProbe {
@@ -26,16 +26,15 @@ public final class HealthProbe {
 
   private HealthProbe() {}
 
-  /** By node: what its servers' check in this JVM shows as a warning. */
-  public static Map<String, String> warnings(Vertx vertx) {
-    return vertx.sharedData().getLocalMap("fencewire.warnings");
-  }
-
   /** The check of each part, by name. A part that does not reply in time is down. */
   public static Map<String, Supplier<Future<PartHealth>>> checks(Vertx vertx, String node) {
     PartClient parts = new PartClient(new NodeBus(vertx, node));
     Map<String, Supplier<Future<PartHealth>>> checks = new LinkedHashMap<>();
-    checks.put(Role.SERVER.word(), () -> servers(parts, node, warnings(vertx).get(node)));
+    checks.put(
+        Role.SERVER.word(),
+        () -> new HealthRegistry(vertx, node)
+            .findings(HealthRegistry.Subject.EXPOSURE)
+            .compose(found -> servers(parts, node, String.join("; ", found))));
     PartClient.ROLES.forEach(role -> checks.put(role.word(), () -> role(parts, role)));
     if (PolicyRegistry.ofNode(vertx, node) != null) {
       checks.put("membership", () -> membership(new NodeBus(vertx, node)));
@@ -88,8 +87,7 @@ public final class HealthProbe {
     }
   }
 
-  private static Future<PartHealth> servers(
-      PartClient parts, String node, @Nullable String warning) {
+  private static Future<PartHealth> servers(PartClient parts, String node, String warning) {
     return parts
         .servers(new AskStats(), ServerStats.class)
         .map(servers -> {
@@ -103,7 +101,7 @@ public final class HealthProbe {
               servers.values().stream()
                   .mapToLong(stats -> stats.gauges().getOrDefault("held", 0L))
                   .sum());
-          if (warning != null) {
+          if (!warning.isEmpty()) {
             data.put("warning", warning);
           }
           return new PartHealth(true, data);

@@ -66,6 +66,14 @@ public final class MetricsCollector {
     asked.add(take(
         ask(bus.addresses().role(Role.GOSSIP), new AskStatus(), NodeStatus.class),
         answer -> samples.addSyncStatus(jvm, answer.status())));
+    DegradationProbe.checks(bus)
+        .forEach((cause, check) -> asked.add(take(
+            check,
+            found -> samples.addPart(new PartStats(
+                "health",
+                jvm,
+                new RoleStats(
+                    Map.of("degraded." + cause, found.isEmpty() ? 0L : 1L), Map.of()))))));
     return Future.join(asked).transform(all -> Future.succeededFuture(samples));
   }
 

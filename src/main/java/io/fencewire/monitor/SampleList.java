@@ -41,13 +41,22 @@ public final class SampleList {
 
   /** The label name for the suffix after the dot, by prefix. */
   private static final Map<String, String> LABELS = Map.of(
-      "sends", "outcome",
-      "closes", "reason",
-      "origins", "origin",
-      "flight_dropped", "kind",
-      "peers_type", "type",
-      "peers_version", "version",
-      "sync_state", "state");
+      "degraded",
+      "cause",
+      "sends",
+      "outcome",
+      "closes",
+      "reason",
+      "origins",
+      "origin",
+      "flight_dropped",
+      "kind",
+      "peers_type",
+      "type",
+      "peers_version",
+      "version",
+      "sync_state",
+      "state");
 
   private final Map<String, String> common;
   private final List<MetricSample> samples = new ArrayList<>();

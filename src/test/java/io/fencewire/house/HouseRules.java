@@ -236,7 +236,7 @@ final class HouseRules {
               + " BusCodec EventLoopRegistry JobRegistry JsonBus JsonCodec JsonMapper NodeBus PendingRemoteCalls"
               + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets"
               + " RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"
-              + " DialWaiter"
+              + " DialWaiter HealthRegistry"
               + " PolicyFollower PolicyRegistry ServiceRegistry SingleTimer TimerSet VertxInternals WorkerSelector"),
       room(
           "service.history",
@@ -245,7 +245,8 @@ final class HouseRules {
           "service.reach",
           "CircuitRouter GatewayAnnouncer LookupExchange NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),
       room(
-          "monitor", "CoalescingQuery HealthProbe MeterSet MetricHelp MetricsCollector PartClient"),
+          "monitor",
+          "CoalescingQuery DegradationProbe HealthProbe MeterSet MetricHelp MetricsCollector PartClient"),
       room(
           "service.members",
           "ManifestCollector ManifestFetcher MemberClient MembershipFile NetworkRecovery NetworkSurvey HeldBatchList PolicyWriter ValidityGuard LetterCollector RemovalCheckpoint OwnerNode ReplicaPoll OwnerSession PolicyPublisher"),

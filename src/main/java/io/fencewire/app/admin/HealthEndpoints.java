@@ -1,10 +1,13 @@
 package io.fencewire.app.admin;
 
+import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.VertxInternals;
+import io.fencewire.monitor.DegradationProbe;
 import io.fencewire.monitor.HealthProbe;
 import io.fencewire.monitor.PartHealth;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.spi.cluster.ClusterManager;
 import io.vertx.ext.healthchecks.CheckResult;
@@ -13,6 +16,7 @@ import io.vertx.ext.healthchecks.Status;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,8 +30,10 @@ final class HealthEndpoints {
 
   private final HealthChecks live;
   private final HealthChecks ready;
+  private final List<NodeBus> buses;
 
   HealthEndpoints(Vertx vertx, List<NodeClient> nodes, @Nullable String warning) {
+    buses = nodes.stream().map(node -> new NodeBus(vertx, node.name())).toList();
     live = HealthChecks.create(vertx);
     live.register("event-loop", status -> status.tryComplete(Status.OK()));
     ready = HealthChecks.create(vertx);
@@ -57,8 +63,13 @@ final class HealthEndpoints {
   }
 
   void route(Router router) {
-    router.get("/health/live").handler(routing -> answer(routing, live.checkStatus()));
-    router.get("/health/ready").handler(routing -> answer(routing, ready.checkStatus()));
+    router
+        .get("/health/live")
+        .handler(routing ->
+            answer(routing, live.checkStatus(), Future.succeededFuture(new JsonObject())));
+    router
+        .get("/health/ready")
+        .handler(routing -> answer(routing, ready.checkStatus(), degradation()));
   }
 
   private static Status status(PartHealth health) {
@@ -66,10 +77,27 @@ final class HealthEndpoints {
     return health.data().isEmpty() ? status : status.setData(new JsonObject(health.data()).copy());
   }
 
-  private static void answer(RoutingContext routing, Future<CheckResult> checked) {
-    checked.onFailure(routing::fail).onSuccess(result -> {
+  private static void answer(
+      RoutingContext routing, Future<CheckResult> checked, Future<JsonObject> more) {
+    more.compose(known -> checked).onFailure(routing::fail).onSuccess(result -> {
       routing.response().setStatusCode(CheckResult.isUp(result) ? 200 : 503);
-      HttpResponder.send(routing, HttpResponder.JSON, result.toJson().toBuffer());
+      HttpResponder.send(
+          routing,
+          HttpResponder.JSON,
+          result.toJson().copy().mergeIn(more.result()).toBuffer());
+    });
+  }
+
+  private Future<JsonObject> degradation() {
+    return Future.all(buses.stream().map(DegradationProbe::causes).toList()).map(all -> {
+      JsonArray causes = new JsonArray();
+      for (int i = 0; i < buses.size(); i++) {
+        String node = buses.get(i).addresses().node();
+        all.<Map<String, String>>resultAt(i)
+            .forEach((cause, detail) ->
+                causes.add(JsonObject.of("node", node, "cause", cause, "detail", detail)));
+      }
+      return JsonObject.of("degraded", !causes.isEmpty(), "causes", causes);
     });
   }
 }

@@ -36,6 +36,8 @@ import org.slf4j.LoggerFactory;
 
 /** The journal on disk. Thread-safe. docs/internals/formats.md describes its files. */
 public final class DiskJournal implements BatchStore, Closeable {
+  private static final long HUNG_NANOS = 30_000_000_000L;
+
   private static final Logger LOG = LoggerFactory.getLogger(DiskJournal.class);
 
   /** The retry delay after a disk failure; a tenth of it if a caller waits. */
@@ -459,6 +461,11 @@ public final class DiskJournal implements BatchStore, Closeable {
   /** What keeps the journal from being written; empty if nothing does. */
   public String trouble() {
     return writer.trouble();
+  }
+
+  /** Whether the last write has failed, or the running one hangs. */
+  public boolean isFailing() {
+    return !trouble().isEmpty() || writer.isWritingFor(HUNG_NANOS);
   }
 
   /** How many batches were dropped because the disk did not take them in time. */

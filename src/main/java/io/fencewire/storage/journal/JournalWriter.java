@@ -56,6 +56,7 @@ final class JournalWriter {
   private boolean ended;
   private String trouble = "";
   private long troubleAt;
+  private volatile @Nullable Long writingSince;
   private long dropped;
   private long addedBytes;
   private long expiredAt;
@@ -259,12 +260,14 @@ final class JournalWriter {
             .anyMatch(one -> one.batch != null && !one.batch.verdicts().isEmpty())) {
           store.state.save(); // else a crash could turn the accepted messages into a gap
         }
+        writingSince = nanoTime.getAsLong();
         files.put(work.group);
         recovered();
       }
     } catch (IOException | RuntimeException problem) {
       failed(problem, work.group);
     }
+    writingSince = null;
     if (work.toDelete != null) {
       files.close();
       dropUnwritten(work.toDelete);
@@ -381,5 +384,11 @@ final class JournalWriter {
     return text == null || text.isEmpty() || problem instanceof FileSystemException
         ? problem.toString()
         : text;
+  }
+
+  /** Whether the running write has taken so long. */
+  boolean isWritingFor(long nanos) {
+    Long since = writingSince;
+    return since != null && nanoTime.getAsLong() - since >= nanos;
   }
 }

@@ -4,8 +4,9 @@ import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.TestCluster;
-import io.fencewire.monitor.HealthProbe;
+import io.fencewire.bus.HealthRegistry;
 import io.fencewire.options.AdminOptions;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -21,12 +22,14 @@ class HealthEndpointsTest {
   void aNodeWithAWarningIsReady() {
     try (AdminPort port = new AdminPort()) {
       assertThat(port.http.get("/health/ready").text()).doesNotContain("warning");
-      HealthProbe.warnings(port.nodes.vertx).put("alpha", "it is open");
+      new HealthRegistry(port.nodes.vertx, "alpha")
+          .add(HealthRegistry.Subject.EXPOSURE, () -> Future.succeededFuture("it is open"));
 
       Http.Answer ready = port.http.get("/health/ready");
 
       assertThat(ready.status()).isEqualTo(200);
       assertThat(ready.text()).containsOnlyOnce("it is open");
+      assertThat(ready.json().getBoolean("degraded")).isFalse();
     }
   }
 
@@ -121,5 +124,19 @@ class HealthEndpointsTest {
         .contains("the refresh of node 'absent' did not answer");
     assertThat(http.get("/health/live").status()).isEqualTo(200);
     await(vertx.close());
+  }
+
+  @Test
+  void aDegradedNodeIsReadyAndNamesTheCause() {
+    try (AdminPort port = new AdminPort()) {
+      new HealthRegistry(port.nodes.vertx, "alpha")
+          .add(HealthRegistry.Subject.READER, () -> Future.succeededFuture("stuck"));
+      Http.Answer ready = port.http.get("/health/ready");
+      assertThat(ready.status()).isEqualTo(200);
+      assertThat(ready.json().getString("status")).isEqualTo("UP");
+      assertThat(ready.json().getBoolean("degraded")).isTrue();
+      assertThat(ready.json().getJsonArray("causes"))
+          .containsExactly(JsonObject.of("node", "alpha", "cause", "reader", "detail", "stuck"));
+    }
   }
 }

@@ -1,0 +1,32 @@
+package io.fencewire.api;
+
+/** Says when a durable reader is stuck. A backlog alone never counts. */
+final class ReaderStallPolicy {
+  static final long STUCK_NANOS = 60_000_000_000L;
+  static final int STUCK_ATTEMPTS = 5;
+
+  private ReaderStallPolicy() {}
+
+  /** How long a call may take: a minute, or a longer handler timeout. */
+  static long callNanos(long timeoutMillis) {
+    return Math.max(STUCK_NANOS, Math.min(timeoutMillis, Long.MAX_VALUE / 1_000_000) * 1_000_000);
+  }
+
+  /** Why an item holds up its reader; empty if it does not. */
+  static String cause(ReaderItem<?> item, long callNanos, long now) {
+    if (item.state == ReaderItem.State.DONE) {
+      return "";
+    }
+    if (item.hasWaitedForSpace && item.deadLetter != null) {
+      return "its dead letters have no space for message " + item.id();
+    }
+    if (item.attempts >= STUCK_ATTEMPTS
+        || (item.attempts > 0 && now - item.firstFailedNanos >= STUCK_NANOS)) {
+      return "attempt " + item.attempts + " at message " + item.id() + " has failed";
+    }
+    return item.state == ReaderItem.State.RUNNING && now - item.takenNanos >= callNanos
+        ? "its handler has not finished message " + item.id() + " in " + callNanos / 1_000_000_000
+            + " s"
+        : "";
+  }
+}

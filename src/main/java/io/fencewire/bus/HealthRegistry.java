@@ -1,0 +1,48 @@
+package io.fencewire.bus;
+
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.LocalMap;
+import io.vertx.core.shareddata.Shareable;
+import java.util.List;
+import java.util.function.Supplier;
+
+/** The health checks that the parts and readers of a node add in this JVM. Thread-safe. */
+public final class HealthRegistry {
+  private final LocalMap<Check, String> checks;
+  private final String node;
+
+  /** What a check looks for. */
+  public enum Subject {
+    /** A durable reader is stuck, which degrades the node. */
+    READER,
+    /** Strangers can join. The operator may want that, so it does not degrade the node. */
+    EXPOSURE
+  }
+
+  /** A check. Its finding is empty if all is well. */
+  public record Check(Subject subject, Supplier<Future<String>> finding) implements Shareable {}
+
+  /** The checks of this node. */
+  public HealthRegistry(Vertx vertx, String node) {
+    this.checks = vertx.sharedData().getLocalMap("fencewire.health");
+    this.node = node;
+  }
+
+  /** Adds a check, and returns what removes it. */
+  public Runnable add(Subject subject, Supplier<Future<String>> finding) {
+    Check check = new Check(subject, finding);
+    checks.put(check, node);
+    return () -> checks.remove(check);
+  }
+
+  /** Runs the checks of a subject, and sorts what they find. */
+  public Future<List<String>> findings(Subject subject) {
+    return Future.all(checks.entrySet().stream()
+            .filter(one -> one.getValue().equals(node) && one.getKey().subject == subject)
+            .map(one -> one.getKey().finding.get())
+            .toList())
+        .map(all ->
+            all.<String>list().stream().filter(text -> !text.isEmpty()).sorted().toList());
+  }
+}

@@ -1,0 +1,98 @@
+package io.fencewire.monitor;
+
+import io.fencewire.bus.HealthRegistry;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.RoleAnswer;
+import io.fencewire.bus.message.RoleQuestion;
+import io.fencewire.bus.message.ServerAnswer;
+import io.fencewire.bus.message.ServerCommand;
+import io.fencewire.common.EnumNames;
+import io.fencewire.peer.MemberState;
+import io.fencewire.peer.Role;
+import io.fencewire.policy.PolicyState;
+import io.vertx.core.Future;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
+
+/** Finds why a running node needs an operator. Health and metrics both show its result for this JVM. */
+public final class DegradationProbe {
+  private static final int READERS_NAMED_MAX = 10;
+
+  private DegradationProbe() {}
+
+  /** The description of each present cause. A part that does not reply is left to the checks of {@link HealthProbe}. */
+  public static Future<Map<String, String>> causes(NodeBus bus) {
+    Map<String, Future<String>> checks = checks(bus);
+    return Future.join(List.copyOf(checks.values())).transform(all -> {
+      Map<String, String> causes = new TreeMap<>();
+      checks.forEach((cause, check) -> {
+        if (check.succeeded() && !check.result().isEmpty()) {
+          causes.put(cause, check.result());
+        }
+      });
+      return Future.succeededFuture(causes);
+    });
+  }
+
+  /** A description for each possible cause; empty if it is absent, failed if that is unknown. */
+  static Map<String, Future<String>> checks(NodeBus bus) {
+    Future<Map<String, Long>> gossip =
+        gauges(bus, bus.addresses().role(Role.GOSSIP), new RoleQuestion.AskStats());
+    Future<Map<String, Long>> member =
+        gauges(bus, bus.addresses().policies(bus.jvm()), new ServerCommand.AskStats());
+    return Map.of(
+        "disk", Future.all(gossip, member).map(both -> disk(gossip.result(), member.result())),
+        "membership", member.compose(gauges -> membership(bus, gauges)),
+        "reader",
+            bus.call(() -> bus.health().findings(HealthRegistry.Subject.READER))
+                .map(DegradationProbe::readers));
+  }
+
+  private static Future<Map<String, Long>> gauges(NodeBus bus, String address, BusRecord question) {
+    return bus.askHere(address, question, PartClient.ANSWER_MILLIS, RoleAnswer.RoleStats.class)
+        .map(RoleAnswer.RoleStats::gauges)
+        .recover(problem -> NodeBus.isAbsence(problem)
+            ? Future.succeededFuture(Map.of())
+            : Future.failedFuture(problem));
+  }
+
+  private static String disk(Map<String, Long> gossip, Map<String, Long> member) {
+    if (gossip.getOrDefault("disk_failing", 0L) > 0) {
+      return "writes to storage.directory fail or hang; the disk may be full";
+    }
+    return member.getOrDefault("disk_failing", 0L) > 0
+        ? "the policy can't be saved; see the log for the cause"
+        : "";
+  }
+
+  /** A node that was off at its removal learns only of refusals. While a peer admits it, those mean nothing. */
+  private static Future<String> membership(NodeBus bus, Map<String, Long> gauges) {
+    PolicyState policy = bus.policy();
+    if (policy != null && !policy.status().isActive()) {
+      MemberState state = policy.status().state();
+      return Future.succeededFuture("this node is "
+          + (state == MemberState.UNKNOWN
+              ? "not admitted to its private network"
+              : EnumNames.of(state)));
+    }
+    if (gauges.getOrDefault("refusals_in_a_row", 0L) == 0) {
+      return Future.succeededFuture("");
+    }
+    return new PartClient(bus)
+        .servers(new ServerCommand.AskStats(), ServerAnswer.ServerStats.class)
+        .timeout(PartClient.ANSWER_MILLIS, TimeUnit.MILLISECONDS)
+        .map(servers ->
+            servers.values().stream().anyMatch(stats -> stats.gauges().getOrDefault("held", 0L) > 0)
+                ? ""
+                : "peers refuse this node; it may be suspended or removed");
+  }
+
+  private static String readers(List<String> stuck) {
+    int named = Math.min(stuck.size(), READERS_NAMED_MAX);
+    return String.join("; ", stuck.subList(0, named))
+        + (named < stuck.size() ? "; and " + (stuck.size() - named) + " more" : "");
+  }
+}
