@@ -36,6 +36,7 @@ record ProofOptions(
             new Leg("groups", node.seeds() / 10),
             new Leg("backpressure", node.seeds() / 10),
             new Leg("members", node.seeds() / 10),
+            new Leg("owner", node.seeds() / 100),
             new Leg("drain", node.seeds() / 10),
             new Leg("links", node.seeds() / 10),
             new Leg("reader", node.seeds() / 10),
