@@ -20,6 +20,8 @@ import java.util.TreeSet;
  * order SERIAL                 serials are unique, and rise for each node
  * ack SERIAL LOG NUMBER        the hub has a copy
  * book SERIAL LOG NUMBER
+ * ship SERIAL                  an instance of the group has handled it
+ * margins                      the node has a margin, on its disk or in a handler
  * gap LOG FROM TO
  * price SKU SERIAL             the publish has succeeded
  * table IS_COMPLETE [SKU SERIAL]...
@@ -37,6 +39,10 @@ final class ChainChecker {
   enum Rule {
     /** An acknowledged order is neither booked nor in a gap. */
     LOST_ORDER,
+    /** No instance of the group has handled an acknowledged order. */
+    NOT_SHIPPED,
+    /** A till has a message that it may not read. */
+    READ_DENIED,
     /** A gap has an acknowledged order that the hub's retention still covers. */
     WRONG_GAP,
     /** An order is first booked after a later one of its till. */
@@ -66,6 +72,7 @@ final class ChainChecker {
   private final Map<Long, HistoryEvent> orders = new HashMap<>();
   private final Map<Long, HistoryEvent> acks = new TreeMap<>();
   private final Map<Long, HistoryEvent> bookings = new HashMap<>();
+  private final Set<Long> shipped = new HashSet<>();
   private final Set<Long> handled = new HashSet<>();
 
   // By log, till or article.
@@ -130,6 +137,11 @@ final class ChainChecker {
     switch (event.kind()) {
       case "ack" -> checkRemoval(event);
       case "book" -> booked(event);
+      case "ship" -> {
+        checkRemoval(event);
+        shipped.add(event.number(0));
+      }
+      case "margins" -> require(!event.node().startsWith("till"), Rule.READ_DENIED, event);
       case "handled" -> require(handled.add(event.number(0)), Rule.DUPLICATE, event);
       case "reply" -> {
         require(event.text(0).equals(event.text(1)), Rule.WRONG_REPLY, event);
@@ -182,6 +194,7 @@ final class ChainChecker {
   private void checkAcknowledged() {
     Map<HistoryEvent, HistoryEvent> newestByGap = new HashMap<>();
     acks.forEach((serial, ack) -> {
+      require(shipped.contains(serial), Rule.NOT_SHIPPED, ack);
       if (!bookings.containsKey(serial)) {
         gaps.stream()
             .filter(gap -> gap.text(0).equals(ack.text(1))

@@ -27,6 +27,10 @@ class ChainCheckerTest {
       13 stolen removed
       14 stolen order 50
       15 office price tea 7
+      16 office ship 1
+      17 billing-a ship 2
+      18 office ship 3
+      19 hub margins
       20000 till order 4
       20001 billing-b book 4 t/1 4
       20002 test faults-ended
@@ -49,6 +53,8 @@ class ChainCheckerTest {
       LOST_ORDER,    gap t/1 1 1,              gap t/2 1 1
       WRONG_GAP,     book 2 t/1 2,             gap t/1 2 2
       DUPLICATE,     fault kill,               fault partition
+      NOT_SHIPPED,   ship 2,                   ship 1
+      READ_DENIED,   hub margins,              till margins
       WRONG_REPLY,   reply 9 9,                reply 9 8
       NOT_CONVERGED, reply 9 9,                unanswered 9
       NOT_CONVERGED, true tea 7,               true tea 6
@@ -66,6 +72,7 @@ class ChainCheckerTest {
       DUPLICATE,        billing-b book 4 t/1 4
       DUPLICATE,        office handled 9
       REMOVED_ACCEPTED, billing-b book 50 s/1 1
+      REMOVED_ACCEPTED, office ship 50
       CRASH,            hub crashed with exit code 3
       """)
   void aFurtherEventIsAViolation(Rule rule, String event) {
@@ -102,7 +109,8 @@ class ChainCheckerTest {
   void onlyAnUnacknowledgedTailMayFollowTheNextRun() {
     String late = HISTORY + "30000 billing-b book 6 t/2 1\n30001 billing-b book 5 t/1 5\n";
     assertThat(rules(late)).isEmpty();
-    assertThat(rules(late + "30002 till ack 5 t/1 5")).containsOnly(Rule.OUT_OF_ORDER);
+    assertThat(rules(late + "30002 till ack 5 t/1 5\n30003 office ship 5"))
+        .containsOnly(Rule.OUT_OF_ORDER);
   }
 
   private static List<Rule> rules(String history) {

@@ -22,6 +22,9 @@ final class ChainMonitor {
   /** Returns whether the node is ready and has metrics. */
   boolean scrape(String node) throws InterruptedException {
     try {
+      if (chain.hasOnDisk(node, ChainProgram.MARGIN)) {
+        history.record(node, "margins");
+      }
       String metrics = chain.get(node, "/metrics");
       if (DISK_FAILING.matcher(metrics).find()) {
         history.record(node, "disk-failing");

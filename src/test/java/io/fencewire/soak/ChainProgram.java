@@ -8,12 +8,14 @@ import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
 import io.fencewire.NodeMeterBinder;
 import io.fencewire.api.Codec;
+import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.Reading;
 import io.fencewire.api.Topic;
+import io.fencewire.api.TopicPattern;
 import io.fencewire.launcher.Clustering;
 import io.fencewire.peer.PeerId;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
@@ -35,6 +37,11 @@ import java.util.TreeSet;
 public final class ChainProgram {
   static final int ORDER_BYTES = 16_384;
   static final int ADMIN_PORT = 4180;
+
+  /** The body of the messages that tills may not read. */
+  static final String MARGIN = "a confidential margin";
+
+  private static final Codec<Buffer> BYTES = Codec.of(body -> body, body -> body);
   private static final int ARTICLES = 500;
   private static final int PENDING_MAX = 100;
 
@@ -72,10 +79,11 @@ public final class ChainProgram {
     JsonObject configuration = new JsonObject(Files.readString(Path.of(args[1])));
     Node node = Fencewire.start(vertx, new FencewireOptions(configuration)).await();
     ChainProgram program = new ChainProgram(vertx, node.network(), Long.parseLong(args[3]));
+    PeerId hub = PeerId.parse(args[4]);
     switch (args[0]) {
-      case "till" -> program.runTill(PeerId.parse(args[4]));
-      case "office" -> program.runOffice();
-      default -> program.runBilling();
+      case "till" -> program.runTill(hub);
+      case "office" -> program.runOffice(hub);
+      default -> program.runBilling(hub);
     }
     serveMonitoring(vertx, node, args[2]);
     new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
@@ -105,6 +113,11 @@ public final class ChainProgram {
 
   private void runTill(PeerId hub) {
     followPrices();
+    network.topics(TopicPattern.of("*"), BYTES).subscribe().handler(message -> {
+      if (message.topic().equals("margins")) {
+        record("margins");
+      }
+    });
     PublishOptions copy = new PublishOptions().setReplicas(hub);
     vertx.setPeriodic(200, timer -> {
       if (isPublishing && pending < PENDING_MAX) {
@@ -137,7 +150,8 @@ public final class ChainProgram {
         .onFailure(problem -> record("unanswered " + own + " " + problem));
   }
 
-  private void runOffice() {
+  private void runOffice(PeerId hub) {
+    ship(hub);
     followPrices();
     network
         .handle("stock", request -> {
@@ -150,6 +164,9 @@ public final class ChainProgram {
       if (isPublishing) {
         String sku = "a" + random.nextInt(ARTICLES);
         long own = serial++;
+        network
+            .publish("margins", Buffer.buffer(MARGIN))
+            .onFailure(problem -> record("failed " + own + " " + problem));
         prices
             .publish(new JsonObject().put("sku", sku).put("serial", own))
             .onSuccess(id -> record("price " + sku + " " + own))
@@ -174,7 +191,19 @@ public final class ChainProgram {
     });
   }
 
-  private void runBilling() {
+  private void ship(PeerId hub) {
+    ConsumerOptions how = new ConsumerOptions().setHubs(hub).setMaxBatchSize(20);
+    network
+        .topic("orders", BYTES)
+        .consumeBatch("shipping", how, orders -> {
+          orders.forEach(order -> record("ship " + order.body().getLong(0)));
+          return Future.succeededFuture();
+        })
+        .await();
+  }
+
+  private void runBilling(PeerId hub) {
+    ship(hub);
     for (HazelcastInstance member : Hazelcast.getAllHazelcastInstances()) {
       member.getLifecycleService().addLifecycleListener(event -> {
         if (event.getState() == LifecycleState.MERGED) {

@@ -4,9 +4,9 @@ import static java.util.Objects.requireNonNull;
 
 import io.fencewire.NetworkOwner;
 import io.fencewire.api.OwnerOptions;
+import io.fencewire.api.RoleOptions;
 import io.fencewire.blackbox.NetworkNamespace;
 import io.fencewire.blackbox.NodeProcess;
-import io.fencewire.peer.RoleRights;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -100,11 +100,12 @@ final class RetailChain {
     Vertx vertx = Vertx.vertx();
     try {
       String path = folder.resolve("owner").toString();
-      NetworkOwner.create(vertx, path, "shops", host("hub") + ":4130").await();
+      NetworkOwner.create(vertx, path, "shops", 2, host("hub") + ":4130").await();
       NetworkOwner owner =
           NetworkOwner.open(vertx, path).await().with(new OwnerOptions().setOffline(true));
       owner
-          .setRole(new RoleRights("till", List.of("orders"), List.of(), List.of("stock")))
+          .setRole(
+              new RoleOptions("till").addPublish("orders").addRequest("stock").addRead("prices"))
           .await();
       Map<String, String> invitations = new HashMap<>();
       // The hub is last, so that its invitation carries the whole policy.
@@ -120,7 +121,9 @@ final class RetailChain {
   }
 
   private JsonObject configuration(String node, String invitation) {
-    JsonObject orders = JsonObject.of("topic", "orders", "keep", orderBytes(keepBytes));
+    JsonObject orders = JsonObject.of("topic", "orders", "keep", orderBytes(keepBytes))
+        .put("whenFull", "refuse")
+        .put("readers", JsonArray.of(JsonObject.of("name", "shipping")));
     JsonObject gossip =
         JsonObject.of("folder", disk(node) + "/messages", "keep", keepBytes, "journal", "2MiB");
     JsonObject peers = JsonObject.of("book", file(node, "book.json").toString());
@@ -136,6 +139,7 @@ final class RetailChain {
     if (role(node).equals("till")) {
       gossip.put("carry", "wanted");
     } else if (node.equals("hub")) {
+      all.put("groups", JsonArray.of(JsonObject.of("name", "shipping", "topic", "orders")));
       gossip.put("retention", JsonArray.of(orders));
       gossip.put("latest", JsonArray.of(JsonObject.of("topic", "prices", "key", "sku")));
       all.put(
@@ -261,6 +265,13 @@ final class RetailChain {
             "GC.class_histogram")
         .strip();
     return Long.parseLong(histogram.substring(histogram.lastIndexOf(' ') + 1));
+  }
+
+  /** Files come and go meanwhile, so the exit code of grep says nothing. */
+  boolean hasOnDisk(String node, String text) throws IOException, InterruptedException {
+    return !network
+        .run("sh", "-c", "grep -rlsF \"$0\" \"$1\" | head -1", text, disk(node) + "/messages")
+        .isBlank();
   }
 
   long diskBytes(String node) throws IOException, InterruptedException {

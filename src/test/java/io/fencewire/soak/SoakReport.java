@@ -48,6 +48,10 @@ final class SoakReport {
     long times = booked * ChainProgram.ORDER_BYTES / keepBytes;
     text.append("orders: %d acknowledged, %d booked (%d times the retention), %d again, %d gaps%n"
         .formatted(count("ack"), booked, times, count("book") - booked, count("gap")));
+    long shipped = events("ship").map(event -> event.text(0)).distinct().count();
+    long instances = events("ship").map(HistoryEvent::node).distinct().count();
+    text.append("group: %d shipped by %d instances, %d again%n"
+        .formatted(shipped, instances, count("ship") - shipped));
     text.append("prices: %d; requests: %d answered, %d failed; scrapes: %d ready, %d not%n"
         .formatted(
             count("price"),
@@ -57,6 +61,8 @@ final class SoakReport {
             count("unhealthy")));
     requireDone(times >= 10, "the traffic is less than ten times the retention");
     requireDone(count("ack") > booked / 2, "most orders have no acknowledgement");
+    requireDone(instances > 1, "the group was not shared");
+    requireDone(count("margins") > 0, "no disk has a margin");
     requireDone(count("price") > 0, "no price was published");
   }
 

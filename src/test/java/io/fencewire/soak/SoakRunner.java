@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 
 /** Runs the soak test on a runnable jar. docs/internals/testing.md lists its properties. */
 public final class SoakRunner {
@@ -37,7 +38,8 @@ public final class SoakRunner {
           .run(
               () -> ChainChecker.check(history.events(), RetailChain.NODES, retainedOrders).stream()
                   .map(Violation::rule)
-                  .noneMatch(rule -> rule == Rule.NOT_CONVERGED || rule == Rule.LOST_ORDER));
+                  .noneMatch(
+                      Set.of(Rule.NOT_CONVERGED, Rule.LOST_ORDER, Rule.NOT_SHIPPED)::contains));
     } catch (IOException problem) {
       history.record("test", "crashed " + problem);
     } finally {
