@@ -537,8 +537,9 @@ public final class PeerNetwork {
   /**
    * Sends a load-balanced request to any node that handles the topic, including this one. If a node
    * has certainly not processed it, it is retried on the next. Fails with a {@link PeerException},
-   * like a request to one peer. If no node handles the topic, or all are busy, it fails within 2 s;
-   * see {@link PeerRequestOptions#setTimeout} for a longer wait.
+   * like a request to one peer. If no node handles the topic, it fails after a lookup of 3.2 s or
+   * more. If all are busy, it can fail after 2 s; see {@link PeerRequestOptions#setTimeout} for a
+   * longer wait.
    *
    * @param body at most 128 KiB, like the reply
    */
