@@ -11,6 +11,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,7 @@ final class AttemptLedger {
   private static final int COUNTS_MAX = 10_000;
 
   private final RetryPolicy policy;
+  private final BooleanSupplier hasLocalHandler;
   private final Map<MessageId, Count> counts = new BoundedMap<>(COUNTS_MAX);
   private final Map<Object, Call> calls = new HashMap<>();
   private final Set<AuthorTopic> authorsSinceCrash = new HashSet<>();
@@ -51,7 +53,8 @@ final class AttemptLedger {
   /** A handler call, which may begin once this version is saved. */
   private record Call(List<MessageId> ids, long version) {}
 
-  AttemptLedger(RetryPolicy policy, Attempts saved) {
+  AttemptLedger(RetryPolicy policy, Attempts saved, BooleanSupplier hasLocalHandler) {
+    this.hasLocalHandler = hasLocalHandler;
     this.policy = policy;
     this.hasCrashed = saved.isOpen();
     this.isCrashUnexplained = saved.counts().stream().noneMatch(Count::isRunning);
@@ -109,7 +112,10 @@ final class AttemptLedger {
       put(other.in(Phase.SHARED));
     }
     alone = calls.isEmpty() && ids.size() == 1 ? ids.get(0) : null;
-    boolean isFirst = hasCrashed && authorsSinceCrash.add(author);
+    boolean isFirst = hasCrashed
+        && !authorsSinceCrash.contains(author)
+        && hasLocalHandler.getAsBoolean()
+        && authorsSinceCrash.add(author);
     if (!counts.containsKey(ids.get(0)) && other == null && !isFirst && callsToSave == 0) {
       return new Call(ids, barrier);
     }
@@ -196,8 +202,11 @@ final class AttemptLedger {
     }
   }
 
+  /** What is saved. A call in another process can't crash this one. */
   List<Count> counts() {
-    return List.copyOf(counts.values());
+    return hasLocalHandler.getAsBoolean()
+        ? List.copyOf(counts.values())
+        : counts.values().stream().map(Count::stopped).toList();
   }
 
   long version() {

@@ -50,8 +50,8 @@ final class AttemptRunner {
     this.handler = handler;
     this.hasClaim = hasClaim;
     Attempts last = Objects.requireNonNullElse(saved, Attempts.NONE);
-    this.ledger = new AttemptLedger(
-        handler.policy(), handler.dispatch().target().isRemote() ? last.stopped() : last);
+    this.ledger =
+        new AttemptLedger(handler.policy(), last, handler.dispatch().target()::hasLocalHandler);
     this.nanoTime = RuntimeEnvironment.of(context.owner()).nanoTime();
   }
 

@@ -121,6 +121,11 @@ final class GroupDispatcher implements ReaderTarget {
     return true;
   }
 
+  @Override
+  public boolean hasLocalHandler() {
+    return roster.members().stream().anyMatch(member -> member.peer.equals(self));
+  }
+
   /** It waits until no call of an earlier reader can begin. */
   @Override
   public void attach(Runnable reader) {
@@ -278,7 +283,7 @@ final class GroupDispatcher implements ReaderTarget {
             "the group is at its limit of " + GroupRoster.MEMBERS_MAX + " instances");
   }
 
-  private static String describe(String selector) {
+  static String describe(String selector) {
     return (TopicSelector.isPattern(selector) ? "pattern '" : "topic '")
         + TopicSelector.text(selector) + "'";
   }

@@ -27,10 +27,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs the consumer groups of the key {@code groups}. The node deploys it. It passes each request to the JVM in which the group is active. */
 @SuppressWarnings("NullAway.Init") // some fields are set when it starts
 public final class GroupHub extends VerticleBase {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupHub.class);
   private static final long FORWARD_MILLIS = 3_000;
   private static final Asked STATUS =
       new Asked(PeerId.of(new byte[PeerId.SIZE]), "status", 0, Bytes.EMPTY);
@@ -88,9 +91,20 @@ public final class GroupHub extends VerticleBase {
       PeerNetwork network, GroupAccess access, ReaderOptions options, List<KnownReader> known) {
     GroupDispatcher group = new GroupDispatcher(network, self, access, options, jobs, heldByNode);
     groups.put(access.name(), group);
+    List<String> earlier = known.stream()
+        .filter(one -> one.name().equals(access.name()))
+        .map(KnownReader::topic)
+        .toList();
+    if (!earlier.isEmpty() && !earlier.contains(access.selector())) {
+      LOG.warn(
+          "{}: group '{}' starts on {} with new offsets; the reader of that name on {} keeps its own offsets and dead letters",
+          node,
+          access.name(),
+          GroupDispatcher.describe(access.selector()),
+          GroupDispatcher.describe(earlier.get(0)));
+    }
     return group
-        .start(
-            !bus.isClustered() && known.stream().noneMatch(one -> one.name().equals(access.name())))
+        .start(!bus.isClustered() && earlier.isEmpty())
         .map(readers::add)
         .recover(problem -> Future.failedFuture(new IllegalStateException(
             "groups: group '" + access.name() + "' can't start: " + problem.getMessage(),

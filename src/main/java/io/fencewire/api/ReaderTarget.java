@@ -19,9 +19,14 @@ interface ReaderTarget {
   /** That reader has ended. Its running calls no longer count. */
   default void detach(Runnable wake) {}
 
-  /** Whether other processes handle the messages, and apply the timeout. A crash of this one is then no attempt. */
+  /** Whether other processes handle the messages, and apply the timeout. */
   default boolean isRemote() {
     return false;
+  }
+
+  /** Whether a handler may run in this process. If not, its crash is no attempt. */
+  default boolean hasLocalHandler() {
+    return true;
   }
 
   /** The handler has not begun a call. Its messages are queued again at once, and use up no attempt. */

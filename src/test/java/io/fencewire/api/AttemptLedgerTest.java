@@ -18,7 +18,7 @@ class AttemptLedgerTest {
   private static final MessageId SOUND = id(2, 1);
 
   private Attempts saved = Attempts.NONE;
-  private AttemptLedger ledger = new AttemptLedger(THRICE, saved);
+  private AttemptLedger ledger = new AttemptLedger(THRICE, saved, () -> true);
   private long now;
 
   private static MessageId id(int author, long number) {
@@ -44,7 +44,7 @@ class AttemptLedgerTest {
   }
 
   private void restart() {
-    ledger = new AttemptLedger(THRICE, saved);
+    ledger = new AttemptLedger(THRICE, saved, () -> true);
   }
 
   @Test

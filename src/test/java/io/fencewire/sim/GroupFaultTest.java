@@ -6,6 +6,7 @@ import static io.fencewire.sim.ReplicaNetwork.SECOND;
 import static io.fencewire.sim.SiteNetwork.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.LoggedWarnings;
 import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.GroupHub;
@@ -289,5 +290,48 @@ class GroupFaultTest {
                 peers -> peers.topic("photos").read("thumbs", photo -> Future.succeededFuture()))
             .cause())
         .hasMessageContaining("consumer group");
+  }
+
+  @Test
+  void aMessageThatKillsAnInstanceInsideTheHubIsADeadLetter() {
+    assign(hub, PolicyEditor.MEMBER_ROLE);
+    net.announce(hub);
+    poison = 17;
+    publish(50, 0);
+    net.run(3);
+    how.setMaxBatchSize(20);
+    consume(hub);
+    net.run(90);
+    assertThat(kills).isBetween(1, 4);
+    expect(49, 1, 60);
+  }
+
+  @Test
+  void crashesOfAHubWithoutAnInstanceUseNoAttempt() {
+    callMillis = 100_000;
+    consume(one, two);
+    publish(1, 0);
+    for (int crash = 0; crash < 2; crash++) {
+      hub.crash(false);
+      callMillis = crash == 0 ? 9_000 : 1;
+      hub.start();
+      net.run(8);
+    }
+    expect(1, 0, 30);
+  }
+
+  @Test
+  void aGroupWithAnotherTopicWarnsOnce() {
+    hub.groups = () -> new GroupHub("hub", id(hub)).add("thumbs", "scans", List.of(), options);
+    silence.close();
+    try (LoggedWarnings log = new LoggedWarnings()) {
+      restartHub();
+      restartHub();
+      assertThat(log.lines())
+          .filteredOn(line -> line.contains("new offsets"))
+          .singleElement()
+          .asString()
+          .contains("'thumbs'", "'scans'", "'photos'");
+    }
   }
 }
