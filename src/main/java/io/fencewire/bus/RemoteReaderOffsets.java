@@ -21,6 +21,9 @@ final class RemoteReaderOffsets implements ReaderOffsets {
   /** A command may wait for the node's other JVMs and for a disk. */
   private static final long TIMEOUT_MILLIS = 60_000;
 
+  /** A list waits only for gossip, 10 s at most. A closing JVM may never reply. */
+  private static final long LIST_TIMEOUT_MILLIS = 12_000;
+
   private final Vertx vertx;
   private final NodeBus bus;
 
@@ -103,7 +106,9 @@ final class RemoteReaderOffsets implements ReaderOffsets {
     return bus.ask(
             new NodeBus.RemoteListener(jvm, bus.addresses().readers(jvm)),
             call,
-            TIMEOUT_MILLIS,
+            call.command() instanceof ReaderCommand.ListReaders
+                ? LIST_TIMEOUT_MILLIS
+                : TIMEOUT_MILLIS,
             ReaderMessage.class)
         .compose(reply -> reply instanceof Refusal refusal
             ? Future.failedFuture(

@@ -14,6 +14,8 @@ import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.ReaderOptions;
 import io.fencewire.bus.FutureLoops;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.ReaderMessage;
 import io.fencewire.peer.RoleRights;
 import io.fencewire.sim.CustomerNetwork.Kind;
 import io.vertx.core.Future;
@@ -285,5 +287,18 @@ class ConsumerGroupTest {
     net.run(5);
     hub.freeze(20 * SECOND);
     assertThat(net.call(net.replicas.hosts.get(1), PeerNetwork::groups)).matches(Future::failed);
+  }
+
+  @Test
+  void theStatusInAJvmWithoutTheHubFailsSoonIfItsRequestIsLost() {
+    layOut(Kind.TWO_JVMS);
+    net.start();
+    hub.node.cluster().lose(ReaderMessage.ReaderCall.class::isInstance);
+    SimJvm client = new SimJvm(net.world, hub.node.cluster(), "client", () -> 0);
+    client
+        .newContext("app")
+        .post(() -> PeerNetwork.of(client.vertx(), "hub").groups().onFailure(errors::add));
+    net.run(13);
+    assertThat(errors).singleElement().matches(NodeBus::isTimeout);
   }
 }
