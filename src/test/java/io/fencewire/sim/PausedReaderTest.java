@@ -4,6 +4,7 @@ import static io.fencewire.sim.ReplicaNetwork.MILLI;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.api.ReaderStatus;
 import io.fencewire.bus.message.ReaderMessage;
 import io.fencewire.peer.MessageId;
 import io.fencewire.sim.ReplicaNetwork.Node;
@@ -73,5 +74,35 @@ class PausedReaderTest {
     assertThat(world.violation()).isNull();
     assertThat(first).isNotEmpty().isEqualTo(before);
     assertThat(Stream.concat(first.stream(), second.stream()).distinct()).hasSize(40);
+  }
+
+  @Test
+  @Tag("slow")
+  void aReturningJvmDoesNotMoveAReaderThatWasDeletedAndBeganAgain() {
+    ReplicaHost away = start(new ArrayList<>());
+    ReplicaApp author = FleetSchedule.app(away);
+    author.after(0, () -> author.publish("quiet"));
+    ReplicaHost host = start(new ArrayList<>());
+    host.onStart = app -> {};
+    away.onStart = app -> {};
+    host.stop(host::start);
+    away.stop(() -> {});
+    run(20);
+    ReplicaApp app = FleetSchedule.app(host);
+    app.after(
+        0,
+        () -> app.peers()
+            .deleteReader("quiet", "billing")
+            .compose(deleted ->
+                app.peers().read("quiet", "billing", order -> Future.future(never -> {}))));
+    run(5);
+    away.start();
+    run(5);
+    List<ReaderStatus> readers = new ArrayList<>();
+    app.after(0, () -> app.peers().readers().onSuccess(readers::addAll));
+    run(1);
+
+    assertThat(world.violation()).isNull();
+    assertThat(readers).map(ReaderStatus::lag).containsExactly(1L);
   }
 }

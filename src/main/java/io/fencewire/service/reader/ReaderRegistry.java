@@ -24,6 +24,7 @@ import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
 import io.fencewire.bus.message.ReaderMessage.ReaderStart;
 import io.fencewire.bus.message.ReaderMessage.Refusal;
 import io.fencewire.bus.message.RoleQuestion.AskStats;
+import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.Gap;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicSelector;
@@ -42,6 +43,7 @@ import io.vertx.core.shareddata.Shareable;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -73,6 +75,8 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
   /** A reader in a JVM without the node counts as running for this long after its last commit. */
   private static final int REMOTE_LEASE_SECONDS = 5;
 
+  private static final int DELETED_MAX = 4_096;
+
   private final Vertx vertx;
   private final DiskExecutor diskThreads;
   private final ShortWriteExecutor offsetThread;
@@ -86,6 +90,9 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
   private final Map<Key, ReaderStore> all =
       new ConcurrentSkipListMap<>(Comparator.comparing(Key::topic).thenComparing(Key::name));
   private final Set<ReaderStore> saving = ConcurrentHashMap.newKeySet();
+  // For each deleted reader, its successor's generation. That beats the offsets of an absent JVM.
+  private final Map<Key, Long> nextGenerations =
+      Collections.synchronizedMap(new BoundedMap<>(DELETED_MAX));
   private final AtomicLong skipped = new AtomicLong();
   private final DeadLetterFilter filter;
   private final ReaderSync sync;
@@ -239,7 +246,9 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
       ReaderStart start = isFromNow ? new ReaderStart(steadyMillis.getAsLong(), 0) : null;
       Future<List<Position>> starts =
           isFromNow ? ends.apply(topic) : Future.succeededFuture(List.of());
-      return starts.compose(some -> merge(ReaderProgress.startingAt(topic, name, 0, start, some)));
+      long generation = nextGenerations.getOrDefault(new Key(topic, name), 0L);
+      return starts.compose(
+          some -> merge(ReaderProgress.startingAt(topic, name, generation, start, some)));
     });
   }
 
@@ -285,6 +294,13 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
     if (store == null) {
       if (isClosed) {
         throw new IllegalStateException("the node has stopped");
+      }
+      if (first.generation() < nextGenerations.getOrDefault(key, 0L)) {
+        LOG.warn(
+            "{}: reader '{}' of '{}' is back from a JVM that missed its deletion; it may have its old offsets",
+            bus.addresses().node(),
+            key.name,
+            TopicSelector.text(key.topic));
       }
       store = ReaderStore.create(
           folder,
@@ -511,6 +527,9 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
           + TopicSelector.text(key.topic) + "' is running; cancel that first"));
     }
     ReaderStore store = all.remove(key);
+    if (store != null && bus.isClustered()) {
+      nextGenerations.put(key, store.query(ReaderState::generation) + 1);
+    }
     return diskThreads.executeBlocking(() -> {
       if (store != null) {
         store.close(false);
