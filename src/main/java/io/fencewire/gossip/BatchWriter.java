@@ -7,6 +7,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRunNumber;
+import io.fencewire.protocol.wire.TopicMessage;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -45,6 +46,7 @@ final class BatchWriter {
   private long waitingBytes;
   private int waiting;
   private boolean hasSibling;
+  private List<String> misordered = List.of();
   private Supplier<Bytes> certificate = () -> Bytes.EMPTY;
 
   /**
@@ -160,8 +162,22 @@ final class BatchWriter {
    */
   void observe(LogId log) {
     if (signs && LogRunNumber.start(log) > start && log.author().equals(self)) {
+      if (!hasSibling && misordered.isEmpty()) {
+        misordered = tails.entrySet().stream()
+            .filter(one -> one.getValue().batches > 0 && !TopicMessage.isInternal(one.getKey()))
+            .map(Map.Entry::getKey)
+            .sorted()
+            .toList();
+      }
       raiseStart(LogRunNumber.start(log));
     }
+  }
+
+  /** The topics that it wrote with too low a start number, as after a restore. Each is returned once. */
+  List<String> takeMisordered() {
+    List<String> topics = misordered;
+    misordered = List.of();
+    return topics;
   }
 
   /**

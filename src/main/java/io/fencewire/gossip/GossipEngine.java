@@ -431,6 +431,11 @@ final class GossipEngine {
     return writer.start();
   }
 
+  /** See {@link BatchWriter#takeMisordered}. */
+  List<String> takeMisordered() {
+    return writer.takeMisordered();
+  }
+
   /** How many of our batches and queued publishes were not sent to any peer yet. */
   long unheard() {
     return publishing.unheard();

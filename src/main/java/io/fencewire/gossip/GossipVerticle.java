@@ -14,6 +14,7 @@ import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.journal.BatchStore.Inventory;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.FailureLog;
@@ -179,6 +180,11 @@ public final class GossipVerticle extends VerticleBase {
     if (policy != null) {
       disk.authorize(policy::current);
       disk.sweep(true);
+      if (disk.takeVoided().stream().anyMatch(range -> !TopicMessage.isInternal(range.topic()))) {
+        LOG.warn(
+            "{}: its directory has void messages, which may have been delivered; Membership.repeatInvalidated() names them",
+            node);
+      }
     }
     return new FolderContent(
         disk.inventory(), disk.recover(options.journalBytes()), readStateFiles(disk));
@@ -360,6 +366,14 @@ public final class GossipVerticle extends VerticleBase {
         node,
         start,
         number);
+    List<String> topics = gossip.takeMisordered();
+    if (!topics.isEmpty()) {
+      LOG.warn(
+          "{}: the start number was too low, as after a restore. Tables may prefer older values to those published so far on {} topics, such as '{}'; publish them again",
+          node,
+          topics.size(),
+          topics.get(0));
+    }
     start = number;
     diskThreads
         .executeBlocking(() -> {

@@ -64,6 +64,22 @@ class StartNumberTest {
 
     assertThat(reader.texts).containsExactly("old", "new");
     assertOrdered();
+    assertThat(author.gossip.takeMisordered()).isEmpty();
+  }
+
+  @Test
+  void aWriteWithTooLowANumberIsReported() {
+    author.starts = 9;
+    author.restart();
+    world.connect(author, peer);
+    write(author, "old");
+    author.starts = 3;
+    author.restart();
+    write(author, "new");
+    world.connect(author, peer);
+    world.run(1_000);
+
+    assertThat(author.gossip.takeMisordered()).containsExactly(TOPIC);
   }
 
   @Test
