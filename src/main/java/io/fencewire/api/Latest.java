@@ -192,7 +192,7 @@ public final class Latest<T> {
     return ifPermitted(session::rebuild);
   }
 
-  /** Adds a listener for each current value, and then each change, on the caller's context. */
+  /** Adds a listener for each current value, and then each change, on the caller's context. If it is 100,000 changes behind, it gets only each key's last one. */
   public Latest<T> onChange(Consumer<Change<T>> listener) {
     session.onChange(PeerNetwork.given(listener, "listener"));
     return this;

@@ -131,9 +131,9 @@ final class TableSession<T> {
       stopFeeds(TableSubscription::abandon);
       return ended;
     });
-    this.listeners = new ChangeListeners<>(bus, context);
+    this.listeners = new ChangeListeners<>(bus, context, topic, Change::key);
     this.wallMillis = wallMillis;
-    this.statusListeners = new ChangeListeners<>(bus, context);
+    this.statusListeners = new ChangeListeners<>(bus, context, topic, any -> "");
     this.replica = new TableReplica(REMOTE_BYTES_MAX, decoder.order(rule));
     this.server = new TableServer(name, replica);
     this.auditor =
