@@ -4,6 +4,7 @@ import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.VertxInternals;
+import io.fencewire.bus.message.MemberMessage;
 import io.fencewire.bus.message.MemberMessage.Invalidated;
 import io.fencewire.common.RangeMap;
 import io.fencewire.peer.LogId;
@@ -13,6 +14,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Context;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.function.Consumer;
 
@@ -23,6 +25,8 @@ public final class Membership {
 
   /** A listener gets this many ids in one event-loop task. */
   private static final int IDS_PER_TASK = 1_024;
+
+  private static final long LIST_TIMEOUT_MILLIS = 300_000;
 
   private final Vertx vertx;
   private final NodeBus bus;
@@ -84,7 +88,7 @@ public final class Membership {
   /**
    * Adds a listener for messages that this node had accepted, and that a new policy has made void.
    * It gets those that memory, the disk or an open table held at that moment. They may or may not
-   * have been delivered. Nothing is repeated after a restart.
+   * have been delivered. After a restart, only {@link #repeatInvalidated} repeats them.
    */
   public Subscription onInvalidated(Consumer<MessageId> listener) {
     return UndeployHook.listenUnlessUndeployed(bus, () -> {
@@ -100,6 +104,30 @@ public final class Membership {
         return bus.stop(consumer);
       };
     });
+  }
+
+  /**
+   * Sends the {@link #onInvalidated} listeners the void messages that this JVM's directory and tables
+   * still have. Call it after each start, so that a crash loses no notice.
+   *
+   * @return fails if the node does not run in this JVM, or lacks its policy or a manifest
+   */
+  public Future<Void> repeatInvalidated() {
+    return bus.call(() -> bus.askHere(
+            bus.addresses().history(bus.jvm()),
+            new MemberMessage.AskInvalidated(),
+            LIST_TIMEOUT_MILLIS,
+            Invalidated.class)
+        .compose(
+            stored -> {
+              bus.publish(bus.addresses().membership(), stored);
+              return Future.succeededFuture();
+            },
+            problem -> Future.failedFuture(
+                NodeBus.isAbsence(problem)
+                    ? new IllegalStateException(
+                        "node '" + bus.addresses().node() + "' does not run in this JVM")
+                    : problem)));
   }
 
   private final class InvalidationQueue {

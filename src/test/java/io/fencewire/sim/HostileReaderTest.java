@@ -56,7 +56,8 @@ class HostileReaderTest {
       TopicSelector.MARK + SALES,
       TopicMessage.OF_NODES + "cards",
       PullRequest.HELD_BACK.topic());
-  private static final List<String> TABLES = List.of("", "\0end", PullRequest.HELD_BACK.name());
+  private static final List<String> TABLES =
+      List.of("", "\0end", PullRequest.HELD_BACK.name(), PullRequest.CLOSED_TABLES.name());
 
   private final Silence silence = new Silence();
   private final CustomerNetwork net =

@@ -30,4 +30,7 @@ public sealed interface MemberMessage extends BusRecord {
 
   /** These ranges of message numbers were accepted, and are void now. */
   record Invalidated(List<LogRange> messages) implements MemberMessage {}
+
+  /** Asks a JVM for the {@link Invalidated} messages that it still stores. */
+  record AskInvalidated() implements MemberMessage {}
 }

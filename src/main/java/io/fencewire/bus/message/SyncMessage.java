@@ -210,6 +210,9 @@ public sealed interface SyncMessage extends BusRecord {
     /** The owner pulls void batches as this table. Its one range is where the page starts, by log and number. */
     public static final TableName HELD_BACK = new TableName("held", "\0held");
 
+    /** The same for the batches of closed tables that are not void. */
+    public static final TableName CLOSED_TABLES = new TableName("held", "\0closed");
+
     /** The start of the first such page. */
     public static final LogRange HELD_BACK_START =
         new LogRange(new LogId(PeerId.of(new byte[PeerId.SIZE]), Long.MIN_VALUE), 1, 1);

@@ -15,6 +15,7 @@ import io.fencewire.bus.message.DirectMessage.FindProviders;
 import io.fencewire.bus.message.DirectMessage.Provides;
 import io.fencewire.bus.message.DirectMessage.SearchOverheard;
 import io.fencewire.bus.message.HistoryMessage.Forget;
+import io.fencewire.bus.message.MemberMessage;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleAnswer.Taken;
 import io.fencewire.bus.message.RoleQuestion.AskStats;
@@ -106,6 +107,9 @@ public final class HistoryVerticle extends VerticleBase {
   private SyncServer server;
 
   @SuppressWarnings("NullAway.Init")
+  private HeldBatchServer held;
+
+  @SuppressWarnings("NullAway.Init")
   private LegacyServer legacyServer;
 
   @SuppressWarnings("NullAway.Init")
@@ -162,8 +166,7 @@ public final class HistoryVerticle extends VerticleBase {
         new ReplyWatchdog(vertx, bus, millis),
         millis,
         adapter.discovery()::sawLegacyNode);
-    server = new SyncServer(
-        bus, store, new HeldBatchServer(vertx, bus, journal, failures), rights, millis, random);
+
     legacyServer = new LegacyServer(vertx, store, millis, this::snapshot);
     tables = new TableRegistry(
         vertx,
@@ -171,6 +174,8 @@ public final class HistoryVerticle extends VerticleBase {
         failures,
         options,
         (topic, isOpen) -> bus.run(context, () -> onTable(topic, isOpen)));
+    held = new HeldBatchServer(vertx, bus, journal, tables, failures);
+    server = new SyncServer(bus, store, held, rights, millis, random);
     return diskThreads
         .executeBlocking(() -> new ReaderRegistry(
                 vertx,
@@ -318,6 +323,12 @@ public final class HistoryVerticle extends VerticleBase {
           .executeBlocking(tables::list, false)
           .onSuccess(list -> NodeBus.answer(message, list))
           .onFailure(problem -> NodeBus.fail(message, 0, "can't read the tables: " + problem));
+    } else if (record instanceof MemberMessage.AskInvalidated) {
+      diskThreads
+          .executeBlocking(held::voidMessages, false)
+          .onSuccess(messages -> NodeBus.answer(message, new MemberMessage.Invalidated(messages)))
+          .onFailure(problem ->
+              NodeBus.fail(message, 0, "can't list the void messages: " + problem.getMessage()));
     } else if (record instanceof Forget forget) {
       forget(forget).onSuccess(done -> NodeBus.answer(message, new Taken())).onFailure(problem -> {
         failures.report("delete a topic", problem);

@@ -164,7 +164,9 @@ final class SyncServer {
   }
 
   private Future<SyncReply> read(PeerId peer, @Nullable PeerId issuer, SyncRequest request) {
-    return request instanceof PullRequest pull && PullRequest.HELD_BACK.equals(pull.table())
+    return request instanceof PullRequest pull
+            && (PullRequest.HELD_BACK.equals(pull.table())
+                || PullRequest.CLOSED_TABLES.equals(pull.table()))
         ? held.serve(peer, issuer, pull)
         : store.serve(peer, issuer, request);
   }

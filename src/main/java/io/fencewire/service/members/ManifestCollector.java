@@ -43,7 +43,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fetches the batches that a manifest may list, from the stores and open tables of other
+ * Fetches the batches that a manifest may list, from the stores and tables of other
  * nodes. It verifies each itself: a digest that a member merely reports could be of any batch. Of
  * two batches with one number, the first counts. It runs on the owner's context.
  */
@@ -183,7 +183,7 @@ final class ManifestCollector {
         .compose(page -> FutureLoops.forEach(
             Stream.concat(Stream.of(page.store()), page.siblings().stream()).toList(), 1, store -> {
               StoreRead read = new StoreRead(node, store, deadline);
-              return FutureLoops.repeat(() -> read.pullHeld(taker));
+              return FutureLoops.repeat(() -> read.pullPage(PullRequest.HELD_BACK, taker));
             }));
   }
 
@@ -256,12 +256,22 @@ final class ManifestCollector {
               1,
               source ->
                   FutureLoops.repeat(() -> pull(source.getKey().orElse(null), source.getValue()))))
+          .compose(done -> owner.survey().isOutdated(node)
+              ? Future.succeededFuture()
+              : FutureLoops.repeat(() -> pullPage(PullRequest.CLOSED_TABLES, this::takeClosed)))
           .compose(done -> unserved.stream()
               .filter(this::isLacking)
               .findFirst()
               .map(entry -> Future.<List<Long>>failedFuture(
                   "its table of '" + entry.topic() + "' is stale or full, and can't be read"))
               .orElseGet(() -> Future.succeededFuture(siblings)));
+    }
+
+    /** No catalog lists a closed table. */
+    private boolean takeClosed(Batch batch) {
+      return mayBeAffected(new CatalogEntry(
+              batch.topic(), batch.log(), batch.time(), null, 0, List.of(LogRange.of(batch))))
+          && take(batch);
     }
 
     private boolean isLacking(CatalogEntry entry) {
@@ -308,9 +318,7 @@ final class ManifestCollector {
       long sentAt = now();
       return send(new PullRequest(ranges, pullBytes, Long.MAX_VALUE, table), PullReply.class)
           .compose(reply -> {
-            if (now() - sentAt < QUICK_NANOS) {
-              pullBytes = Math.min(PULL_BYTES_MAX, 2 * pullBytes);
-            }
+            growIfQuick(sentAt);
             List<Batch> batches = reply.batches().stream()
                 .map(AgedBatch::batch)
                 .filter(batch -> left.containsKey(batch.log()))
@@ -333,12 +341,12 @@ final class ManifestCollector {
           });
     }
 
-    private Future<Boolean> pullHeld(Predicate<Batch> taker) {
+    private Future<Boolean> pullPage(TableName table, Predicate<Batch> taker) {
+      long sentAt = now();
       return send(
-              new PullRequest(
-                  List.of(nextHeld), 2 * PULL_BYTES_MIN, Long.MAX_VALUE, PullRequest.HELD_BACK),
-              PullReply.class)
+              new PullRequest(List.of(nextHeld), pullBytes, Long.MAX_VALUE, table), PullReply.class)
           .compose(reply -> {
+            growIfQuick(sentAt);
             List<Batch> batches = reply.batches().stream().map(AgedBatch::batch).toList();
             return verify(batches).compose(verified -> {
               reply.absent().forEach(evicted::add);
@@ -358,6 +366,12 @@ final class ManifestCollector {
                   : Future.failedFuture("its reply does not match the request");
             });
           });
+    }
+
+    private void growIfQuick(long sentAt) {
+      if (now() - sentAt < QUICK_NANOS) {
+        pullBytes = Math.min(PULL_BYTES_MAX, 2 * pullBytes);
+      }
     }
 
     /** The first ranges of the next logs. */

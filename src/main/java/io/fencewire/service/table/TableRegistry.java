@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Registers the open tables of this JVM, saves them, and reads them for other nodes. */
@@ -194,6 +195,23 @@ public final class TableRegistry implements TableService {
     tables.sort(Comparator.comparing(TableSummary::topic)
         .thenComparing(table -> Objects.requireNonNullElse(table.name(), "")));
     return new TableList(tables);
+  }
+
+  /** Reads the files that no open table has loaded, one at a time. Blocks. */
+  public void readClosed(Consumer<List<Batch>> taker) throws IOException {
+    if (store == null) {
+      return;
+    }
+    Map<Key, Holder> open;
+    synchronized (this) {
+      open = new LinkedHashMap<>(holders);
+    }
+    open.values().removeIf(holder -> !holder.isLoaded());
+    for (StoredTable file : store.list()) {
+      if (open.keySet().stream().noneMatch(key -> file.isOf(key.topic, key.name))) {
+        taker.accept(store.batches(file));
+      }
+    }
   }
 
   private boolean isOpen(String topic) {

@@ -3,6 +3,7 @@ package io.fencewire.service.table;
 import io.fencewire.bus.TableService.Kept;
 import io.fencewire.bus.TableService.Saved;
 import io.fencewire.common.Sha256;
+import io.fencewire.protocol.wire.Batch;
 import io.fencewire.service.table.TableChangeFile.Digest;
 import io.fencewire.storage.journal.NetworkBatchFilter;
 import io.fencewire.storage.journal.StorageDirectory;
@@ -220,6 +221,15 @@ public final class TableStore {
   /** The saved tables that have batches of this network. */
   List<StoredTable> list() throws IOException {
     return files().stream().filter(table -> table.bytes > 0).toList();
+  }
+
+  /** The batches of this network in a listed file. */
+  synchronized List<Batch> batches(StoredTable table) throws IOException {
+    TableFile.Content content =
+        disk.has(table.file) ? withChanges(table.file, disk.readAll(table.file)) : null;
+    return content == null
+        ? List.of()
+        : ownBatches(content).stream().map(Kept::batch).toList();
   }
 
   /** Only the first call reads the files. */

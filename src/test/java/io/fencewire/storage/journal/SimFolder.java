@@ -215,4 +215,15 @@ public final class SimFolder {
       out.close();
     }
   }
+
+  /** Loses all but the table files. */
+  public void loseAllButTables(Runnable loser) throws IOException {
+    ForgetfulDisk old = disk;
+    loser.run();
+    for (String name : old.names()) {
+      if (name.endsWith(".table")) {
+        disk.replace(name, old.readAll(name));
+      }
+    }
+  }
 }
