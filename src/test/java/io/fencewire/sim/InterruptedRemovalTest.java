@@ -100,7 +100,8 @@ class InterruptedRemovalTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 100, 200, 300, 400, 600, 1_000, 2_100, 2_200, 2_300, 2_400, 2_500})
+  @ValueSource(
+      ints = {0, 100, 200, 300, 400, 600, 800, 1_000, 1_500, 2_100, 2_200, 2_300, 2_400, 2_500})
   void aRemovalThatIsKilledAtAnyTimeCanBeRepeated(int millis) {
     meter.host.start();
     fleet.run(3);
@@ -110,7 +111,14 @@ class InterruptedRemovalTest {
     fleet.isKilled = () -> fleet.world.now() > due;
     Future<?> first = remove();
     fleet.isKilled = () -> false;
-    assertThat(remove().cause()).as("after %s", first).isNull();
+    Future<?> second = remove();
+    if (second.failed()
+        && millis > 600
+        && millis < 1_500) { // suspended, but the hub is not read yet
+      assertThat(second.cause()).hasMessageContaining("To keep all, force it");
+      second = fleet.command(new OwnerOptions().setForce(true), session -> session.remove("meter"));
+    }
+    assertThat(second.cause()).as("after %s", first).isNull();
     assertThat(areVoid()).containsExactly(false);
   }
 }
