@@ -1,14 +1,13 @@
 package io.fencewire.api;
 
 import io.fencewire.common.EnumNames;
+import io.fencewire.common.TimeParser;
 import io.fencewire.peer.MessageId;
 import io.vertx.core.Future;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -100,12 +99,12 @@ final class JsonReaderCommands {
 
   private static Instant time(String text) {
     try {
-      return OffsetDateTime.parse(text.replaceFirst(" ", "T")).toInstant();
-    } catch (DateTimeParseException wrong) {
+      return TimeParser.parse(text, null);
+    } catch (IllegalArgumentException wrong) {
       throw new JsonCommandParser.Fault(
           "to",
           "to must be start, end, a message id, or a time with its zone such as"
-              + " 2027-01-15T08:00:00Z, not '" + text + "'");
+              + " 2027-01-15T08:00:00Z, not '" + text + "': " + wrong.getMessage());
     }
   }
 

@@ -2,9 +2,12 @@ package io.fencewire.app.cli;
 
 import static io.fencewire.app.cli.ListFormatter.cell;
 
+import io.fencewire.common.InvisibleCharacters;
+import io.fencewire.common.TimeParser;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.time.ZoneId;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -16,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** What {@code readers} and {@code groups} do with one durable reader. */
 final class ReaderOperations {
   static final String SEEK_TARGETS =
-      "start, end, a message id, or a time such as 2027-01-15T08:00:00Z.";
+      "start, end, a message id, or a time as date or Java prints it, such as 2027-01-15T08:00:00Z.";
 
   private static final List<String> LETTER_HEAD =
       List.of("ID", "TIME", "REASON", "ATTEMPTS", "RETRYING", "CAUSE", "BODY");
@@ -47,10 +50,11 @@ final class ReaderOperations {
         list -> letterTable(isPattern, list.getJsonArray("deadLetters")));
   }
 
-  void seek(String to) throws IOException {
+  void seek(String typed) throws IOException {
+    String to = position(typed.strip());
     admin.print(
-        admin.client().post("/readers/seek", fields.copy().put("to", to.strip())),
-        done -> "moved " + label + " to " + TerminalFormat.escaped(to.strip()));
+        admin.client().post("/readers/seek", fields.copy().put("to", to)),
+        done -> "moved " + label + " to " + TerminalFormat.escaped(to));
   }
 
   void retry(@Nullable String id, boolean all) throws IOException {
@@ -110,5 +114,18 @@ final class ReaderOperations {
     return text.codePointCount(0, text.length()) <= EXCERPT_MAX
         ? text
         : text.substring(0, text.offsetByCodePoints(0, EXCERPT_MAX)) + "...";
+  }
+
+  /** A time is resolved here, because the node may be in another zone. */
+  private static String position(String text) {
+    try {
+      return text.matches(".*:.*|[@\\d-]+(\\.\\d+)?")
+          ? TimeParser.parse(text, ZoneId.systemDefault()).toString()
+          : text;
+    } catch (IllegalArgumentException wrong) {
+      throw new IllegalArgumentException(
+          "can't read the time " + InvisibleCharacters.quoted(text) + ": " + wrong.getMessage(),
+          wrong);
+    }
   }
 }
