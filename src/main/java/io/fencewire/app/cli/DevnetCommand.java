@@ -27,9 +27,10 @@ import picocli.CommandLine.Option;
  */
 @Command(
     name = "devnet",
-    description = "Runs a network of full nodes in this process, over TCP on loopback. Then "
-        + "checks that the nodes connected in time, every message was delivered, "
-        + "requests were answered, and every close is explained.",
+    description =
+        "Stress-tests a network in this process. It runs full nodes over TCP on loopback. Then "
+            + "checks that the nodes connected in time, every message was delivered, "
+            + "requests were answered, and every close is explained.",
     mixinStandardHelpOptions = true,
     showDefaultValues = true)
 public final class DevnetCommand implements Callable<Integer> {

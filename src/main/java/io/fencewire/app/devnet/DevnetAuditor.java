@@ -42,6 +42,7 @@ public final class DevnetAuditor {
   private final MinMaxGauge live = new MinMaxGauge();
   private int opened;
   private int relayed;
+  private int circuitsEnded;
   private int ended;
   private int unexplained;
   private int contradictions;
@@ -195,6 +196,11 @@ public final class DevnetAuditor {
         hasRival(session),
         hasLostItsRelay(session, close.at()) || isCancelledDial(session),
         machine);
+    if (session.isRelayed()
+        && close.reason() == CloseReason.SOCKET_FAILED
+        && judge.objection(session).isEmpty()) {
+      circuitsEnded++;
+    }
     judge
         .objection(session)
         .ifPresent(objection -> judge
@@ -316,5 +322,10 @@ public final class DevnetAuditor {
   /** Descriptions of the first few unexplained closes and contradictions. */
   public List<String> told() {
     return List.copyOf(told);
+  }
+
+  /** How many relayed connections were reset because their circuit had a reason to end. */
+  int circuitsEnded() {
+    return circuitsEnded;
   }
 }

@@ -120,4 +120,9 @@ public record DevnetOptions(
       throw new IllegalArgumentException(otherwise);
     }
   }
+
+  /** The longest injected delay. It outlasts a rotation. */
+  Duration delayMax() {
+    return rotateEvery.multipliedBy(2);
+  }
 }

@@ -73,13 +73,21 @@ public record DevnetReport(
    * all, and make nobody a peer.
    *
    * @param relayed how many of the opened ran through another node
+   * @param circuitsEnded how many SOCKET_FAILED closes were relay circuits that ended for a good reason
    * @param liveMin the fewest there were at a time while items were published
    * @param liveMax the most
    * @param peersMin the fewest any node had in that time
    * @param peersMax the most
    */
   public record Connections(
-      int opened, int closed, int relayed, int liveMin, int liveMax, int peersMin, int peersMax) {}
+      int opened,
+      int closed,
+      int relayed,
+      int circuitsEnded,
+      int liveMin,
+      int liveMax,
+      int peersMin,
+      int peersMax) {}
 
   /**
    * Items.
@@ -271,6 +279,7 @@ public record DevnetReport(
         .put("opened", connections.opened)
         .put("closed", connections.closed)
         .put("relayed", connections.relayed)
+        .put("circuits_ended", connections.circuitsEnded)
         .put("live_min", connections.liveMin)
         .put("live_max", connections.liveMax)
         .put("peers_min", connections.peersMin)

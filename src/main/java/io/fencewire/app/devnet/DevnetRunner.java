@@ -63,7 +63,7 @@ public final class DevnetRunner {
     this.traffic = new PublishGenerator(vertx, networks, items, random.split());
     this.requests =
         new RequestGenerator(vertx, networks, peers, this::disturbances, random.split());
-    long holdMaxMillis = 2 * options.rotateEvery().toMillis();
+    long holdMaxMillis = options.delayMax().toMillis();
     this.late = new SendDelayer(vertx, options.late(), holdMaxMillis, random.split());
     this.ending = new DevnetShutdown(vertx, nodes, this::mishap);
   }
@@ -82,6 +82,7 @@ public final class DevnetRunner {
         ? DevnetPayloads.numbered()
         : DevnetPayloads.ofFile(options.input());
     out.println("devnet of " + options.nodes() + " nodes, seed " + options.seed());
+    out.println(ReportFormatter.conditions(options));
     ProgressDisplay table = new ProgressDisplay(out, terminal);
     Context loop = vertx.getOrCreateContext();
     Promise<DevnetReport> promise = Promise.promise();
@@ -232,6 +233,7 @@ public final class DevnetRunner {
         auditor.opened(),
         closed,
         auditor.relayed(),
+        auditor.circuitsEnded(),
         auditor.live().min(),
         auditor.live().max(),
         peers.stream().mapToInt(MinMaxGauge::min).min().orElse(0),

@@ -1,9 +1,14 @@
 package io.fencewire.app.devnet;
 
 import io.fencewire.common.EnumNames;
+import io.fencewire.options.QuantityFormatter;
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.Transport;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Formats a devnet report as aligned lines of text. */
@@ -21,7 +26,7 @@ public record ReportFormatter(DevnetReport report) {
     lines.add(line("late sends", late()));
     lines.add(line("closes", closes()));
     lines.add(line("unexplained", report.findings().unexplainedCloses() + " closes"));
-    lines.add(line("late machine", machine()));
+    lines.add(line("CPU lag", machine()));
     lines.add(line("leaked", leaked()));
     List<String> problems = report.problems();
     lines.add(line("result", problems.isEmpty() ? "good" : "BAD"));
@@ -53,14 +58,14 @@ public record ReportFormatter(DevnetReport report) {
   private String machine() {
     DevnetReport.MachineLate machine = report.machine();
     return format(
-        "%.1f s; %d goodbyes lost, %d handshakes too slow",
+        "%.1f s; it caused %d unread close frames and %d handshake timeouts",
         machine.seconds(), machine.lostGoodbyes(), machine.slowHandshakes());
   }
 
   private String connections() {
     DevnetReport.Connections all = report.connections();
     return format(
-        "%d opened, %d closed, %d of them through others; %d to %d live at a time, %d to %d peers a node",
+        "%d opened, %d closed, %d of them relayed; %d to %d live at a time, %d to %d peers a node",
         all.opened(),
         all.closed(),
         all.relayed(),
@@ -85,7 +90,7 @@ public record ReportFormatter(DevnetReport report) {
   private String requests() {
     DevnetReport.Requests all = report.requests();
     return format(
-        "%d asked, %d answered, %d failed; p50 %.1f ms, p99 %.1f ms",
+        "%d sent, %d answered, %d failed; p50 %.1f ms, p99 %.1f ms",
         all.asked(), all.answered(), all.failed(), all.p50Millis(), all.p99Millis());
   }
 
@@ -102,9 +107,9 @@ public record ReportFormatter(DevnetReport report) {
     return late.total() + late.gossip() == 0
         ? "none" + (report.options().late() == 0 ? " (--late 20% delays some)" : "")
         : format(
-            "%d and %d turns of gossip held back: %d stale, %d expired, %d written, %d other; %d wrongly written",
-            late.total(),
+            "%d gossip writes and %d control frames delayed; of the frames, %d refused by the fence, %d expired, %d written, %d other; %d wrongly written",
             late.gossip(),
+            late.total(),
             late.stale(),
             late.expired(),
             late.written(),
@@ -113,10 +118,34 @@ public record ReportFormatter(DevnetReport report) {
   }
 
   private String closes() {
-    String told = report.closes().entrySet().stream()
-        .map(entry -> entry.getValue() + " " + EnumNames.of(entry.getKey()).replace('_', ' '))
+    Map<String, Integer> counts = new LinkedHashMap<>();
+    int circuits = report.connections().circuitsEnded();
+    report
+        .closes()
+        .forEach((reason, count) -> counts.put(
+            EnumNames.of(reason).replace('_', ' '),
+            reason == CloseReason.SOCKET_FAILED ? count - circuits : count));
+    counts.put("ended with their relay circuit", circuits);
+    String text = counts.entrySet().stream()
+        .filter(entry -> entry.getValue() > 0)
+        .map(entry -> entry.getValue() + " " + entry.getKey())
         .collect(Collectors.joining(", "));
-    return told.isEmpty() ? "none" : told;
+    return text.isEmpty() ? "none" : text;
+  }
+
+  /** What a run injects. Its latencies include that. */
+  static String conditions(DevnetOptions options) {
+    return format(
+        "stress test over %s: each node replaces a peer every %s; %d nodes are not dialable; %s; requests time out after %s",
+        options.transport() == Transport.TLS ? "TLS" : "plain TCP",
+        QuantityFormatter.text(options.rotateEvery()),
+        options.hidden(),
+        options.late() == 0
+            ? "no delay is injected"
+            : format(
+                "%.1f%% of the sends are delayed by up to %s, which the latencies include",
+                100 * options.late(), QuantityFormatter.text(options.delayMax())),
+        QuantityFormatter.text(RequestGenerator.TIMEOUT));
   }
 
   private String leaked() {

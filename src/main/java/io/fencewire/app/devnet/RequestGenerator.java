@@ -28,7 +28,7 @@ final class RequestGenerator {
 
   private static final String TOPIC = "devnet";
   private static final long PAUSE_MILLIS = 100;
-  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /** The delay before a failure is classified, so that closes and lag are known by then. */
   private static final long KNOWN_MILLIS = 3_000;

@@ -135,7 +135,7 @@ class DevnetReportTest {
         .containsEntry("slow_handshakes", 3)
         .containsEntry("machine_late_seconds", 1.25);
     assertThat(new ReportFormatter(report).lines())
-        .contains("  late machine 1.3 s; 2 goodbyes lost, 3 handshakes too slow");
+        .contains("  CPU lag      1.3 s; it caused 2 unread close frames and 3 handshake timeouts");
   }
 
   private static DevnetReport formed(Formed formed) {
@@ -184,7 +184,7 @@ class DevnetReportTest {
             null),
         30,
         formed,
-        new Connections(14, 13, 3, 6, 9, 2, 4),
+        new Connections(14, 13, 3, 2, 6, 9, 2, 4),
         gossip,
         requests,
         Map.of("written", 9L),
@@ -195,5 +195,14 @@ class DevnetReportTest {
         leaks,
         Map.of("gossip.accepted", 600L),
         List.of());
+  }
+
+  @Test
+  void theTextNamesWhatIsInjectedAndTheEndedCircuits() {
+    DevnetReport report = formed(FORMED);
+    assertThat(ReportFormatter.conditions(report.options()))
+        .contains("replaces a peer every", "delay", "time out after 30s");
+    assertThat(new ReportFormatter(report).lines())
+        .anyMatch(line -> line.endsWith("2 ended with their relay circuit"));
   }
 }
