@@ -112,6 +112,7 @@ final class GossipBusHandler {
     on(Publish.class, this::publish);
     on(HistoryMessage.AskKept.class, this::awaitStored);
     on(AwaitCopies.class, this::awaitCopies);
+    on(RoleQuestion.AskReceipt.class, this::awaitReceipt);
     on(Subscribe.class, this::subscribe);
     on(Took.class, this::grantCredit);
     on(
@@ -284,5 +285,14 @@ final class GossipBusHandler {
       links.part(); // else a steady publisher would always have messages in flight
       NodeBus.answer(message, isOver ? new RoleAnswer.Taken() : new RoleAnswer.Here(self, now));
     });
+  }
+
+  private void awaitReceipt(RoleQuestion.AskReceipt asked, Message<BusRecord> message, long now) {
+    linger
+        .await()
+        .onComplete(over -> NodeBus.answer(
+            message,
+            new RoleAnswer.ReceiptAnswer(
+                gossip.replication().copies().isReceived(asked.log(), asked.number()))));
   }
 }

@@ -119,4 +119,7 @@ public sealed interface RoleAnswer extends BusRecord {
 
   /** What is left of {@code gossip.linger}; 0 unless unsent messages lack a peer. */
   record LingerAnswer(long remainingMillis) implements RoleAnswer {}
+
+  /** Whether another node has confirmed a message. It may have it in memory only. */
+  record ReceiptAnswer(boolean isReceived) implements RoleAnswer {}
 }

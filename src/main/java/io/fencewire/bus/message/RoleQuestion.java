@@ -1,5 +1,7 @@
 package io.fencewire.bus.message;
 
+import io.fencewire.peer.LogId;
+
 /** Read-only requests to a role. */
 public sealed interface RoleQuestion extends BusRecord {
   /** Which instance of the role is in this JVM? Answered with {@link RoleAnswer.Here}. */
@@ -39,4 +41,7 @@ public sealed interface RoleQuestion extends BusRecord {
 
   /** To gossip in this JVM: should a stop wait for a dial? Answered with {@link RoleAnswer.LingerAnswer}. */
   record AskLinger() implements RoleQuestion {}
+
+  /** To gossip of a node that is about to stop: has a peer confirmed this own message? Answered with {@link RoleAnswer.ReceiptAnswer} within {@code gossip.linger}. */
+  record AskReceipt(LogId log, long number) implements RoleQuestion {}
 }

@@ -197,6 +197,13 @@ public final class CopyTracker {
     return client.hasAcknowledgingPeer();
   }
 
+  /** Whether another node has confirmed this own message. */
+  public boolean isReceived(LogId id, long number) {
+    OwnLogCopies log = ledger.find(id);
+    return log != null
+        && log.copies.values().stream().anyMatch(copy -> copy.received.next(number) == number);
+  }
+
   /** For each log, the own messages that no other node has confirmed. */
   public List<String> unreceived() {
     return ledger.logs().stream()
