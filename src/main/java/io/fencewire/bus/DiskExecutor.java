@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  * which handlers and the cluster manager need. Idle threads end, so there is nothing to close.
  */
 public final class DiskExecutor {
+  /** The name of each disk thread. */
+  public static final String THREAD_NAME = "fencewire-disk";
+
   private static final int UNORDERED_THREADS = 4;
   private static final long IDLE_SECONDS = 2;
 
@@ -62,7 +65,7 @@ public final class DiskExecutor {
 
   static Executor newPool(int threads, BlockingQueue<Runnable> queue) {
     return new ThreadPoolExecutor(0, threads, IDLE_SECONDS, TimeUnit.SECONDS, queue, task -> {
-      Thread thread = new Thread(task, "fencewire-disk");
+      Thread thread = new Thread(task, THREAD_NAME);
       thread.setDaemon(true);
       return thread;
     });

@@ -4,6 +4,7 @@ import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.common.QuantityParser;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.policy.Invitation;
+import io.fencewire.server.ServerOptions.Time;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -115,6 +117,32 @@ public final class NodeSettings {
 
   private static String field(String name) {
     return name.substring(name.lastIndexOf('.') + 1);
+  }
+
+  /** A copy in which a command-line flag sets a key. Errors then name the flag. */
+  public NodeSettings withFlag(String flag, String name, String text) {
+    NodeSettings copy = new NodeSettings();
+    copy.given.putAll(given);
+    copy.given.put(name, new Input(keys(name).orElseThrow(), flag, text));
+    OptionKeys.all().forEach(copy::get);
+    return copy;
+  }
+
+  /** Whether the key of this name is set, and not to an empty text. */
+  public boolean isSet(String name) {
+    Input input = given.get(name);
+    return input != null && !"".equals(input.raw);
+  }
+
+  /** Like {@link #toJson(Names)}, without the unset timeouts that follow the link: a saved value would fix them. */
+  public JsonObject toSavedJson(Names names) {
+    JsonObject json = toJson(names);
+    Stream.of(Time.HANDSHAKE, Time.PROBE, Time.STALL)
+        .map(OptionKeys::of)
+        .filter(key -> !isGiven(key))
+        .map(key -> names.of(key).name())
+        .forEach(name -> group(json, name).remove(field(name)));
+    return json;
   }
 
   /** One line for each value that is valid, but may not mean what its author thinks. */

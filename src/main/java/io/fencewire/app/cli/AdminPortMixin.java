@@ -88,9 +88,7 @@ final class AdminPortMixin {
 
   /** For a request that the node itself times out; {@code grace} lets its error arrive. */
   AdminClient client(Duration grace) {
-    if (timeout.compareTo(TIMEOUT_MIN) < 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
-      throw new IllegalArgumentException("--timeout must be 100ms to 1h");
-    }
+    checkTimeout();
     return new AdminClient(
         address(), caFile, node, AdminToken.find(tokenFile, environment), timeout.plus(grace));
   }
@@ -161,5 +159,11 @@ final class AdminPortMixin {
     boolean everywhere = listening.inetAddress().isAnyLocalAddress();
     String loopback = listening.ip().contains(":") ? "::1" : "127.0.0.1";
     return everywhere ? new ListenAddress(loopback, listening.port()) : listening;
+  }
+
+  void checkTimeout() {
+    if (timeout.compareTo(TIMEOUT_MIN) < 0 || timeout.compareTo(TIMEOUT_MAX) > 0) {
+      throw new IllegalArgumentException("--timeout must be 100ms to 1h");
+    }
   }
 }

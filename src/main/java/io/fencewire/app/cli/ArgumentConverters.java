@@ -1,5 +1,6 @@
 package io.fencewire.app.cli;
 
+import io.fencewire.app.launcher.InvitationArgument;
 import io.fencewire.common.EnumNames;
 import io.fencewire.common.QuantityParser;
 import io.fencewire.options.InvitationMasker;
@@ -89,7 +90,7 @@ final class ArgumentConverters {
 
   private static Invitation invitation(String text) {
     try {
-      return Invitation.parse(text, Invitation.Kind.INVITATION);
+      return InvitationArgument.read(text);
     } catch (IllegalArgumentException wrong) {
       throw new TypeConversionException(String.valueOf(wrong.getMessage()));
     }

@@ -4,6 +4,8 @@ import io.fencewire.app.launcher.CommandSuggester;
 import io.fencewire.app.launcher.LaunchCheck;
 import io.fencewire.app.launcher.LaunchCheck.Launch;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
+import io.fencewire.app.launcher.LaunchException;
+import io.fencewire.app.launcher.NodeFlags;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.options.InvitationMasker;
@@ -11,9 +13,7 @@ import io.vertx.launcher.application.VertxApplication;
 import io.vertx.launcher.application.VertxApplicationHooks;
 import io.vertx.launcher.application.impl.VertxApplicationCommand;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -27,11 +27,10 @@ import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Help;
 import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
-import picocli.CommandLine.Model.UsageMessageSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Parameters;
@@ -48,22 +47,20 @@ import picocli.CommandLine.UnmatchedArgumentException;
     name = "fencewire",
     description = {
       "Brokerless messaging for the JVM: publish/subscribe, requests and streams.",
-      "Without a COMMAND it starts a node with the options of the Vert.x launcher."
+      "Without a COMMAND it starts a node, with the options of 'run'."
     },
     footer = {
       "",
-      "Every configuration key is also an environment variable: peers.inbound is",
-      "FENCEWIRE_PEERS_INBOUND, and overrides -conf.",
-      "'fencewire config --new-names' lists all keys.",
-      "",
+      "'fencewire COMMAND --help' has options and examples; --version the version.",
+      "'fencewire config --new-names' lists all keys. Each is also a variable:",
+      "peers.inbound is FENCEWIRE_PEERS_INBOUND.",
       "Exit codes: 0 success, 1 failure, 2 usage error, 130 or 143 ended by a signal."
     },
     customSynopsis = {"fencewire COMMAND [ARGUMENTS]", "       fencewire [OPTIONS] [VERTICLE]"},
-    commandListHeading = "%nCommands ('fencewire COMMAND --help' describes one):%n",
-    parameterListHeading = "%nTo start a node:%n",
     versionProvider = CommandParser.Version.class)
 public final class CommandParser implements Callable<Integer> {
   private static final List<Class<?>> COMMANDS = List.of(
+      DemoCommand.class,
       PublishCommand.class,
       SubscribeCommand.class,
       RequestCommand.class,
@@ -94,17 +91,11 @@ public final class CommandParser implements Callable<Integer> {
   /** The error of the command {@code help}, which has no exception type of its own. */
   private static final Pattern UNKNOWN_TO_HELP = Pattern.compile("Unknown subcommand '(.*)'\\.");
 
-  private static final String BY_RUNNING_NODE =
-      "this command uses a running node, so start one with " + MembershipOptions.VARIABLE
-          + ", admin.enabled and admin.tokenFile";
   private static final String BY_PAIRING_CODE =
       "the two ends of a file transfer use a pairing code, and join no network";
 
   /** What to do instead of {@code --invitation}, by command. */
   private static final Map<String, String> NO_INVITATION = Map.of(
-      "fencewire", "set network.invitation or " + MembershipOptions.VARIABLE,
-      "publish", BY_RUNNING_NODE,
-      "subscribe", BY_RUNNING_NODE,
       "send-file", BY_PAIRING_CODE,
       "receive", BY_PAIRING_CODE);
 
@@ -122,6 +113,9 @@ public final class CommandParser implements Callable<Integer> {
       description = "The main verticle's class, if it is not the node itself.")
   @SuppressWarnings("UnusedVariable") // LaunchCheck reads it from what was parsed
   private @Nullable String verticle;
+
+  @Mixin
+  private final NodeFlags flags = new NodeFlags();
 
   @Spec
   private @Nullable CommandSpec spec;
@@ -155,7 +149,7 @@ public final class CommandParser implements Callable<Integer> {
   @Override
   public Integer call() {
     ParseResult parsed = Objects.requireNonNull(spec).commandLine().getParseResult();
-    return launcher.applyAsInt(LaunchCheck.check(parsed, around));
+    return launcher.applyAsInt(LaunchCheck.check(parsed, flags, around));
   }
 
   /**
@@ -175,8 +169,11 @@ public final class CommandParser implements Callable<Integer> {
       line.addSubcommand(AutoComplete.GenerateCompletion.class);
       line.addSubcommand(CommandLine.HelpCommand.class);
       launcherOptions().forEach(option -> line.getCommandSpec().addOption(option));
-      listCommandsFirst(line.getCommandSpec().usageMessage());
+      CommandLine run = new CommandLine(new RunCommand(around, launcher));
+      launcherOptions().forEach(option -> run.getCommandSpec().addOption(option));
+      line.addSubcommand(run);
     }
+    CommandHelp.install(line);
     ArgumentConverters.register(line);
     for (String name : List.of("publish", "request")) {
       CommandLine speaking = line.getSubcommands().get(name);
@@ -201,28 +198,6 @@ public final class CommandParser implements Callable<Integer> {
         .orElse(null);
   }
 
-  private static void listCommandsFirst(UsageMessageSpec usage) {
-    List<String> commands = List.of(
-        UsageMessageSpec.SECTION_KEY_COMMAND_LIST_HEADING,
-        UsageMessageSpec.SECTION_KEY_COMMAND_LIST);
-    List<String> sections = new ArrayList<>(usage.sectionKeys());
-    sections.removeAll(commands);
-    sections.addAll(sections.indexOf(UsageMessageSpec.SECTION_KEY_DESCRIPTION) + 1, commands);
-    usage.sectionKeys(sections);
-    usage.sectionMap().put(UsageMessageSpec.SECTION_KEY_COMMAND_LIST, CommandParser::commandList);
-  }
-
-  /** The first sentence of each command, so that the list fits a screen. */
-  private static String commandList(Help help) {
-    Map<String, String> rows = new LinkedHashMap<>();
-    help.subcommands().forEach((name, command) -> {
-      UsageMessageSpec usage = command.commandSpec().usageMessage();
-      String[] text = usage.header().length > 0 ? usage.header() : usage.description();
-      rows.put(name, text[0].split("(?<=\\.) ", 2)[0]);
-    });
-    return help.createTextTable(rows).toString();
-  }
-
   /** Rejects undecodable arguments and mistyped options, then runs the command. */
   private static int execute(ParseResult parsed, Surroundings around, Consumer<Object> listener) {
     ParseResult last = parsed;
@@ -233,6 +208,14 @@ public final class CommandParser implements Callable<Integer> {
     List<String> args = parsed.originalArgs();
     if (args.stream().anyMatch(InvisibleCharacters::areLost)) {
       throw new ParameterException(command, "lost"); // said by the handler
+    }
+    for (String flag : NodeFlags.NAMES) {
+      if (parsed.hasSubcommand() && parsed.hasMatchedOption(flag)) {
+        throw new ParameterException(command, "put " + flag + " after the command");
+      }
+    }
+    if (command.getCommand() instanceof RunCommand && !parsed.matchedArgs().isEmpty()) {
+      throw new ParameterException(command, "put all options after 'run'");
     }
     String folder = around.properties().getOrDefault("user.dir", "");
     if (InvisibleCharacters.areLost(folder)) { // the JDK itself fails there
@@ -273,7 +256,13 @@ public final class CommandParser implements Callable<Integer> {
     } else if (name.endsWith("seconds")) {
       label = "SECONDS";
     }
-    return OptionSpec.builder(option).paramLabel(label).build();
+    return OptionSpec.builder(option)
+        .paramLabel(label)
+        .description(
+            name.equals("--conf")
+                ? "The configuration: a JSON file, or JSON."
+                : option.description()[0])
+        .build();
   }
 
   private static int usageError(ParameterException problem, String[] args) {
@@ -359,7 +348,10 @@ public final class CommandParser implements Callable<Integer> {
   /** A command that finds an argument wrong throws an {@link IllegalArgumentException}. */
   private static int failed(Exception problem, CommandLine command) {
     if (problem instanceof IllegalArgumentException) {
-      return usageError(command, String.valueOf(problem.getMessage()));
+      int code = usageError(command, String.valueOf(problem.getMessage()));
+      return problem instanceof LaunchException launch && launch.isTemporary()
+          ? CommandLine.ExitCode.SOFTWARE
+          : code;
     }
     String why =
         problem instanceof IOException ? String.valueOf(problem.getMessage()) : "" + problem;

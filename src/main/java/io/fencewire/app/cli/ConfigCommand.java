@@ -105,7 +105,8 @@ public final class ConfigCommand implements Callable<Integer> {
       return "";
     }
     Names names = newNames ? Names.NEW : Names.OLD;
-    JsonObject json = instead.verbose ? settings.toJsonWithOrigins(names) : settings.toJson(names);
+    JsonObject json =
+        instead.verbose ? settings.toJsonWithOrigins(names) : settings.toSavedJson(names);
     return json.encodePrettily();
   }
 }

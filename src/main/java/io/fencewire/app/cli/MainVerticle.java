@@ -2,8 +2,11 @@ package io.fencewire.app.cli;
 
 import io.fencewire.NodeVerticle;
 import io.fencewire.app.admin.AdminVerticle;
+import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.options.NodeOptions;
+import io.fencewire.peer.Role;
+import io.fencewire.policy.PolicyState;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import java.util.List;
@@ -14,16 +17,21 @@ import org.jspecify.annotations.Nullable;
 final class MainVerticle extends VerticleBase {
   private final NodeOptions node;
   private final AdminOptions admin;
+  private final NodeVerticle verticle;
+  private final boolean watchesProgress;
   private @Nullable AdminVerticle adminVerticle;
 
-  MainVerticle(NodeOptions node, AdminOptions admin) {
+  MainVerticle(NodeOptions node, AdminOptions admin, boolean watchesProgress) {
+    this.verticle = new NodeVerticle(node, null);
+    this.watchesProgress = watchesProgress;
     this.node = node;
     this.admin = admin;
   }
 
   @Override
   public Future<?> start() {
-    Future<?> started = vertx.deployVerticle(new NodeVerticle(node, null));
+    Future<?> deployed = vertx.deployVerticle(verticle);
+    Future<?> started = watchesProgress ? StartWatchdog.watch(vertx, deployed) : deployed;
     return admin.enabled() ? started.compose(up -> deployAdmin()) : started;
   }
 
@@ -34,5 +42,16 @@ final class MainVerticle extends VerticleBase {
 
   int adminPort() {
     return Objects.requireNonNull(adminVerticle, "the admin port is not open").port();
+  }
+
+  /** Describes the started node. */
+  List<String> summary() {
+    PolicyState policy = PolicyRegistry.ofNode(vertx, node.node());
+    return new NodeSummary(
+            node, verticle.identity(), policy == null ? null : policy.network().name())
+        .lines(
+            node.roles().contains(Role.SERVER) ? verticle.listening() : null,
+            admin,
+            admin.enabled() ? adminPort() : 0);
   }
 }

@@ -77,7 +77,7 @@ public final class NetworkCommand {
             "Created the owner's folder " + folder + ". Move " + folder.resolve(OwnerStore.ROOT_KEY)
                 + " to a safe place offline: only a recovery needs it.");
     line.getErr()
-        .println("Start a node at " + bootstrap.get(0) + " with this invitation in "
+        .println("Start a node at " + bootstrap.get(0) + " with this invitation in --invitation or "
             + MembershipOptions.VARIABLE + ".");
     line.getErr().println(MemberCommand.PASSWORD_ADVICE);
   }

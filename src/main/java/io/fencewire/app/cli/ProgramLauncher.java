@@ -38,6 +38,7 @@ final class ProgramLauncher extends VertxApplication implements VertxApplication
   private final OutputBuffer log;
   private int failure = ExitCode.SOFTWARE;
   private volatile @Nullable Vertx vertx;
+  private volatile @Nullable MainVerticle main;
 
   ProgramLauncher(Launch launch, OutputBuffer log) {
     super(launch.rest().toArray(String[]::new), null, false, false);
@@ -106,13 +107,22 @@ final class ProgramLauncher extends VertxApplication implements VertxApplication
   @Override
   public @Nullable Supplier<? extends Deployable> verticleSupplier() {
     NodeOptions node = launch.node();
-    return node == null ? null : () -> new MainVerticle(node, launch.admin());
+    return node == null
+        ? null
+        : () -> {
+          MainVerticle made = new MainVerticle(node, launch.admin(), launch.watchesProgress());
+          main = made;
+          return made;
+        };
   }
 
   @Override
   public void afterVerticleDeployed(HookContext context) {
     if (launch.node() != null) {
       LOG.info("{} is up", launch.node().node());
+    }
+    if (main != null && launch.printsSummary()) {
+      main.summary().forEach(ProgramRunner::print);
     }
   }
 

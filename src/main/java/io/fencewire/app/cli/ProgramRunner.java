@@ -9,6 +9,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The program's entry point. It runs a subcommand, or validates all input and starts a node. It
@@ -18,7 +19,7 @@ public final class ProgramRunner {
   /** No exit code: the node runs, and the process ends by a signal. */
   static final int RUNS = -1;
 
-  /** The commands that only use an admin port, and never start Vert.x. */
+  /** The commands that use an admin port, and start Vert.x only to join a network. */
   private static final Set<String> WITHOUT_LOG = Set.of(
       "publish",
       "subscribe",
@@ -39,7 +40,10 @@ public final class ProgramRunner {
     OutputBuffer log = OutputBuffer.ofErrors();
     OutputBuffer output = OutputBuffer.ofOutput();
     Surroundings around = new Surroundings(System.getenv(), properties(), mainVerticle(mainClass));
-    if (args.length > 0 && WITHOUT_LOG.contains(args[0])) {
+    if (args.length > 0
+        && WITHOUT_LOG.contains(args[0])
+        && Stream.of(args)
+            .noneMatch(arg -> arg.matches("(?is)--(bootstrap|invitation|data)(=.*)?"))) {
       avoidLogback(around.properties().keySet());
     }
     OutputFailureHandler handler = new OutputFailureHandler(output, ProgramRunner::say);
@@ -61,6 +65,11 @@ public final class ProgramRunner {
           "vertx.logger-delegate-factory-class-name",
           "io.vertx.core.logging.JULLogDelegateFactory");
     }
+  }
+
+  /** Prints a line on standard output. */
+  static void print(String line) {
+    TerminalInfo.writer(System.out, properties()).println(line);
   }
 
   /** Prints an error in one line. */

@@ -2,6 +2,9 @@ package io.fencewire.app.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fencewire.api.JsonCommands;
+import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -19,11 +22,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code fencewire publish}: publishes a message through a running node. */
+/** {@code fencewire publish}: publishes a message through a running node, or a temporary one. */
 @Command(
     name = "publish",
-    description = "Publishes a message through a running node and prints its id. The body is "
-        + "TEXT, a file, or standard input, byte for byte, up to 128 KiB.",
+    description =
+        "Publishes a message and prints its id. With --bootstrap or --invitation it needs no running node, and fails unless a peer has the message. The body is "
+            + "TEXT, a file, or standard input, byte for byte, up to 128 KiB.",
     preprocessor = HeaderMixin.ShortFormExpander.class,
     mixinStandardHelpOptions = true)
 public final class PublishCommand implements Callable<Integer> {
@@ -35,6 +39,9 @@ public final class PublishCommand implements Callable<Integer> {
 
   @Mixin
   private final HeaderMixin headers = new HeaderMixin();
+
+  @Mixin
+  private final JoinMixin join = new JoinMixin();
 
   @Parameters(
       index = "0",
@@ -87,6 +94,13 @@ public final class PublishCommand implements Callable<Integer> {
   public Integer call() throws IOException {
     JsonObject item = headers.addTo(new JsonObject());
     byte[] bytes = bytes();
+    if (bytes.length == 0
+        && text == null
+        && file == null
+        && !admin.given("--data").isEmpty()) {
+      throw new IllegalArgumentException(
+          "there is no body; unlike in curl, --data names a directory");
+    }
     if (bytes.length > WireLimits.PRIVATE_BODY_MAX) {
       throw new IllegalArgumentException("the body is longer than " + WireLimits.PRIVATE_BODY_MAX
           + " bytes, the limit of a message");
@@ -108,9 +122,28 @@ public final class PublishCommand implements Callable<Integer> {
     if (waits) {
       item.put("seconds", Math.max(1, admin.timeout().toSeconds()));
     }
-    AdminClient client = admin.client(waits ? GRACE : Duration.ZERO);
-    admin.print(client.post("/publish", item), answer -> answer.getString("id"));
+    admin.print(
+        join.isGiven()
+            ? publishFromHere(item)
+            : admin.client(waits ? GRACE : Duration.ZERO).post("/publish", item),
+        answer -> answer.getString("id"));
     return 0;
+  }
+
+  private JsonObject publishFromHere(JsonObject item) throws IOException {
+    TopicMessage.check(topic);
+    try (TemporaryNode node = join.start(admin)) {
+      join.connect(node);
+      JsonObject answer =
+          node.await(network -> new JsonCommands(network).execute(item.put("do", "publish")));
+      MessageId id = MessageId.parse(answer.getString("id"));
+      if (!node.awaitReceipt(id, admin.timeout())) {
+        throw new IOException(
+            "no peer has confirmed message " + id
+                + ", so it may be lost. The peer has rejected it, does not carry the topic, has gone, or runs release 1 or 2");
+      }
+      return answer;
+    }
   }
 
   private byte[] bytes() throws IOException {

@@ -81,7 +81,7 @@ public final class ReceiveCommand implements Callable<Integer> {
   }
 
   /** Where others find a node that listens there. */
-  private static List<ListenAddress> reachable(ListenAddress listening) throws IOException {
+  static List<ListenAddress> reachable(ListenAddress listening) throws IOException {
     return listening.inetAddress().isAnyLocalAddress()
         ? reachable(
             NetworkInterface.networkInterfaces()

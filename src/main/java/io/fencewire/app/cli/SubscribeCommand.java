@@ -1,18 +1,21 @@
 package io.fencewire.app.cli;
 
+import io.fencewire.api.From;
+import io.fencewire.api.JsonCommands;
 import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.concurrent.Callable;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code fencewire subscribe}: prints the messages of a topic through a running node. */
+/** {@code fencewire subscribe}: prints the messages of a topic through a running node, or a temporary one. */
 @Command(
     name = "subscribe",
     description = "Prints the messages of a topic, one per line, until interrupted. Starts with"
@@ -23,6 +26,9 @@ import picocli.CommandLine.Parameters;
 public final class SubscribeCommand implements Callable<Integer> {
   @Mixin
   private final AdminPortMixin admin;
+
+  @Mixin
+  private final JoinMixin join = new JoinMixin();
 
   @Parameters(
       index = "0",
@@ -79,7 +85,7 @@ public final class SubscribeCommand implements Callable<Integer> {
       admin.line().getErr().flush();
     }
     PrintWriter out = admin.line().getOut();
-    admin.client().events(path(), (kind, event) -> {
+    BiPredicate<String, JsonObject> printer = (kind, event) -> {
       if (kind.equals("message")) {
         out.println(admin.json() ? TerminalFormat.json(event.encode()) : line(event));
       } else if (kind.equals("gap") || kind.equals("expired")) {
@@ -87,7 +93,17 @@ public final class SubscribeCommand implements Callable<Integer> {
       }
       out.flush();
       return !out.checkError() && !(once && kind.equals("complete"));
-    });
+    };
+    if (join.isGiven()) {
+      String selector =
+          JsonCommands.selector(JsonObject.of(isPattern ? "pattern" : "topic", topic));
+      From from = fromStart ? From.beginning() : last == null ? null : From.last(last);
+      try (TemporaryNode node = join.start(admin)) {
+        new TemporarySubscription(node, join, admin, once).run(selector, from, printer);
+      }
+    } else {
+      admin.client().events(path(), printer);
+    }
     return 0;
   }
 

@@ -3,12 +3,16 @@ package io.fencewire.app.cli;
 import io.fencewire.NodeVerticle;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.app.launcher.VertxFileSettings;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.RoleAnswer;
+import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.gossip.GossipOptions;
 import io.fencewire.heartbeat.HeartbeatOptions;
 import io.fencewire.options.MemberOptions;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
@@ -46,7 +50,7 @@ import org.jspecify.annotations.Nullable;
 final class TemporaryNode implements AutoCloseable {
   private static final String NAME = "command";
   /** The first handshake of a cold JVM is slow, and the peer may be cold too. */
-  private static final Duration HANDSHAKE_MAX = Duration.ofSeconds(15);
+  static final Duration HANDSHAKE_MAX = Duration.ofSeconds(15);
 
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
 
@@ -71,7 +75,7 @@ final class TemporaryNode implements AutoCloseable {
   /** Starts a node that may be a member of a private network. */
   TemporaryNode(ServerOptions server, SigningIdentity identity, MemberOptions member)
       throws IOException {
-    node = new NodeVerticle(
+    this(
         new NodeOptions(
             NAME,
             Role.ALL,
@@ -87,9 +91,14 @@ final class TemporaryNode implements AutoCloseable {
             false,
             List.of()),
         identity);
+  }
+
+  /** Starts a node with these options. Without an identity it uses their key file. */
+  TemporaryNode(NodeOptions options, @Nullable SigningIdentity identity) throws IOException {
+    node = new NodeVerticle(options.named(NAME), identity);
     try {
       await(network -> vertx.deployVerticle(node));
-    } catch (IOException problem) {
+    } catch (IOException | IllegalArgumentException problem) {
       close();
       throw problem;
     }
@@ -116,6 +125,17 @@ final class TemporaryNode implements AutoCloseable {
     return node.listening();
   }
 
+  /** Waits until a peer has confirmed this own message, for {@code gossip.linger} at most. Only a close may follow. */
+  boolean awaitReceipt(MessageId id, Duration linger) throws IOException {
+    NodeBus bus = new NodeBus(vertx, NAME);
+    return await(network -> bus.ask(
+            bus.addresses().role(Role.GOSSIP),
+            new RoleQuestion.AskReceipt(id.log(), id.number()),
+            linger.plus(CLOSE_TIMEOUT).toMillis(),
+            RoleAnswer.ReceiptAnswer.class))
+        .isReceived();
+  }
+
   /** Its Vert.x, for files and timers. */
   Vertx vertx() {
     return vertx;
@@ -136,9 +156,11 @@ final class TemporaryNode implements AutoCloseable {
               .filter(Future::succeeded)
               .findFirst()
               .map(dial -> dial.map(PeerConnection::peer))
-              .orElseGet(() -> Future.failedFuture(new IllegalStateException(dials.stream()
-                  .map(dial -> dial.cause().getMessage())
-                  .collect(Collectors.joining("; "))))));
+              .orElseGet(() -> Future.failedFuture(new IllegalStateException(
+                  dials.stream()
+                      .map(dial -> dial.cause().getMessage())
+                      .collect(Collectors.joining("; ")),
+                  end.cause()))));
     });
   }
 

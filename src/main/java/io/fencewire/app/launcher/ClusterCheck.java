@@ -28,7 +28,10 @@ final class ClusterCheck {
       @Nullable String host, Map<String, String> properties, boolean insecure) {
     if (host != null && !HostLookup.areHere(host)) {
       throw new LaunchException(
-          "-cluster-host", host, "an address of this machine, such as 127.0.0.1 or its own name");
+              "-cluster-host",
+              host,
+              "an address of this machine, such as 127.0.0.1 or its own name")
+          .asTemporary();
     }
     HazelcastConfigInspector.Reach file =
         hasHazelcast() ? checkFile(properties.get(PROPERTY)) : null;

@@ -29,6 +29,7 @@ public final class LaunchCheck {
   private static final String OPTIONS = "-options";
   private static final String DEPLOYMENT_OPTIONS = "-deployment-options";
   private static final List<String> JSON_OPTIONS = List.of(CONF, OPTIONS, DEPLOYMENT_OPTIONS);
+  private static final String DEPLOYMENT_TIMEOUT = "--deployment-timeout-seconds";
   private static final String INSTANCES = "-instances";
   private static final String CLUSTER_PORT = "-cluster-port";
   private static final String CLUSTER_PUBLIC_PORT = "-cluster-public-port";
@@ -79,6 +80,8 @@ public final class LaunchCheck {
    * @param guard what the event bus has to pass if Vert.x is to form a cluster, else null
    * @param rest what else was on the command line. The launcher must not read the JSON options
    *     again: one may be a pipe, and it knows only UTF-8
+   * @param printsSummary whether the node describes itself on standard output
+   * @param watchesProgress whether the start may take as long as it progresses
    */
   public record Launch(
       @Nullable JsonObject options,
@@ -87,15 +90,17 @@ public final class LaunchCheck {
       @Nullable NodeOptions node,
       AdminOptions admin,
       @Nullable BusSecurityCheck guard,
-      List<String> rest) {}
+      List<String> rest,
+      boolean printsSummary,
+      boolean watchesProgress) {}
 
   /**
    * Checks it.
    *
    * @throws IllegalArgumentException that names the key, the value and what would be right
    */
-  public static Launch check(ParseResult line, Surroundings around) {
-    return new LaunchCheck(line, around).check();
+  public static Launch check(ParseResult line, NodeFlags flags, Surroundings around) {
+    return new LaunchCheck(line, around).check(flags);
   }
 
   /** What a number of the launcher's must be. */
@@ -103,9 +108,15 @@ public final class LaunchCheck {
     return NUMBERS;
   }
 
-  private Launch check() {
+  private Launch check(NodeFlags flags) {
     checkThreads();
     checkVerticle();
+    List<String> flagged =
+        NodeFlags.NAMES.stream().filter(line::hasMatchedOption).toList();
+    if (!isNode() && !flagged.isEmpty()) {
+      throw new LaunchException(
+          "the main verticle", verticle, "only a node takes " + String.join(", ", flagged));
+    }
     JsonObject options = json(OPTIONS, VertxOptions.class);
     JsonObject deployment = json(DEPLOYMENT_OPTIONS, DeploymentOptions.class);
     if (deployment != null && deployment.containsKey("config")) {
@@ -123,7 +134,7 @@ public final class LaunchCheck {
     AdminOptions admin = AdminOptions.OFF;
     boolean insecure;
     if (isNode()) {
-      NodeSettings settings = NodeSettings.read(given, around.environment());
+      NodeSettings settings = flags.override(NodeSettings.read(given, around.environment()));
       node = NodeOptions.of(settings);
       admin = settings.admin();
       AdminTokenCheck.check(node, admin);
@@ -140,7 +151,22 @@ public final class LaunchCheck {
       guard = ClusterCheck.check(value("-cluster-host"), around.properties(), insecure);
       options = ClusterSetup.options(options);
     }
-    return new Launch(options, deployment, given, node, admin, guard, rest());
+    return new Launch(
+        options,
+        deployment,
+        given,
+        node,
+        admin,
+        guard,
+        rest(),
+        !flagged.isEmpty() || line.commandSpec().parent() != null,
+        watchesProgress());
+  }
+
+  private boolean watchesProgress() {
+    return isNode()
+        && !line.hasMatchedOption(DEPLOYMENT_TIMEOUT)
+        && !around.environment().containsKey("VERTX_DEPLOYMENT_TIMEOUT_SECONDS");
   }
 
   private List<String> rest() {
@@ -149,9 +175,13 @@ public final class LaunchCheck {
       String name = option.longestName();
       if (option.getValue() instanceof Boolean) {
         rest.add(name);
-      } else if (Collections.disjoint(List.of(option.names()), JSON_OPTIONS)) {
+      } else if (!NodeFlags.NAMES.contains(name)
+          && Collections.disjoint(List.of(option.names()), JSON_OPTIONS)) {
         rest.add(name + "=" + option.getValue());
       }
+    }
+    if (watchesProgress()) {
+      rest.add(DEPLOYMENT_TIMEOUT + "=" + Integer.MAX_VALUE);
     }
     rest.add(verticle); // the launcher would not find the manifest of our main class
     return rest;

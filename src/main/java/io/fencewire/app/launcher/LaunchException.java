@@ -8,6 +8,8 @@ public final class LaunchException extends IllegalArgumentException {
   private static final long serialVersionUID = 1;
   private static final int SHOWN_MAX = 120;
 
+  private boolean isTemporary;
+
   LaunchException(String name, Object value, String right) {
     super(name + " = "
         + shortened(InvisibleCharacters.shown(InvitationMasker.mask(String.valueOf(value))))
@@ -16,5 +18,15 @@ public final class LaunchException extends IllegalArgumentException {
 
   private static String shortened(String value) {
     return value.length() <= SHOWN_MAX ? value : value.substring(0, SHOWN_MAX) + "…";
+  }
+
+  LaunchException asTemporary() {
+    isTemporary = true;
+    return this;
+  }
+
+  /** Whether the same input may work later, as when an address comes up after the service. */
+  public boolean isTemporary() {
+    return isTemporary;
   }
 }

@@ -90,13 +90,12 @@ class BadStartTest {
   @ParameterizedTest
   @ValueSource(strings = {"192.0.2.1", "nosuch.invalid"})
   void aClusterHostThatIsNotOfThisMachineIsNamed(String host) {
-    assertRefused(
-        "-cluster-host = " + host + " is wrong: an address of this machine",
-        Map.of(),
-        Map.of(HAZELCAST, "cluster.xml"),
-        "-cluster",
-        "-cluster-host",
-        host);
+    int code = run(Map.of(), Map.of(HAZELCAST, "cluster.xml"), "-cluster", "-cluster-host", host);
+
+    assertThat(err.toString())
+        .contains("-cluster-host = " + host + " is wrong: an address of this machine")
+        .hasLineCount(1);
+    assertThat(code).as("systemd retries after 1, and the address may yet come").isEqualTo(1);
   }
 
   @Test

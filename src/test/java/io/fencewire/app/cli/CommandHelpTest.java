@@ -2,10 +2,13 @@ package io.fencewire.app.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.app.launcher.LaunchCheck.Surroundings;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import picocli.CommandLine;
 
 /** How a user finds the right command. */
 class CommandHelpTest {
@@ -14,7 +17,8 @@ class CommandHelpTest {
     String help = CommandRun.of(Map.of(), "--help").out();
 
     assertThat(help.lines().limit(12)).anyMatch(line -> line.startsWith("  publish "));
-    assertThat(help).containsSubsequence("  devnet ", "-cluster-port", "Exit codes");
+    assertThat(help).containsSubsequence("  devnet ", "Examples:", "Exit codes");
+    assertThat(help.lines()).hasSizeLessThan(40);
   }
 
   @ParameterizedTest
@@ -51,5 +55,21 @@ class CommandHelpTest {
 
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err()).contains("there is no file orders", "subscribe TOPIC --from-start");
+  }
+
+  @Test
+  void everyCommandIsListedAndHasAnExampleThatParses() {
+    CommandLine program =
+        CommandParser.commandLine(new Surroundings(Map.of(), Map.of(), ""), launch -> 0);
+    program.getSubcommands().forEach((name, command) -> {
+      assertThat(program.getUsageMessage()).containsPattern("(  |, )" + name + "[ ,]");
+      if (!List.of("help", "generate-completion").contains(name)) {
+        assertThat(command.getUsageMessage())
+            .containsSubsequence("Examples:", "  fencewire " + name);
+      }
+    });
+    CommandHelp.EXAMPLES.stream()
+        .filter(line -> !line.contains("--invitation"))
+        .forEach(line -> program.parseArgs(line.split(" ")));
   }
 }

@@ -84,8 +84,9 @@ class InvitationInputTest {
   @ValueSource(
       strings = {
         "INV",
-        "--invitation INV",
-        "--invitation=INV",
+        "--listen INV",
+        "run --bootstrap=INV",
+        "run --data INV",
         "-conf INV",
         "-options CONF:invitation",
         "-instances INV",
@@ -99,8 +100,8 @@ class InvitationInputTest {
         "config INV",
         "help INV",
         "peers --invitaton INV",
-        "publish --invitation INV a b",
-        "subscribe a --invitation INV",
+        "publish --bootstrap INV a b",
+        "subscribe a --data INV",
         "receive --invitation INV",
         "replay INV",
         "request INV a b",

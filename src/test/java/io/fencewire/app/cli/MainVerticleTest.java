@@ -30,7 +30,8 @@ class MainVerticleTest {
             "listen", JsonObject.of("port", 0),
             "peers", JsonObject.of("book", ""),
             "server", JsonObject.of("loops", servers))),
-        AdminOptions.at(0));
+        AdminOptions.at(0),
+        true);
     Set<Thread> senders = ConcurrentHashMap.newKeySet();
     Set<Thread> receivers = ConcurrentHashMap.newKeySet();
     Vertx vertx = Vertx.vertx(new VertxOptions().setEventLoopPoolSize(loops));

@@ -1,0 +1,146 @@
+package io.fencewire.app.cli;
+
+import io.fencewire.api.DialException;
+import io.fencewire.app.launcher.AddressArgument;
+import io.fencewire.app.launcher.NodeFlags;
+import io.fencewire.options.NodeOptions;
+import io.fencewire.options.NodeSettings;
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.DialTarget;
+import io.fencewire.policy.Invitation;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.identity.KeyFile;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.service.members.MembershipStore;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/**
+ * The options with which {@code publish} and {@code subscribe} join a network themselves. Their node is
+ * an edge node without a store: it gets no other topics, and no removal waits for it.
+ */
+final class JoinMixin {
+  /** Not the name of a node's key: that node would stop counting as a replica. */
+  private static final String KEY = "command.key";
+
+  private static final List<String> VARIABLES =
+      List.of("FENCEWIRE_NETWORK_NAME", "FENCEWIRE_LISTEN_TRANSPORT", "FENCEWIRE_PROXY_");
+
+  @Option(
+      names = "--bootstrap",
+      paramLabel = "ADDRESS",
+      description = "Join through this node, so that none need run here; may be repeated.")
+  private @Nullable List<String> bootstrap;
+
+  @Option(
+      names = MembershipOptions.OPTION,
+      paramLabel = "TEXT|FILE",
+      description = "Join this private network. Default with --bootstrap or --data: "
+          + MembershipOptions.VARIABLE + ".")
+  private @Nullable Invitation invitation;
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description =
+          "Keep the command's identity and membership here. Default: a new identity for each run.")
+  private @Nullable Path data;
+
+  @Option(
+      names = "--network-name",
+      paramLabel = "NAME",
+      description = "The network.name of an open network. Default: fencewire.")
+  private @Nullable String name;
+
+  private List<DialTarget> targets = List.of();
+
+  /** Whether the command joins, and uses no running node. */
+  boolean isGiven() {
+    return bootstrap != null || invitation != null || data != null || name != null;
+  }
+
+  /** Starts the node. It has no peer before {@link #connect}. */
+  TemporaryNode start(AdminPortMixin admin) throws IOException {
+    admin.checkTimeout();
+    List<String> unused =
+        admin.given("--admin", AdminTrustStore.OPTION, AdminToken.OPTION, "--node");
+    if (!unused.isEmpty()) {
+      throw new IllegalArgumentException(unused.get(0)
+          + " is for a running node; --bootstrap, --invitation and --data work without one");
+    }
+    targets = bootstrap == null ? List.of() : AddressArgument.targets("--bootstrap", bootstrap);
+    Path key = null;
+    if (data != null) {
+      NodeFlags.createDirectory(data);
+      key = data.resolve(KEY);
+    }
+    Map<String, String> variables = new HashMap<>(admin.environment());
+    variables.keySet().retainAll(List.of(MembershipOptions.VARIABLE));
+    MembershipOptions membership = MembershipOptions.of(invitation, key, variables);
+    if (targets.isEmpty() && !membership.isPrivate()) {
+      throw new IllegalArgumentException("give --bootstrap or --invitation, to name the network");
+    }
+    SigningIdentity identity = key == null
+        ? TemporaryNode.identity(null, Ed25519Identity.KEY_FORM)
+        : KeyFile.loadOrCreate(key, Ed25519Identity.KEY_FORM, new SecureRandom());
+    MembershipStore store = membership.open(identity, name, null);
+    if (store != null && targets.isEmpty()) {
+      targets = store.bootstrap();
+    }
+    if (store != null && key == null) {
+      admin.line().getErr().println("note: each run without --data DIR adds a node to this member");
+    }
+    NodeOptions options = options(admin, membership.member().invitation());
+    return key == null
+        ? new TemporaryNode(options, identity)
+        : new TemporaryNode(options.withKey(key), null);
+  }
+
+  private NodeOptions options(AdminPortMixin admin, @Nullable Invitation invited) {
+    Map<String, String> variables = new HashMap<>(admin.environment());
+    variables.keySet().removeIf(variable -> VARIABLES.stream().noneMatch(variable::startsWith));
+    NodeSettings settings = NodeSettings.read(
+        JsonObject.of(
+            "network",
+                JsonObject.of(
+                    "invitation",
+                    invited == null ? null : invited.encode(Invitation.Kind.INVITATION)),
+            "listen", JsonObject.of("port", 0),
+            "peers", JsonObject.of("inbound", 0, "outbound", 0, "addressBook", ""),
+            "relay", JsonObject.of("rateLimit", 0),
+            "server", JsonObject.of("handshake", TemporaryNode.HANDSHAKE_MAX.toString()),
+            "gossip", JsonObject.of("edge", true, "linger", admin.timeout().toMillis() + "ms")),
+        variables);
+    return NodeOptions.of(
+        name == null ? settings : settings.withFlag("--network-name", "network.name", name));
+  }
+
+  /** Returns when one of the addresses has accepted the node. */
+  void connect(TemporaryNode node) throws IOException {
+    try {
+      node.connectAny(targets);
+    } catch (IOException problem) {
+      throw problem.getCause() instanceof IllegalStateException all
+              && all.getCause() instanceof DialException dial
+          ? new IOException(problem.getMessage() + advice(dial.reason()), problem)
+          : problem;
+    }
+  }
+
+  private static String advice(CloseReason reason) {
+    return switch (reason) {
+      case OTHER_NETWORK ->
+        "; a private network needs its --invitation, and an open one its --network-name";
+      case DIAL_FAILED, DIAL_TIMEOUT ->
+        "; check that a node runs there with --listen, and that no firewall blocks the port";
+      default -> "";
+    };
+  }
+}

@@ -1,0 +1,89 @@
+package io.fencewire.app.cli;
+
+import io.fencewire.options.AdminOptions;
+import io.fencewire.options.NodeOptions;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Transport;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a started node prints: who and where it is, and how to join it.
+ *
+ * @param privateName the name of its private network; null in any other
+ */
+record NodeSummary(
+    NodeOptions node, PeerId identity, @Nullable String privateName) {
+  private static final int ADDRESSES_MAX = 4;
+
+  List<String> lines(@Nullable ListenAddress listening, AdminOptions admin, int adminPort) {
+    List<String> lines = new ArrayList<>();
+    Path messages = node.journal().folder();
+    lines.add("identity  " + identity);
+    lines.add("network   " + network());
+    lines.add("messages  "
+        + (messages == null ? "in memory only; --data DIR stores them" : "stored in " + messages));
+    if (admin.enabled()) {
+      String host = admin.listen().inetAddress().isAnyLocalAddress()
+          ? "127.0.0.1"
+          : admin.listen().ip();
+      lines.add("admin     " + (admin.certificateFile().isEmpty() ? "http://" : "https://")
+          + new ListenAddress(host, adminPort) + "/"
+          + (admin.tokenFile().isEmpty() ? "" : " with the token in " + admin.tokenFile()));
+    }
+    if (listening != null) {
+      boolean isLocal = listening.inetAddress().isLoopbackAddress();
+      lines.add("address   " + listening
+          + (isLocal
+              ? ", for this machine only; --listen :" + listening.port() + " lets others dial it"
+              : ""));
+      if (node.gossip().signs() && node.server().inboundMax() > 0) {
+        addresses(listening)
+            .forEach(one ->
+                lines.add("join      " + join(one) + (isLocal ? " --listen localhost:0" : "")));
+      }
+    }
+    return lines;
+  }
+
+  private String network() {
+    if (privateName != null) {
+      return privateName + ", private: only members can join";
+    }
+    boolean isListed =
+        node.server().access().listedOnly() || node.server().access().trustedOnly();
+    return node.server().profile().network()
+        + (isListed
+            ? ", open to listed peers only"
+            : ", open: anybody who reaches it can read and publish");
+  }
+
+  private String join(String address) {
+    String name = node.server().profile().network();
+    return (privateName != null || name.equals("fencewire")
+            ? ""
+            : "FENCEWIRE_NETWORK_NAME=" + quoted(name) + " ")
+        + (node.server().transport() == Transport.TLS ? "" : "FENCEWIRE_LISTEN_TRANSPORT=plain ")
+        + "fencewire run --bootstrap " + quoted(address) + " --data peer-data"
+        + (privateName == null ? "" : " --invitation FILE");
+  }
+
+  private static String quoted(String word) {
+    return word.matches("[\\w.:-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+  }
+
+  private static List<String> addresses(ListenAddress listening) {
+    try {
+      return ReceiveCommand.reachable(listening).stream()
+          .limit(ADDRESSES_MAX)
+          .map(String::valueOf)
+          .toList();
+    } catch (IOException noInterfaces) {
+      return List.of("THIS-HOST:" + listening.port());
+    }
+  }
+}

@@ -1,0 +1,132 @@
+package io.fencewire.app.launcher;
+
+import io.fencewire.options.AdminOptions;
+import io.fencewire.options.InvitationMasker;
+import io.fencewire.options.NodeSettings;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.policy.Invitation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The flags of a node. They override the configuration and the environment. */
+public final class NodeFlags {
+  /** Their names. */
+  public static final List<String> NAMES =
+      List.of("--listen", "--bootstrap", "--data", "--invitation", "--admin");
+
+  private static final String KEY = "fencewire.key";
+  private static final String MEMBERSHIP = KEY + ".network";
+
+  @Option(
+      names = "--listen",
+      paramLabel = "HOST:PORT",
+      description =
+          "Where peers dial it. A port alone means all addresses. Default: 127.0.0.1:4130.")
+  private @Nullable String listen;
+
+  @Option(
+      names = "--bootstrap",
+      paramLabel = "ADDRESS",
+      description = "A node of the network to join; may be repeated. The default port is 4130.")
+  private @Nullable List<String> bootstrap;
+
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description = "Store the key, messages, policy and address book here.")
+  private @Nullable Path data;
+
+  @Option(
+      names = "--invitation",
+      paramLabel = "TEXT|FILE",
+      description = "Join this private network. Other users of the machine can see a TEXT.")
+  private @Nullable Invitation invitation;
+
+  @Option(
+      names = "--admin",
+      paramLabel = "HOST:PORT",
+      description =
+          "Open the dashboard and the REST API, for example at 4180. A port alone means loopback.")
+  private @Nullable String admin;
+
+  /** For the command-line parser. */
+  public NodeFlags() {}
+
+  NodeSettings override(NodeSettings configured) {
+    NodeSettings all = configured;
+    if (listen != null) {
+      all = withAddress(
+          all,
+          "listen",
+          AddressArgument.local("--listen", listen, "0.0.0.0", AddressArgument.PEER_PORT));
+    }
+    if (bootstrap != null) {
+      all = all.withFlag(
+          "--bootstrap",
+          "peers.bootstrap",
+          AddressArgument.targets("--bootstrap", bootstrap).stream()
+              .map(String::valueOf)
+              .collect(Collectors.joining(",")));
+    }
+    if (invitation != null) {
+      all = all.withFlag(
+          "--invitation", "network.invitation", invitation.encode(Invitation.Kind.INVITATION));
+    }
+    if (admin != null) {
+      all = withAddress(
+              all,
+              "admin",
+              AddressArgument.local(
+                  "--admin",
+                  admin,
+                  AddressArgument.LOOPBACK,
+                  AdminOptions.OFF.listen().port()))
+          .withFlag("--admin", "admin.enabled", "true");
+    }
+    return data == null ? all : withData(all, data);
+  }
+
+  private static NodeSettings withAddress(NodeSettings all, String group, ListenAddress address) {
+    return all.withFlag("--" + group, group + ".host", address.ip())
+        .withFlag("--" + group, group + ".port", String.valueOf(address.port()));
+  }
+
+  private static NodeSettings withData(NodeSettings configured, Path data) {
+    createDirectory(data);
+    Map<String, String> files = new HashMap<>(Map.of(
+        "key", KEY, "storage.directory", "messages", "peers.addressBook", "fencewire-book.json"));
+    if (configured.isSet("network.folder")) { // such a node must never start as an open one
+      files.put("network.folder", MEMBERSHIP);
+    }
+    if (!configured.isSet("admin.tokenFile")
+        && (configured.isSet("network.invitation") || Files.exists(data.resolve(MEMBERSHIP)))) {
+      files.put("admin.tokenFile", "admin.token");
+    }
+    NodeSettings all = configured;
+    for (var file : files.entrySet()) {
+      all = all.withFlag("--data", file.getKey(), data.resolve(file.getValue()).toString());
+    }
+    return all;
+  }
+
+  /** Creates the directory of {@code --data}, if it is missing. */
+  public static void createDirectory(Path data) {
+    if (data.toString().isBlank() || InvitationMasker.isIn(data.toString())) {
+      throw new LaunchException("--data", data, "expected a directory");
+    }
+    try {
+      if (!Files.isDirectory(data)) {
+        Files.createDirectories(data);
+      }
+    } catch (IOException problem) {
+      throw new LaunchException("--data", data, "can't create this directory: " + problem);
+    }
+  }
+}
