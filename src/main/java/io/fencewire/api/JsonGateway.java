@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 public final class JsonGateway extends VerticleBase {
   private final String node;
   private final @Nullable PeerId hub;
+  private @Nullable CommandRouter router;
 
   /** The gateway of the node with this name. */
   public JsonGateway(String node) {
@@ -33,7 +34,16 @@ public final class JsonGateway extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    return new CommandRouter(vertx, node, hub).listen();
+    router = new CommandRouter(vertx, node, hub);
+    return router.listen();
+  }
+
+  @Override
+  public Future<?> stop() {
+    if (router != null) {
+      router.subscriptions.announceStop();
+    }
+    return Future.succeededFuture();
   }
 
   /** Takes each command to the class that holds its state. */

@@ -22,6 +22,7 @@ final class JsonSubscription {
   private static final int MESSAGE_BYTES_MIN = 1024;
 
   private final MessageStream<Envelope<Buffer>> stream;
+  private final String topic;
   private final int windowBytes;
   private final JsonDelivery delivery;
   private final Consumer<Throwable> onFailure;
@@ -50,6 +51,7 @@ final class JsonSubscription {
       JsonDelivery delivery,
       Handler<Throwable> onReadError,
       Consumer<Throwable> onFailure) {
+    this.topic = topic;
     this.windowBytes = windowBytes;
     this.delivery = delivery;
     this.onFailure = onFailure;
@@ -104,6 +106,10 @@ final class JsonSubscription {
       unacknowledgedBytes -= bytes;
       send();
     }
+  }
+
+  String topic() {
+    return topic;
   }
 
   Future<Void> cancel() {

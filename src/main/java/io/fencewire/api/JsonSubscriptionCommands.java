@@ -69,7 +69,7 @@ final class JsonSubscriptionCommands {
       throw new IllegalStateException("can't subscribe to '" + TopicSelector.text(topic)
           + "': the gateway is at its limit of " + TOPICS_MAX + " topics; unsubscribe from others");
     }
-    String address = bus.addresses().jsonTopic(topic) + "." + id;
+    String address = sharedAddress(topic);
     shared.computeIfAbsent(
         topic,
         none -> network.stream(topic, null, EnvelopeCodec.ENVELOPES)
@@ -118,14 +118,35 @@ final class JsonSubscriptionCommands {
             problem -> {
               if (!delivery.isStopped()) {
                 cancel(address).onFailure(bus.reporter());
-                String error = "the subscription has ended: "
-                    + (NodeBus.isTimeout(problem)
+                announceEnd(
+                    address,
+                    topic,
+                    NodeBus.isTimeout(problem)
                         ? "a message was not taken for ten minutes"
                         : problem.getMessage());
-                bus.announce(address, JsonMapper.ofSelector(topic).put("error", error));
               }
             }));
     return address;
+  }
+
+  /** Tells the consumers on the event bus. A WebSocket's client sees its socket close. */
+  void announceStop() {
+    String cause = "the node has stopped";
+    ofBus.forEach(topic -> announceEnd(sharedAddress(topic), topic, cause));
+    named.forEach((address, one) -> {
+      if (Set.of(JsonBus.NO_CLIENT).equals(clients.get(address))) {
+        announceEnd(address, one.topic(), cause);
+      }
+    });
+  }
+
+  private void announceEnd(String address, String topic, @Nullable String cause) {
+    bus.announce(
+        address, JsonMapper.ofSelector(topic).put("error", "the subscription has ended: " + cause));
+  }
+
+  private String sharedAddress(String topic) {
+    return bus.addresses().jsonTopic(topic) + "." + id;
   }
 
   /** Ends a subscription of this gateway. Completes with whether there was one. */

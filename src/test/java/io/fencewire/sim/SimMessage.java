@@ -70,7 +70,7 @@ public final class SimMessage implements Message<Object> {
 
   @Override
   public MultiMap headers() {
-    throw new UnsupportedOperationException("headers are not simulated");
+    return MultiMap.caseInsensitiveMultiMap(); // none are carried
   }
 
   @Override

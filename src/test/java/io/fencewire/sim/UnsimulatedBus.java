@@ -19,7 +19,7 @@ abstract class UnsimulatedBus implements EventBus {
 
   @Override
   public EventBus publish(String address, Object message) {
-    throw unsimulated();
+    return publish(address, message, new DeliveryOptions());
   }
 
   @Override
