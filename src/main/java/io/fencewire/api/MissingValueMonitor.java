@@ -3,6 +3,7 @@ package io.fencewire.api;
 import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.message.CursorEvent.RangesCovered;
 import io.fencewire.bus.message.Delivery;
+import io.fencewire.storage.table.LackingBatchTracker.SourceKey;
 import io.fencewire.storage.table.LastValueMap.Version;
 import io.fencewire.storage.table.TableReplica;
 import java.util.List;
@@ -59,37 +60,40 @@ final class MissingValueMonitor {
 
   /** Compares the keys that this part needs, or that waited for a value like these. */
   void compareKeys(Delivery.Part part, List<Version> versions) {
-    List<Integer> keyTags;
+    List<SourceKey> sources;
     List<Version> samples = versions;
     int keys;
     synchronized (lock) {
       keys = replica.table().size();
-      keyTags = replica.lacking().undecidedKeyTags();
-      if (part.event() instanceof RangesCovered covered
-          && replica.lacking().needsVerdict(covered.keyTag(), keys)) {
-        keyTags = List.of(covered.keyTag());
-        samples = replica.table().samples(SAMPLES);
+      sources = replica.lacking().undecidedSources();
+      if (part.event() instanceof RangesCovered covered) {
+        SourceKey source = SourceKey.of(covered.keyTag(), covered.horizon());
+        if (replica.lacking().needsVerdict(source, keys)) {
+          sources = List.of(source);
+          samples = replica.table().samples(SAMPLES);
+        }
       }
     }
-    for (int keyTag : keyTags) {
-      compare(keyTag, samples.stream().filter(Version::hasKey).toList(), keys);
+    for (SourceKey source : sources) {
+      compare(source, samples.stream().filter(Version::hasKey).toList(), keys);
     }
   }
 
-  private void compare(int keyTag, List<Version> samples, int keys) {
+  private void compare(SourceKey source, List<Version> samples, int keys) {
     if (samples.isEmpty()) {
       return;
     }
-    String field = decoder.coarserField(keyTag, samples);
+    String field = decoder.coarserField(source, samples);
     synchronized (lock) {
-      replica.lacking().decide(keyTag, field != null, keys);
+      replica.lacking().decide(source, field != null, keys);
     }
     if (field != null) {
       LOG.warn(
           "{} copies from a table whose key is only the field '{}'. It is incomplete while it lacks"
-              + " what that has dropped. Correct the key in tables.definitions",
+              + " what that has dropped. Correct the key in tables.definitions{}",
           session.label(),
-          Topic.printable(field));
+          Topic.printable(field),
+          source.mergesAuthors() ? ", or raise that node's tables.maxBytes" : "");
     }
   }
 

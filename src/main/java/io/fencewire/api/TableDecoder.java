@@ -7,7 +7,9 @@ import io.fencewire.bus.TableService.Saved;
 import io.fencewire.bus.message.TableRevision;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.storage.table.LackingBatchTracker.SourceKey;
 import io.fencewire.storage.table.LastValueMap;
 import io.fencewire.storage.table.LastValueMap.Version;
 import io.vertx.core.buffer.Buffer;
@@ -29,6 +31,8 @@ final class TableDecoder<T> {
 
   /** Changes each field of a date and a time. */
   private static final Duration PROBE_SHIFT = Duration.parse("P500DT13H31M31.001S");
+
+  private static final PeerId PROBE_AUTHOR = PeerId.of(new byte[PeerId.SIZE]);
 
   private final String topic;
   private final Codec<T> codec;
@@ -119,7 +123,9 @@ final class TableDecoder<T> {
         .flatMap(kept -> versions(kept.batch()).stream())
         .filter(Version::hasKey)
         .toList();
-    boolean isCoarser = coarserField(TableRevision.keyTagOf(keyField), samples) != null;
+    boolean isCoarser =
+        coarserField(SourceKey.of(TableRevision.keyTagOf(keyField), coverage.horizon()), samples)
+            != null;
     return withKeys(
         saved.batches(), isCoarser ? coverage.with(List.of(), coverage.covered()) : coverage, true);
   }
@@ -185,17 +191,20 @@ final class TableDecoder<T> {
 
   /** The field with this tag, if the samples show that it is a coarser key than the function; else null. */
   @Nullable
-  String coarserField(int keyTag, List<Version> samples) {
-    return new KeyFieldProbe(this::keyOfCopy, this::usesPosition, leftOut)
-        .coarserField(keyTag, samples);
+  String coarserField(SourceKey source, List<Version> samples) {
+    return new KeyFieldProbe(
+            this::keyOfCopy, sample -> usesPosition(sample, source.mergesAuthors()), leftOut)
+        .coarserField(source.tag(), samples);
   }
 
-  /** Whether a key depends on the time or the id. The author is no finer: each table keeps a version for each. */
-  private boolean usesPosition(Version sample) {
+  /** Whether a key depends on the time or the id. A table keeps a version for each author, until it drops tombstones. */
+  private boolean usesPosition(Version sample, boolean withAuthor) {
     LogId log = sample.batch().log();
     try {
       Key key = reader.apply(new Message<>(
-          new MessageId(new LogId(log.author(), log.run() + 1), sample.number() + 1),
+          new MessageId(
+              new LogId(withAuthor ? PROBE_AUTHOR : log.author(), log.run() + 1),
+              sample.number() + 1),
           topic,
           Instant.ofEpochMilli(sample.batch().time()).plus(PROBE_SHIFT),
           value(sample)));

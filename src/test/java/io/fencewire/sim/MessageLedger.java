@@ -82,6 +82,12 @@ final class MessageLedger {
     return body;
   }
 
+  /** A JSON body with this key of one digit. */
+  Buffer newBody(PeerId author, String topic, int key, boolean isRemoval) {
+    return newBody(author, topic)
+        .setString(0, "{\"key\":" + key + ",\"gone\":" + (isRemoval ? "true " : "false"));
+  }
+
   /** Tells bodies apart, also two that were signed under one id. */
   static int serial(Buffer body) {
     return Integer.parseInt(body.getString(26, 32)) - SERIAL_BASE;

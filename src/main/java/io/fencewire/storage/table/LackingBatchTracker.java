@@ -1,5 +1,6 @@
 package io.fencewire.storage.table;
 
+import io.fencewire.bus.message.SyncMessage.Compaction;
 import io.fencewire.bus.message.TableRevision;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeMap;
@@ -26,38 +27,49 @@ public final class LackingBatchTracker {
   private final RangeMap<LogId> skipped = new RangeMap<>(); // no other table's claim clears these
   private final RangeMap<LogId> dismissed = new RangeMap<>();
   private final RangeMap<LogId> masked = new RangeMap<>(); // new in the reply that is being read
-  private final Map<Integer, KeyVerdict> verdicts = new BoundedMap<>(KEY_TAGS_MAX);
+  private final Map<SourceKey, KeyVerdict> verdicts = new BoundedMap<>(KEY_TAGS_MAX);
   // Covered before the table had a value to compare the keys with.
-  private final Map<Integer, RangeMap<LogId>> undecided = new BoundedMap<>(KEY_TAGS_MAX);
+  private final Map<SourceKey, RangeMap<LogId>> undecided = new BoundedMap<>(KEY_TAGS_MAX);
+
+  /**
+   * The key of another table.
+   *
+   * @param mergesAuthors whether it has dropped tombstones, and with them the values of all authors
+   */
+  public record SourceKey(int tag, boolean mergesAuthors) {
+    public static SourceKey of(int tag, long horizon) {
+      return new SourceKey(tag, horizon != Compaction.NO_HORIZON);
+    }
+  }
 
   /** How another table's key compared when this one had so many keys. */
   private record KeyVerdict(boolean isCoarser, int keys) {}
 
   /** Whether to compare this key with the table's: at first, and when the table has doubled. */
-  public boolean needsVerdict(int keyTag, int keys) {
-    KeyVerdict known = verdicts.get(keyTag);
-    return keyTag != TableRevision.NO_KEY_TAG
+  public boolean needsVerdict(SourceKey source, int keys) {
+    KeyVerdict known = verdicts.get(source);
+    return source.tag != TableRevision.NO_KEY_TAG
         && (known == null || (!known.isCoarser && keys > 2L * known.keys));
   }
 
-  public List<Integer> undecidedKeyTags() {
+  public List<SourceKey> undecidedSources() {
     return undecided.isEmpty() ? List.of() : List.copyOf(undecided.keySet());
   }
 
   /** Takes the result of a comparison. */
-  public void decide(int keyTag, boolean isCoarser, int keys) {
-    verdicts.put(keyTag, new KeyVerdict(isCoarser, keys));
-    RangeMap<LogId> waiting = undecided.remove(keyTag);
+  public void decide(SourceKey source, boolean isCoarser, int keys) {
+    verdicts.put(source, new KeyVerdict(isCoarser, keys));
+    RangeMap<LogId> waiting = undecided.remove(source);
     if (waiting != null && isCoarser) {
       waiting.forEach(lacking::addAll);
     }
   }
 
   /** A table with this key stands in for a range. The {@code known} batches did not need that. */
-  void covered(LogRange range, int keyTag, RangeMap<LogId> known) {
-    KeyVerdict verdict = verdicts.get(keyTag);
-    if (verdict == null && keyTag != TableRevision.NO_KEY_TAG) {
-      addNew(undecided.computeIfAbsent(keyTag, none -> new RangeMap<>()), range, known);
+  void covered(LogRange range, SourceKey source, RangeMap<LogId> known) {
+    KeyVerdict verdict = verdicts.get(source);
+    if (verdict == null && source.tag != TableRevision.NO_KEY_TAG) {
+      addNew(undecided.computeIfAbsent(source, none -> new RangeMap<>()), range, known);
     } else if (verdict != null && verdict.isCoarser) {
       lack(range, known);
     } else {

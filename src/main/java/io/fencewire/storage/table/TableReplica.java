@@ -20,6 +20,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.table.LackingBatchTracker.SourceKey;
 import io.fencewire.storage.table.LastValueMap.Version;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -219,7 +220,7 @@ public final class TableReplica {
     for (LogRange range : covered.ranges()) {
       if (progress.canCover() && range.to() > progress.finishedAt(range.log())) {
         progress.unpack(range.log());
-        lacking.covered(range, covered.keyTag(), progress.known());
+        lacking.covered(range, SourceKey.of(covered.keyTag(), covered.horizon()), progress.known());
         importHorizon(covered.horizon(), range, wall);
         cover(range, wall);
       }
