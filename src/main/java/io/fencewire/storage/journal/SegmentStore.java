@@ -117,8 +117,25 @@ final class SegmentStore {
           disk,
           foreign);
     }
-    tidy();
+    tidyAtStart();
     saveState();
+  }
+
+  /** A limit may have been lowered by mistake. The small surplus of an open segment is normal. */
+  private void tidyAtStart() {
+    long before = storedBytes();
+    tidy();
+    if (before - options.keepBytes() > options.keepBytes() / 8 && storedBytes() < before) {
+      LOG.warn(
+          "{}: the start has evicted {} KiB of messages, because storage.maxBytes is only {} KiB",
+          disk,
+          (before - storedBytes()) >> 10,
+          options.keepBytes() >> 10);
+    }
+  }
+
+  private long storedBytes() {
+    return options.retentionClasses().stream().mapToLong(index::bytes).sum();
   }
 
   /** Reads or rebuilds the summary of a segment that is not listed yet, and sets its kind. */
@@ -441,10 +458,9 @@ final class SegmentStore {
       return eviction.surplus(extra);
     });
     // What is too much now is in open segments, and goes when they close.
-    hasGrown =
-        options.retentionClasses().stream().mapToLong(index::bytes).sum() > options.keepBytes()
-            || options.rules().retentionClasses().stream()
-                .anyMatch(one -> index.bytes(one) > options.keepBytes(one));
+    hasGrown = storedBytes() > options.keepBytes()
+        || options.rules().retentionClasses().stream()
+            .anyMatch(one -> index.bytes(one) > options.keepBytes(one));
   }
 
   /** A fetched batch needs the space of segments that only the writer's thread can evict. */

@@ -4,6 +4,7 @@ import static io.fencewire.storage.journal.RetentionClass.OTHERS;
 import static io.fencewire.storage.journal.StoreFixture.log;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.LoggedWarnings;
 import io.fencewire.sim.ToyPolicy;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import java.io.IOException;
@@ -96,5 +97,17 @@ class LogEndStoreTest {
     store.restart();
     assertThat(end(1)).isZero();
     assertThat(end(2)).isEqualTo(5);
+  }
+
+  @Test
+  void aStartWithALowerLimitLogsWhatItEvicts() throws IOException {
+    StoreFixture full = new StoreFixture(256 << 10);
+    full.live(1, 1, 400, RetentionClass.OTHERS);
+    try (LoggedWarnings warnings = new LoggedWarnings()) {
+      full.restart();
+      assertThat(warnings.lines()).noneMatch(line -> line.contains("has evicted"));
+      full.restartWithLimit(32 << 10);
+      assertThat(warnings.lines()).anyMatch(line -> line.contains("has evicted"));
+    }
   }
 }

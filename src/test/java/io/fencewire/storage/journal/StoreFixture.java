@@ -97,6 +97,11 @@ final class StoreFixture {
     open(disk, rules);
   }
 
+  void restartWithLimit(long keepBytes) throws IOException {
+    options = new JournalOptions(null, keepBytes, options.keepFor(), 1, 1, true);
+    restart();
+  }
+
   void cutPower() throws IOException {
     disk = disk.afterPowerCut(random);
     journal = open();
