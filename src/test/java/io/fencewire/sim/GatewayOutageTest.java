@@ -143,6 +143,33 @@ class GatewayOutageTest {
     assertThat(told).extracting(Set::size).containsOnly(published.size());
   }
 
+  @ParameterizedTest(name = "two hubs: {0}, the sensor loses them too: {1}")
+  @CsvSource({"false, true", "true, false", "true, true"})
+  void readersOnDevicesLearnOfAnExpiredTail(boolean hasTwoHubs, boolean isLost) {
+    SiteNetwork sites =
+        new SiteNetwork(new World(new SeededChoices(6), Trace.silent()), hasTwoHubs, true);
+    ReplicaHost neighbour = sites.devices.get(1);
+    for (ReplicaHost host :
+        isLost ? List.of(sites.gateway, sites.devices.get(0)) : List.of(sites.gateway)) {
+      host.memoryBytes = 8 << 10;
+      retain(host, new RetentionRule(UP, KEEP / 2, Duration.ofSeconds(20), null));
+    }
+    sites.start();
+    sites.run(20);
+    List<Set<Long>> told =
+        List.of(readOrInGap(neighbour), readOrInGap(sites.backend), readOrInGap(sites.farDevice));
+    publish(sites, 3);
+    sites.cutUplink(true);
+    sites.network.net.cut(neighbour.address, sites.gateway.address, true);
+    publish(sites, 100);
+    sites.run(400);
+    sites.cutUplink(false);
+    sites.network.net.cut(neighbour.address, sites.gateway.address, false);
+    sites.run(isLost ? 3_600 : 400); // a device at another site asks its hub once an hour
+    assertThat(sites.world.violation()).isNull();
+    assertThat(told).extracting(Set::size).containsOnly(103);
+  }
+
   private static Set<Long> readOrInGap(ReplicaHost host) {
     Set<Long> numbers = new HashSet<>();
     app(host)

@@ -211,6 +211,9 @@ public interface BatchStore {
   @Nullable
   StoredBatch end(LogId log);
 
+  /** Keeps a verified end of another store. It may be gone after a restart. */
+  void keepEnd(Batch batch, long ageMillis);
+
   /** The logs whose {@link #end} may have changed since the last call. */
   List<LogId> takeChangedEnds();
 

@@ -449,6 +449,11 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   @Override
+  public void keepEnd(Batch batch, long ageMillis) {
+    store.ends.keep(batch, ageMillis);
+  }
+
+  @Override
   public List<LogId> takeChangedEnds() {
     return store.ends.takeChanged();
   }

@@ -67,6 +67,11 @@ final class LogEndStore {
         : new StoredBatch(end.batch(), Math.max(0, now() - end.time()), 0);
   }
 
+  /** See {@link BatchStore#keepEnd}. */
+  void keep(Batch batch, long ageMillis) {
+    put(new JournalRecord(batch.aged(0), now() - ageMillis, 0));
+  }
+
   List<LogId> takeChanged() {
     synchronized (index) {
       List<LogId> all = changed.isEmpty() ? List.of() : List.copyOf(changed);

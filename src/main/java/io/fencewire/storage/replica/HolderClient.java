@@ -36,6 +36,13 @@ final class HolderClient {
     }
   }
 
+  /** A device asks a hub of its gateway. */
+  void poll(ReplicaState hub, Collection<TopicIndex> topics) {
+    if (mayBeHub(hub)) {
+      topics.forEach(lookupAt(hub)::addTopic);
+    }
+  }
+
   /** Asks the connected hubs who has these batches now. */
   void findLate(String topic, List<LogRange> ranges) {
     replicas.all().stream()
@@ -52,7 +59,11 @@ final class HolderClient {
   void advance() {
     background
         .entrySet()
-        .removeIf(one -> !one.getKey().isConnected() || one.getValue().advance());
+        .removeIf(one -> !isReachable(one.getKey()) || one.getValue().advance());
+  }
+
+  private boolean isReachable(ReplicaState hub) {
+    return hub.isConnected() || (replicas.uplink().isHub(hub.peer()) && !hub.isDown());
   }
 
   private void found(PeerId holder, long revision) {

@@ -167,11 +167,12 @@ final class HolderServer {
       name(log, found);
     }
 
-    /** A gateway has evicted a log's end before this store got it. A reader needs that for its gap. */
+    /** A gateway or another hub has only the end of a log that this store lacks. A reader needs that for its gap. */
     private boolean provesLoss(LogIndex log, LogIndex.Listing listing) {
       return request.table() == null
           && LogEndFetcher.TABLE.equals(listing.table())
-          && node.replicas().isEdgePeer(listing.replica())
+          && (node.replicas().isEdgePeer(listing.replica())
+              || (log.highest > 0 && !isEdge(listing.replica())))
           && mayName(listing.replica())
           && !node.replicas().isConnected(new ReplicaAddress(log.id.author(), ""));
     }

@@ -12,6 +12,8 @@ import io.fencewire.peer.LogId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.storage.journal.BatchStore;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,6 +75,21 @@ final class LogEndFetcher {
       }
     }
     return isListed;
+  }
+
+  /** The same for an end that a gateway of this hub lists. Other hubs and sites learn of it only here. */
+  boolean demandFromGateway(LogIndex log) {
+    return hasGatewayEnd(log) && demand(log, 1);
+  }
+
+  private boolean hasGatewayEnd(LogIndex log) {
+    return log.listings.stream()
+        .anyMatch(one -> TABLE.equals(one.table()) && isOwnGateway(one.replica()));
+  }
+
+  private boolean isOwnGateway(ReplicaState replica) {
+    TopicFilter theirs = gossip.filterOf(replica.peer());
+    return gossip.filter() == null && theirs != null && theirs.isOfGateway();
   }
 
   private void run() {
@@ -143,6 +160,10 @@ final class LogEndFetcher {
       } else if (gossip.authorizer().judge(batch) == Authorizer.Verdict.VALID) {
         hasProof = true;
         store.proveEnd(batch, end.age());
+        BatchStore disk = store.disk();
+        if (disk != null && hasGatewayEnd(log)) {
+          disk.keepEnd(batch, end.age());
+        }
         if (log.highest >= log.lastKnown()) {
           finishOne();
           return; // the listing stays, so that the proof can be found again once the log is

@@ -88,6 +88,7 @@ public final class ReplicationEngine {
   private final HolderServer holders;
   private final StoreSweeper sweeper;
   private final SiteRepairScheduler siteRepairs;
+  private final SiteHubPoller hubPolls;
   private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
 
   /**
@@ -142,6 +143,7 @@ public final class ReplicationEngine {
     this.pushes = new PushMonitor(context, catalogs::noticed);
     this.sweeper = new StoreSweeper(clock, store, port);
     this.siteRepairs = new SiteRepairScheduler(context, catalogs::noticed);
+    this.hubPolls = new SiteHubPoller(context, cursors.values());
     this.acks = new AckServer(clock, store, catalog, gossip, port, this::fetchFrom);
   }
 
@@ -268,6 +270,7 @@ public final class ReplicationEngine {
   /** Sets this device's gateways, with their hubs. */
   public void gatewaysChanged(Map<PeerId, List<PeerId>> hubs) {
     replicas.gatewaysChanged(hubs);
+    hubPolls.schedule();
     uplinksChanged();
   }
 

@@ -104,7 +104,10 @@ final class SiteRepairScheduler {
     long now = node.clock().now();
     hole.dueAt = now + Math.min(BACKOFF_MAX_MILLIS, now - hole.since);
     ReplicaState asked = hole.author;
+    // The author is asked first, because it may have the messages.
+    boolean awaitsEnd = now - hole.since >= 2 * DELAY_MILLIS && node.ends().demandFromGateway(log);
     if (asked != null
+        && !awaitsEnd
         && asked.catalog().wasListedAfter(hole.tick)
         && !asked.isRemoved()
         && !asked.isDown()
