@@ -4,6 +4,7 @@ import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
+import io.fencewire.bus.message.CursorEvent;
 import io.fencewire.bus.message.CursorEvent.BatchesMissed;
 import io.fencewire.bus.message.CursorEvent.GapTopic;
 import io.fencewire.bus.message.CursorEvent.PublishTime;
@@ -272,6 +273,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       setStatus(changed.status());
     } else if (part.event() instanceof GapTopic named) {
       nextGapTopic = named.topic();
+    } else if (part.event() instanceof CursorEvent.UplinkDenied denied) {
+      reportDenial(new PermissionDeniedException(denied.cause()));
     }
     // Without a handler, the node's own log line and counter report an error.
     if (part.error() != null && exceptionHandler != null) {
@@ -712,7 +715,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
 
   /**
    * Sets the handler for read errors of stored messages, and for a {@link PermissionDeniedException} when the
-   * node loses its right to read. The stream stays open, and continues when it can.
+   * node, or the hub of a live subscriber, loses its right to read. The stream stays open, and continues when it can.
    */
   @Override
   public MessageStream<T> exceptionHandler(@Nullable Handler<Throwable> taker) {

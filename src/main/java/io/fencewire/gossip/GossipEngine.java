@@ -124,8 +124,8 @@ final class GossipEngine {
         scheduler::accepted,
         counters);
     this.items = new ItemDeduplicator(options, port, counters);
-    this.validation =
-        new ValidationPipeline(format, validator, policy, logs, cache, items, counters);
+    this.validation = new ValidationPipeline(
+        format, validator, policy, logs, cache, items, counters, this::isAwaited);
     this.sources = new SourceSelector(links);
     MissingBatchIndex missing =
         new MissingBatchIndex(logs, cache, validation, wanted, this::neededFrom);
@@ -183,6 +183,10 @@ final class GossipEngine {
 
   private long neededFrom(LogId id) {
     return subscriptions.neededFrom(id);
+  }
+
+  private boolean isAwaited(Batch batch) {
+    return subscriptions.awaits(batch, now());
   }
 
   private boolean isSubscribed(String topic) {

@@ -2,6 +2,7 @@ package io.fencewire.gossip;
 
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.replica.CompletenessPolicy;
 import java.util.HashMap;
@@ -21,12 +22,17 @@ final class JoinBacklogDetector {
   /** After this time, old messages don't extend it: a peer could send them forever. */
   static final long LONGEST_NANOS = 120_000_000_000L;
 
+  /** A batch that arrives later was in a backlog. */
+  private static final long DELAY_NANOS = 2_000_000_000L;
+
   private static final long MILLI = 1_000_000;
 
   /** For how many logs the announcements of the first peers are kept. */
   private static final int NAMED_MAX = 65_536;
 
   private final Map<LogId, Map<GossipLink, Long>> named = new BoundedMap<>(NAMED_MAX);
+  // When each author published its last batch that arrived late.
+  private final Map<PeerId, Long> delayed = new BoundedMap<>(NAMED_MAX);
   private @Nullable Long begin;
   private long lastMet;
   private long end;
@@ -54,6 +60,12 @@ final class JoinBacklogDetector {
   /** Whether the node has come back from an outage since that time. */
   boolean hasReconnectedSince(long time) {
     return reconnectedAt != null && reconnectedAt - time > 0;
+  }
+
+  /** Whether a batch from after that time has arrived late, as after an outage of its author. */
+  boolean wasDelayedSince(PeerId author, long time) {
+    Long last = delayed.get(author);
+    return last != null && last - time > 0;
   }
 
   /** An edge node wants a new topic. Its old messages arrive as they do after a start. */
@@ -86,6 +98,12 @@ final class JoinBacklogDetector {
   /** A batch was accepted. */
   void accepted(CachedBatch entry) {
     long now = entry.acceptedAt();
+    if (now - entry.publishedAt() > DELAY_NANOS) {
+      delayed.merge(
+          entry.log().id().author(),
+          entry.publishedAt(),
+          (one, other) -> one - other > 0 ? one : other);
+    }
     if (begin != null
         && entry.publishedAt() - begin < 0
         && now - end < 0

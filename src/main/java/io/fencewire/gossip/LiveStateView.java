@@ -8,6 +8,7 @@ import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.RetentionClass;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -138,6 +140,12 @@ final class LiveStateView implements GossipView {
   @Override
   public Map<PeerId, ReadScope> uplinkScopes() {
     return engine.links().uplinkScopes();
+  }
+
+  @Override
+  public void reportUplinkDenials(
+      Function<TopicSelector, @Nullable String> causeOf, long graceMillis) {
+    engine.subscriptions().reportUplinkDenials(causeOf, graceMillis * 1_000_000, engine.now());
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.fencewire.gossip;
 
+import io.fencewire.bus.message.CursorEvent;
 import io.fencewire.bus.message.Delivery.Part;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
@@ -40,6 +41,8 @@ final class LiveSubscription {
   private final JoinBacklogDetector joinTracker;
   private final Map<LogId, Offset> offsets = new BoundedMap<>(OFFSETS_MAX, true);
   private long highestOrder;
+  private @Nullable Long deniedSince;
+  private boolean isDenialReported;
 
   /**
    * Starts with what was published since its first request; in logs that it has read before, at the
@@ -252,15 +255,43 @@ final class LiveSubscription {
 
   /** A log's missing start is a gap if it is newer than the subscription, or may be after an outage. */
   void expectStart(LogState log, LogRegistry logs) {
-    Arrival lowest = log.lowest();
-    boolean isOwn = log.introducer() == null; // no outage hides its batches
-    if (isOwn || lowest == null || lowest.batch() == 1 || !isNew(lowest)) {
+    if (!lacksStart(log)) {
       return;
     }
     Arrival earlier = logs.earlierStart(log.id());
     if (joinTracker.hasReconnectedSince(since) || (earlier != null && isNew(earlier))) {
       offset(log.id()).skipped = 1;
     }
+  }
+
+  /** Whether a log's start is missing, and all that has arrived of it is new. */
+  private boolean lacksStart(LogState log) {
+    Arrival lowest = log.lowest();
+    boolean isOwn = log.introducer() == null; // no outage hides its batches
+    return !isOwn && lowest != null && lowest.batch() > 1 && isNew(lowest);
+  }
+
+  /** Whether this batch is new, and has certainly been neither delivered nor reported. */
+  boolean awaits(Batch batch, long now) {
+    Offset offset = offsets.get(batch.log());
+    return isNew(new Arrival(batch, now))
+        && (offset == null ? offsets.size() < OFFSETS_MAX : offset.batch <= batch.number());
+  }
+
+  /** Reports once that no uplink may read its topic, if that lasts.  */
+  void setUplinkDenial(@Nullable String cause, long graceNanos, long now) {
+    if (cause == null) {
+      deniedSince = null;
+      isDenialReported = false;
+      return;
+    }
+    deniedSince = Objects.requireNonNullElse(deniedSince, now);
+    if (isDenialReported || now - deniedSince < graceNanos) {
+      return;
+    }
+    isDenialReported = true;
+    add(Part.ofEvent(new CursorEvent.UplinkDenied(cause)));
+    flush();
   }
 
   /** Reads on in a log that it has begun, as far as that is settled and there is credit. */
@@ -275,7 +306,7 @@ final class LiveSubscription {
     long settled = offset.settled(log);
     while (hasCredit()) {
       if (offset.message == 0 && owed != null && offset.batch == owed.batch()) {
-        offset.startAt(owed.message());
+        start(log, offset, owed.message());
       }
       CachedBatch entry = log.heldFrom(offset.batch);
       long held = entry == null ? RangeSet.NONE : entry.number();
@@ -317,6 +348,16 @@ final class LiveSubscription {
         offset.message = Math.max(offset.message, log.behindDropped());
       }
     }
+  }
+
+  /** An author with a backlog may have evicted the start of a log. In doubt, that is a gap. */
+  private void start(LogState log, Offset offset, long message) {
+    if (offset.skipped == 0
+        && lacksStart(log)
+        && joinTracker.wasDelayedSince(log.id().author(), since)) {
+      offset.skipped = 1;
+    }
+    offset.startAt(message);
   }
 
   /** No later batch may come to reveal that fetched ones have left the disk unread. */
@@ -361,7 +402,7 @@ final class LiveSubscription {
       return;
     }
     if (begins) {
-      offset.startAt(batch.first());
+      start(log, offset, batch.first());
       reportGap(log, batch.first(), offset, late);
     }
     if (entry.use().isForSubscribers()) {

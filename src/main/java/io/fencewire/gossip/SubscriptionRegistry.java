@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -112,6 +113,19 @@ final class SubscriptionRegistry {
   void added(Batch batch, long now) {
     for (LiveSubscription one : of(batch.topic())) {
       one.expect(batch.log(), new LogState.Arrival(batch, now));
+    }
+  }
+
+  /** Whether a subscriber has yet to get this batch. */
+  boolean awaits(Batch batch, long now) {
+    return of(batch.topic()).stream().anyMatch(one -> one.awaits(batch, now));
+  }
+
+  /** See {@link LiveStateView#reportUplinkDenials}. */
+  void reportUplinkDenials(
+      Function<TopicSelector, @Nullable String> causeOf, long graceNanos, long now) {
+    for (LiveSubscription one : List.copyOf(all.values())) {
+      one.setUplinkDenial(causeOf.apply(TopicSelector.of(one.topic())), graceNanos, now);
     }
   }
 

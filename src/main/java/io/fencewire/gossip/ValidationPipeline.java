@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,8 @@ final class ValidationPipeline {
   private final BatchCache cache;
   private final ItemDeduplicator items;
   private final GossipCounters counters;
+  private final Predicate<Batch> isAwaited; // by a subscriber
+
   private final SignatureQueue signatures = new SignatureQueue();
 
   // Any peer can forge a batch. So one id may have several candidates, and the real one does not
@@ -51,7 +54,9 @@ final class ValidationPipeline {
       LogRegistry logs,
       BatchCache cache,
       ItemDeduplicator items,
-      GossipCounters counters) {
+      GossipCounters counters,
+      Predicate<Batch> isAwaited) {
+    this.isAwaited = isAwaited;
     this.format = format;
     this.validator = validator;
     this.policy = policy;
@@ -269,7 +274,7 @@ final class ValidationPipeline {
       known.arrived(batch, now);
       return known;
     }
-    if (logs.mayHaveForgotten(batch, now)) {
+    if (logs.mayHaveForgotten(batch, now) && !isAwaited.test(batch)) {
       counters.add(GossipCounter.STALE);
       return null;
     }

@@ -178,6 +178,13 @@ class GossipEngineTest {
     assertThat(reader.texts.stream().filter("old"::equals)).hasSize(1);
     assertThat(reader.texts).hasSize((int) heard + 1).endsWith("one more");
     assertThat(small.count(GossipCounter.STALE)).isEqualTo(1);
+
+    // As old as the forgotten logs, but newer than the subscription.
+    small.receives(wire, batch(alice, 0, 1, "old").aged(7_000));
+    small.receives(wire, batch(alice, 2_000_000, 1, "delayed").aged(7_000));
+    world.run(1_000);
+    assertThat(reader.texts.subList((int) heard + 1, reader.texts.size()))
+        .containsExactly("delayed");
   }
 
   /** So many logs say one word each, and the journal has no room for all of them. */

@@ -181,6 +181,16 @@ class LogStartTest {
   }
 
   @Test
+  void theEvictedStartOfAnOfflineAuthorsBacklogIsAGap() {
+    world.connect(world.node(CACHE), node);
+    Reader reader = subscribe();
+    overflowCache(author, TOPIC);
+    world.connect(author, node);
+    world.run(40_000);
+    assertThat(gaps(reader)).containsExactly("1-" + (20 - reader.texts.size()) + " LOST");
+  }
+
+  @Test
   void aStartThatIsFetchedAfterALaterMessageIsAGap() {
     node.storing(64 << 20);
     Node replica = world.node(CACHE).storing(64 << 20);
@@ -190,8 +200,10 @@ class LogStartTest {
     publish("2", "3");
     overflowCache(author, "loud");
     wire.cut();
-    world.connect(author, node);
+    Reader own = author.subscribe(TOPIC);
     publish("4");
+    // Without the author's backlog, nothing suggests an outage.
+    node.receives(world.connect(world.node(), node), own.parts.get(0).batch());
     world.run(40_000);
     world.connect(replica, node);
     world.run(40_000);

@@ -3,6 +3,7 @@ package io.fencewire.sim;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.api.PermissionDeniedException;
 import io.fencewire.api.TopicPattern;
 import io.fencewire.peer.MessageId;
 import io.fencewire.sim.CustomerNetwork.Kind;
@@ -69,6 +70,34 @@ class HeatPumpRightsTest {
     setReads(hub, "*");
     net.run(20);
     assertThat(events).contains(tariff, "caught up");
+  }
+
+  @Test
+  void aSubscriberIsToldEachTimeThatItsHubLosesTheRight() {
+    net.start();
+    List<Object> events = new ArrayList<>();
+    setReads(hub, FOREIGN);
+    net.get(
+        pump,
+        peers -> Future.succeededFuture(peers
+            .subscribe(TARIFF)
+            .exceptionHandler(events::add)
+            .handler(message -> events.add(message.id()))));
+    for (int round = 0; round < 2; round++) {
+      net.run(60);
+      assertThat(events)
+          .singleElement()
+          .isInstanceOf(PermissionDeniedException.class)
+          .asString()
+          .contains("may not read '" + TARIFF);
+      events.clear();
+      setReads(hub, "*");
+      MessageId tariff = net.publish(hub, TARIFF);
+      net.run(30);
+      assertThat(events).containsExactly(tariff);
+      events.clear();
+      setReads(hub, FOREIGN);
+    }
   }
 
   @Test

@@ -34,6 +34,13 @@ class QuietTopicTest {
   }
 
   @Test
+  void itIsAGapAfterTheAuthorsOutage() {
+    subscribe();
+    loseStart(author);
+    assertThat(events).containsExactly("gap 1-1", "message 2");
+  }
+
+  @Test
   void itIsNoGapForANodeThatJoinsLater() {
     publishAndEvict();
     subscribe();

@@ -53,4 +53,7 @@ public sealed interface CursorEvent {
 
   /** The first status, and each change of state, of replicas, or of whether batches are missing. */
   record StatusChanged(SyncStatus status) implements CursorEvent {}
+
+  /** To a live subscriber: no hub or gateway of its node may read its topic. */
+  record UplinkDenied(String cause) implements CursorEvent {}
 }

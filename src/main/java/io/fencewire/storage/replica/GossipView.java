@@ -7,6 +7,7 @@ import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.RetentionClass;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** What replication needs of live gossip: its memory, its open repairs, and its validation. */
@@ -93,6 +95,9 @@ public interface GossipView {
 
   /** What each dialled peer may read. Empty on a hub, and beside a peer that carries every topic. */
   Map<PeerId, ReadScope> uplinkScopes();
+
+  /** Tells live subscribers why no uplink can forward their topics, once that has lasted so long. */
+  void reportUplinkDenials(Function<TopicSelector, @Nullable String> causeOf, long graceMillis);
 
   /** Whether the policy has removed this node. */
   boolean isExpelled(PeerId node);

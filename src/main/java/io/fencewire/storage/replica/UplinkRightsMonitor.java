@@ -4,6 +4,7 @@ import io.fencewire.bus.message.WaitReason;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.protocol.wire.TopicSelector;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -49,6 +50,7 @@ final class UplinkRightsMonitor {
     uplinks = restrictedUplinks();
     if (!uplinks.equals(before) || !uplinks.isEmpty()) {
       cursors.forEach(this::check);
+      checkSubscribers();
     }
     String next = uplinks.isEmpty() ? null : firstDenied();
     if (!Objects.equals(next, denied)) {
@@ -90,16 +92,13 @@ final class UplinkRightsMonitor {
   /** Tells a cursor whether its topics can reach it. */
   void check(StoreCursor cursor) {
     ReadScope own = node.gossip().readScope();
-    String topic = uplinks.isEmpty()
-        ? null
-        : ReadScope.firstDenied(uplinks.values(), own.cut(cursor.selector.filter()));
+    String topic = firstDeniedOf(cursor.selector);
     if (topic == null) {
       cursor.setRightsWait(
           CursorWait.when(!own.isAll() && !own.overlaps(cursor.selector), WaitReason.READ_RIGHT));
     } else {
       // Beside edge nodes it is as good as alone, and must be able to start.
-      boolean isAlone =
-          !areGateways && uplinks.keySet().stream().allMatch(node.gossip()::isConfiguredEdge);
+      boolean isAlone = isAlone();
       // A hub may be about to connect.
       long reportAt = (isAlone ? cursor.openedAt : node.clock().now())
           + (areGateways ? 0 : CompletenessPolicy.FIRST_PEER_MILLIS);
@@ -109,6 +108,27 @@ final class UplinkRightsMonitor {
         cursor.reportRightsWait(cause(topic), reportAt);
       }
     }
+  }
+
+  private void checkSubscribers() {
+    node.gossip()
+        .reportUplinkDenials(
+            this::denialOf, areGateways ? 0 : CompletenessPolicy.FIRST_PEER_MILLIS);
+  }
+
+  private @Nullable String denialOf(TopicSelector selector) {
+    String topic = firstDeniedOf(selector);
+    return topic == null || isAlone() ? null : cause(topic);
+  }
+
+  private @Nullable String firstDeniedOf(TopicSelector selector) {
+    return uplinks.isEmpty()
+        ? null
+        : ReadScope.firstDenied(uplinks.values(), node.gossip().readScope().cut(selector.filter()));
+  }
+
+  private boolean isAlone() {
+    return !areGateways && uplinks.keySet().stream().allMatch(node.gossip()::isConfiguredEdge);
   }
 
   private PeerId firstUplink() {
