@@ -76,9 +76,7 @@ class LogStartTest {
     publish("earlier run");
     author.restart();
     publish("1", "2");
-    overflowCache(author, "loud");
-    world.connect(author, node);
-    publish("3");
+    publishWithoutBacklog("3");
     world.run(40_000);
 
     assertThat(reader.texts).containsExactly("earlier run", "3");
@@ -200,10 +198,7 @@ class LogStartTest {
     publish("2", "3");
     overflowCache(author, "loud");
     wire.cut();
-    Reader own = author.subscribe(TOPIC);
-    publish("4");
-    // Without the author's backlog, nothing suggests an outage.
-    node.receives(world.connect(world.node(), node), own.parts.get(0).batch());
+    publishWithoutBacklog("4");
     world.run(40_000);
     world.connect(replica, node);
     world.run(40_000);
@@ -270,6 +265,13 @@ class LogStartTest {
       author.publish(TOPIC, text);
       world.run(1_000);
     }
+  }
+
+  /** Only this message reaches the node, so nothing suggests an outage of its author. */
+  private void publishWithoutBacklog(String text) {
+    Reader own = author.subscribe(TOPIC);
+    publish(text);
+    node.receives(world.connect(world.node(), node), own.parts.get(0).batch());
   }
 
   private void overflowCache(Node publisher, String topic) {
