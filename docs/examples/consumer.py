@@ -19,7 +19,8 @@ def ship(orders: list[dict]) -> None:
 
 
 def serve() -> None:
-    with connect(URL, additional_headers=HEADERS) as bus:
+    # No ping timeout: a pong waits behind unread messages.
+    with connect(URL, additional_headers=HEADERS, ping_timeout=None) as bus:
         bus.send(json.dumps({"type": "send", "address": "fencewire.node.json", "body": CONSUME, "replyAddress": "consume"}))
         for message in bus:
             frame = json.loads(message)

@@ -19,7 +19,8 @@ def work(text: str | None) -> dict[str, str]:
 
 
 def serve() -> None:
-    with connect(URL, additional_headers=HEADERS) as bus:
+    # No ping timeout: a pong waits behind unread messages.
+    with connect(URL, additional_headers=HEADERS, ping_timeout=None) as bus:
         bus.send(json.dumps({"type": "register", "address": JOBS}))
         handle = {"do": "handle", "topic": "upper", "atOnce": 1}
         bus.send(json.dumps({"type": "send", "address": COMMANDS, "body": handle, "replyAddress": "handle"}))

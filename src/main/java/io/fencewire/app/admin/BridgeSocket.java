@@ -10,6 +10,9 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.http.WebSocketFrame;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.CharacterCodingException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -24,6 +27,7 @@ final class BridgeSocket {
   // Close codes of RFC 6455.
   static final short NORMAL = 1000;
   static final short GOING_AWAY = 1001;
+  static final short INVALID_DATA = 1007;
   static final short POLICY_VIOLATION = 1008;
   static final short TOO_BIG = 1009;
   static final short INTERNAL_ERROR = 1011;
@@ -31,6 +35,9 @@ final class BridgeSocket {
 
   /** A client that has sent nothing for so long, not even a pong, may be gone. */
   static final int SILENT_SECONDS = 45;
+
+  /** A client that owes a pong is closed after this much silence. */
+  static final int GONE_SECONDS = 120;
 
   private static final int WRITING_BYTES_MAX = 64 * 1024;
   private static final String TOO_BIG_REASON =
@@ -49,6 +56,9 @@ final class BridgeSocket {
   private long progressAt = System.nanoTime();
   private long writingBytes;
   private int silentSeconds;
+  private long sentCount;
+  private boolean hasReadAll;
+  private boolean isPongDue;
   private @Nullable Short closeCode;
   private boolean isFlushing;
   private boolean isEnded;
@@ -72,7 +82,10 @@ final class BridgeSocket {
     onDrain = drained;
     onEnd = ended;
     socket.exceptionHandler(onError);
-    socket.pongHandler(pong -> silentSeconds = 0);
+    socket.pongHandler(pong -> {
+      heard();
+      hasReadAll = pong.equals(ping());
+    });
     socket.closeHandler(closed -> end());
     socket.frameHandler(frame -> received(frame, onMessage));
     if (framing == BridgeFraming.SOCKJS) {
@@ -81,7 +94,7 @@ final class BridgeSocket {
   }
 
   private void received(WebSocketFrame frame, Consumer<String> onMessage) {
-    silentSeconds = 0;
+    heard();
     if (frame.isClose() && !isEnded) {
       closeCode = frame.closeStatusCode();
       end();
@@ -93,9 +106,14 @@ final class BridgeSocket {
     if (incoming.length() + part.length() > MESSAGE_BYTES_MAX) {
       close(TOO_BIG, TOO_BIG_REASON);
     } else if (frame.isFinal()) {
-      String message = incoming.appendBuffer(part).toString();
+      byte[] message = incoming.appendBuffer(part).getBytes();
       incoming = Buffer.buffer();
-      onMessage.accept(message);
+      try {
+        onMessage.accept(
+            StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(message)).toString());
+      } catch (CharacterCodingException invalid) {
+        close(INVALID_DATA, "a message must be UTF-8");
+      }
     } else {
       incoming.appendBuffer(part);
     }
@@ -112,6 +130,8 @@ final class BridgeSocket {
       long cost = (long) copies * (json.length() + BridgeMemory.OVERHEAD);
       queue.add(new Outgoing(json, cost, onWritten));
       queued.add(cost);
+      sentCount++;
+      hasReadAll = false;
       flush();
     }
   }
@@ -152,13 +172,29 @@ final class BridgeSocket {
       if (framing == BridgeFraming.SOCKJS) {
         socket.writeFinalTextFrame("h").onFailure(onError);
       }
-      socket.writePing(Buffer.buffer()).onFailure(onError);
+      isPongDue |= hasReadAll;
+      socket.writePing(ping()).onFailure(onError);
     }
+  }
+
+  /** The pong repeats this, and so says how many messages the client has read. */
+  private Buffer ping() {
+    return Buffer.buffer(Long.toString(sentCount));
+  }
+
+  private void heard() {
+    silentSeconds = 0;
+    isPongDue = false;
+  }
+
+  /** Whether it has ignored a ping. One behind unread messages does not count: the client may be slow. */
+  boolean isGone() {
+    return !isEnded && isPongDue && silentSeconds >= GONE_SECONDS;
   }
 
   /** Counts the client's silence, but not while the node does not read. */
   void everySecond() {
-    if (channel.config().isAutoRead() && !isSilent()) {
+    if (channel.config().isAutoRead() && silentSeconds < GONE_SECONDS) {
       silentSeconds++;
     }
   }

@@ -144,6 +144,12 @@ final class WebSocketBridge {
             "an instance of a group has answered no ping for " + BridgeSocket.SILENT_SECONDS
                 + " s");
       }
+      if (session.socket().isGone()) {
+        drop(
+            session.socket(),
+            BridgeSocket.POLICY_VIOLATION,
+            "the client has answered no ping for " + BridgeSocket.GONE_SECONDS + " s");
+      }
       if (session.socket().stalledNanos(now) < timeoutNanos) {
         return;
       }
