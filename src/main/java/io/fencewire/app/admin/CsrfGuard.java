@@ -46,7 +46,7 @@ record CsrfGuard(Set<String> names) {
           .putHeader("Access-Control-Allow-Origin", origin)
           .putHeader("Access-Control-Allow-Credentials", "true");
     }
-    HttpProblem problem = fault(routing.request(), mayCrossOrigins);
+    HttpProblem problem = isProbe(routing) ? null : fault(routing.request(), mayCrossOrigins);
     if (problem == null) {
       routing.next();
     } else {
@@ -68,15 +68,20 @@ record CsrfGuard(Set<String> names) {
     String origin = request.getHeader("Origin");
     if (origin != null
         && (!isSame(origin, authority) || (request.isSSL() && !origin.startsWith("https:")))) {
-      return HttpProblem.of(403, "cross-origin request from " + origin + " is not allowed");
+      return HttpProblem.of(
+          403,
+          "cross-origin request from " + origin
+              + " is not allowed: Origin must match Host, which is " + authority
+              + ". A proxy must pass Host on, with its port");
     }
     return null;
   }
 
-  /** Passes reads, and writes with a JSON body; fails all other requests. */
+  /** Passes reads, writes with a JSON body, and DELETE, which no form can send. */
   static void checkType(RoutingContext routing) {
     @Nullable String type = routing.request().getHeader("Content-Type");
     if (isRead(routing.request())
+        || routing.request().method().equals(HttpMethod.DELETE)
         || (type != null && type.split(";")[0].strip().equalsIgnoreCase(HttpResponder.JSON))) {
       routing.next();
     } else {
@@ -109,5 +114,15 @@ record CsrfGuard(Set<String> names) {
     } catch (IllegalArgumentException e) {
       return false;
     }
+  }
+
+  /** Liveness reveals nothing, so any Host will do. Readiness may have none: a browser always sends one. */
+  private static boolean isProbe(RoutingContext routing) {
+    String path = routing.normalizedPath().replaceFirst("/$", "");
+    return isRead(routing.request())
+        && (path.equals("/health/live")
+            || (path.equals("/health/ready")
+                && routing.request().getHeader("Host") == null
+                && routing.request().authority() == null));
   }
 }

@@ -5,6 +5,7 @@ import io.fencewire.api.JsonCommands;
 import io.fencewire.api.NotReplicatedException;
 import io.fencewire.api.PeerException;
 import io.fencewire.api.PermissionDeniedException;
+import io.fencewire.bus.NodeBus;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -124,6 +125,10 @@ final class HttpProblem extends RuntimeException {
     if (cause instanceof IllegalArgumentException) {
       return 400;
     }
-    return cause instanceof IllegalStateException ? 503 : 500;
+    return cause instanceof IllegalStateException
+            || NodeBus.isAbsence(cause)
+            || NodeBus.isTimeout(cause)
+        ? 503
+        : 500;
   }
 }

@@ -121,6 +121,8 @@ final class SseClientRegistry {
           ADDRESS_MAX + " clients at " + address + " are listening to events, which is the limit");
     }
     HttpServerResponse response = routing.response().putHeader("Content-Type", "text/event-stream");
+    response.putHeader("X-Accel-Buffering", "no"); // or nginx holds the events back
+
     Client client = new Client(routing.request(), wants, onClose);
     if (routing.request().method().equals(HttpMethod.HEAD)) {
       onClose.run();

@@ -129,6 +129,27 @@ class CsrfGuardTest {
     assertThat(answer.json().getString("detail")).contains("262144");
   }
 
+  @Test
+  void deleteNeedsNoContentTypeButTheSameOrigin() {
+    String path = "/api/v1/topics/a";
+
+    assertThat(http.ask(HttpMethod.DELETE, path, Map.of(), "").status()).isEqualTo(503);
+    var foreign = http.ask(
+        HttpMethod.DELETE,
+        path,
+        Map.of("Host", "localhost", "Origin", "https://localhost:8443"),
+        "");
+    assertThat(foreign.status()).isEqualTo(403);
+    assertThat(foreign.text()).contains("Origin must match Host, which is localhost.");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"/health/live, 200", "/health/ready, 421"})
+  void onlyLivenessIsServedUnderAnyName(String path, int status) {
+    assertThat(http.ask(HttpMethod.GET, path, Map.of("Host", "hub.example"), "").status())
+        .isEqualTo(status);
+  }
+
   private int version(Map<String, String> headers) {
     return http.ask(HttpMethod.GET, "/api/v1/version", headers, "").status();
   }
