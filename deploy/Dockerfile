@@ -30,4 +30,4 @@ EXPOSE 4130
 
 # As process 1 the JVM itself gets SIGTERM, and says goodbye to its peers.
 STOPSIGNAL SIGTERM
-ENTRYPOINT ["java", "-XX:MaxRAMPercentage=60", "-XX:SharedArchiveFile=/opt/fencewire/fencewire.jsa", "-jar", "/opt/fencewire/fencewire.jar"]
+ENTRYPOINT ["java", "-XX:MaxRAMPercentage=60", "-XX:+ExitOnOutOfMemoryError", "-XX:SharedArchiveFile=/opt/fencewire/fencewire.jsa", "-jar", "/opt/fencewire/fencewire.jar"]

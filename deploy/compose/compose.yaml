@@ -21,13 +21,6 @@ x-environment: &environment
   # Protects the admin port, if you open it: see deploy/README.md.
   FENCEWIRE_ADMIN_TOKEN_FILE: /var/lib/fencewire/admin.token
 
-# The membership, the address book and the start number are in /var/lib/fencewire, a volume that the image declares.
-x-files: &files
-  - ./cluster.xml:/etc/fencewire/cluster.xml:ro
-  - ../bus.json:/etc/fencewire/bus.json:ro
-  - ./bus.p12:/etc/fencewire/bus.p12:ro
-  - ./node.key:/etc/fencewire/node.key:ro
-
 services:
   one:
     image: fencewire:0.1.0
@@ -36,6 +29,7 @@ services:
     entrypoint:
       - java
       - -XX:MaxRAMPercentage=60
+      - -XX:+ExitOnOutOfMemoryError
       - -XX:SharedArchiveFile=/opt/fencewire/fencewire.jsa
       - -Dvertx.hazelcast.config=/etc/fencewire/cluster.xml
       - -Dhazelcast.local.localAddress=one
@@ -48,7 +42,12 @@ services:
     environment: *environment
     networks: [node]
     ports: ["4130:4130"]
-    volumes: *files
+    volumes:
+      - ./cluster.xml:/etc/fencewire/cluster.xml:ro
+      - ../bus.json:/etc/fencewire/bus.json:ro
+      - ./bus.p12:/etc/fencewire/bus.p12:ro
+      - ./node.key:/etc/fencewire/node.key:ro
+      - one:/var/lib/fencewire
     read_only: true
     tmpfs: ["/tmp"]
     cap_drop: [ALL]
@@ -66,6 +65,7 @@ services:
     entrypoint:
       - java
       - -XX:MaxRAMPercentage=60
+      - -XX:+ExitOnOutOfMemoryError
       - -XX:SharedArchiveFile=/opt/fencewire/fencewire.jsa
       - -Dvertx.hazelcast.config=/etc/fencewire/cluster.xml
       - -Dhazelcast.local.localAddress=two
@@ -78,7 +78,12 @@ services:
     environment: *environment
     networks: [node]
     ports: ["4131:4130"]
-    volumes: *files
+    volumes:
+      - ./cluster.xml:/etc/fencewire/cluster.xml:ro
+      - ../bus.json:/etc/fencewire/bus.json:ro
+      - ./bus.p12:/etc/fencewire/bus.p12:ro
+      - ./node.key:/etc/fencewire/node.key:ro
+      - two:/var/lib/fencewire
     read_only: true
     tmpfs: ["/tmp"]
     cap_drop: [ALL]
@@ -96,6 +101,7 @@ services:
     entrypoint:
       - java
       - -XX:MaxRAMPercentage=60
+      - -XX:+ExitOnOutOfMemoryError
       - -XX:SharedArchiveFile=/opt/fencewire/fencewire.jsa
       - -Dvertx.hazelcast.config=/etc/fencewire/cluster.xml
       - -Dhazelcast.local.localAddress=three
@@ -108,7 +114,12 @@ services:
     environment: *environment
     networks: [node]
     ports: ["4132:4130"]
-    volumes: *files
+    volumes:
+      - ./cluster.xml:/etc/fencewire/cluster.xml:ro
+      - ../bus.json:/etc/fencewire/bus.json:ro
+      - ./bus.p12:/etc/fencewire/bus.p12:ro
+      - ./node.key:/etc/fencewire/node.key:ro
+      - three:/var/lib/fencewire
     read_only: true
     tmpfs: ["/tmp"]
     cap_drop: [ALL]
@@ -120,3 +131,9 @@ services:
 
 networks:
   node:
+
+# Each holds a membership, an address book, a start number and a token. Named volumes outlast `down`.
+volumes:
+  one:
+  two:
+  three:

@@ -13,8 +13,7 @@ services:
   hub:
     image: fencewire:0.1.0
     build: { context: ../.., dockerfile: deploy/Dockerfile }
-    # The first start after a change of gossip.retention may rewrite the folder.
-    command: [-conf=/etc/fencewire/hub.json, --startup-timeout-seconds=1800]
+    command: [-conf=/etc/fencewire/hub.json]
     environment: [FENCEWIRE_NETWORK_INVITATION]
     ports: ["4130:4130"]
     volumes:
@@ -26,6 +25,7 @@ services:
     security_opt: ["no-new-privileges:true"]
     restart: unless-stopped
     stop_grace_period: 60s
+    # The heap is 60 % of this. It fits about 10,000 logs; for more, see docs/how-to/deploy.md.
     mem_limit: 2g
 
 volumes:

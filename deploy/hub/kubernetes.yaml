@@ -48,8 +48,6 @@ spec:
           image: fencewire:0.1.0
           args:
             - -conf=/etc/fencewire/hub.json
-            # The first start after a change of gossip.retention may rewrite the folder.
-            - --startup-timeout-seconds=1800
           env:
             - name: FENCEWIRE_NETWORK_INVITATION
               valueFrom: { secretKeyRef: { name: fencewire-hub, key: invitation } }
@@ -60,6 +58,7 @@ spec:
             periodSeconds: 10
           resources:
             requests: { cpu: 500m, memory: 2Gi }
+            # The heap is 60 % of this. It fits about 10,000 logs; for more, see docs/how-to/deploy.md.
             limits: { memory: 2Gi }
           securityContext:
             allowPrivilegeEscalation: false

@@ -167,6 +167,7 @@ spec:
           command:
             - java
             - -XX:MaxRAMPercentage=60
+            - -XX:+ExitOnOutOfMemoryError
             - -XX:SharedArchiveFile=/opt/fencewire/fencewire.jsa
             - -Dvertx.hazelcast.config=/etc/fencewire/cluster.xml
             - -Dhazelcast.local.localAddress=$(POD_IP)

@@ -93,7 +93,7 @@ class ContainersTest {
   @Test
   void thereIsNothingInAServiceThatComposeDoesNotKnow() {
     assertThat(compose.keySet())
-        .containsExactly("name", "x-environment", "x-files", "services", "networks");
+        .containsExactly("name", "x-environment", "services", "networks", "volumes");
     assertThat(services().keySet()).containsExactlyElementsOf(OURS);
     services().forEach((name, service) -> {
       assertThat(KEYS).as(name).containsAll(Yaml.map(service).keySet());
@@ -110,15 +110,21 @@ class ContainersTest {
   @Test
   void whatIsMountedIsThereOrIsASecret() {
     for (Object service : services().values()) {
-      assertThat(texts(service, "volumes")).isNotEmpty().allSatisfy(volume -> {
-        String[] parts = volume.split(":");
-        assertThat(parts[2]).isEqualTo("ro");
-        Path source = FOLDER.resolve(parts[0]).normalize();
-        assertThat(Files.exists(source)
-                || List.of("bus.p12", "node.key").contains(source.getFileName().toString()))
-            .as("%s", source)
-            .isTrue();
-      });
+      String state = at(service, "hostname") + ":/var/lib/fencewire";
+      assertThat(texts(service, "volumes"))
+          .contains(state)
+          .filteredOn(volume -> !volume.equals(state))
+          .isNotEmpty()
+          .allSatisfy(volume -> {
+            String[] parts = volume.split(":");
+            assertThat(parts[2]).isEqualTo("ro");
+            Path source = FOLDER.resolve(parts[0]).normalize();
+            assertThat(Files.exists(source)
+                    || List.of("bus.p12", "node.key")
+                        .contains(source.getFileName().toString()))
+                .as("%s", source)
+                .isTrue();
+          });
     }
   }
 

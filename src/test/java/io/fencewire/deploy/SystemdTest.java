@@ -74,7 +74,7 @@ class SystemdTest {
 
     List<String> command = command(environment);
 
-    assertThat(command.subList(1, command.indexOf("-jar") - 2))
+    assertThat(command.subList(1, command.indexOf("-jar") - 3))
         .containsExactly(options.isEmpty() ? new String[0] : options.split(";"));
   }
 
