@@ -45,6 +45,12 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.node }} has had no connection for 5 minutes"
+      - alert: FencewireDegraded
+        expr: max by (node, cause) (last_over_time(fencewire_health_degraded[3m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} is degraded ({{ $labels.cause }}); /health/ready says why"
       - alert: FencewireSilentCloses
         expr: sum by (node) (increase(fencewire_server_closes_total{reason=~"silent|stalled"}[10m])) > 5
         labels: {severity: warning}

@@ -337,3 +337,15 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, node: alpha}
             exp_annotations: {summary: alpha has not been in sync with the replicas for 15 minutes}
+
+  - name: one cause of degradation lasts, and another passes
+    interval: 1m
+    input_series:
+      - {series: 'fencewire_health_degraded{node="alpha", cause="disk"}', values: 1x3 stale 1x5}
+      - {series: 'fencewire_health_degraded{node="alpha", cause="reader"}', values: 1x2 0x7}
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: FencewireDegraded
+        exp_alerts:
+          - exp_labels: {severity: warning, node: alpha, cause: disk}
+            exp_annotations: {summary: alpha is degraded (disk); /health/ready says why}
