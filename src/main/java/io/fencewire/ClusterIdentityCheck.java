@@ -1,7 +1,6 @@
 package io.fencewire;
 
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.MemberMessage.PolicyNotice;
 import io.fencewire.bus.message.RoleAnswer.Identified;
 import io.fencewire.bus.message.RoleQuestion.AskIdentity;
@@ -9,7 +8,6 @@ import io.fencewire.options.ConfigurationException;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import io.vertx.core.Future;
-import io.vertx.core.eventbus.MessageConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,16 +27,22 @@ record ClusterIdentityCheck(NodeBus bus, PeerId own, Bytes privateNetwork) {
    * @param leave stops this JVM's part of the node, if only the others turn out to have a policy
    */
   Future<Void> begin(Runnable leave) {
+    if (!bus.isClustered()) {
+      return answer();
+    }
     return ask(TRIES)
-        .compose(agreed -> {
-          MessageConsumer<BusRecord> consumer = bus.listen(bus.addresses().identity(), message -> {
-            if (message.body() instanceof AskIdentity) {
-              NodeBus.answer(message, new Identified(own, privateNetwork));
-            }
-          });
-          return consumer.completion();
-        })
+        .compose(agreed -> answer())
         .compose(listening -> privateNetwork.size() > 0 ? Future.succeededFuture() : watch(leave));
+  }
+
+  /** The admin port asks too, also without a cluster. */
+  private Future<Void> answer() {
+    return bus.listen(bus.addresses().identity(), message -> {
+          if (message.body() instanceof AskIdentity) {
+            NodeBus.answer(message, new Identified(own, privateNetwork));
+          }
+        })
+        .completion();
   }
 
   private Future<Void> watch(Runnable leave) {

@@ -426,13 +426,11 @@ public final class NodeVerticle extends VerticleBase {
   }
 
   private Future<Void> agreed(NodeOptions chosen, SigningIdentity known) {
-    return vertx.isClustered()
-        ? new ClusterIdentityCheck(
-                new NodeBus(vertx, chosen.node()),
-                known.peerId(),
-                membership == null ? Bytes.EMPTY : membership.state().network().id())
-            .begin(this::leave)
-        : Future.succeededFuture();
+    return new ClusterIdentityCheck(
+            new NodeBus(vertx, chosen.node()),
+            known.peerId(),
+            membership == null ? Bytes.EMPTY : membership.state().network().id())
+        .begin(this::leave);
   }
 
   private void leave() {

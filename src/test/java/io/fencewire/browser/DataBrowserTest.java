@@ -12,6 +12,7 @@ import io.fencewire.api.Key;
 import io.fencewire.api.Reading;
 import io.fencewire.api.TopicPattern;
 import io.fencewire.app.admin.AdminVerticle;
+import io.fencewire.bus.HealthRegistry;
 import io.fencewire.options.AdminOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -116,6 +117,8 @@ class DataBrowserTest {
     BROWSER.click("#topics tbody button");
     awaitText("#tail-lines tbody", order(1_283));
     awaitText("#t-sync", "in sync");
+    awaitText("#join", "fencewire run");
+    BROWSER.resize(1280, 1300);
     BROWSER.screenshot(Path.of("target/screenshots/dashboard.png"));
     BROWSER.click("#readers tbody button");
     awaitText("#letters", "the card was declined");
@@ -249,6 +252,49 @@ class DataBrowserTest {
   private static void tailPattern(String pattern) {
     BROWSER.value("document.getElementById('tail-pattern').value = '" + pattern + "'");
     BROWSER.click("#tail-form button");
+  }
+
+  @Test
+  void aLoneHubSaysWhatItIsAndPublishes() {
+    BROWSER.open("http://127.0.0.1:" + openAdmin(AdminOptions.at(0)) + "/", 1280, 720);
+
+    awaitText("#identity", hub.identity().toString());
+    awaitText("#version", "Vert.x 5");
+    awaitText("#listen", "" + hub.address());
+    awaitText("#access", "open");
+    awaitText("#join", "fencewire run --bootstrap " + hub.address());
+    awaitText("#tables tbody", "local data only");
+    assertThat(
+            BROWSER.is("document.getElementById('network').getBoundingClientRect().bottom < 720"))
+        .isTrue();
+
+    publishInForm("<img src=x>");
+    awaitText("#publish-result", "Published to <img src=x>");
+    awaitText("#t-uncopied", "1");
+    awaitText("#topics tbody", "<img src=x>");
+    assertThat(BROWSER.is("document.querySelector('main img')")).isFalse();
+    assertThat(BROWSER.complaints()).isEmpty();
+    publishInForm("x".repeat(300));
+    awaitText("#publish-result", "Not published");
+  }
+
+  @Test
+  void aDegradedNodeShowsTheCauseWhileItLasts() {
+    BROWSER.open("http://127.0.0.1:" + openAdmin(AdminOptions.at(0)) + "/", 1280, 900);
+    awaitText("#status", "live");
+
+    Runnable recover = new HealthRegistry(vertx, "hub")
+        .add(
+            HealthRegistry.Subject.READER, () -> Future.succeededFuture("<b>billing</b> is stuck"));
+    awaitText("#warnings", "hub is degraded (reader): <b>billing</b> is stuck");
+    recover.run();
+    BROWSER.until("document.getElementById('warnings').hidden");
+  }
+
+  private static void publishInForm(String topic) {
+    BROWSER.value("document.getElementById('publish-topic').value = '" + topic + "'");
+    BROWSER.value("document.getElementById('publish-text').value = 'tea'");
+    BROWSER.click("#publish-send");
   }
 
   @Test

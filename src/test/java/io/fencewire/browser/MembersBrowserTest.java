@@ -35,6 +35,9 @@ class MembersBrowserTest {
       browser.open("http://127.0.0.1:" + admin.port() + "/", 1280, 1500);
 
       awaitText("#self", "shops: member first, role member, policy 1.3");
+      awaitText("#access", "private");
+      awaitText("#join", "--invitation node2.invitation");
+      assertThat(browser.value("document.body.textContent")).asString().doesNotContain("fwinv1");
       awaitText("#connections tbody", "anna (relay)");
       awaitText("#members tbody tr:nth-child(1)", "1 node connected");
       awaitText("#members tbody tr:nth-child(2)", "not connected");

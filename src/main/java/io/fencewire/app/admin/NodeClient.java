@@ -5,6 +5,7 @@ import io.fencewire.api.PeerNetwork;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.Holding;
+import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.RoleAnswer.BookAnswer;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleAnswer.ServersAnswer;
@@ -45,6 +46,7 @@ final class NodeClient {
   /** The reply timeout for each part of the node. */
   static final long ANSWER_MILLIS = PartClient.ANSWER_MILLIS;
 
+  private final Vertx vertx;
   private final NodeBus bus;
   private final PartClient client;
   private final boolean clustered;
@@ -56,6 +58,7 @@ final class NodeClient {
 
   /** The node with this name. */
   NodeClient(Vertx vertx, String node) {
+    this.vertx = vertx;
     this.bus = new NodeBus(vertx, node);
     this.client = new PartClient(bus);
     this.clustered = vertx.isClustered();
@@ -98,6 +101,19 @@ final class NodeClient {
   /** The node's metrics from this JVM. Other JVMs are not queried, because one may hang. */
   Future<SampleList> localMetrics() {
     return localMetrics.ask();
+  }
+
+  /** Its identity and addresses. */
+  Future<JsonObject> describe() {
+    return client
+        .servers(new ServerCommand.Inspect(), Snapshot.class)
+        .compose(servers -> bus.askNear(
+                bus.addresses().identity(),
+                new RoleQuestion.AskIdentity(),
+                ANSWER_MILLIS,
+                RoleAnswer.Identified.class)
+            .compose(node -> vertx.executeBlocking(
+                () -> NodeDescription.of(node, servers.values(), bus.jvm()), false)));
   }
 
   /** Its address book. */

@@ -73,6 +73,7 @@ final class RestRoutes {
     question(router.get(ROOT + "/version"), routing -> Future.succeededFuture(version));
     question(router.get(ROOT + "/nodes"), routing -> Future.succeededFuture(names()));
     question(router.get(ROOT + "/config"), routing -> Future.succeededFuture(configuration));
+    ofNode(router.get(ROOT + "/node"), (node, routing) -> node.describe());
     ofNode(router.get(ROOT + "/peers"), (node, routing) -> node.peers());
     ofNode(router.get(ROOT + "/peers/:peer"), (node, routing) -> one(node, peer(routing)));
     ofNode(

@@ -55,15 +55,16 @@ final class StoreClient {
   Future<JsonObject> tables() {
     return bus.askNear(gossip, new AskStatus(), NodeClient.ANSWER_MILLIS, NodeStatus.class)
         .compose(store -> bus.ask(
-            new NodeBus.RemoteListener(store.jvm(), bus.addresses().history(store.jvm())),
-            new ListTables(),
-            TIMEOUT_MILLIS,
-            TableList.class))
-        .recover(problem -> unavailable("store", problem))
-        .map(list -> new JsonObject()
-            .put(
-                "tables",
-                new JsonArray(list.tables().stream().map(StoreClient::json).toList())));
+                new NodeBus.RemoteListener(store.jvm(), bus.addresses().history(store.jvm())),
+                new ListTables(),
+                TIMEOUT_MILLIS,
+                TableList.class)
+            .map(list -> new JsonObject()
+                .put(
+                    "tables",
+                    new JsonArray(list.tables().stream().map(StoreClient::json).toList()))
+                .put("sync", json(store.status()))))
+        .recover(problem -> unavailable("store", problem));
   }
 
   private <T> Future<T> unavailable(String part, Throwable problem) {

@@ -54,6 +54,8 @@ class DashboardAssetsTest {
   @Test
   void everyModuleFindsWhatItImportsAndSetsNoHtml() {
     for (String module : List.of(
+        "about.js",
+        "publish.js",
         "api.js",
         "app.js",
         "charts.js",
@@ -77,7 +79,8 @@ class DashboardAssetsTest {
   @Test
   void everyElementTheModulesLookForIsThere() {
     String page = http.get("/").text();
-    for (String module : List.of("app.js", "data.js", "reader.js", "story.js", "tail.js")) {
+    for (String module : List.of(
+        "about.js", "publish.js", "app.js", "data.js", "reader.js", "story.js", "tail.js")) {
       assertThat(found("find\\('([^']+)'\\)", http.get("/page/" + module).text()))
           .isNotEmpty()
           .allSatisfy(id -> assertThat(page).contains("id=\"" + id + "\""));

@@ -1,8 +1,10 @@
 // The dashboard. One stream of server-sent events drives it; topics, readers, tables and members are polled.
+import { About } from './about.js';
 import { access, call, url } from './api.js';
 import { Chart } from './charts.js';
 import { Data } from './data.js';
 import { Network } from './network.js';
+import { publish } from './publish.js';
 import { ReaderDialog } from './reader.js';
 import { bars, connections, ended, words } from './tables.js';
 import { Story } from './story.js';
@@ -14,6 +16,7 @@ const status = find('status');
 const network = new Network(find('network'), find('network-words'));
 const items = new Chart(find('c-items'), ['delivered', 'duplicates']);
 const bytes = new Chart(find('c-bytes'), ['in', 'out']);
+const about = new About();
 const story = new Story();
 const tail = new Tail();
 const reader = new ReaderDialog(() => data.refresh());
@@ -22,6 +25,11 @@ document.getElementById('tail-form').addEventListener('submit', event => {
   event.preventDefault();
   tail.open(data.node, { pattern: document.getElementById('tail-pattern').value });
 });
+find('publish').addEventListener('submit', event => {
+  event.preventDefault();
+  publish(data.node).then(() => data.refresh());
+});
+const ABOUT_MILLIS = 5000;
 const CLOSES_MAX = 50;
 const courses = new Map();
 const SILENCE_MILLIS = 10000; // figures come every second
@@ -91,6 +99,9 @@ function tiles(peers, figures) {
   find('t-rtt').textContent = times.length ? words.micros(times[times.length >> 1]) : '–';
   const refused = Object.entries(group(figures, 'sends.')).filter(([word]) => word !== 'written');
   find('t-refused').textContent = refused.reduce((total, [, count]) => total + count, 0);
+  const uncopied = figures.gossip?.gauges.unreplicated;
+  find('t-uncopied').textContent = uncopied?.toLocaleString() ?? '–';
+  find('t-uncopied').classList.toggle('error', uncopied > 0);
   const disk = figures.gossip?.gauges.disk_bytes ?? 0;
   find('t-disk').textContent = disk > 0 ? words.bytes(disk) : '–';
 }
@@ -121,6 +132,7 @@ function draw(picture) {
   const others = new Map(picture.nodes.map(one => [one.node, one.peers ?? []]));
   network.show(others, chosen.node);
   data.show(chosen.node, picture.at);
+  about.show(chosen.node);
   loadCloses(chosen.node);
   if (!chosen.peers || !chosen.figures) {
     status.textContent = `${chosen.node} does not answer: ${chosen.error}`;
@@ -173,16 +185,6 @@ function list(more) {
   ended(find('ended'), ends, event => story.tell(event.node, event));
 }
 
-const warningsOf = check => [check.data?.warning ?? [], ...(check.checks ?? []).map(warningsOf)].flat();
-
-/** They change only with a restart, which opens a new stream. A 503 has them too. */
-async function loadWarnings() {
-  const lines = await fetch(url('../../health/ready')).then(response => response.json())
-    .then(warningsOf, () => ['the health checks can\'t be read; reload the page']);
-  find('warnings').replaceChildren(...lines.map(line => Object.assign(document.createElement('p'), { textContent: `Warning: ${line}` })));
-  find('warnings').hidden = lines.length === 0;
-}
-
 /** Listens from the last event on that was seen. */
 function listen() {
   heard = Date.now();
@@ -193,7 +195,7 @@ function listen() {
     draw(latest);
   });
   ['connected', 'disconnected', 'abandoned'].forEach(kind => source.addEventListener(kind, happened));
-  source.addEventListener('open', loadWarnings);
+  source.addEventListener('open', () => about.refresh());
   source.addEventListener('error', lost);
 }
 
@@ -215,7 +217,8 @@ function poll() {
 }
 
 listen();
-const timers = [setInterval(look, LOOK_MILLIS), setInterval(poll, LOOK_MILLIS)];
+const timers = [setInterval(look, LOOK_MILLIS), setInterval(poll, LOOK_MILLIS),
+  setInterval(() => document.hidden || about.refresh(), ABOUT_MILLIS)];
 access.onDenied = () => {
   timers.forEach(clearInterval);
   source.close();

@@ -222,7 +222,8 @@ export class Data {
     }
   }
 
-  tables(all) {
+  /** Without a replica, a table can't know what it lacks. */
+  tables(all, { sync: status }) {
     const made = rows(find('tables'), all.map((table, i) => `${i}`), () => row(5));
     all.forEach((table, i) => {
       const { cells } = made.get(`${i}`);
@@ -232,7 +233,9 @@ export class Data {
       set(cells[2], count(table.keys));
       set(cells[3], words.bytes(table.bytes));
       const [state, tone] = !table.isOpen ? ['closed', 'plain']
-        : table.isComplete ? ['complete', 'good'] : ['incomplete', 'warn'];
+        : !table.isComplete ? ['incomplete', 'warn']
+          : status.replicas === 0 ? ['local data only', 'warn']
+            : status.state === 'in_sync' ? ['complete', 'good'] : describe(status);
       badge(cells[4], state + (table.isConfigured ? ', configured' : ''), tone);
     });
   }
