@@ -119,6 +119,7 @@ class DataBrowserTest {
     awaitText("#t-sync", "in sync");
     awaitText("#join", "fencewire run");
     BROWSER.resize(1280, 1300);
+    BROWSER.value("scrollTo(0, 0)");
     BROWSER.screenshot(Path.of("target/screenshots/dashboard.png"));
     BROWSER.click("#readers tbody button");
     awaitText("#letters", "the card was declined");
