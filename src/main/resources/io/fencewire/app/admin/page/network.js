@@ -41,7 +41,7 @@ export class Network {
     this.nodes = [...nodes].slice(0, NODES_MAX).sort((a, b) => a.localeCompare(b, 'en', { numeric: true }));
     this.links = links;
     this.chosen = chosen;
-    this.words.textContent = `${nodes.size} nodes, ${links.size} connections. `
+    this.words.textContent = `Nodes: ${nodes.size}, connections: ${links.size}. `
       + (nodes.size > NODES_MAX ? `${NODES_MAX} nodes are drawn. ` : '')
       + 'An arrow starts at the node that dialled; a dashed one is relayed. '
       + 'New connections are green, and closed ones red, for a few seconds.';
