@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * The configuration of an embedded node. Everything is optional. By default the node has a random
@@ -28,6 +29,7 @@ public final class FencewireOptions {
 
   /** Creates the default options. */
   public FencewireOptions() {
+    LoggerFactory.getILoggerFactory(); // SLF4J warns if two threads log during its set-up
     HandshakeWarmUp.begin(); // the earliest sign that a node will start
     drawn = drawName();
     keys = new JsonObject()
