@@ -60,8 +60,8 @@ final class CommandHelp {
       connect 192.168.1.10:4130
       disconnect 3b6a27bc
       ban 3b6a27bc 1h
-      log
-      record
+      log io.fencewire.server debug
+      record flight.jsonl
       replay flight.jsonl
       send-file s8tsn6v4w2@192.168.1.10:39637 photos.tar
       receive --to downloads

@@ -68,7 +68,8 @@ record NodeSummary(
             ? ""
             : "FENCEWIRE_NETWORK_NAME=" + quoted(name) + " ")
         + (node.server().transport() == Transport.TLS ? "" : "FENCEWIRE_LISTEN_TRANSPORT=plain ")
-        + "fencewire run --bootstrap " + quoted(address) + " --data peer-data"
+        + "fencewire run --bootstrap " + quoted(address)
+        + (node.key().startsWith("peer-data") ? " --data peer-data-2" : " --data peer-data")
         + (privateName == null ? "" : " --invitation FILE");
   }
 

@@ -100,8 +100,8 @@ class OwnerFolderCommandsTest {
 
   @Test
   void aCommandThatJoinsNoNetworkSaysWhatToDoInstead() {
-    assertThat(run("publish --invitation x a b").err()).contains("uses a running node");
+    assertThat(run("publish --invitation x a b").err()).contains("names no readable file");
     assertThat(run("receive --invitation x").err()).contains("pairing code");
-    assertThat(run("--invitation x").err()).contains("set network.invitation");
+    assertThat(run("--invitation x").err()).contains("names no readable file");
   }
 }
