@@ -8,7 +8,7 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -16,6 +16,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Parses a time as {@code date} and Java print it. It refuses what may mean two different times. */
@@ -123,10 +124,12 @@ public final class TimeParser {
       }
     }
     if (local != null && !SHARED.contains(zone)) {
-      DateTimeFormatter name = DateTimeFormatter.ofPattern("zzz", Locale.US).withZone(local);
-      List<Instant> meant = local.getRules().getValidOffsets(time).stream()
-          .map(time::toInstant)
-          .filter(one -> zone.isEmpty() || name.format(one).equals(zone))
+      ZonedDateTime here = time.atZone(local);
+      List<Instant> meant = Stream.of(here, here.withLaterOffsetAtOverlap())
+          .filter(one -> one.toLocalDateTime().equals(time))
+          .filter(one -> zone.isEmpty() || String.format(Locale.US, "%tZ", one).equals(zone))
+          .map(ZonedDateTime::toInstant)
+          .distinct()
           .toList();
       if (meant.size() == 1) {
         return meant.get(0);
