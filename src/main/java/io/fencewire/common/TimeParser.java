@@ -128,7 +128,7 @@ public final class TimeParser {
       List<Instant> meant = Stream.of(here, here.withLaterOffsetAtOverlap())
           .filter(one -> one.toLocalDateTime().equals(time))
           .filter(one -> zone.isEmpty() || String.format(Locale.US, "%tZ", one).equals(zone))
-          .map(ZonedDateTime::toInstant)
+          .map(one -> time.toInstant(one.getOffset()))
           .distinct()
           .toList();
       if (meant.size() == 1) {
