@@ -440,6 +440,8 @@ class StorageTest {
     Ear.failure(publish(node, "orders", "one"));
     NodeHealthTest.awaitCauses(node, "disk");
     isFull.set(false);
+    Patience.until(
+        () -> await(publish(node, "orders", "two").map(true).otherwise(false)), () -> "no write");
     NodeHealthTest.awaitCauses(node);
   }
 }

@@ -153,7 +153,7 @@ final class DurableReader<T> {
         && queue
             .windows()
             .anyMatch(item -> now - item.queuedNanos >= ReaderStallPolicy.STUCK_NANOS)) {
-      return "its group has no instance";
+      return "no instance of its group takes messages";
     }
     return queue
         .windows()
