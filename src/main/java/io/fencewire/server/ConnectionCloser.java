@@ -201,7 +201,10 @@ final class ConnectionCloser {
 
   private void announce(ServerConnection connection, ConnectionState before) {
     ServerPort.Ending ending = connection.ending();
-    counters.closed(ending.reason(), ending.origin());
+    boolean isProbe = isProbe(connection);
+    if (!isProbe) {
+      counters.closed(ending.reason(), ending.origin());
+    }
     boolean wasLive = before == ConnectionState.LIVE;
     port.note(
         connection, new FlightEvent.Ended(wasLive, ending.reason(), ending.origin(), ending.why()));
@@ -209,11 +212,19 @@ final class ConnectionCloser {
       port.ended(connection, wasLive, ending);
     } else if (connection.isProven()) {
       port.abandoned(connection.handshake().proven(), ending);
-    } else if (connection.direction() == Direction.INBOUND) {
+    } else if (connection.direction() == Direction.INBOUND && !isProbe) {
       port.turnedAway(connection, ending);
     }
     if (!wasLive && connection.direction() == Direction.OUTBOUND) {
       port.dialFailed(connection, ending);
     }
+  }
+
+  /** A TCP health check connects, sends nothing, and closes. It counts only as accepted. */
+  private static boolean isProbe(ServerConnection connection) {
+    CloseReason reason = connection.ending().reason();
+    return connection.direction() == Direction.INBOUND
+        && (reason == CloseReason.SOCKET_CLOSED || reason == CloseReason.SOCKET_FAILED)
+        && connection.socket().isSilent();
   }
 }

@@ -51,6 +51,7 @@ final class PeerSocket implements SocketPort {
   private @Nullable ServerConnection connection;
   private @Nullable Throwable failure;
   private boolean ended;
+  private boolean hasInput;
   private String dialObstacle = "the handshake threads of this JVM are busy";
   private @Nullable Throwable writeError;
   private long drainTimer = -1;
@@ -82,6 +83,11 @@ final class PeerSocket implements SocketPort {
   @Override
   public boolean isQueued() {
     return gate != null && gate.isWaiting();
+  }
+
+  @Override
+  public boolean isSilent() {
+    return !hasInput && (gate == null || !gate.hasInput());
   }
 
   @Override
@@ -255,6 +261,7 @@ final class PeerSocket implements SocketPort {
 
   /** If that fails, as for want of memory, bytes are lost, and what follows would mean nothing. */
   private void received(Buffer bytes) {
+    hasInput = true;
     if (connection != null) {
       try {
         events.received(connection, VertxInternals.takeBytes(bytes));

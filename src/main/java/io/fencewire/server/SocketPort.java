@@ -64,4 +64,9 @@ interface SocketPort {
 
   /** Cancels the connection's timer. */
   void disarm();
+
+  /** Whether it is known that the peer has not sent one byte. */
+  default boolean isSilent() {
+    return false;
+  }
 }

@@ -15,6 +15,7 @@ public final class HandshakeGate extends ChannelInboundHandlerAdapter {
   private final BooleanSupplier mayStart;
   private final Queue<Object> held = new ArrayDeque<>();
   private @Nullable Runnable start;
+  private boolean hasInput;
 
   private HandshakeGate(HandshakeWorkers workers, BooleanSupplier mayStart) {
     this.workers = workers;
@@ -33,6 +34,11 @@ public final class HandshakeGate extends ChannelInboundHandlerAdapter {
     return gate;
   }
 
+  /** Whether any bytes have arrived. */
+  public boolean hasInput() {
+    return hasInput;
+  }
+
   /** Whether it holds bytes. */
   public boolean isWaiting() {
     return !held.isEmpty();
@@ -40,6 +46,7 @@ public final class HandshakeGate extends ChannelInboundHandlerAdapter {
 
   @Override
   public void channelRead(ChannelHandlerContext context, Object bytes) {
+    hasInput = true;
     held.add(bytes);
     if (start != null) {
       return;
