@@ -11,6 +11,7 @@ import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.SocketAddress;
+import java.io.IOException;
 import java.net.BindException;
 import java.security.SecureRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -50,11 +51,15 @@ public final class PortListener {
         })
         .listen(port, ip)
         .onSuccess(bound -> servers.incrementAndGet())
-        .recover(problem -> Future.failedFuture(
-            problem instanceof BindException
-                ? new BindException(
-                    "can't listen at " + ip + ", port " + port + ": " + problem.getMessage())
-                : problem));
+        .recover(problem -> Future.failedFuture(explain(problem)));
+  }
+
+  /** Epoll and io_uring throw their own IOException. */
+  Throwable explain(Throwable problem) {
+    return problem instanceof IOException
+        ? new BindException(
+            "can't listen at " + ip + ", port " + Math.max(0, port) + ": " + problem.getMessage())
+        : problem;
   }
 
   private void adopt(Channel listening) {
