@@ -15,6 +15,7 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
@@ -93,7 +94,18 @@ public final class AtomicFiles {
   static boolean isUnsupported(IOException problem) {
     String text = String.valueOf(problem.getMessage()).toLowerCase(Locale.ROOT);
     return Stream.of("invalid argument", "not supported", "not implemented", "bad file")
-        .anyMatch(text::contains);
+            .anyMatch(text::contains)
+        || equalsErrorOfNullDevice(problem);
+  }
+
+  /** The system translates its errors. The null device has no fsync, so it gives that error in the same language. */
+  static boolean equalsErrorOfNullDevice(IOException problem) {
+    try (FileChannel channel = FileChannel.open(Path.of("/dev/null"), READ)) {
+      channel.force(true);
+      return false;
+    } catch (IOException sample) {
+      return Objects.equals(sample.getMessage(), problem.getMessage());
+    }
   }
 
   /** The attributes of a new file with these permissions; none without POSIX permissions. */

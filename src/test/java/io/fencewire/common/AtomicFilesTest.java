@@ -22,7 +22,10 @@ class AtomicFilesTest {
     assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
     try (FileChannel channel = FileChannel.open(pipe, READ, WRITE)) {
       assertThat(assertThrows(IOException.class, () -> channel.force(true)))
-          .matches(AtomicFiles::isUnsupported);
+          .matches(AtomicFiles::isUnsupported)
+          .matches(AtomicFiles::equalsErrorOfNullDevice);
+      assertThat(AtomicFiles.isUnsupported(new IOException("Input/output error")))
+          .isFalse();
     }
     assertThrows(IOException.class, () -> AtomicFiles.syncDirectory(folder.resolve("missing")));
   }
