@@ -409,6 +409,9 @@ public final class JsonCommands {
     if (problem instanceof RetentionFullException) {
       error.put("isFull", true);
     }
+    if (isUnavailable(problem)) {
+      error.put("isUnavailable", true);
+    }
     if (problem instanceof DialException dial) {
       error.put("reason", EnumNames.of(dial.reason()));
     }
@@ -418,5 +421,14 @@ public final class JsonCommands {
           .put("mayHaveBeenProcessed", peer.mayHaveBeenProcessed());
     }
     return error;
+  }
+
+  /** Whether a valid command has failed because the node is absent, closing or full. */
+  public static boolean isUnavailable(Throwable problem) {
+    return problem instanceof NodeClosingException
+        || problem instanceof NodeNotRunningException
+        || problem instanceof PublishQueueFullException
+        || problem instanceof PublishLimitException
+        || NodeBus.isAbsence(problem);
   }
 }

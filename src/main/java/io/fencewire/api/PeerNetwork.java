@@ -29,6 +29,8 @@ import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.spi.tracing.SpanKind;
 import java.time.Duration;
 import java.util.Comparator;
@@ -391,6 +393,14 @@ public final class PeerNetwork {
                   PURGE_MILLIS,
                   Taken.class))
               .toList())
+          // Releases fail with this type.
+          .recover(problem -> Future.failedFuture(
+              NodeBus.isAbsence(problem)
+                  ? new ReplyException(
+                      ReplyFailure.NO_HANDLERS,
+                      "can't purge '" + topic + "': node '" + bus.addresses().node()
+                          + "' does not run" + (bus.isClustered() ? " in every JVM" : ""))
+                  : problem))
           .mapEmpty();
     });
   }

@@ -101,7 +101,7 @@ final class PublishClient {
     long size = (long) body.length() + OVERHEAD;
     if (inFlight.addAndGet(size) > IN_FLIGHT_MAX) {
       inFlight.addAndGet(-size);
-      return Future.failedFuture(new IllegalStateException(
+      return Future.failedFuture(new PublishLimitException(
           "can't publish on '" + topic + "': the limit of " + IN_FLIGHT_MAX
               + " bytes in flight is reached; retry when earlier publishes have completed"));
     }
@@ -250,10 +250,7 @@ final class PublishClient {
                   : new IllegalStateException(
                       "publish on '" + topic + "' timed out after 5 s: " + timeoutCause()));
         } else if (id.number() == 0) {
-          result.fail(
-              published.isDenied()
-                  ? new PermissionDeniedException(published.problem())
-                  : new IllegalArgumentException(published.problem()));
+          result.fail(refusal(published));
         } else if (stored.failed()) {
           result.fail(new NotStoredException(id, stored.cause()));
         } else if (wanted == null) {
@@ -265,6 +262,19 @@ final class PublishClient {
         }
       }
     });
+  }
+
+  private static RuntimeException refusal(Published published) {
+    String problem = published.problem();
+    if (published.obstacle() == null) {
+      return published.isDenied()
+          ? new PermissionDeniedException(problem)
+          : new IllegalArgumentException(problem);
+    }
+    return switch (published.obstacle()) {
+      case CLOSING -> new NodeClosingException(problem);
+      case QUEUE_FULL -> new PublishQueueFullException(problem);
+    };
   }
 
   /** The same result on the event loop that has published all these, if there is one. */

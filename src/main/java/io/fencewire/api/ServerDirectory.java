@@ -206,9 +206,9 @@ final class ServerDirectory {
 
   /** The failure for a node that is not running. */
   <T> Future<T> absent() {
-    return Future.failedFuture(new IllegalStateException("node '" + name()
-        + "' does not run in this " + (bus.isClustered() ? "cluster" : "Vert.x")
-        + ": it has not started yet, or is closed"));
+    return Future.failedFuture(new NodeNotRunningException(
+        "node '" + name() + "' does not run in this " + (bus.isClustered() ? "cluster" : "Vert.x")
+            + ": it has not started yet, or is closed"));
   }
 
   private String name() {

@@ -47,10 +47,11 @@ final class StatusListener implements Subscription {
   static Future<NodeStatus> ask(NodeBus bus) {
     return bus.askNear(
             bus.addresses().role(Role.GOSSIP), new AskStatus(), TIMEOUT_MILLIS, NodeStatus.class)
-        .recover(problem -> Future.failedFuture(new IllegalStateException(
-            "node '" + bus.addresses().node()
-                + (NodeBus.isAbsence(problem) ? "' does not run" : "' does not answer"),
-            problem)));
+        .recover(problem -> Future.failedFuture(
+            NodeBus.isAbsence(problem)
+                ? new NodeNotRunningException("node '" + bus.addresses().node() + "' does not run")
+                : new IllegalStateException(
+                    "node '" + bus.addresses().node() + "' does not answer", problem)));
   }
 
   Subscription start() {

@@ -99,6 +99,7 @@ final class BatchWriter {
     private final List<Long> numbers = new ArrayList<>();
     private String problem = "";
     private String full = "";
+    private Published.@Nullable Obstacle obstacle;
 
     private Draft(Publish command, long time, Consumer<Published> answer) {
       this.command = command;
@@ -127,7 +128,8 @@ final class BatchWriter {
     /** The messages that are not written by now fail. */
     private Runnable end(LogId log, boolean isDenied, int timedOut) {
       numbers.addAll(Collections.nCopies(left(), 0L));
-      Published result = new Published(log, numbers, problem, null, null, isDenied, timedOut, full);
+      Published result =
+          new Published(log, numbers, problem, null, null, isDenied, timedOut, full, obstacle);
       return () -> answer.accept(result);
     }
 
@@ -321,6 +323,12 @@ final class BatchWriter {
   Unsigned refuseFull(Draft draft, String cause) {
     draft.full = cause;
     return timeOut(draft);
+  }
+
+  /** Fails the rest of a draft, because the node is closing. */
+  Unsigned refuseClosing(Draft draft, String problem) {
+    draft.obstacle = Published.Obstacle.CLOSING;
+    return refuse(draft, problem, false);
   }
 
   /** Fails the rest of a draft with this problem. */

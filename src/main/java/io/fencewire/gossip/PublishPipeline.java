@@ -10,7 +10,6 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.replica.BacklogRegistry;
 import io.fencewire.storage.replica.LocalStore;
-import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -98,12 +97,12 @@ final class PublishPipeline {
   /**
    * Publishes messages, once they are validated and the cache has capacity.
    *
-   * @param obstacle why nothing can be published now; empty if it can
+   * @param closing the error of a node that is closing; else empty
    * @param time the wall clock, in milliseconds since 1970
    */
-  void publish(Publish command, String obstacle, long time, Consumer<Published> answer, long now) {
+  void publish(Publish command, String closing, long time, Consumer<Published> answer, long now) {
     String problem =
-        obstacle.isEmpty() ? format.problem(command.topic(), command.messages()) : obstacle;
+        closing.isEmpty() ? format.problem(command.topic(), command.messages()) : closing;
     int all = command.messages().size();
     String denial = problem.isEmpty() ? policy.denial(command.topic()) : null;
     if (denial != null) {
@@ -114,14 +113,17 @@ final class PublishPipeline {
     Draft draft = problem.isEmpty() ? writer.draft(command, time, answer) : null;
     if (draft == null) {
       counters.add(GossipCounter.UNPUBLISHED, all);
-      answer.accept(new Published(
-          new LogId(writer.self(), 0),
-          Collections.nCopies(all, 0L),
+      LogId log = new LogId(writer.self(), 0);
+      answer.accept(
           problem.isEmpty()
-              ? "the publish queue is full (" + (BatchWriter.WAITING_MAX >> 20)
-                  + " MiB); retry when earlier publishes have completed"
-              : problem,
-          null));
+              ? Published.refused(
+                  log,
+                  all,
+                  "the publish queue is full (" + (BatchWriter.WAITING_MAX >> 20)
+                      + " MiB); retry when earlier publishes have completed",
+                  Published.Obstacle.QUEUE_FULL)
+              : Published.refused(
+                  log, all, problem, closing.isEmpty() ? null : Published.Obstacle.CLOSING));
       return;
     }
     Judge question =
@@ -268,7 +270,7 @@ final class PublishPipeline {
 
   /** Gossip stops, so it answers all publishes now. */
   void close(String problem, long now) {
-    writer.drafts().forEach(draft -> signing.add(writer.refuse(draft, problem, false), now));
+    writer.drafts().forEach(draft -> signing.add(writer.refuseClosing(draft, problem), now));
     flush(now);
   }
 

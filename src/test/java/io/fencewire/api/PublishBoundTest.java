@@ -105,7 +105,8 @@ class PublishBoundTest {
   void gossipSaysWhichMessagesHaveTimedOut() throws Exception {
     Future<MessageId> published = network.publish("prices", LONG);
 
-    NodeBus.answer(next(), new Published(Batches.LOG, List.of(0L), "", null, null, false, 1, ""));
+    NodeBus.answer(
+        next(), new Published(Batches.LOG, List.of(0L), "", null, null, false, 1, "", null));
 
     assertThatThrownBy(() -> await(published)).hasMessageContaining("timed out after 5 s");
     assertThat(published.cause()).isInstanceOf(IllegalStateException.class);

@@ -105,7 +105,7 @@ final class HttpProblem extends RuntimeException {
     };
   }
 
-  private static int status(Throwable cause) {
+  static int status(Throwable cause) {
     if (cause instanceof DialException) {
       return 502;
     }
@@ -121,6 +121,9 @@ final class HttpProblem extends RuntimeException {
     }
     if (cause instanceof PermissionDeniedException) {
       return 403;
+    }
+    if (JsonCommands.isUnavailable(cause)) {
+      return 503;
     }
     if (cause instanceof IllegalArgumentException) {
       return 400;

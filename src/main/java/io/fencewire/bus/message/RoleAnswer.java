@@ -89,6 +89,7 @@ public sealed interface RoleAnswer extends BusRecord {
    * @param isDenied whether the problem is the policy
    * @param timedOut how many of the last ones have timed out, whatever the problem of others is
    * @param full if not empty, a full retention rule has refused those instead, for this cause
+   * @param obstacle set if the problem is the state of the node
    */
   record Published(
       LogId log,
@@ -98,22 +99,47 @@ public sealed interface RoleAnswer extends BusRecord {
       @Nullable RoleInstance writer,
       boolean isDenied,
       int timedOut,
-      String full)
+      String full,
+      @Nullable Obstacle obstacle)
       implements RoleAnswer {
+    /** Why a node takes no valid message. */
+    public enum Obstacle {
+      /** The node is closing. */
+      CLOSING,
+      /** The publish queue is full. */
+      QUEUE_FULL
+    }
+
+    /** So many messages were not queued. */
+    public static Published refused(
+        LogId log, int count, String problem, @Nullable Obstacle obstacle) {
+      return new Published(
+          log, Collections.nCopies(count, 0L), problem, null, null, false, 0, "", obstacle);
+    }
+
     /** One that names no writer. */
     public Published(LogId log, List<Long> numbers, String problem, @Nullable RoleInstance keeper) {
-      this(log, numbers, problem, keeper, null, false, 0, "");
+      this(log, numbers, problem, keeper, null, false, 0, "", null);
     }
 
     /** The policy denies so many messages. */
     public static Published denied(LogId log, int count, String denial) {
-      return new Published(log, Collections.nCopies(count, 0L), denial, null, null, true, 0, "");
+      return new Published(
+          log, Collections.nCopies(count, 0L), denial, null, null, true, 0, "", null);
     }
 
     /** The same from this instance, which may be writing them to disk. */
     public Published writtenBy(RoleInstance instance, boolean isStored) {
       return new Published(
-          log, numbers, problem, isStored ? instance : null, instance, isDenied, timedOut, full);
+          log,
+          numbers,
+          problem,
+          isStored ? instance : null,
+          instance,
+          isDenied,
+          timedOut,
+          full,
+          obstacle);
     }
   }
 

@@ -1,0 +1,10 @@
+package io.fencewire.api;
+
+/** The node has not started yet, or is closed. The call had no effect. */
+public final class NodeNotRunningException extends IllegalStateException {
+  private static final long serialVersionUID = 1;
+
+  NodeNotRunningException(String message) {
+    super(message);
+  }
+}

@@ -1,0 +1,13 @@
+package io.fencewire.api;
+
+/**
+ * A message was not published, because its {@link PeerNetwork} has 32 MiB in flight. Retry when earlier
+ * publishes have completed.
+ */
+public final class PublishLimitException extends IllegalStateException {
+  private static final long serialVersionUID = 1;
+
+  PublishLimitException(String message) {
+    super(message);
+  }
+}
