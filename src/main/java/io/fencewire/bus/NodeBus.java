@@ -60,6 +60,7 @@ public final class NodeBus {
   /** No request waits longer. */
   private static final long HANDLE_MILLIS_MAX = 3_600_000;
 
+  private static final int STACK_FRAMES_MAX = 256;
   private static final long KNOCK_MILLIS = 1_000;
   private static final long BLOCKED_MILLIS = 1_000;
 
@@ -591,8 +592,14 @@ public final class NodeBus {
     try {
       mustRun(vertx);
       return loops.asCaller(() -> {
-        Promise<T> answer = VertxInternals.promise(vertx.getOrCreateContext());
-        begin(call).onComplete(answer);
+        Context context = vertx.getOrCreateContext();
+        Promise<T> answer = VertxInternals.promise(context);
+        Future<T> result = begin(call);
+        if (result.failed() && isStackDeep()) {
+          context.runOnContext(turn -> answer.handle(result));
+        } else {
+          result.onComplete(answer);
+        }
         return answer.future();
       });
     } catch (RejectedExecutionException closed) {
@@ -623,6 +630,15 @@ public final class NodeBus {
       }
     });
     return passed.future();
+  }
+
+  /**
+   * A refusal is immediate, so that a loop can stop at it. But a failure handler that retries then recurses. On a deep
+   * stack the refusal therefore comes in a new task.
+   */
+  private static boolean isStackDeep() {
+    return StackWalker.getInstance()
+        .walk(frames -> frames.skip(STACK_FRAMES_MAX).findAny().isPresent());
   }
 
   private static <T> Future<T> begin(Supplier<Future<T>> call) {
