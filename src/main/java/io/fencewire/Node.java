@@ -14,7 +14,9 @@ import io.vertx.core.Vertx;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +29,11 @@ public final class Node {
 
   /** A publish just before the close leaves the caller's context within so many tasks. */
   private static final int PUBLISH_TURNS = 8;
+
+  /** The time for a close besides its drain and linger. */
+  private static final long CLOSE_SECONDS = 30;
+
+  private static final String SPRING_BEANS = "org.springframework.beans.";
 
   private final Vertx vertx;
   private final String name;
@@ -111,8 +118,53 @@ public final class Node {
     return verticle;
   }
 
-  /** Disconnects from the peers gracefully, and releases the port, name and key. Idempotent. */
-  public synchronized Future<Void> close() {
+  /**
+   * Drains, disconnects from the peers gracefully, and releases the port, name and key. Idempotent.
+   *
+   * <p>Spring calls this to destroy a bean, and can't wait for a Vert.x future. So for Spring, and for no other
+   * caller, it blocks like {@link #closeAndWait}.
+   */
+  public Future<Void> close() {
+    boolean isSpring = StackWalker.getInstance()
+        .walk(frames -> frames
+            .skip(1)
+            .limit(1)
+            .anyMatch(caller -> caller.getClassName().startsWith(SPRING_BEANS)));
+    Future<Void> result = beginClose();
+    if (isSpring && !Context.isOnVertxThread()) {
+      awaitClose(result);
+    }
+    return result;
+  }
+
+  /**
+   * Closes the node, and blocks until that is done: for a shutdown hook, or a container's destroy method. It
+   * waits for at most {@code work.drain}, {@code gossip.linger} and 30 s more.
+   *
+   * @throws IllegalStateException on a Vert.x thread, or if the close fails or times out
+   */
+  public void closeAndWait() {
+    if (Context.isOnVertxThread()) {
+      throw new IllegalStateException("closeAndWait would block a Vert.x thread; use close");
+    }
+    awaitClose(beginClose());
+  }
+
+  private void awaitClose(Future<Void> result) {
+    try {
+      result
+          .toCompletionStage()
+          .toCompletableFuture()
+          .get(verticle.closeWait().toSeconds() + CLOSE_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException problem) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException("interrupted while closing node '" + name + "'", problem);
+    } catch (ExecutionException | TimeoutException problem) {
+      throw new IllegalStateException("failed to close node '" + name + "'", problem);
+    }
+  }
+
+  private synchronized Future<Void> beginClose() {
     if (VertxInternals.isClosed(vertx)) {
       return Future.succeededFuture();
     }

@@ -60,6 +60,7 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,6 +93,7 @@ public final class NodeVerticle extends VerticleBase {
   private final boolean mayRename;
   private @Nullable SigningIdentity identity;
   private long startNumber;
+  private Duration closeWait = Duration.ZERO;
   private @Nullable Context caller;
   private LongConsumer startSaver = number -> {};
   private @Nullable NodeReservations reservations;
@@ -303,6 +305,11 @@ public final class NodeVerticle extends VerticleBase {
     return Future.join(ended, stopped.future()).mapEmpty();
   }
 
+  /** How long a close may wait for jobs and peers. */
+  Duration closeWait() {
+    return closeWait;
+  }
+
   /** Whether Vert.x has begun to undeploy the node. */
   boolean isUndeploying() {
     return layers != null && layers.isUndeploying();
@@ -497,6 +504,7 @@ public final class NodeVerticle extends VerticleBase {
     parts.add(DrainVerticle.ofNode(context, node)); // on top: draining jobs need all other parts
     jobs = JobRegistry.acquire(vertx, node);
     jobs.setLimit(chosen.drain());
+    closeWait = chosen.drain().plus(chosen.gossip().linger());
     EventLoopRegistry loops = EventLoopRegistry.of(vertx);
     loops.add(node, Objects.requireNonNullElse(caller, context), caller != null);
     layers = new NodeLayer(

@@ -71,4 +71,22 @@ class HostBehaviourTest {
     Patience.until(() -> closes.getAsDouble() > 0, () -> "no close");
     assertThat(closes.getAsDouble()).isOne();
   }
+
+  @Test
+  @Tag("slow")
+  void closeAndWaitReturnsAfterTheRunningJob() {
+    Node caller = await(Fencewire.start(vertx));
+    Promise<Future<Buffer>> begun = Promise.promise();
+    await(node.network().handle("job", job -> {
+      Future<Buffer> work = vertx.timer(300).map(job.body());
+      begun.complete(work);
+      return work;
+    }));
+    await(caller.network().connect(node.address()));
+    Future<Buffer> reply = caller.network().request(node.identity(), "job", Buffer.buffer("1"));
+    Future<Buffer> work = await(begun.future());
+    node.closeAndWait();
+    assertThat(work.isComplete()).isTrue();
+    assertThat(await(reply)).hasToString("1");
+  }
 }

@@ -23,22 +23,32 @@ import org.springframework.context.annotation.Bean;
 
 /**
  * Asks the node at an address for a greeting, and prints what Actuator shows: {@code Visitor
- * ADDRESS NAME}.
+ * ADDRESS NAME}. Then it takes a slow job, and runs until it gets a signal.
  */
 @SpringBootApplication
 public class Visitor {
   /** Starts it. */
   public static void main(String[] args) throws IOException {
-    try (ConfigurableApplicationContext context = SpringApplication.run(Visitor.class, args)) {
-      context.getBean(NodeMeterBinder.class).refresh().await();
-      String port = context.getEnvironment().getProperty("local.server.port");
-      for (String endpoint : List.of("health", "prometheus")) {
-        URI uri = URI.create("http://127.0.0.1:" + port + "/actuator/" + endpoint);
-        try (InputStream body = uri.toURL().openStream()) {
-          System.out.println(new String(body.readAllBytes(), StandardCharsets.UTF_8));
-        }
+    ConfigurableApplicationContext context = SpringApplication.run(Visitor.class, args);
+    context.getBean(NodeMeterBinder.class).refresh().await();
+    String port = context.getEnvironment().getProperty("local.server.port");
+    for (String endpoint : List.of("health", "prometheus")) {
+      URI uri = URI.create("http://127.0.0.1:" + port + "/actuator/" + endpoint);
+      try (InputStream body = uri.toURL().openStream()) {
+        System.out.println(new String(body.readAllBytes(), StandardCharsets.UTF_8));
       }
     }
+    takeJob(context.getBean(Vertx.class), context.getBean(Node.class), args[1]);
+  }
+
+  private static void takeJob(Vertx vertx, Node node, String name) {
+    node.network()
+        .handle("job", job -> {
+          System.out.println("job has begun");
+          return vertx.timer(3_000).map(job.body());
+        })
+        .await();
+    node.network().request("hire", Buffer.buffer(name)).await();
   }
 
   @Bean
