@@ -26,4 +26,10 @@ public @interface FencewireTest {
 
   /** Whether the network has an {@link Net#owner owner}, and admits only invited members. */
   boolean privateNetwork() default false;
+
+  /** Makes the network private, with this policy format: 2 has read rights. With 0, {@link #privateNetwork} gives format 1. */
+  int policyFormat() default 0;
+
+  /** The configuration of every node, in JSON. For single nodes, use {@link Net#start(java.util.function.Consumer)}. */
+  String options() default "{}";
 }

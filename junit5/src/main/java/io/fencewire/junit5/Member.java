@@ -25,9 +25,7 @@ import java.util.concurrent.CountDownLatch;
 /** A node of a {@link Net} with a Vert.x of its own, and what it knows of its connections. */
 final class Member {
   private final String name;
-  private final Path key;
-  private final boolean keepsMessages;
-  private final String invitation;
+  private final FencewireOptions options;
   private final Runnable news;
   private final Map<Long, PeerId> sessions = new ConcurrentHashMap<>();
   private final Map<PeerId, String> endings = new ConcurrentHashMap<>();
@@ -53,20 +51,8 @@ final class Member {
    */
   Member(String name, Path key, boolean keepsMessages, String invitation, Runnable news) {
     this.name = name;
-    this.key = key;
-    this.keepsMessages = keepsMessages;
-    this.invitation = invitation;
-    this.news = news;
-  }
-
-  Future<?> start(Detour.Signpost signpost) {
-    transport = new Detour(signpost);
-    vertx = Vertx.builder()
-        .with(new VertxOptions().setEventLoopPoolSize(1))
-        .withTransport(transport)
-        .build();
     // Short timeouts, so that a paused peer is disconnected within a test's wait.
-    FencewireOptions options = new FencewireOptions()
+    options = new FencewireOptions()
         .setName(name)
         .setKeyFile(key.toString())
         .set("heartbeat.interval", "500ms")
@@ -77,9 +63,23 @@ final class Member {
     if (invitation != null) {
       options.setInvitation(invitation);
     }
+    this.news = news;
+  }
+
+  /** The options of each start. */
+  FencewireOptions options() {
+    return options;
+  }
+
+  Future<?> start(Detour.Signpost signpost) {
+    transport = new Detour(signpost);
+    vertx = Vertx.builder()
+        .with(new VertxOptions().setEventLoopPoolSize(1))
+        .withTransport(transport)
+        .build();
     return Fencewire.start(vertx, options).map(started -> {
       if (ignoresPolicy) {
-        freezePolicy();
+        freezePolicy(started);
       }
       started.network().onEvent(this::onEvent);
       identity = started.identity();
@@ -121,7 +121,7 @@ final class Member {
 
   /** From now on it keeps its policy, also after a restart. */
   void ignorePolicy() {
-    freezePolicy();
+    freezePolicy(node);
     ignoresPolicy = true;
   }
 
@@ -130,9 +130,9 @@ final class Member {
   }
 
   /** The kit's only use of internal classes: the API has no way to disobey the owner. */
-  private void freezePolicy() {
+  private void freezePolicy(Node running) {
     try {
-      PolicyRegistry.ofNode(vertx, name).freeze();
+      PolicyRegistry.ofNode(vertx, running.name()).freeze();
     } catch (IllegalAccessError notExported) {
       throw new IllegalStateException(
           "ignorePolicy needs Fencewire on the class path; in Surefire, set useModulePath to false",

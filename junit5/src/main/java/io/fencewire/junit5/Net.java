@@ -2,6 +2,7 @@ package io.fencewire.junit5;
 
 import static java.util.stream.Collectors.joining;
 
+import io.fencewire.FencewireOptions;
 import io.fencewire.NetworkOwner;
 import io.fencewire.Node;
 import io.vertx.core.Future;
@@ -22,7 +23,9 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -49,6 +52,7 @@ public final class Net implements AutoCloseable {
   private final Map<Set<Member>, Link> links = new ConcurrentHashMap<>();
   private final Object news = new Object();
   private final boolean keepsMessages;
+  private final BiConsumer<Integer, FencewireOptions> nodeOptions;
 
   /** Null in an open network. */
   private final NetOwner owner;
@@ -71,7 +75,7 @@ public final class Net implements AutoCloseable {
    *     {@link #startAll}
    */
   public Net(int nodes, boolean keepsMessages) {
-    this(nodes, keepsMessages, false);
+    this(nodes, new NetOptions().setKeepsMessages(keepsMessages));
   }
 
   /**
@@ -81,11 +85,14 @@ public final class Net implements AutoCloseable {
    * @param keepsMessages whether each node persists its messages
    */
   public static Net privateNetwork(int nodes, boolean keepsMessages) {
-    return new Net(nodes, keepsMessages, true);
+    return new Net(nodes, new NetOptions().setKeepsMessages(keepsMessages).setPolicyFormat(1));
   }
 
-  private Net(int nodes, boolean keepsMessages, boolean isPrivate) {
-    this.keepsMessages = keepsMessages;
+  /** Starts this many nodes with options, and connects them. */
+  public Net(int nodes, NetOptions options) {
+    this.keepsMessages = options.keepsMessages;
+    this.nodeOptions = options.nodeOptions;
+    boolean isPrivate = options.policyFormat != 0;
     if (nodes < 1 || nodes > NODES_MAX) {
       throw new IllegalArgumentException("nodes must be 1 to " + NODES_MAX + ", not " + nodes);
     }
@@ -94,12 +101,12 @@ public final class Net implements AutoCloseable {
     } catch (IOException problem) {
       throw new UncheckedIOException(problem);
     }
-    owner = isPrivate ? new NetOwner(members) : null;
+    owner = isPrivate ? new NetOwner(members, options.policyFormat) : null;
     try {
       if (isPrivate) {
         await(owner.create(keys.resolve("owner")));
       }
-      await(Future.all(Stream.generate(this::join).limit(nodes).toList()));
+      await(Future.all(Stream.generate(() -> join(unchanged -> {})).limit(nodes).toList()));
       awaitConnected();
       if (!isPrivate) {
         patience = Duration.ofSeconds(10);
@@ -270,8 +277,13 @@ public final class Net implements AutoCloseable {
 
   /** Starts an additional node, and returns its number. {@link #awaitConnected} connects it. */
   public int start() {
+    return start(unchanged -> {});
+  }
+
+  /** The same with changed options, which last through its restarts. */
+  public int start(Consumer<FencewireOptions> change) {
     int next = size();
-    await(join());
+    await(join(change));
     return next;
   }
 
@@ -282,9 +294,14 @@ public final class Net implements AutoCloseable {
    * @param role {@code member}, {@code relay}, or one that the {@link #owner} has set
    */
   public int start(String member, String role) {
+    return start(member, role, unchanged -> {});
+  }
+
+  /** The same with changed options, which last through its restarts. */
+  public int start(String member, String role, Consumer<FencewireOptions> change) {
     requirePrivate("start(member, role)");
     int next = size();
-    await(join(await(owner.invite(member, role))));
+    await(join(await(owner.invite(member, role)), change));
     return next;
   }
 
@@ -367,14 +384,16 @@ public final class Net implements AutoCloseable {
     return "node-" + size();
   }
 
-  private Future<?> join() {
-    return join(owner == null ? null : await(owner.invite(nextName(), ALL_RIGHTS)));
+  private Future<?> join(Consumer<FencewireOptions> change) {
+    return join(owner == null ? null : await(owner.invite(nextName(), ALL_RIGHTS)), change);
   }
 
-  private Future<?> join(String invitation) {
+  private Future<?> join(String invitation, Consumer<FencewireOptions> change) {
     String name = nextName();
     Member newcomer =
         new Member(name, keys.resolve(name), keepsMessages, invitation, this::changed);
+    nodeOptions.accept(size(), newcomer.options());
+    change.accept(newcomer.options());
     List<Future<?>> open = new ArrayList<>();
     for (Member other : members) {
       Link link = new Link(between, newcomer, other);

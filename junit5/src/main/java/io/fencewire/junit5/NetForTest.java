@@ -1,5 +1,6 @@
 package io.fencewire.junit5;
 
+import io.vertx.core.json.JsonObject;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -16,9 +17,15 @@ final class NetForTest implements BeforeEachCallback, AfterEachCallback, Paramet
     FencewireTest wanted = AnnotationSupport.findAnnotation(
             test.getRequiredTestMethod(), FencewireTest.class)
         .orElseThrow();
-    Net net = wanted.privateNetwork()
-        ? Net.privateNetwork(wanted.nodes(), wanted.keepsMessages())
-        : new Net(wanted.nodes(), wanted.keepsMessages());
+    JsonObject keys = new JsonObject(wanted.options());
+    NetOptions options = new NetOptions()
+        .setKeepsMessages(wanted.keepsMessages())
+        .setNodeOptions(
+            (number, node) -> keys.forEach(key -> node.set(key.getKey(), key.getValue())));
+    if (wanted.privateNetwork() || wanted.policyFormat() != 0) {
+      options.setPolicyFormat(wanted.policyFormat() == 0 ? 1 : wanted.policyFormat());
+    }
+    Net net = new Net(wanted.nodes(), options);
     store(test).put(Net.class, net);
   }
 

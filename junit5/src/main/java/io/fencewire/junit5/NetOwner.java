@@ -11,12 +11,14 @@ import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** The owner of a private {@link Net}. Its commands run on a separate Vert.x, and pass no link. */
 final class NetOwner {
   private static final String NETWORK = "test";
 
   private final List<Member> members;
+  private final int format;
   private final Vertx vertx;
   private volatile NetworkOwner owner;
 
@@ -26,7 +28,8 @@ final class NetOwner {
    */
   private volatile int unusedPort;
 
-  NetOwner(List<Member> members) {
+  NetOwner(List<Member> members, int format) {
+    this.format = format;
     this.members = members;
     this.vertx = Vertx.builder()
         .with(new VertxOptions().setEventLoopPoolSize(1))
@@ -42,7 +45,7 @@ final class NetOwner {
         .listen(0, "127.0.0.1")
         .compose(server -> {
           unusedPort = server.actualPort();
-          return NetworkOwner.create(vertx, folder.toString(), NETWORK, unusedAddress());
+          return NetworkOwner.create(vertx, folder.toString(), NETWORK, format, unusedAddress());
         })
         .compose(first -> NetworkOwner.open(vertx, folder.toString()))
         .map(opened -> owner = opened);
@@ -50,17 +53,21 @@ final class NetOwner {
 
   /** Adds a member while any nodes are off. Its invitation carries the policy. */
   Future<String> invite(String name, String role) {
-    return owner
-        .setBootstrap(unusedAddress())
-        .compose(set -> owner.with(new OwnerOptions().setOffline(true)).invite(name, role));
+    Future<Void> reset =
+        format == 1 ? owner.setBootstrap(unusedAddress()) : Future.succeededFuture();
+    return reset.compose(set -> owner.with(new OwnerOptions().setOffline(true)).invite(name, role));
   }
 
   /** The owner, set to dial the nodes that can take a new policy now. */
   Future<NetworkOwner> current() {
-    String[] addresses = members.stream()
-        .filter(member -> member.runs() && !member.isHidden() && !member.ignoresPolicy())
+    String[] addresses = reachable()
+        .skip(format == 1 ? 0 : 1)
         .map(member -> member.node().address())
         .toArray(String[]::new);
+    if (format > 1) {
+      // New bootstrap addresses would be a new policy. So the unused one leads to the first node.
+      return Future.succeededFuture(owner.with(new OwnerOptions().setPeers(addresses)));
+    }
     return owner
         .setBootstrap(addresses.length == 0 ? new String[] {unusedAddress()} : addresses)
         .map(owner);
@@ -81,7 +88,12 @@ final class NetOwner {
 
   private SocketAddress lead(SocketAddress told) throws ConnectException {
     if (isUnused(told)) {
-      throw new ConnectException("every node is stopped or hidden, or ignores the policy");
+      return reachable()
+          .filter(member -> format > 1)
+          .findFirst()
+          .map(first -> new InetSocketAddress("127.0.0.1", first.port()))
+          .orElseThrow(
+              () -> new ConnectException("every node is stopped or hidden, or ignores the policy"));
     }
     for (Member listener : members) {
       if (listener.listensAt(told) && listener.isHidden()) {
@@ -89,5 +101,10 @@ final class NetOwner {
       }
     }
     return told;
+  }
+
+  private Stream<Member> reachable() {
+    return members.stream()
+        .filter(member -> member.runs() && !member.isHidden() && !member.ignoresPolicy());
   }
 }
