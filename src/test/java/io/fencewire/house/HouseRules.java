@@ -222,7 +222,7 @@ final class HouseRules {
               + " JsonConsumerCommands JsonDelivery JsonGroupCommands JsonGroupInstance JsonPage JsonSubscription JsonSubscriptionCommands KeyedTaskQueue"
               + " Key LateMessageWatcher Latest LenientJsonDecoder MessageStream PeerDirectory"
               + " PeerException PeerNetwork PeerRequest PeerStream PublishClient PublishOptions"
-              + " ReaderAdmin ReaderClaimExchange ReaderClient ReaderHandler ReaderRegistration ReaderOptions Reading RequestClient"
+              + " ReaderAdmin ReaderClaimExchange ReaderClient ReaderHandler ReaderRegistration ReaderStallProbe ReaderOptions Reading RequestClient"
               + " RttCache ServerDirectory StatusListener StreamClient SubscriptionClient"
               + " BridgedAddress EventBusBridge EventBusBridgeOptions EventBusFormat EventBusReceiver EventBusSender"
               + " ConsumerOptions GroupClient GroupCodec GroupDispatcher GroupInstance GroupStatus"
