@@ -25,17 +25,21 @@ import org.junit.jupiter.api.Test;
 class NetOptionsTest {
   private static final Buffer HELLO = Buffer.buffer("hello");
 
-  @FencewireTest(nodes = 1, keepsMessages = true, options = "{\"storage.maxBytes\": \"64MiB\"}")
+  @FencewireTest(nodes = 1, keepsMessages = true)
   void anEdgeNodeStoresOnlyItsTopics(Net net) {
     int edge = net.start(options -> options.set("gossip.edge", true));
     restart(net);
     net.await(net.node(0).network().publish("others", HELLO));
-    PublishOptions copy = new PublishOptions().setTimeout(Duration.ofSeconds(2));
+    PublishOptions copy = new PublishOptions()
+        .setReplicas(net.node(edge).identity())
+        .setTimeout(Duration.ofSeconds(2));
     assertTrue(
         assertThrows(AssertionError.class, () -> net.await(net.node(0).network().flush(copy)))
                 .getCause()
             instanceof NotReplicatedException);
-    net.await(net.node(edge).network().publish("orders", HELLO, new PublishOptions()));
+    net.await(net.node(edge)
+        .network()
+        .publish("orders", HELLO, new PublishOptions().setReplicas(net.node(0).identity())));
   }
 
   @FencewireTest(nodes = 1, keepsMessages = true, options = """
