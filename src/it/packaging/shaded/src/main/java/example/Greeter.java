@@ -20,7 +20,7 @@ public final class Greeter {
     node.network()
         .handle("hire", who -> {
           node.network()
-              .request(who.peer(), "job", who.body(), Duration.ofSeconds(30))
+              .request(who.from(), "job", who.body(), Duration.ofSeconds(30))
               .onComplete(job -> System.out.println(
                   "job of " + who.body() + ": " + (job.succeeded() ? "done" : job.cause())));
           return Future.succeededFuture(Buffer.buffer());
