@@ -85,6 +85,7 @@ class ConnectionLogTest {
       ListenAddress beta = ListenAddress.parse(nodes.betaAddress());
       stranger.connect(new InetSocketAddress(beta.ip(), beta.port()));
       address = "127.0.0.1:" + stranger.getLocalPort();
+      stranger.getOutputStream().write(0x16); // a silent socket is a probe
     }
 
     assertThat(fields(lines.next("refused", "inbound")))
