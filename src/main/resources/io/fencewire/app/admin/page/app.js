@@ -87,7 +87,7 @@ function rates(now) {
   find('t-items').textContent = rate('delivered').toFixed(1);
   find('t-wire').textContent = rate('payload') > 0 ? (rate('in') / rate('payload')).toFixed(2) : '–';
   if (rate('judged') > 0) {
-    find('t-delivery').textContent = words.micros(Math.round(rate('judging') / rate('judged') / 1000));
+    find('t-validation').textContent = words.micros(Math.round(rate('judging') / rate('judged') / 1000));
   }
   before = now;
 }
