@@ -118,6 +118,7 @@ class DataBrowserTest {
     awaitText("#tail-lines tbody", order(1_283));
     awaitText("#t-sync", "in sync");
     awaitText("#join", "fencewire run");
+    awaitText("#t-uncopied", "412"); // the till neither uses nor retains the prices
     BROWSER.resize(1280, 1300);
     BROWSER.value("scrollTo(0, 0)");
     BROWSER.screenshot(Path.of("target/screenshots/dashboard.png"));

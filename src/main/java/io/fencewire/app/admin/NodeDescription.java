@@ -22,11 +22,13 @@ final class NodeDescription {
   static JsonObject of(Identified node, Collection<Snapshot> servers, String jvm)
       throws SocketException {
     List<Snapshot> sorted = servers.stream()
+        .filter(server ->
+            !server.listening().equals(ListenAddress.NOWHERE)) // it has only relayed connections
         .sorted(Comparator.comparing((Snapshot server) -> !server.jvm().equals(jvm))
             .thenComparing(server -> server.listening().toString()))
         .toList();
     if (sorted.isEmpty()) {
-      throw new IllegalStateException("no server of the node has answered");
+      throw new IllegalStateException("no server that listens has answered");
     }
     ListenAddress first = sorted.get(0).listening();
     String bootstrap = !first.inetAddress().isAnyLocalAddress()

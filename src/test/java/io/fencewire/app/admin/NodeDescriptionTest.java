@@ -5,11 +5,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
+import io.fencewire.bus.message.RoleAnswer;
+import io.fencewire.bus.message.RoleMessage;
 import io.fencewire.options.AdminOptions;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.ServerId;
+import io.fencewire.protocol.wire.Bytes;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -46,5 +54,20 @@ class NodeDescriptionTest {
             true));
     node.close().await();
     assertThat(http.get("/api/v1/node").status()).isEqualTo(503);
+  }
+
+  @Test
+  void aServerOfRelayedConnectionsHasNoAddress() throws IOException {
+    List<RoleMessage.Snapshot> servers = Stream.of(
+            ListenAddress.NOWHERE, new ListenAddress("0.0.0.0", 4130))
+        .map(at -> new RoleMessage.Snapshot(
+            new ServerId(0, at.port()), "jvm", at, List.of(), List.of(), 0))
+        .toList();
+
+    JsonObject node = NodeDescription.of(
+        new RoleAnswer.Identified(PeerId.parse("ab".repeat(32)), Bytes.EMPTY), servers, "jvm");
+
+    assertThat(node.getJsonArray("listen")).containsExactly("0.0.0.0:4130");
+    assertThat(node.getString("bootstrap")).endsWith(":4130").doesNotStartWith("0.");
   }
 }
