@@ -11,13 +11,16 @@ import io.fencewire.bus.message.ReaderCommand.EndRetry;
 import io.fencewire.bus.message.ReaderCommand.NextRetry;
 import io.fencewire.bus.message.ReaderMessage.Done;
 import io.fencewire.bus.message.ReaderMessage.LetterList;
+import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Batch;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -40,6 +43,8 @@ final class DeadLetterRetrier {
   private final Set<AuthorTopic> reserved = new LinkedHashSet<>();
   // Those of them whose retry runs, or waits for its turn.
   private final Set<AuthorTopic> retrying = new HashSet<>();
+  // When each running attempt began.
+  private final Map<MessageId, Long> calledAt = new LinkedHashMap<>();
   private boolean isPolling;
   private boolean isPolledAgain;
   private boolean isPollQueued;
@@ -169,7 +174,17 @@ final class DeadLetterRetrier {
     }
   }
 
+  /** Why a retry holds up its author; empty if none does. */
+  String stallCause(long callNanos, long now) {
+    return calledAt.entrySet().stream()
+        .filter(call -> now - call.getValue() >= callNanos)
+        .map(call -> ReaderStallPolicy.unfinished(call.getKey(), callNanos))
+        .findFirst()
+        .orElse("");
+  }
+
   private void attempt(Letter letter) {
+    calledAt.put(letter.id(), RuntimeEnvironment.of(context.owner()).nanoTime().getAsLong());
     handler
         .voidDelegate()
         .accept(() -> new DeadLetterFilter(bus.policy()).isVoid(letter, handler.topic()));
@@ -178,6 +193,7 @@ final class DeadLetterRetrier {
             new DeadLetter(handler.topic(), letter).message(EnvelopeCodec.RAW),
             publishedAt(letter)),
         end -> {
+          calledAt.remove(letter.id());
           if (isStopped && end.failed()) {
             return; // it stays marked, for the next reader
           }

@@ -160,7 +160,7 @@ final class DurableReader<T> {
         .map(item -> ReaderStallPolicy.cause(item, callNanos, now))
         .filter(cause -> !cause.isEmpty())
         .findFirst()
-        .orElse("");
+        .orElseGet(() -> retrier.stallCause(callNanos, now));
   }
 
   private AuthorTopic keyOf(String topic, LogId log) {

@@ -1,5 +1,7 @@
 package io.fencewire.api;
 
+import io.fencewire.peer.MessageId;
+
 /** Says when a durable reader is stuck. A backlog alone never counts. */
 final class ReaderStallPolicy {
   static final long STUCK_NANOS = 60_000_000_000L;
@@ -25,8 +27,11 @@ final class ReaderStallPolicy {
       return "attempt " + item.attempts + " at message " + item.id() + " has failed";
     }
     return item.state == ReaderItem.State.RUNNING && now - item.takenNanos >= callNanos
-        ? "its handler has not finished message " + item.id() + " in " + callNanos / 1_000_000_000
-            + " s"
+        ? unfinished(item.id(), callNanos)
         : "";
+  }
+
+  static String unfinished(MessageId id, long callNanos) {
+    return "its handler has not finished message " + id + " in " + callNanos / 1_000_000_000 + " s";
   }
 }

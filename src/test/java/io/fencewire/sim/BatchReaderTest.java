@@ -9,6 +9,7 @@ import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.ReaderOptions;
 import io.fencewire.bus.FutureLoops;
+import io.fencewire.bus.HealthRegistry;
 import io.fencewire.sim.CustomerNetwork.Kind;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -192,5 +193,29 @@ class BatchReaderTest {
     read(all -> failIf(false));
     net.run(6);
     assertThat(calls).containsExactly(range(0, 5), range(6, 10));
+  }
+
+  @Test
+  void aHungRetryOfADeadLetterIsAStallUntilItEnds() {
+    Promise<Void> retry = Promise.promise();
+    options.setMaxAttempts(1);
+    read(all -> calls.size() == 1 ? failIf(true) : retry.future());
+    publish(0, 1);
+    net.run(5);
+    net.get(hub, peers -> peers.reader("jobs", "db").retryAll());
+    net.run(50);
+    assertThat(stalls()).isEmpty();
+    net.run(15);
+    assertThat(stalls()).singleElement().asString().contains("has not finished");
+    net.get(hub, peers -> Future.succeededFuture(retry.tryComplete()));
+    net.run(1);
+    assertThat(stalls()).isEmpty();
+  }
+
+  private List<String> stalls() {
+    return net.get(
+        hub,
+        peers ->
+            new HealthRegistry(app(hub).vertx(), "hub").findings(HealthRegistry.Subject.READER));
   }
 }
