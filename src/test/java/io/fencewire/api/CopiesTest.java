@@ -110,7 +110,9 @@ class CopiesTest {
     NotReplicatedException few =
         notReplicated(till.network().flush(new PublishOptions().setTimeout(SHORT)));
     assertThat(few.copies()).isZero();
-    assertThat(few).hasMessageContaining("neither uses 'orders' nor has retention");
+    assertThat(few)
+        .hasMessageContaining("neither uses 'orders' nor has retention")
+        .hasMessageContaining("gossip.retention");
     using(bystander);
     await(till.network().flush());
   }

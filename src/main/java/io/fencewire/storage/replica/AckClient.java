@@ -752,7 +752,8 @@ final class AckClient {
       if (!quorum.counts(peer.id, copy)) {
         return isOnlyCache(peer.id, log)
             ? "a gateway is no copy under a refusing rule"
-            : "it neither uses '" + log.topic + "' nor has retention for it";
+            : "it neither uses '" + log.topic
+                + "' nor has retention for it (name it as a replica, or give it a rule in gossip.retention)";
       }
       RangeSet rest = log.tracked.minus(copy.fsynced);
       if (!rest.isEmpty()) {
