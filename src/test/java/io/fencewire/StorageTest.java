@@ -444,4 +444,31 @@ class StorageTest {
         () -> await(publish(node, "orders", "two").map(true).otherwise(false)), () -> "no write");
     NodeHealthTest.awaitCauses(node);
   }
+
+  @Test
+  @Tag("slow")
+  void unsavedOffsetsDegradeTheNodeUntilTheyAreSaved() {
+    AtomicBoolean isFull = new AtomicBoolean();
+    Node node =
+        await(start(in(folder), operation -> isFull.get() && operation.endsWith(" reader")));
+    await(node.network().read("orders", "billing", order -> Future.succeededFuture()));
+    isFull.set(true);
+    await(publish(node, "orders", "one"));
+    NodeHealthTest.awaitCauses(node, "disk");
+    isFull.set(false);
+    NodeHealthTest.awaitCauses(node);
+  }
+
+  @Test
+  @Tag("slow")
+  void anUnsavedTableDegradesTheNodeUntilItIsSaved() {
+    AtomicBoolean isFull = new AtomicBoolean(true);
+    Node node =
+        await(start(in(folder), operation -> isFull.get() && operation.equals("replace table")));
+    node.network().topic("prices").latest(price -> Key.of("tea"));
+    await(publish(node, "prices", "one"));
+    NodeHealthTest.awaitCauses(node, "disk");
+    isFull.set(false);
+    NodeHealthTest.awaitCauses(node);
+  }
 }

@@ -43,12 +43,16 @@ public final class DegradationProbe {
         gauges(bus, bus.addresses().role(Role.GOSSIP), new RoleQuestion.AskStats());
     Future<Map<String, Long>> member =
         gauges(bus, bus.addresses().policies(bus.jvm()), new ServerCommand.AskStats());
+    Future<Map<String, Long>> history =
+        gauges(bus, bus.addresses().history(bus.jvm()), new RoleQuestion.AskStats());
     return Map.of(
-        "disk", Future.all(gossip, member).map(both -> disk(gossip.result(), member.result())),
-        "membership", member.compose(gauges -> membership(bus, gauges)),
+        "disk",
+        disk(gossip, history, member),
+        "membership",
+        member.compose(gauges -> membership(bus, gauges)),
         "reader",
-            bus.call(() -> bus.health().findings(HealthRegistry.Subject.READER))
-                .map(DegradationProbe::readers));
+        bus.call(() -> bus.health().findings(HealthRegistry.Subject.READER))
+            .map(DegradationProbe::readers));
   }
 
   private static Future<Map<String, Long>> gauges(NodeBus bus, String address, BusRecord question) {
@@ -59,13 +63,25 @@ public final class DegradationProbe {
             : Future.failedFuture(problem));
   }
 
-  private static String disk(Map<String, Long> gossip, Map<String, Long> member) {
-    if (gossip.getOrDefault("disk_failing", 0L) > 0) {
-      return "writes to storage.directory fail or hang; the disk may be full";
-    }
-    return member.getOrDefault("disk_failing", 0L) > 0
-        ? "the policy can't be saved; see the log for the cause"
-        : "";
+  /** One part's failure counts, even if another does not reply. */
+  private static Future<String> disk(
+      Future<Map<String, Long>> gossip,
+      Future<Map<String, Long>> history,
+      Future<Map<String, Long>> member) {
+    Future<?> all = Future.join(gossip, history, member);
+    return all.transform(end -> {
+      if (isFailing(gossip) || isFailing(history)) {
+        return Future.succeededFuture(
+            "writes to storage.directory fail or hang; the disk may be full");
+      }
+      return isFailing(member)
+          ? Future.succeededFuture("the policy can't be saved; see the log for the cause")
+          : all.map("");
+    });
+  }
+
+  private static boolean isFailing(Future<Map<String, Long>> gauges) {
+    return gauges.succeeded() && gauges.result().getOrDefault("disk_failing", 0L) > 0;
   }
 
   /** A node that was off at its removal learns only of refusals. While a peer admits it, those mean nothing. */

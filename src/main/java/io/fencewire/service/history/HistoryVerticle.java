@@ -417,6 +417,8 @@ public final class HistoryVerticle extends VerticleBase {
     gauges.put("streams", server.open() + legacyServer.open());
     gauges.put("named_readers", readers == null ? 0 : readers.reading());
     gauges.put("dead_letters", readers == null ? 0 : readers.deadLetters());
+    gauges.put(
+        "disk_failing", tables.isFailing() || (readers != null && readers.isFailing()) ? 1L : 0L);
     gauges.put("lag", readers == null ? 0 : readers.lag());
     return new RoleStats(
         gauges,

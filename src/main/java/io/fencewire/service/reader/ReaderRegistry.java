@@ -579,6 +579,11 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
     return all.values().stream().mapToLong(ReaderStore::letterCount).sum();
   }
 
+  /** Whether the saves of a reader fail or hang. */
+  public boolean isFailing() {
+    return all.values().stream().anyMatch(ReaderStore::isFailing);
+  }
+
   /** Sends the changes to the other JVMs, and fsyncs them. */
   public void everySecond() {
     long second = seconds;
@@ -650,7 +655,7 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
 
   /** After a failure, the next second retries. */
   void save(ReaderStore store) {
-    if (store.isDirty() && saving.add(store)) {
+    if ((store.isDirty() || store.isFailing()) && saving.add(store)) {
       bus.run(
           context,
           () -> diskThreads

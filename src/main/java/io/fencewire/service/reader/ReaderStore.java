@@ -24,6 +24,7 @@ import io.fencewire.storage.journal.FailureLog;
 import io.fencewire.storage.journal.LetterMarker;
 import io.fencewire.storage.journal.OffsetFile;
 import io.fencewire.storage.journal.StorageDirectory;
+import io.fencewire.storage.journal.WriteMonitor;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -62,6 +63,7 @@ final class ReaderStore {
   private final DeadLetterQueue letters;
   private final FailureLog failures;
   private final RuntimeEnvironment clocks;
+  private final WriteMonitor monitor;
   // Held during an fsync, which must not block put.
   private final Object saveLock = new Object();
   private final Set<LogId> changedLogs = new LinkedHashSet<>();
@@ -98,6 +100,7 @@ final class ReaderStore {
     this.letters = new DeadLetterQueue(origin);
     this.failures = failures;
     this.clocks = clocks;
+    this.monitor = new WriteMonitor(clocks.nanoTime());
   }
 
   /**
@@ -554,14 +557,30 @@ final class ReaderStore {
   /** Makes all changes durable. Blocks. */
   void save() throws IOException {
     synchronized (saveLock) {
-      if (disk != null && isDirty()) {
-        try {
-          saveState(disk);
-        } finally {
-          if (file != null) { // it is only replaced under the save lock
-            file.fsync();
-          }
+      boolean isSaved = false;
+      monitor.begin();
+      try {
+        if (disk != null && isDirty()) {
+          saveAndFsync(disk);
         }
+        isSaved = true;
+      } finally {
+        monitor.end(isSaved);
+      }
+    }
+  }
+
+  /** Whether the last save has failed, or the running one hangs. */
+  boolean isFailing() {
+    return monitor.isFailing();
+  }
+
+  private void saveAndFsync(StorageDirectory folder) throws IOException {
+    try {
+      saveState(folder);
+    } finally {
+      if (file != null) { // it is only replaced under the save lock
+        file.fsync();
       }
     }
   }

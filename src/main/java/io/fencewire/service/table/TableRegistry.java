@@ -14,6 +14,7 @@ import io.fencewire.service.table.TableStore.StoredTable;
 import io.fencewire.storage.journal.FailureLog;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.RetentionClass;
+import io.fencewire.storage.journal.WriteMonitor;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.IOException;
@@ -41,6 +42,7 @@ public final class TableRegistry implements TableService {
   private final BiConsumer<String, Boolean> onTopic;
   private final @Nullable TableStore store;
   private final FailureLog failures;
+  private final WriteMonitor monitor;
   private final JournalOptions options;
 
   private final Map<Key, Holder> holders = new LinkedHashMap<>();
@@ -74,6 +76,7 @@ public final class TableRegistry implements TableService {
     this.onTopic = onTopic;
     this.store = store;
     this.failures = failures;
+    this.monitor = new WriteMonitor(RuntimeEnvironment.of(vertx).nanoTime());
     this.options = options;
   }
 
@@ -269,6 +272,7 @@ public final class TableRegistry implements TableService {
     if (files != null && !isSaving && !holders.isEmpty()) {
       List<Key> all = List.copyOf(holders.keySet());
       isSaving = true;
+      monitor.begin();
       diskThreads
           .executeBlocking(
               () -> {
@@ -276,16 +280,22 @@ public final class TableRegistry implements TableService {
                     .values()
                     .removeIf(until -> until.seconds <= now.seconds || until.bytes <= now.bytes);
                 all.forEach(key -> saveIfDue(files, key, now));
-                return all;
+                return all.stream().noneMatch(failedSaves::contains);
               },
               false)
           .onFailure(problem -> failures.report("save a table", problem))
           .onComplete(done -> {
             synchronized (this) {
               isSaving = false;
+              monitor.end(done.succeeded() && done.result());
             }
           });
     }
+  }
+
+  /** Whether the background saves of an open table fail or hang. */
+  public synchronized boolean isFailing() {
+    return !holders.isEmpty() && monitor.isFailing();
   }
 
   private void saveIfDue(TableStore files, Key key, JournalTime now) {

@@ -36,7 +36,6 @@ import org.slf4j.LoggerFactory;
 
 /** The journal on disk. Thread-safe. docs/internals/formats.md describes its files. */
 public final class DiskJournal implements BatchStore, Closeable {
-  private static final long HUNG_NANOS = 30_000_000_000L;
 
   private static final Logger LOG = LoggerFactory.getLogger(DiskJournal.class);
 
@@ -470,7 +469,7 @@ public final class DiskJournal implements BatchStore, Closeable {
 
   /** Whether the last write has failed, or the running one hangs. */
   public boolean isFailing() {
-    return !trouble().isEmpty() || writer.isWritingFor(HUNG_NANOS);
+    return writer.isFailing();
   }
 
   /** How many batches were dropped because the disk did not take them in time. */

@@ -42,6 +42,7 @@ final class JournalWriter {
   private final long retryNanos;
   private final long expiryNanos;
   private final Runnable wakeListener;
+  private final WriteMonitor monitor;
 
   // Guarded by this.
   private final ArrayDeque<QueuedRecord> waiting = new ArrayDeque<>();
@@ -56,7 +57,7 @@ final class JournalWriter {
   private boolean ended;
   private String trouble = "";
   private long troubleAt;
-  private volatile @Nullable Long writingSince;
+
   private long dropped;
   private long addedBytes;
   private long expiredAt;
@@ -84,6 +85,7 @@ final class JournalWriter {
     this.retryNanos = retryNanos;
     this.expiryNanos = store.options.expiryIntervalMillis() * 1_000_000;
     this.wakeListener = wakeListener;
+    this.monitor = new WriteMonitor(nanoTime);
     this.expiredAt = nanoTime.getAsLong();
   }
 
@@ -253,6 +255,7 @@ final class JournalWriter {
 
   void step() {
     Work work = take();
+    monitor.begin();
     store.evictAwaited();
     try {
       if (!work.group.isEmpty()) {
@@ -260,14 +263,12 @@ final class JournalWriter {
             .anyMatch(one -> one.batch != null && !one.batch.verdicts().isEmpty())) {
           store.state.save(); // else a crash could turn the accepted messages into a gap
         }
-        writingSince = nanoTime.getAsLong();
         files.put(work.group);
         recovered();
       }
     } catch (IOException | RuntimeException problem) {
       failed(problem, work.group);
     }
-    writingSince = null;
     if (work.toDelete != null) {
       files.close();
       dropUnwritten(work.toDelete);
@@ -280,6 +281,7 @@ final class JournalWriter {
     if (isStateSaved || work.isTimerDue || work.isLast) {
       isStateSaved = store.saveState();
     }
+    monitor.end(trouble().isEmpty());
     work.callbacks.forEach(Runnable::run);
   }
 
@@ -386,9 +388,7 @@ final class JournalWriter {
         : text;
   }
 
-  /** Whether the running write has taken so long. */
-  boolean isWritingFor(long nanos) {
-    Long since = writingSince;
-    return since != null && nanoTime.getAsLong() - since >= nanos;
+  boolean isFailing() {
+    return monitor.isFailing();
   }
 }

@@ -1,0 +1,35 @@
+package io.fencewire.storage.journal;
+
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/** Whether the writes of one writer fail or hang. Any thread may ask. */
+public final class WriteMonitor {
+  private static final long HUNG_NANOS = 30_000_000_000L;
+
+  private final LongSupplier nanoTime;
+  private volatile @Nullable Long writingSince;
+  private volatile boolean hasFailed;
+
+  /** A monitor that has seen no write. */
+  public WriteMonitor(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+  }
+
+  /** A write begins. */
+  public void begin() {
+    writingSince = nanoTime.getAsLong();
+  }
+
+  /** That write has ended. */
+  public void end(boolean isWritten) {
+    hasFailed = !isWritten;
+    writingSince = null;
+  }
+
+  /** Whether the last write has failed, or the running one has taken 30 s. */
+  public boolean isFailing() {
+    Long since = writingSince;
+    return hasFailed || (since != null && nanoTime.getAsLong() - since >= HUNG_NANOS);
+  }
+}
