@@ -26,6 +26,7 @@ public final class FencewireOptions {
   private JsonObject keys;
   private NodeSettings settings;
   private @Nullable Discovery discovery;
+  private boolean isBookSet;
 
   /** Creates the default options. */
   public FencewireOptions() {
@@ -42,7 +43,7 @@ public final class FencewireOptions {
   /** Creates the default options, overridden by these configuration keys. */
   public FencewireOptions(JsonObject configuration) {
     this();
-    take(NodeSettings.merge(keys, given(configuration, "configuration")));
+    take(given(configuration, "configuration"));
   }
 
   /** Creates a copy. */
@@ -51,6 +52,7 @@ public final class FencewireOptions {
     keys = other.keys.copy();
     settings = other.settings;
     discovery = other.discovery;
+    isBookSet = other.isBookSet;
   }
 
   /**
@@ -133,7 +135,7 @@ public final class FencewireOptions {
       int start = key.lastIndexOf('.', dot - 1) + 1;
       wish = new JsonObject().put(key.substring(start, dot), wish);
     }
-    take(NodeSettings.merge(keys, wish));
+    take(wish);
     return this;
   }
 
@@ -149,9 +151,12 @@ public final class FencewireOptions {
     return settings.wantsAdminPort();
   }
 
-  private void take(JsonObject wished) {
+  private void take(JsonObject overrides) {
+    JsonObject wished = NodeSettings.merge(keys, overrides);
     settings = NodeSettings.read(wished);
     keys = wished;
+    isBookSet |= overrides.getValue("peers") instanceof JsonObject peers
+        && (peers.containsKey("addressBook") || peers.containsKey("book"));
   }
 
   /** Generates a random node name. */
@@ -172,6 +177,11 @@ public final class FencewireOptions {
   /** Whether the name was generated, so that the node may take another if it is in use. */
   boolean isNameDrawn() {
     return drawn.equals(keys.getString("node"));
+  }
+
+  /** Whether the application has chosen a file for the address book, or none. */
+  boolean isBookSet() {
+    return isBookSet;
   }
 
   boolean keepsKey() {

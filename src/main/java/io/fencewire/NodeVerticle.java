@@ -91,6 +91,7 @@ public final class NodeVerticle extends VerticleBase {
   private final Callable<NodeOptions> options; // it may read files
   private final @Nullable Discovery discovery;
   private final boolean mayRename;
+  private final boolean mayChooseBook;
   private @Nullable SigningIdentity identity;
   private long startNumber;
   private Duration closeWait = Duration.ZERO;
@@ -133,6 +134,7 @@ public final class NodeVerticle extends VerticleBase {
     this.startNumber = StartCounter.byClock(System.currentTimeMillis());
     this.discovery = null;
     this.mayRename = false;
+    this.mayChooseBook = false;
   }
 
   /** Sets the context of the discovery. If it is a verticle's, the node may share its event loop. */
@@ -159,6 +161,7 @@ public final class NodeVerticle extends VerticleBase {
     this.startNumber = 0; // nobody knows this identity yet
     this.discovery = config.discovery();
     this.mayRename = config.isNameDrawn();
+    this.mayChooseBook = !config.isBookSet();
   }
 
   /** Wraps the disk of {@code storage.directory}, to inject faults. Call it before the start. */
@@ -271,7 +274,8 @@ public final class NodeVerticle extends VerticleBase {
               given.node());
         }
         membership = store;
-        return given.in(store.state().network());
+        NodeOptions joined = given.in(store.state().network());
+        return isOnDisk && mayChooseBook && !vertx.isClustered() ? joined.withMemberBook() : joined;
       } catch (FileSystemException problem) {
         throw new ConfigurationException("network.folder = " + given.memberFolder() + " is wrong: "
             + problem + "; set it to a directory that this node can write");

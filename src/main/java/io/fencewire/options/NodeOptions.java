@@ -193,6 +193,28 @@ public record NodeOptions(
         isWitness, groups);
   }
 
+  /**
+   * The same with an address book in the member's folder, so that it finds its peers when the bootstrap nodes are gone.
+   * Unchanged for a node that has a book, depends on hubs, or dials nobody.
+   */
+  public NodeOptions withMemberBook() {
+    if (refresh.book() != null
+        || refresh.dialled() == 0
+        || gossip.carry() != GossipOptions.Carry.ALL) {
+      return this;
+    }
+    RefreshOptions saved = new RefreshOptions(
+        refresh.dialled(),
+        refresh.interval(),
+        refresh.bootstrap(),
+        refresh.trusted(),
+        memberFolder().resolve("address-book.json"),
+        refresh.trustedOnly());
+    return new NodeOptions(
+        node, roles, key, server, heartbeat, gossip, saved, reach, journal, drain, member,
+        isWitness, groups);
+  }
+
   /** The same for a node with this name. */
   public NodeOptions named(String name) {
     return new NodeOptions(
