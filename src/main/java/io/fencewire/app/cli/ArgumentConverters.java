@@ -1,5 +1,6 @@
 package io.fencewire.app.cli;
 
+import io.fencewire.app.launcher.AddressArgument;
 import io.fencewire.app.launcher.InvitationArgument;
 import io.fencewire.common.EnumNames;
 import io.fencewire.common.QuantityParser;
@@ -98,7 +99,7 @@ final class ArgumentConverters {
 
   private static DialTarget target(String text) {
     try {
-      return DialTarget.parse(text);
+      return AddressArgument.target(text);
     } catch (IllegalArgumentException wrong) {
       throw new TypeConversionException(String.valueOf(wrong.getMessage()));
     }

@@ -36,6 +36,13 @@ public final class AddressArgument {
     }
   }
 
+  /** One address to dial. Only its port may be missing: other machines may get it, as in an invitation. */
+  public static DialTarget target(String text) {
+    boolean isHost =
+        text.matches("[\\w.-]+|\\[.+]") && !text.matches("\\d+") && !Invitation.mayBeIn(text);
+    return DialTarget.parse(isHost ? text + ":" + PEER_PORT : text);
+  }
+
   /** The address to bind, with these defaults. A host name is resolved. */
   static ListenAddress local(String flag, String text, String host, int port) {
     try {
