@@ -80,7 +80,8 @@ public final class TimeParser {
       if (text.matches("\\d{4}-\\d\\d-\\d\\d")) {
         return inZone(LocalDate.parse(text).atStartOfDay(), "", local);
       }
-      Matcher iso = ISO.matcher(text);
+      Matcher iso =
+          ISO.matcher(text.replaceFirst("(?<=\\dT\\d\\d)(?=[+-])", ":00")); // date -Ihours
       if (iso.matches() && (iso.group(4) == null || !iso.group(3).isEmpty())) {
         return inZone(
             LocalDateTime.parse(iso.group(1) + "T" + iso.group(2).replace(',', '.')),

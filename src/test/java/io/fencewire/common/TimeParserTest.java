@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.time.ZoneId;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -49,5 +50,10 @@ class TimeParserTest {
   })
   void nothingIsGuessed(String text, String cause) {
     assertThatThrownBy(() -> TimeParser.parse(text, LOCAL)).hasMessageContaining(cause);
+  }
+
+  @Test
+  void anHourNeedsNoMinutes() {
+    assertThat(TimeParser.parse("2027-01-05T09+01:00", null)).isEqualTo("2027-01-05T08:00:00Z");
   }
 }
