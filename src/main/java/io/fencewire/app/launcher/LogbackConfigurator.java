@@ -50,6 +50,8 @@ public final class LogbackConfigurator extends ContextAwareBase implements Confi
     logs.getLogger("io.vertx.core.eventbus.impl.MessageConsumerImpl").setLevel(Level.ERROR);
     // Vert.x registers a gauge again for each handler: vert-x3/vertx-micrometer-metrics, issue 259.
     logs.getLogger("io.micrometer.core.instrument.MeterRegistry").setLevel(Level.ERROR);
+    // It warns on a machine that is offline. The address only names channels.
+    logs.getLogger("io.netty.util.internal.MacAddressUtil").setLevel(Level.ERROR);
     // It asks for access to JDK internals, for speed that a node does not need.
     logs.getLogger("com.hazelcast.instance.impl.HazelcastInstanceFactory").setLevel(Level.ERROR);
   }

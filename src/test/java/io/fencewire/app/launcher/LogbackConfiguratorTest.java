@@ -126,4 +126,12 @@ class LogbackConfiguratorTest {
     return (ConsoleAppender<ILoggingEvent>)
         context.getLogger(Logger.ROOT_LOGGER_NAME).iteratorForAppenders().next();
   }
+
+  @Test
+  void aMachineWithoutANetworkCardGetsNoWarning() {
+    configure(Map.of());
+
+    assertThat(context.getLogger("io.netty.util.internal.MacAddressUtil").isWarnEnabled())
+        .isFalse();
+  }
 }
