@@ -158,7 +158,7 @@ class FencewireTest {
       assertThat(failure(Fencewire.start(any, new FencewireOptions().setKeyFile(key))))
           .hasMessage("key file " + key + " is used by node 'alpha' of process "
               + ProcessHandle.current().pid() + ": two nodes with one key can't connect to each"
-              + " other; set 'key' to a separate file for each");
+              + " other; set 'key' to a separate file for each, or give each its own --data");
     }
 
     await(first.close());

@@ -3,10 +3,12 @@ package io.fencewire.app.cli;
 import io.fencewire.api.DialException;
 import io.fencewire.app.launcher.AddressArgument;
 import io.fencewire.app.launcher.NodeFlags;
+import io.fencewire.options.InvitationMasker;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Invitation;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.KeyFile;
@@ -27,9 +29,6 @@ import picocli.CommandLine.Option;
  * an edge node without a store: it gets no other topics, and no removal waits for it.
  */
 final class JoinMixin {
-  /** Not the name of a node's key: that node would stop counting as a replica. */
-  private static final String KEY = "command.key";
-
   private static final List<String> VARIABLES =
       List.of("FENCEWIRE_NETWORK_NAME", "FENCEWIRE_LISTEN_TRANSPORT", "FENCEWIRE_PROXY_");
 
@@ -76,16 +75,20 @@ final class JoinMixin {
           + " is for a running node; --bootstrap, --invitation and --data work without one");
     }
     targets = bootstrap == null ? List.of() : AddressArgument.targets("--bootstrap", bootstrap);
-    Path key = null;
-    if (data != null) {
-      NodeFlags.createDirectory(data);
-      key = data.resolve(KEY);
-    }
+    Path key = data == null ? null : data.resolve(NodeFlags.COMMAND_KEY);
     Map<String, String> variables = new HashMap<>(admin.environment());
     variables.keySet().retainAll(List.of(MembershipOptions.VARIABLE));
     MembershipOptions membership = MembershipOptions.of(invitation, key, variables);
     if (targets.isEmpty() && !membership.isPrivate()) {
-      throw new IllegalArgumentException("give --bootstrap or --invitation, to name the network");
+      throw new IllegalArgumentException(
+          "give --bootstrap or --invitation, to name the network"
+              + (data == null
+                  ? ""
+                  : ": " + InvitationMasker.mask(data.toString())
+                      + " has no membership of an earlier publish or subscribe. For a running node, use --admin"));
+    }
+    if (data != null) {
+      NodeFlags.createDirectory(data);
     }
     SigningIdentity identity = key == null
         ? TemporaryNode.identity(null, Ed25519Identity.KEY_FORM)
@@ -122,10 +125,10 @@ final class JoinMixin {
         name == null ? settings : settings.withFlag("--network-name", "network.name", name));
   }
 
-  /** Returns when one of the addresses has accepted the node. */
-  void connect(TemporaryNode node) throws IOException {
+  /** Returns the first peer that accepts the node. */
+  PeerId connect(TemporaryNode node) throws IOException {
     try {
-      node.connectAny(targets);
+      return node.connectAny(targets);
     } catch (IOException problem) {
       throw problem.getCause() instanceof IllegalStateException all
               && all.getCause() instanceof DialException dial

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fencewire.api.JsonCommands;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
 import io.vertx.core.json.JsonArray;
@@ -133,9 +134,19 @@ public final class PublishCommand implements Callable<Integer> {
   private JsonObject publishFromHere(JsonObject item) throws IOException {
     TopicMessage.check(topic);
     try (TemporaryNode node = join.start(admin)) {
-      join.connect(node);
-      JsonObject answer =
-          node.await(network -> new JsonCommands(network).execute(item.put("do", "publish")));
+      PeerId peer = join.connect(node);
+      JsonObject answer;
+      try {
+        answer =
+            node.await(network -> new JsonCommands(network).execute(item.put("do", "publish")));
+      } catch (IOException problem) {
+        String end = "replication ends with this command"
+            + (replicas == null
+                ? ". If the peer has a disk, --replica " + peer + " counts it for any topic"
+                : "");
+        throw new IOException(
+            String.valueOf(problem.getMessage()).replace("replication continues", end), problem);
+      }
       MessageId id = MessageId.parse(answer.getString("id"));
       if (!node.awaitReceipt(id, admin.timeout())) {
         throw new IOException(

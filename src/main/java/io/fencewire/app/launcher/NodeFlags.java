@@ -6,6 +6,7 @@ import io.fencewire.options.NodeSettings;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.policy.Invitation;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -20,6 +21,9 @@ public final class NodeFlags {
   /** Their names. */
   public static final List<String> NAMES =
       List.of("--listen", "--bootstrap", "--data", "--invitation", "--admin");
+
+  /** The key of {@code publish} and {@code subscribe}. With a node's key, that node would stop counting as a replica. */
+  public static final String COMMAND_KEY = "command.key";
 
   private static final String KEY = "fencewire.key";
   private static final String MEMBERSHIP = KEY + ".network";
@@ -100,13 +104,22 @@ public final class NodeFlags {
 
   private static NodeSettings withData(NodeSettings configured, Path data) {
     createDirectory(data);
+    boolean isMember =
+        configured.isSet("network.invitation") || Files.exists(data.resolve(MEMBERSHIP));
+    if (!isMember
+        && Files.notExists(data.resolve(KEY))
+        && Files.exists(data.resolve(COMMAND_KEY + ".network"))) {
+      throw new LaunchException(
+          "--data",
+          data,
+          "its membership is that of publish and subscribe; add --invitation, or use another directory for an open network");
+    }
     Map<String, String> files = new HashMap<>(Map.of(
         "key", KEY, "storage.directory", "messages", "peers.addressBook", "fencewire-book.json"));
     if (configured.isSet("network.folder")) { // such a node must never start as an open one
       files.put("network.folder", MEMBERSHIP);
     }
-    if (!configured.isSet("admin.tokenFile")
-        && (configured.isSet("network.invitation") || Files.exists(data.resolve(MEMBERSHIP)))) {
+    if (!configured.isSet("admin.tokenFile") && isMember) {
       files.put("admin.tokenFile", "admin.token");
     }
     NodeSettings all = configured;
@@ -125,6 +138,8 @@ public final class NodeFlags {
       if (!Files.isDirectory(data)) {
         Files.createDirectories(data);
       }
+    } catch (FileAlreadyExistsException file) {
+      throw new LaunchException("--data", data, "it is a file; expected a directory");
     } catch (IOException problem) {
       throw new LaunchException("--data", data, "can't create this directory: " + problem);
     }

@@ -165,8 +165,9 @@ public final class KeyFile {
   }
 
   private static IOException usedBy(String user, Path path) {
-    return new IOException("key file " + path + " is used by " + user + ": two nodes with one key"
-        + " can't connect to each other; set 'key' to a separate file for each");
+    return new IOException(
+        "key file " + path + " is used by " + user + ": two nodes with one key"
+            + " can't connect to each other; set 'key' to a separate file for each, or give each its own --data");
   }
 
   private static final class UsedElsewhere extends IOException {

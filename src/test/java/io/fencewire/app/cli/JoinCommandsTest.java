@@ -131,4 +131,25 @@ class JoinCommandsTest {
       assertThat(replay(network.hub, "orders")).containsExactly("one");
     }
   }
+
+  @Test
+  void aMissingCopyNamesTheFlagThatGetsIt(@TempDir Path folder) {
+    Node node = await(
+        Fencewire.start(vertx, new FencewireOptions().setStorageDirectory(folder.toString())));
+    String publish = "publish news one --bootstrap " + node.address();
+    String flag = " --replica " + node.identity();
+
+    assertThat(run(publish + " --copies 1 --timeout 1s").err())
+        .contains(flag)
+        .doesNotContain("replication continues");
+    succeed(publish + flag);
+  }
+
+  @Test
+  void aDirectoryWithoutAMembershipIsNamedAndNotCreated(@TempDir Path folder) {
+    Path typo = folder.resolve("typo");
+
+    assertThat(run("publish news one --data " + typo).err()).contains(typo + " has no membership");
+    assertThat(typo).doesNotExist();
+  }
 }

@@ -98,6 +98,7 @@ class RunCommandTest {
   @CsvSource({
     "run --listen ::1:4130, brackets",
     "run --listen 99999, 65535",
+    "run --data pom.xml, it is a file",
     "run --bootstrap 0.0.0.0, wildcard",
     "run --bootstrap=, expected HOST",
     "run --invitation=, is empty",
@@ -144,5 +145,20 @@ class RunCommandTest {
     assertThat(new JsonObject(saved).getJsonObject("server").fieldNames())
         .contains("probe", "dial")
         .doesNotContain("handshake", "stall");
+  }
+
+  @Test
+  void aMembersCommandDirectoryStartsNoOpenNode() throws IOException {
+    Files.createDirectory(folder.resolve("command.key.network"));
+    CommandRun run = CommandRun.of(Map.of(), "run", "--data=" + folder);
+    assertThat(run.err()).contains("add --invitation");
+    assertThat(run.code()).isEqualTo(2);
+  }
+
+  @Test
+  void theOwnersCommandsHaveTheDefaultPortToo() {
+    assertThat(CommandRun.in(folder, "network", "create", "shops", "--bootstrap", "127.0.0.1")
+            .err())
+        .contains("127.0.0.1:4130");
   }
 }
