@@ -245,6 +245,7 @@ public final class OperationsSchedule implements Schedule {
 
     /** The hub's own traffic evicts whole logs. After its restart, no order is in its memory either. */
     private void evictOrders() {
+      await("C2", () -> unless(hub.app() != null, "the hub is off"));
       onApp(hub, app -> app.peers().subscribe(TOPIC).gapHandler(gap -> {}).handler(message -> {}));
       for (int left = 200; left > 0 && !hub.storedIds(TOPIC).isEmpty(); left--) {
         onApp(hub, app -> app.publish(OTHER_TOPIC));
