@@ -40,6 +40,7 @@ final class CursorChecker {
   private final boolean reachesAll;
   private final long openedAt;
   private final Map<LogId, Long> starts = new HashMap<>();
+  private final Map<LogId, Long> calledAt = new HashMap<>();
   private final Map<LogId, Long> last = new HashMap<>();
   private boolean isReader;
   private boolean awaitsCaughtUp;
@@ -124,13 +125,15 @@ final class CursorChecker {
     } else if (id.number() > start && !handled.contains(new MessageId(id.log(), id.number() - 1))) {
       fail("D2", "reached " + MessageLedger.name(id) + " without the message before it, or a gap");
     }
+    calledAt.put(id.log(), world.now());
   }
 
-  /** After a split, a reader may restart in its JVM, and repeat the call that was running. */
+  /** After a split, a reader may restart in its JVM, and repeat the call that was running. It may first wait a minute for a missing JVM. */
   private boolean mayRedeliver(MessageId id) {
     return isReader
         && id.number() == last.getOrDefault(id.log(), 0L)
-        && world.now() < host.splitAt() + MERGE_NANOS;
+        && (world.now() < host.splitAt() + MERGE_NANOS
+            || calledAt.getOrDefault(id.log(), Long.MAX_VALUE) <= host.splitAt());
   }
 
   void gap(Gap gap) {
