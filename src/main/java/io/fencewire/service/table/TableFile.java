@@ -40,9 +40,14 @@ final class TableFile {
 
   private TableFile() {}
 
-  /** A table, and the network and the table name that its file has, if any. */
+  /**
+   * A table, and the network and the table name that its file has, if any.
+   *
+   * @param mayHaveSkipped whether release 3 or an earlier one wrote it. They pass a message that they can't decode,
+   *     such as one with headers, and count its batch as applied
+   */
   record Content(
-      Saved table, @Nullable Bytes network, @Nullable String name) {}
+      Saved table, @Nullable Bytes network, @Nullable String name, boolean mayHaveSkipped) {}
 
   /** A name that is empty or too long is not written. */
   static byte[] encode(Saved table, Bytes network, String name) {
@@ -100,16 +105,9 @@ final class TableFile {
     writeKeys(out, coverage.staleKeys());
     boolean hasName =
         !name.isEmpty() && name.getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES_MAX;
-    boolean hasMissing = !coverage.lacking().isEmpty()
-        || !coverage.dismissed().isEmpty()
-        || coverage.finished().size() > 0;
-    if (hasName || hasMissing) {
-      writeKey(out, hasName ? name : "");
-    }
-    if (hasMissing) {
-      writeRanges(out, coverage.lacking());
-      writeRanges(out, coverage.dismissed());
-    }
+    writeKey(out, hasName ? name : "");
+    writeRanges(out, coverage.lacking());
+    writeRanges(out, coverage.dismissed());
     if (coverage.finished().size() > 0) {
       out.data(coverage.finished());
     }
@@ -146,7 +144,8 @@ final class TableFile {
         return new Content(
             new Saved(batches, null),
             in.remaining() == 0 ? null : in.bytes(in.remaining(), "network"),
-            null);
+            null,
+            true);
       }
       return readTrailer(in, batches);
     } catch (WireException | IllegalArgumentException damaged) {
@@ -166,7 +165,8 @@ final class TableFile {
     long coveredAt = in.u64("time");
     List<String> staleKeys = readKeys(in);
     String name = in.remaining() == 0 ? "" : readKey(in);
-    List<LogRange> lacking = in.remaining() == 0 ? List.of() : readRanges(in);
+    boolean mayHaveSkipped = in.remaining() == 0;
+    List<LogRange> lacking = mayHaveSkipped ? List.of() : readRanges(in);
     List<LogRange> dismissed = in.remaining() == 0 ? List.of() : readRanges(in);
     Coverage coverage = new Coverage(
         applied,
@@ -184,7 +184,8 @@ final class TableFile {
     return new Content(
         new Saved(batches, coverage),
         network.size() == 0 ? null : network,
-        name.isEmpty() ? null : name);
+        name.isEmpty() ? null : name,
+        mayHaveSkipped);
   }
 
   static List<LogRange> readRanges(ByteReader in) throws WireException {

@@ -125,15 +125,14 @@ public final class TableRegistry implements TableService {
    * function may have skipped messages.
    */
   private @Nullable Saved load(Key key, @Nullable Holder owner) throws IOException {
+    long wall = RuntimeEnvironment.of(vertx).wallMillis().getAsLong();
     Saved saved = owner != null && owner.isLoaded()
         ? owner.save()
-        : store == null ? null : store.load(key.topic, key.name);
+        : store == null ? null : store.load(key.topic, key.name, wall);
     Coverage coverage = saved == null ? null : saved.coverage();
     return saved == null || coverage == null || owner == null
         ? saved
-        : new Saved(
-            saved.batches(),
-            coverage.inherited(RuntimeEnvironment.of(vertx).wallMillis().getAsLong()));
+        : new Saved(saved.batches(), coverage.inherited(wall));
   }
 
   /** The oldest other table of that name takes over the file. */

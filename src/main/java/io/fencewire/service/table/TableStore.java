@@ -1,5 +1,6 @@
 package io.fencewire.service.table;
 
+import io.fencewire.bus.TableService.Coverage;
 import io.fencewire.bus.TableService.Kept;
 import io.fencewire.bus.TableService.Saved;
 import io.fencewire.common.Sha256;
@@ -83,7 +84,7 @@ public final class TableStore {
   }
 
   /** The saved table, without messages of other networks; null if there is none. */
-  synchronized @Nullable Saved load(String topic, String name) throws IOException {
+  synchronized @Nullable Saved load(String topic, String name, long wallMillis) throws IOException {
     String file = fileName(topic, name);
     if (!disk.has(file)) {
       return null;
@@ -96,6 +97,10 @@ public final class TableStore {
     }
     List<Kept> ours = ownBatches(content);
     if (ours.size() == content.table().batches().size()) {
+      Coverage coverage = content.table().coverage();
+      if (coverage != null && content.mayHaveSkipped()) {
+        return new Saved(ours, coverage.inherited(wallMillis));
+      }
       if (!disk.has(changeFile(file))
           && network.id().equals(content.network())
           && (name.isEmpty() || content.name() != null)) {
@@ -123,7 +128,8 @@ public final class TableStore {
             TableChangeFile.apply(
                 content.table(), TableFile.checksum(snapshot), disk.readAll(changeFile(file))),
             content.network(),
-            content.name());
+            content.name(),
+            content.mayHaveSkipped());
   }
 
   /** A snapshot without batches names no topic, so a purge would miss its changes. */
@@ -174,7 +180,8 @@ public final class TableStore {
     }
     if (stored != null) {
       stored.compute(
-          file, (same, old) -> summary(file, new TableFile.Content(table, network.id(), name)));
+          file,
+          (same, old) -> summary(file, new TableFile.Content(table, network.id(), name, false)));
     }
     return size;
   }

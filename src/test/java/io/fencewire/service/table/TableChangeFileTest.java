@@ -71,7 +71,7 @@ class TableChangeFileTest {
 
   private Saved reopened() throws IOException {
     return Objects.requireNonNull(
-        new TableStore(disk, NetworkBatchFilter.any()).load(TOPIC, "open"));
+        new TableStore(disk, NetworkBatchFilter.any()).load(TOPIC, "open", 0));
   }
 
   @Test
@@ -92,7 +92,7 @@ class TableChangeFileTest {
     disk.replace(CHANGES, Arrays.copyOf(whole, whole.length - 1));
     TableStore next = new TableStore(disk, NetworkBatchFilter.any());
 
-    assertThat(next.load(TOPIC, "open")).isEqualTo(table(1));
+    assertThat(next.load(TOPIC, "open", 0)).isEqualTo(table(1));
     next.saveChanges(TOPIC, "open", () -> table(3));
     assertThat(reopened()).isEqualTo(table(3));
   }

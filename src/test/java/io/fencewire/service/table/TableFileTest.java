@@ -56,9 +56,9 @@ class TableFileTest {
     // No signature passes, so only the trailer can say that the batches are of this network.
     TableStore store = new TableStore(disk, new NetworkBatchFilter(NETWORK, batch -> false));
 
-    Saved opened = Objects.requireNonNull(store.load(TOPIC, "open"));
+    Saved opened = Objects.requireNonNull(store.load(TOPIC, "open", 7));
 
-    assertThat(opened.coverage()).isEqualTo(CONTENT.coverage());
+    assertThat(TableFile.decode(Files.readAllBytes(SAMPLE)).table()).isEqualTo(CONTENT);
     assertThat(opened.batches()).isEqualTo(CONTENT.batches());
   }
 
@@ -98,7 +98,7 @@ class TableFileTest {
     assertThat(TableFile.encode(CONTENT, NETWORK, longest + "n"))
         .hasSameSizeAs(TableFile.encode(CONTENT, NETWORK, ""));
     assertThat(TableFile.decode(TableFile.encode(CONTENT, NETWORK, longest)))
-        .isEqualTo(new TableFile.Content(CONTENT, NETWORK, longest));
+        .isEqualTo(new TableFile.Content(CONTENT, NETWORK, longest, false));
   }
 
   @Test
@@ -122,6 +122,20 @@ class TableFileTest {
             none,
             finished.encode()));
     assertThat(TableFile.decode(TableFile.encode(table, NETWORK, "")))
-        .isEqualTo(new TableFile.Content(table, NETWORK, null));
+        .isEqualTo(new TableFile.Content(table, NETWORK, null, false));
+  }
+
+  @Test
+  void whatRelease3HasAppliedIsReadOnceMore() throws IOException {
+    ForgetfulDisk disk = new ForgetfulDisk();
+    disk.replace(SAMPLE.getFileName().toString(), Files.readAllBytes(SAMPLE));
+    TableStore store = new TableStore(disk, new NetworkBatchFilter(NETWORK, batch -> false));
+
+    Coverage opened = store.load(TOPIC, "open", 7).coverage();
+    assertThat(opened.applied()).isEmpty();
+    assertThat(opened.covered()).isEqualTo(CONTENT.coverage().known());
+
+    store.save(TOPIC, "open", () -> CONTENT);
+    assertThat(store.load(TOPIC, "open", 7)).isEqualTo(CONTENT);
   }
 }

@@ -39,7 +39,9 @@ class TableRegistryTest {
     List<Integer> saves = new ArrayList<>();
     Vertx inline = fake(
         SimulatedVertx.class,
-        (self, method, args) -> Future.succeededFuture(((Callable<?>) args[0]).call()));
+        (self, method, args) -> method.getName().equals("environment")
+            ? new RuntimeEnvironment(() -> 0, () -> 0, () -> 0)
+            : Future.succeededFuture(((Callable<?>) args[0]).call()));
     TableRegistry desk = new TableRegistry(
         inline,
         new TableStore(new ForgetfulDisk(), NetworkBatchFilter.any()),
