@@ -18,7 +18,12 @@ final class IndexFile {
   private static final int ENTRY = IndexEntry.BYTES;
   private static final int HEADER = 20;
   private static final long MAGIC = 0x7864696765737766L; // "fwsegidx"
-  private static final int FORMAT = 2;
+
+  /** Release 3 rebuilds such a file. With its entries, it would deliver the refused messages of mixed batches. */
+  private static final int FORMAT = 3;
+
+  /** The same layout, from release 3, which leaves mixed batches out. */
+  private static final int FORMAT_WITHOUT_MIXED = 2;
 
   private IndexFile() {}
 
@@ -43,11 +48,16 @@ final class IndexFile {
     return out.put(tail).array();
   }
 
-  /** Null if the file is damaged, or was made for another network. */
+  /** Null if the file is damaged, was made for another network, or may lack mixed batches of the store. */
   static @Nullable SegmentSummary readSummary(
-      StorageDirectory.Input file, SegmentInfo segment, Bytes network) throws IOException {
+      StorageDirectory.Input file, SegmentInfo segment, Bytes network, boolean hasMixed)
+      throws IOException {
     ByteBuffer header = file.readAt(0, HEADER);
-    if (header.limit() < HEADER || header.getLong() != MAGIC || header.getInt() != FORMAT) {
+    if (header.limit() < HEADER || header.getLong() != MAGIC) {
+      return null;
+    }
+    int format = header.getInt();
+    if (format != FORMAT && (format != FORMAT_WITHOUT_MIXED || hasMixed)) {
       return null;
     }
     long at = HEADER + Integer.toUnsignedLong(header.getInt()) * ENTRY;

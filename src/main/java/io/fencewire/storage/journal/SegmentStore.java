@@ -57,6 +57,7 @@ final class SegmentStore {
   final EvictionPolicy eviction;
   final SegmentRewriter rewriter;
   final LogEndStore ends;
+  private final boolean hadMixedAtStart;
 
   /** Whether a batch was written since the last eviction. The record of a topic's use evicts nothing. */
   volatile boolean hasGrown = true;
@@ -90,6 +91,7 @@ final class SegmentStore {
         true);
     DirectoryRepair.run(disk);
     state = new StateFile(disk, context.random(), failures);
+    hadMixedAtStart = state.refused().stream().anyMatch(BatchStore.RefusedBatch::isMixed);
     index = new BatchIndex(context.self(), state::raiseFloor);
     eviction = new EvictionPolicy(index, retention, options);
     rewriter = new SegmentRewriter(this);
@@ -197,7 +199,8 @@ final class SegmentStore {
   @Nullable
   SegmentSummary readSummary(SegmentInfo segment) throws IOException {
     SegmentSummary summary = readIndex(
-        segment, file -> IndexFile.readSummary(file, segment, context.network().id()));
+        segment,
+        file -> IndexFile.readSummary(file, segment, context.network().id(), hadMixedAtStart));
     if (summary == null) {
       return null;
     }

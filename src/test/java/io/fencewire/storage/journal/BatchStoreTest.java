@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.common.RangeSet;
+import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.VerdictMask;
 import io.fencewire.storage.journal.BatchStore.AddResult;
@@ -14,11 +15,15 @@ import io.fencewire.storage.journal.BatchStore.Inventory;
 import io.fencewire.storage.journal.BatchStore.RefusedBatch;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -285,5 +290,36 @@ class BatchStoreTest {
     }
     assertThat(store.disk.bytesRead())
         .isBetween(store.journal.bytes(), store.journal.bytes() * 6 / 5);
+  }
+
+  @Test
+  void aMixedBatchIsFoundAlthoughRelease3HasLeftItOutOfTheIndex() throws IOException {
+    StoreFixture store = new StoreFixture(MIB);
+    Batch mixed =
+        batch(1, 1, 10).withVerdicts(new VerdictMask(BitSet.valueOf(new byte[] {1}), new BitSet()));
+    store.journal.addRefused(RefusedBatch.of(mixed));
+    store.journal.addLive(
+        mixed, store.now() * BatchStore.ORDER_PER_MILLI, RetentionClass.WANTED, false);
+    store.journal.close();
+    SegmentInfo segment = store.disk.names().stream()
+        .map(SegmentInfo::of)
+        .filter(Objects::nonNull)
+        .findFirst()
+        .orElseThrow();
+    byte[] records = store.disk.readAll(segment.name());
+    SegmentIndex empty = new SegmentIndex();
+    empty.summary.bytes = records.length;
+    empty.summary.syncMarker =
+        ByteBuffer.wrap(records).order(ByteOrder.LITTLE_ENDIAN).getInt(12);
+    byte[] index = IndexFile.encode(empty, NetworkBatchFilter.any().id());
+    index[Long.BYTES] = 2;
+    store.disk.write(segment.indexName(), index);
+
+    store.restart();
+
+    assertThat(store.numbers(1)).containsExactly(1L);
+    assertThat(store.disk.readAll(segment.indexName())[Long.BYTES])
+        .as("with an index that it can read, release 3 delivers the refused messages")
+        .isNotEqualTo((byte) 2);
   }
 }
