@@ -8,6 +8,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.json.pointer.JsonPointer;
 import io.vertx.ext.web.Router;
 import io.vertx.json.schema.OutputUnit;
 import io.vertx.openapi.contract.OpenAPIVersion;
@@ -106,5 +107,22 @@ class OpenApiTest {
             .forEach(method ->
                 routes.add(method + " " + route.getPath().replaceAll(":([a-z]+)", "{$1}"))));
     return routes;
+  }
+
+  @Test
+  void theFieldsOfReadinessAndTheFlagsOfAProblemAreDescribed() {
+    try (AdminPort port = new AdminPort()) {
+      for (int status : new int[] {200, 503}) {
+        assertThat(fields("/paths/~1health~1ready/get/responses/" + status
+                + "/content/application~1json/schema"))
+            .containsAll(port.http.get("/health/ready").json().fieldNames());
+      }
+    }
+    assertThat(fields("/components/schemas/Problem"))
+        .contains("isDenied", "isFull", "isUnavailable");
+  }
+
+  private static Set<String> fields(String schema) {
+    return ((JsonObject) JsonPointer.from(schema + "/properties").queryJson(DOCUMENT)).fieldNames();
   }
 }
