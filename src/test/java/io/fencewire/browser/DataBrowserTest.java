@@ -76,7 +76,7 @@ class DataBrowserTest {
     await(vertx.close());
   }
 
-  /** Its screenshots are in target/screenshots. The README shows the first. */
+  /** Its screenshots are in target/screenshots. The README shows dashboard.png. */
   @Test
   void aHubShowsItsData() throws IOException {
     Node till = await(Fencewire.start(vertx, options("till")));
@@ -119,12 +119,23 @@ class DataBrowserTest {
     awaitText("#t-sync", "in sync");
     awaitText("#join", "fencewire run");
     awaitText("#t-uncopied", "412"); // the till neither uses nor retains the prices
+    till.network().read("prices", "display", price -> Future.succeededFuture());
+    awaitText("#t-uncopied:not(.error)", "0");
+
     BROWSER.resize(1280, 1300);
-    BROWSER.value("scrollTo(0, 0)");
-    BROWSER.screenshot(Path.of("target/screenshots/dashboard.png"));
     BROWSER.click("#readers tbody button");
     awaitText("#letters", "the card was declined");
     BROWSER.screenshot(Path.of("target/screenshots/reader.png"));
+    await(hub.network().reader("orders", "billing").discardAll());
+    BROWSER.open("http://127.0.0.1:" + port + "/", 1280, 1300);
+    awaitText("#readers tbody", "billing\\t0\\t0\\treading");
+    awaitText("#topics tbody", "orders");
+    BROWSER.click("#topics tbody button");
+    awaitText("#tail-lines tbody", order(1_283));
+    awaitText("#tables tbody", "complete, configured");
+    awaitText("#join", "fencewire run");
+    BROWSER.value("scrollTo(0, 0)");
+    BROWSER.screenshot(Path.of("target/screenshots/dashboard.png"));
     assertThat(BROWSER.complaints()).isEmpty();
 
     await(till.close());
@@ -383,6 +394,21 @@ class DataBrowserTest {
   }
 
   /** The text is a JavaScript literal without its quotes. Tabs separate the cells of a row. */
+  @Test
+  void messagesThatWereEvictedWithoutACopyStayOnThePage() {
+    await(hub.close());
+    hub = await(Fencewire.start(
+        vertx,
+        options("hub")
+            .set(
+                "gossip.retention",
+                JsonArray.of(JsonObject.of("topic", "orders", "keep", "1MiB")))));
+    publish(hub, "orders", 60, i -> "x".repeat(30_000));
+    BROWSER.open("http://127.0.0.1:" + openAdmin(AdminOptions.at(0)) + "/", 1280, 900);
+
+    awaitText("#t-uncopied.error + span", "more evicted");
+  }
+
   private static void awaitText(String selector, String text) {
     BROWSER.until("document.querySelector('" + selector
         + "')?.innerText.replace(/\\s*\\t\\s*/g, '\\t').includes('" + text + "')");

@@ -30,6 +30,7 @@ find('publish').addEventListener('submit', event => {
   publish(data.node).then(() => data.refresh());
 });
 const ABOUT_MILLIS = 5000;
+const COPY_LATE_SECONDS = 10; // a healthy publisher always has a few seconds without a copy
 const CLOSES_MAX = 50;
 const courses = new Map();
 const SILENCE_MILLIS = 10000; // figures come every second
@@ -101,7 +102,10 @@ function tiles(peers, figures) {
   find('t-refused').textContent = refused.reduce((total, [, count]) => total + count, 0);
   const uncopied = figures.gossip?.gauges.unreplicated;
   find('t-uncopied').textContent = uncopied?.toLocaleString() ?? '–';
-  find('t-uncopied').classList.toggle('error', uncopied > 0);
+  const evicted = figures.gossip?.counters.unreplicated_evicted;
+  const isLate = figures.gossip?.gauges.unreplicated_age_seconds >= COPY_LATE_SECONDS;
+  find('t-uncopied').classList.toggle('error', isLate || evicted > 0);
+  find('t-evicted').textContent = evicted > 0 ? `; ${evicted.toLocaleString()} more evicted` : '';
   const disk = figures.gossip?.gauges.disk_bytes ?? 0;
   find('t-disk').textContent = disk > 0 ? words.bytes(disk) : '–';
 }
