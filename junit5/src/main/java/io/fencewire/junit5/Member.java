@@ -13,6 +13,7 @@ import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.core.json.JsonObject;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.nio.file.Path;
@@ -46,10 +47,9 @@ final class Member {
    *
    * @param key the key file, which keeps its identity across restarts
    * @param keepsMessages whether it persists its messages
-   * @param invitation null in an open network
    * @param news runs after each connection event
    */
-  Member(String name, Path key, boolean keepsMessages, String invitation, Runnable news) {
+  Member(String name, Path key, boolean keepsMessages, Runnable news) {
     this.name = name;
     // Short timeouts, so that a paused peer is disconnected within a test's wait.
     options = new FencewireOptions()
@@ -60,10 +60,14 @@ final class Member {
     if (keepsMessages) {
       options.setStorageDirectory(key + ".messages");
     }
-    if (invitation != null) {
-      options.setInvitation(invitation);
-    }
+
     this.news = news;
+  }
+
+  /** Whether its options let no peer dial it. */
+  boolean hasNoInboundSlots() {
+    return "0"
+        .equals(options.toJson().getJsonObject("peers", new JsonObject()).getString("inbound"));
   }
 
   /** The options of each start. */

@@ -301,7 +301,7 @@ public final class Net implements AutoCloseable {
   public int start(String member, String role, Consumer<FencewireOptions> change) {
     requirePrivate("start(member, role)");
     int next = size();
-    await(join(await(owner.invite(member, role)), change));
+    await(join(member, role, change));
     return next;
   }
 
@@ -385,15 +385,20 @@ public final class Net implements AutoCloseable {
   }
 
   private Future<?> join(Consumer<FencewireOptions> change) {
-    return join(owner == null ? null : await(owner.invite(nextName(), ALL_RIGHTS)), change);
+    return join(nextName(), ALL_RIGHTS, change);
   }
 
-  private Future<?> join(String invitation, Consumer<FencewireOptions> change) {
+  private Future<?> join(String member, String role, Consumer<FencewireOptions> change) {
     String name = nextName();
-    Member newcomer =
-        new Member(name, keys.resolve(name), keepsMessages, invitation, this::changed);
+    Member newcomer = new Member(name, keys.resolve(name), keepsMessages, this::changed);
     nodeOptions.accept(size(), newcomer.options());
     change.accept(newcomer.options());
+    if (owner != null) {
+      newcomer.options().setInvitation(await(owner.invite(member, role)));
+    }
+    if (newcomer.hasNoInboundSlots()) {
+      newcomer.hide();
+    }
     List<Future<?>> open = new ArrayList<>();
     for (Member other : members) {
       Link link = new Link(between, newcomer, other);

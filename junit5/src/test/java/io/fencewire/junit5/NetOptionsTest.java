@@ -12,6 +12,7 @@ import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.PermissionDeniedException;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.RoleOptions;
+import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -43,7 +44,7 @@ class NetOptionsTest {
   }
 
   @FencewireTest(nodes = 1, keepsMessages = true, options = """
-    {"storage": {"maxBytes": "64MiB"}, "gossip": {"journal": "1MiB", "retention": [{"topic": "logs", "keep": "1MiB"}]}}""")
+    {"storage": {"maxBytes": "64MiB"}, "cache": {"maxBytes": "1MiB"}, "gossip": {"retention": [{"topic": "logs", "keep": "1MiB"}]}}""")
   void retentionDropsTheOldestMessages(Net net) {
     restart(net);
     for (int i = 0; i < 40; i++) {
@@ -61,7 +62,7 @@ class NetOptionsTest {
 
   @FencewireTest(nodes = 1, keepsMessages = true, options = """
     {"tables": {"definitions": [{"topic": "prices", "key": "sku"}]},
-     "gossip": {"journal": "1MiB", "retention": [{"topic": "prices", "keep": "1MiB"}]}}""")
+     "cache": {"maxBytes": "1MiB"}, "gossip": {"retention": [{"topic": "prices", "keep": "1MiB"}]}}""")
   void aConfiguredTableKeepsAValueBeyondRetention(Net net) {
     restart(net);
     for (int i = 0; i < 40; i++) {
@@ -142,5 +143,35 @@ class NetOptionsTest {
       assertTrue(tries < 400, "not within 20 s");
       net.await(net.vertx(0).timer(50));
     }
+  }
+
+  @FencewireTest(nodes = 1)
+  void nodesWithoutInboundSlotsAreNotDialled(Net net) {
+    int first = net.start(options -> options.set("peers.inbound", 0));
+    net.start(options -> options.set("peers.inbound", 0));
+    net.awaitConnected();
+    assertEquals(
+        net.node(0).identity(),
+        net.await(net.node(first).network().peers()).get(0).connection().peer());
+  }
+
+  @FencewireTest(nodes = 1, privateNetwork = true)
+  void aWrongOptionDoesNotUseUpTheMembersName(Net net) {
+    assertThrows(
+        IllegalArgumentException.class,
+        () -> net.start(options -> options.set("gossip.egde", true)));
+    assertEquals(1, net.start());
+  }
+
+  @FencewireTest(nodes = 1, policyFormat = 2)
+  void anEdgeNodeCanNameAPinnedMemberThatItHasNeverMet(Net net) {
+    int till = net.start("anna", "member");
+    net.awaitConnected();
+    PeerId anna = net.node(till).identity();
+    net.await(net.owner().pin("anna"));
+    net.kill(till);
+    int edge = net.start(options -> options.set("gossip.edge", true));
+    net.awaitConnected();
+    until(net, () -> net.node(edge).network().membership().status(anna).name().equals("anna"));
   }
 }
