@@ -48,7 +48,7 @@ public final class Membership {
     return state == null ? MemberStatus.UNKNOWN : state.status();
   }
 
-  /** That of a peer, or of the author of a recent message. */
+  /** That of a peer, a pinned node, or the author of a recent message that did not come through a group. */
   public MemberStatus status(PeerId node) {
     PeerNetwork.given(node, "node");
     PolicyState state = bus.policy();
@@ -125,7 +125,7 @@ public final class Membership {
             },
             problem -> Future.failedFuture(
                 NodeBus.isAbsence(problem)
-                    ? new IllegalStateException(
+                    ? new NodeNotRunningException(
                         "node '" + bus.addresses().node() + "' does not run in this JVM")
                     : problem)));
   }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** The calls of {@link PeerNetwork} that concern named readers. */
 final class ReaderClient {
@@ -70,7 +71,7 @@ final class ReaderClient {
       return new ReaderRegistration(
               vertx,
               claims,
-              timeoutMillis -> bus.call(
+              timeoutMillis -> callNode(
                   () -> ReaderOffsets.of(vertx, bus).open(topic, name, isFromNow, timeoutMillis)),
               (context, bookmark) -> new DurableReader<>(
                   context,
@@ -95,7 +96,7 @@ final class ReaderClient {
   }
 
   Future<List<KnownReader>> known() {
-    return bus.call(() -> ReaderOffsets.of(vertx, bus)
+    return callNode(() -> ReaderOffsets.of(vertx, bus)
         .call(new ReaderCall("", "", new ReaderCommand.ListReaders()))
         .map(reply -> ((KnownReaders) reply).readers()));
   }
@@ -114,10 +115,18 @@ final class ReaderClient {
   }
 
   private Future<ReaderMessage> call(String topic, String name, Supplier<ReaderCommand> command) {
-    return bus.call(() -> {
+    return callNode(() -> {
       check(topic, name);
       return ReaderOffsets.of(vertx, bus).call(new ReaderCall(topic, name, command.get()));
     });
+  }
+
+  private <T extends @Nullable Object> Future<T> callNode(Supplier<Future<T>> call) {
+    return bus.call(call)
+        .recover(problem -> Future.failedFuture(
+            problem instanceof ReaderOffsets.NoNodeException
+                ? new NodeNotRunningException(String.valueOf(problem.getMessage()))
+                : problem));
   }
 
   private static void check(String topic, String name) {

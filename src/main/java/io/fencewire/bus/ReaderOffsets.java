@@ -87,7 +87,7 @@ public interface ReaderOffsets extends Shareable {
   static ReaderOffsets of(Vertx vertx, NodeBus bus) {
     ReaderOffsets here = all(vertx).get(bus.addresses().node());
     if (here == null && !bus.isClustered()) {
-      throw new IllegalStateException("node '" + bus.addresses().node()
+      throw new NoNodeException("node '" + bus.addresses().node()
           + "' does not run in this JVM; it stores the readers' offsets");
     }
     return here != null ? here : new RemoteReaderOffsets(vertx, bus);
@@ -101,5 +101,14 @@ public interface ReaderOffsets extends Shareable {
         .getLockWithTimeout(
             "fencewire." + bus.addresses().node() + ".reader." + topic + "\0" + name,
             timeoutMillis);
+  }
+
+  /** No JVM runs the node that stores the offsets. */
+  final class NoNodeException extends IllegalStateException {
+    private static final long serialVersionUID = 1;
+
+    NoNodeException(String message) {
+      super(message);
+    }
   }
 }

@@ -97,9 +97,8 @@ final class RemoteReaderOffsets implements ReaderOffsets {
   }
 
   private <T extends @Nullable Object> Future<T> noNode() {
-    return Future.failedFuture(
-        new IllegalStateException("node '" + bus.addresses().node()
-            + "' does not run in any JVM of the cluster; it stores the readers' offsets"));
+    return Future.failedFuture(new NoNodeException("node '" + bus.addresses().node()
+        + "' does not run in any JVM of the cluster; it stores the readers' offsets"));
   }
 
   private Future<ReaderMessage> ask(String jvm, ReaderCall call) {

@@ -45,6 +45,13 @@ class UnavailableNodeTest {
   void anAbsentNodeIsNamed() {
     PeerNetwork network = PeerNetwork.of(vertx, "shop");
     assertUnavailable(network.publish("orders", Buffer.buffer("1")), NodeNotRunningException.class);
+    assertUnavailable(
+        network.read("orders", "billing", order -> Future.succeededFuture()),
+        NodeNotRunningException.class);
+    assertUnavailable(network.readers(), NodeNotRunningException.class);
+    assertUnavailable(network.groups(), NodeNotRunningException.class);
+    assertUnavailable(network.deleteReader("orders", "billing"), NodeNotRunningException.class);
+    assertUnavailable(network.membership().repeatInvalidated(), NodeNotRunningException.class);
     Future<Void> purged = network.purge("orders");
     assertUnavailable(purged, ReplyException.class);
     assertThat(purged.cause()).hasMessageContaining("node 'shop' does not run");
