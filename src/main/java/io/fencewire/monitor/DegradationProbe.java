@@ -90,9 +90,12 @@ public final class DegradationProbe {
     if (policy != null && !policy.status().isActive()) {
       MemberState state = policy.status().state();
       return Future.succeededFuture("this node is "
-          + (state == MemberState.UNKNOWN
-              ? "not admitted to its private network"
-              : EnumNames.of(state)));
+          + switch (state) {
+            case UNKNOWN -> "not admitted to its private network";
+            // A removal begins with a suspension, and the node gets no later policy.
+            case SUSPENDED -> "suspended or removed";
+            default -> EnumNames.of(state);
+          });
     }
     if (gauges.getOrDefault("refusals_in_a_row", 0L) == 0) {
       return Future.succeededFuture("");

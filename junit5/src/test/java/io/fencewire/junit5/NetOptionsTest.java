@@ -174,4 +174,12 @@ class NetOptionsTest {
     net.awaitConnected();
     until(net, () -> net.node(edge).network().membership().status(anna).name().equals("anna"));
   }
+
+  @FencewireTest(nodes = 2, privateNetwork = true)
+  void aNodeThatIsOnlineAtItsRemovalNamesThatCause(Net net) {
+    net.await(net.owner().remove("node-1"));
+    until(net, () -> net.await(net.node(1).health()).isDegraded());
+    String cause = net.await(net.node(1).health()).causes().get("membership");
+    assertTrue(cause.contains("removed"), cause);
+  }
 }
