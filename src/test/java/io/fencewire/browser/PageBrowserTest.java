@@ -149,7 +149,9 @@ class PageBrowserTest {
         .as("Tab leads to a row with a visible focus, and Enter opens it")
         .isTrue();
 
-    browser.until("document.querySelector('#story[open] #story-line li')");
+    // A connection that is older than the admin port's history has no time line.
+    browser.until(
+        "document.querySelector('#story[open] #story-summary')?.textContent.startsWith('There is')");
     assertThat(browser.is("document.activeElement.closest('#story')")).isTrue();
 
     browser.press(Keys.ESCAPE);
