@@ -396,14 +396,15 @@ class DataBrowserTest {
   /** The text is a JavaScript literal without its quotes. Tabs separate the cells of a row. */
   @Test
   void messagesThatWereEvictedWithoutACopyStayOnThePage() {
+    FencewireOptions small = options("hub")
+        .setKeyFile(folder.resolve("hub.key").toString())
+        .set("gossip.linger", "0s")
+        .set("gossip.retention", JsonArray.of(JsonObject.of("topic", "orders", "keep", "1MiB")));
     await(hub.close());
-    hub = await(Fencewire.start(
-        vertx,
-        options("hub")
-            .set(
-                "gossip.retention",
-                JsonArray.of(JsonObject.of("topic", "orders", "keep", "1MiB")))));
+    hub = await(Fencewire.start(vertx, small));
     publish(hub, "orders", 60, i -> "x".repeat(30_000));
+    await(hub.close()); // its cache still has them all
+    hub = await(Fencewire.start(vertx, small));
     BROWSER.open("http://127.0.0.1:" + openAdmin(AdminOptions.at(0)) + "/", 1280, 900);
 
     awaitText("#t-uncopied.error + span", "more evicted");

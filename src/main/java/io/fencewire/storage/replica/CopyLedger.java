@@ -128,6 +128,8 @@ final class CopyLedger {
   OwnLogCopies add(LogIndex index, Batch batch) {
     OwnLogCopies log = obtain(index);
     log.tracked.add(batch.first(), batch.first() + batch.count() - 1);
+    // A stop saves it, because the disk may evict what the cache still has.
+    isDirty |= store.disk() != null;
     uncopied.add(log);
     empty.remove(log);
     return log;
