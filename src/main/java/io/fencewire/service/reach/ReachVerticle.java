@@ -1,5 +1,6 @@
 package io.fencewire.service.reach;
 
+import io.fencewire.api.NodeClosingException;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerRequest;
 import io.fencewire.api.PeerStream;
@@ -377,6 +378,9 @@ public final class ReachVerticle extends VerticleBase {
 
   /** Counts and logs a failure that has no caller to report to. */
   private void failed(Throwable problem) {
+    if (problem instanceof NodeClosingException) {
+      return; // nobody needs to find a closing node
+    }
     errors++;
     if (!warnings.isOver(now())) {
       warnings.take(1, now());
