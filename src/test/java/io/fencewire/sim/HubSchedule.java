@@ -8,8 +8,8 @@ public final class HubSchedule implements Schedule {
   /** A push, an acknowledgement and a share of the pings and lookups, with packet headers. */
   private static final int MESSAGE_BYTES_MAX = 800;
 
-  /** An announcement, and pings. */
-  private static final int STANDBY_BYTES_MAX = 200;
+  /** An announcement and pings. Two hubs also delegate more lookups, which only three devices share here. */
+  private static final int SECOND_HUB_BYTES_MAX = 200;
 
   @Override
   public String name() {
@@ -25,7 +25,7 @@ public final class HubSchedule implements Schedule {
     ReplicaHost first = fleet.devices.get(0);
     List<Runnable> steps = List.of(
         fleet::join,
-        () -> checkBytes(fleet, MESSAGE_BYTES_MAX + (hasStandby ? STANDBY_BYTES_MAX : 0)),
+        () -> checkBytes(fleet, MESSAGE_BYTES_MAX + (hubs > 1 ? SECOND_HUB_BYTES_MAX : 0)),
         () -> disturb(fleet, hasStandby ? choices.pick(5) : choices.pick(2)),
         fleet::checkOrders,
         fleet::checkNoRelay,
