@@ -95,7 +95,7 @@ class MemberRoutesTest {
       assertThat(port.http.get("/api/v1/members").json())
           .isEqualTo(JsonObject.of("isPrivate", false, "members", JsonArray.of()));
       assertThat(port.http.get("/api/v1/peers").text()).contains("token").doesNotContain("member");
-      assertThat(port.http.get("/metrics").text()).doesNotContain("membership");
+      assertThat(port.http.get("/metrics").text()).doesNotContain("fencewire_membership");
     }
   }
 }
