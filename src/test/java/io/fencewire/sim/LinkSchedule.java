@@ -95,7 +95,8 @@ public final class LinkSchedule implements Schedule {
         network.run(10 * SECOND + 10 * network.rttNanos);
         mayTimeOut = false;
       }
-      checkShare("N4", received, 10, 0.8);
+      // The rate dips for about three round trips now and then, which must not fill the sample.
+      checkShare("N4", received, (int) Math.max(10, 25 * network.rttNanos / SECOND), 0.8);
     }
 
     /** N7: delay that a stream does not cause leaves it most of the link. */
