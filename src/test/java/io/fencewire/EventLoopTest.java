@@ -9,6 +9,7 @@ import io.fencewire.api.Key;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.Topic;
 import io.fencewire.bus.BusAddresses;
+import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.ApplicationQuestion.Judge;
 import io.fencewire.bus.message.RoleQuestion;
@@ -222,6 +223,24 @@ class EventLoopTest {
         })));
 
     Patience.until(() -> completed.get() == 500, () -> completed + " have completed");
+  }
+
+  @Test
+  void deferredTasksRunOnALoopThatShutsDown() {
+    Context context = vertx.getOrCreateContext();
+    AtomicInteger completed = new AtomicInteger();
+
+    context.runOnContext(turn -> {
+      vertx.close().onFailure(Throwable::printStackTrace);
+      for (int i = 0; i < 300; i++) {
+        EventLoopBudget.run(context, () -> {
+          work(1_000_000);
+          completed.incrementAndGet();
+        });
+      }
+    });
+
+    Patience.until(() -> completed.get() == 300, () -> completed + " have completed");
   }
 
   private static void work(long nanos) {
