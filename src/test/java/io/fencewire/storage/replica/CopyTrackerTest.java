@@ -115,7 +115,7 @@ class CopyTrackerTest {
     engine.copies().client().sawStore(Fakes.peer(3));
 
     expelled.add(HUB);
-    engine.copies().policyChanged(false);
+    engine.policyChanged(false);
     assertThat(engine.copies().uncopiedCount()).isEqualTo(10);
     assertThat(engine.copies().unreceived()).hasSize(1);
 
