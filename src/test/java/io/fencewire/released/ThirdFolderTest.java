@@ -28,6 +28,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -176,6 +177,21 @@ class ThirdFolderTest {
 
     assertThat(await(billing.deadLetters())).hasSize(isPurge ? 0 : 1);
     assertThat(await(billing.retryAll())).isEqualTo(isPurge ? 0 : 1);
+  }
+
+  @Test
+  void aDeadLetterThatTheRemovalHasNotSeenIsKeptWithItsBatch() throws IOException {
+    Node shop = openWithout("letters");
+    NetworkOwner owner = await(NetworkOwner.open(vertx, path("owner")));
+    await(owner.setBootstrap(shop.address().toString()));
+    await(owner.with(new OwnerOptions().setForce(true)).remove("baker"));
+    await(shop.close());
+    String letters = "messages/4b30d82670787155d899316720435225.letters";
+    Files.copy(
+        SOURCE.resolve(letters), folder.resolve(letters), StandardCopyOption.REPLACE_EXISTING);
+
+    assertThat(await(startShop().network().reader("orders", "billing").deadLetters()))
+        .hasSize(1);
   }
 
   @Test
