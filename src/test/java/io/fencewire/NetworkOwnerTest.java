@@ -233,7 +233,9 @@ class NetworkOwnerTest {
 
       @Override
       public void replace(String name, byte[] content) throws IOException {
-        throw new IOException("No space left on device");
+        if (name.equals("membership")) {
+          throw new IOException("No space left on device");
+        }
       }
 
       @Override
