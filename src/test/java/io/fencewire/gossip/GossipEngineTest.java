@@ -254,6 +254,30 @@ class GossipEngineTest {
   }
 
   @Test
+  void aNewRunWaitsForTheTailThatIsBeingFetched() {
+    Reader reader = carol.subscribe(TOPIC);
+    world.connect(alice, bob);
+    var link = world.connect(bob, carol);
+    world.run(1_000);
+    alice.publish(TOPIC, "1");
+    world.run(1_000);
+    link.cut();
+    alice.publish(TOPIC, "2");
+    world.run(1_000);
+    alice.restart();
+    world.connect(alice, carol);
+    world.delayMinNanos = 500_000_000;
+    world.connect(bob, carol);
+    world.run(1_200); // Bob has announced the tail
+    assertThat(reader.texts).containsExactly("1");
+
+    alice.publish(TOPIC, "3");
+    world.run(10_000);
+
+    assertThat(reader.texts).containsExactly("1", "2", "3");
+  }
+
+  @Test
   void aNewcomerWhosePeersKnowDifferentStartsOfAnAuthorHearsThemInOrder() {
     for (long wrong : new long[] {0, -86_400_000}) { // a clock that goes back each time
       Node author = world.node();
