@@ -51,6 +51,7 @@ final class CycleStorm {
   private final Map<Kind, AtomicLong> cycles = new EnumMap<>(Kind.class);
   private final AtomicLong connected = new AtomicLong();
   private final AtomicLong disconnected = new AtomicLong();
+  private final AtomicLong probes = new AtomicLong(); // they send nothing, and count as no close
   private final AtomicLong sentAway = new AtomicLong();
 
   CycleStorm(StormNode node, Transport transport, int threads) {
@@ -95,10 +96,12 @@ final class CycleStorm {
     assertThat(sentAway.get()).isEqualTo(count(Kind.NODE_LEAVES));
     assertThat(closes(
             counted, CloseReason.SOCKET_CLOSED, CloseReason.SOCKET_FAILED, CloseReason.TLS_FAILED))
-        .isEqualTo(count(Kind.RESET_MIDWAY) + count(Kind.RESET_LIVE));
+        .isEqualTo(count(Kind.RESET_MIDWAY) - probes.get() + count(Kind.RESET_LIVE));
     assertThat(closes(counted, CloseReason.INVALID_CHALLENGE_RESPONSE, CloseReason.BANNED))
         .isEqualTo(count(Kind.REFUSED));
-    assertThat(closes(counted, CloseReason.values())).as("no other closes").isEqualTo(all);
+    assertThat(closes(counted, CloseReason.values()))
+        .as("no other closes")
+        .isEqualTo(all - probes.get());
     assertThat(connected.get())
         .as("announced once each")
         .isEqualTo(counted.get("promoted"))
@@ -134,9 +137,11 @@ final class CycleStorm {
         .isEqualTo(CloseReason.ROTATION.code(true));
   }
 
-  private static void giveUp(Visitor visitor, boolean midway) throws IOException {
+  private void giveUp(Visitor visitor, boolean midway) throws IOException {
     if (midway) {
       visitor.peer().challenge(HandshakeSettings.EXTENSION_VERSION);
+    } else {
+      probes.incrementAndGet();
     }
   }
 
