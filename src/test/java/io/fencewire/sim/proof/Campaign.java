@@ -12,7 +12,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -24,9 +23,6 @@ import org.jspecify.annotations.Nullable;
 final class Campaign {
   /** One seed in so many runs twice. */
   static final int TWICE_EVERY = 1_000;
-
-  /** It tells so often how far it is. */
-  private static final int TOLD = 100;
 
   /** The rule that is broken when two runs of one seed differ. */
   static final String DETERMINISM = "determinism";
@@ -40,23 +36,16 @@ final class Campaign {
   private final int threads;
   // In time of the processor: a machine that is busy with other things makes no schedule hang.
   private final Duration patience;
-  private final LongConsumer progress;
 
   /** Each thread gets a schedule of its own; a seed that computes for more than a minute hangs. */
   Campaign(Supplier<Schedule> schedules, int threads) {
-    this(schedules, threads, seeds -> {});
+    this(schedules, threads, Duration.ofMinutes(1));
   }
 
-  /** Tells, from any of its threads, after how many seeds no rule has been broken yet. */
-  Campaign(Supplier<Schedule> schedules, int threads, LongConsumer progress) {
-    this(schedules, threads, Duration.ofMinutes(1), progress);
-  }
-
-  Campaign(Supplier<Schedule> schedules, int threads, Duration patience, LongConsumer progress) {
+  Campaign(Supplier<Schedule> schedules, int threads, Duration patience) {
     this.schedules = schedules;
     this.threads = threads;
     this.patience = patience;
-    this.progress = progress;
   }
 
   /**
@@ -69,7 +58,12 @@ final class Campaign {
 
   /** Runs the seeds from {@code from} on, and before {@code to}. */
   Result run(long from, long to) {
-    return new Run(from, to).run();
+    return new Run(from, to, Long.MAX_VALUE).run();
+  }
+
+  /** Runs consecutive seeds, at least one on each thread, and starts no more after this time. */
+  Result runFor(long from, Duration time) {
+    return new Run(from, Long.MAX_VALUE, time.toNanos()).run();
   }
 
   /** What the threads of one run share. */
@@ -79,21 +73,22 @@ final class Campaign {
     private final long from;
     private final long to;
     private final AtomicLong next;
-    private final AtomicLong passed = new AtomicLong();
+    private final long limitNanos;
+    private final long start = System.nanoTime();
     private final AtomicReference<@Nullable Finding> lowest = new AtomicReference<>();
     private final CountDownLatch done = new CountDownLatch(threads);
     private final Thread[] workers = new Thread[threads];
     private final AtomicLongArray seeds = new AtomicLongArray(threads);
     private final AtomicLongArray since = new AtomicLongArray(threads);
 
-    private Run(long from, long to) {
+    private Run(long from, long to, long limitNanos) {
       this.from = from;
       this.to = to;
+      this.limitNanos = limitNanos;
       this.next = new AtomicLong(from);
     }
 
     private Result run() {
-      long start = System.nanoTime();
       for (int i = 0; i < threads; i++) {
         int index = i;
         seeds.set(index, IDLE);
@@ -103,7 +98,7 @@ final class Campaign {
       }
       await();
       Finding finding = lowest.get();
-      long seeds = (finding == null ? to : finding.seed() + 1) - from;
+      long seeds = (finding == null ? Math.min(to, next.get()) : finding.seed() + 1) - from;
       return new Result(seeds, Duration.ofNanos(System.nanoTime() - start), finding);
     }
 
@@ -116,20 +111,14 @@ final class Campaign {
         Violation violation = violation(schedule, seed);
         if (violation != null) {
           found(new Finding(schedule.name(), seed, violation));
-        } else {
-          pass();
+        }
+        if (System.nanoTime() - start >= limitNanos) {
+          break;
         }
         seed = next.getAndIncrement();
       }
       seeds.set(index, IDLE);
       done.countDown();
-    }
-
-    private void pass() {
-      long seeds = passed.incrementAndGet();
-      if (seeds % Math.max(1, (to - from) / TOLD) == 0 && lowest.get() == null) {
-        progress.accept(seeds);
-      }
     }
 
     private boolean isBeaten(long seed) {

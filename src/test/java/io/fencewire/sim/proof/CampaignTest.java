@@ -7,8 +7,6 @@ import io.fencewire.sim.SeededChoices;
 import io.fencewire.sim.Trace;
 import io.fencewire.sim.Violation;
 import java.time.Duration;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
@@ -28,10 +26,12 @@ class CampaignTest {
   }
 
   @Test
-  void itTellsHowFarItIs() {
-    List<Long> told = new CopyOnWriteArrayList<>();
-    new Campaign(() -> new ToySchedule(true), 2, told::add).run(5, 405);
-    assertThat(told).hasSize(100).contains(4L, 200L, 396L, 400L);
+  void aRunForSomeTimeCountsExactlyTheSeedsThatItRan() {
+    AtomicInteger runs = new AtomicInteger();
+    Campaign campaign = new Campaign(() -> new ToySchedule(true, count(runs)), 2);
+    Campaign.Result result = campaign.runFor(1, Duration.ofMillis(50));
+    assertThat(result.time()).isGreaterThanOrEqualTo(Duration.ofMillis(50));
+    assertThat(runs.longValue()).isEqualTo(result.seeds() + result.seeds() / Campaign.TWICE_EVERY);
   }
 
   @Test
@@ -104,8 +104,7 @@ class CampaignTest {
         Thread.onSpinWait();
       }
     };
-    Campaign campaign =
-        new Campaign(() -> new ToySchedule(true, spin), 1, Duration.ofMillis(1), seeds -> {});
+    Campaign campaign = new Campaign(() -> new ToySchedule(true, spin), 1, Duration.ofMillis(1));
     Campaign.Result result = campaign.run(7, 10);
     over.set(true);
     assertThat(result.finding()).isNotNull();

@@ -1,138 +1,112 @@
 package io.fencewire.sim.proof;
 
-import com.github.difflib.patch.PatchFailedException;
-import com.github.difflib.unifieddiff.UnifiedDiff;
-import com.github.difflib.unifieddiff.UnifiedDiffFile;
-import com.github.difflib.unifieddiff.UnifiedDiffReader;
 import java.io.IOException;
-import java.io.StringWriter;
-import java.io.UncheckedIOException;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import javax.tools.JavaCompiler;
-import javax.tools.JavaFileObject;
-import javax.tools.SimpleJavaFileObject;
-import javax.tools.StandardJavaFileManager;
-import javax.tools.StandardLocation;
-import javax.tools.ToolProvider;
 
 /**
- * The product with a mistake in it: a patch that begins with {@code #} lines on what it is and
- * where the field saw it. It is applied to the text of the sources alone.
+ * A known bug, as its file describes it. docs/internals/testing.md has the format.
  *
- * @param sources the classes it changes, by path
+ * @param about the comment at the start of the file
+ * @param killer what has killed it, or where to search for that
  */
-record Mutant(String name, List<String> about, Map<String, String> sources) {
-  /** Where the patches are, from the root. */
+record Mutant(String name, String about, Optional<MutantKiller> killer, List<Edit> edits) {
+  /** Where the files are, from the root. */
   static final Path DIRECTORY = Path.of("src/mutants");
 
-  private static final Pattern TEST = Pattern.compile("Found by (\\w+Test)\\.");
-  private static final Pattern SCHEDULE = Pattern.compile("Found by the (\\w+) schedules\\.");
-  private static final String SUFFIX = ".patch";
-  private static final Path CODE = Path.of("src/main/java");
-  private static final JavaCompiler COMPILER = ToolProvider.getSystemJavaCompiler();
+  private static final String SUFFIX = ".mutant";
+  private static final String KILLER = "killed by: ";
+  private static final String FILE = "file: ";
 
-  /** All mutants there are, by name. */
-  static List<Mutant> all(Path root) {
+  /**
+   * One replacement.
+   *
+   * @param file the name of a source file, without its directory
+   */
+  record Edit(String file, String before, String after) {
+    private Edit with(String line) {
+      String code = line.substring(1) + "\n";
+      return new Edit(
+          file,
+          line.startsWith("+") ? before : before + code,
+          line.startsWith("-") ? after : after + code);
+    }
+  }
+
+  /** All mutants, by name. */
+  static List<Mutant> all(Path root) throws IOException {
+    List<Mutant> mutants = new ArrayList<>();
     try (Stream<Path> files = Files.list(root.resolve(DIRECTORY))) {
-      return files
-          .filter(file -> file.toString().endsWith(SUFFIX))
-          .sorted()
-          .map(file -> read(root, file))
-          .toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
-  }
-
-  /**
-   * Applies a patch to the sources.
-   *
-   * @throws IllegalArgumentException if it says nothing about itself, or does not apply
-   */
-  static Mutant read(Path root, Path patch) {
-    String name = patch.getFileName().toString().replace(SUFFIX, "");
-    List<String> about = new ArrayList<>();
-    Map<String, String> sources = new TreeMap<>();
-    try {
-      for (String line : Files.readAllLines(patch)) {
-        if (!line.startsWith("#")) {
-          break;
+      for (String file :
+          files.map(path -> path.getFileName().toString()).sorted().toList()) {
+        if (file.endsWith(SUFFIX)) {
+          mutants.add(read(root, file.replace(SUFFIX, "")));
         }
-        about.add(line.substring(1).strip());
       }
-      UnifiedDiff diff = UnifiedDiffReader.parseUnifiedDiff(Files.newInputStream(patch));
-      for (UnifiedDiffFile file : diff.getFiles()) {
-        List<String> lines = Files.readAllLines(root.resolve(file.getFromFile()));
-        // Nothing of what surrounds the change may differ; only its place in the file may.
-        List<String> changed = file.getPatch().applyFuzzy(lines, 0);
-        sources.put(file.getFromFile(), String.join("\n", changed) + "\n");
-      }
-    } catch (IOException | PatchFailedException e) {
-      throw new IllegalArgumentException(name + " does not apply: " + e.getMessage(), e);
     }
-    if (about.isEmpty() || sources.isEmpty()) {
-      throw new IllegalArgumentException(name
-          + " lacks its first lines, '# what it removes and where that was seen', or a change");
+    return mutants;
+  }
+
+  static Mutant read(Path root, String name) throws IOException {
+    if (!Files.exists(path(root, name))) {
+      throw new IllegalArgumentException("there is no mutant '" + name + "' in " + DIRECTORY);
     }
-    return new Mutant(name, List.copyOf(about), Map.copyOf(sources));
-  }
-
-  /** The test that finds it, if schedules can't, or too seldom. */
-  Optional<String> test() {
-    Matcher named = TEST.matcher(String.join(" ", about));
-    return named.find() ? Optional.of(named.group(1)) : Optional.empty();
-  }
-
-  /** The kind of schedule that finds it, if the patch names one. */
-  Optional<String> schedule() {
-    Matcher named = SCHEDULE.matcher(String.join(" ", about));
-    return named.find() ? Optional.of(named.group(1)) : Optional.empty();
-  }
-
-  /** Opens the class path of this process for {@link #compile}: once, as that takes its time. */
-  static StandardJavaFileManager classPath() {
-    return COMPILER.getStandardFileManager(null, null, null);
+    return parse(name, Files.readString(path(root, name)));
   }
 
   /**
-   * Compiles the changed classes.
+   * Reads the text of a file.
    *
-   * @throws IllegalArgumentException if they do not compile
+   * @throws IllegalArgumentException if it has an unknown line, no comment or no edit
    */
-  void compile(StandardJavaFileManager files, Path into) throws IOException {
-    List<Source> units = sources.entrySet().stream().map(Source::new).toList();
-    List<String> options = List.of("--release", "17", "-proc:none", "-nowarn", "-g");
-    StringWriter out = new StringWriter();
-    files.setLocationFromPaths(StandardLocation.CLASS_OUTPUT, List.of(into));
-    if (!COMPILER.getTask(out, files, null, options, null, units).call()) {
-      throw new IllegalArgumentException(name + " does not compile: " + out);
+  static Mutant parse(String name, String text) {
+    List<String> about = new ArrayList<>();
+    Optional<MutantKiller> killer = Optional.empty();
+    List<Edit> edits = new ArrayList<>();
+    for (String line : text.lines().filter(each -> !each.isBlank()).toList()) {
+      if (line.startsWith("#")) {
+        about.add(line.substring(1).strip());
+      } else if (line.matches(KILLER + MutantKiller.SYNTAX)) {
+        killer = Optional.of(MutantKiller.parse(line.substring(KILLER.length())));
+      } else if (line.startsWith(FILE)) {
+        edits.add(new Edit(line.substring(FILE.length()).strip(), "", ""));
+      } else if (line.matches("[-+ ].*") && !edits.isEmpty()) {
+        edits.add(edits.remove(edits.size() - 1).with(line));
+      } else {
+        throw new IllegalArgumentException(name + " has an unexpected line: " + line);
+      }
     }
+    if (about.isEmpty() || edits.isEmpty()) {
+      throw new IllegalArgumentException(name + " needs a '#' line that describes it, and an edit");
+    }
+    return new Mutant(name, String.join(" ", about), killer, List.copyOf(edits));
   }
 
-  /** A changed class as the compiler takes it. */
-  private static final class Source extends SimpleJavaFileObject {
-    private final String text;
+  /** Writes a killer into the file, after the comment. */
+  void record(Path root, MutantKiller found) throws IOException {
+    List<String> lines = new ArrayList<>(Files.readAllLines(path(root, name)));
+    lines.removeIf(line -> line.startsWith(KILLER));
+    lines.add((int) lines.stream().takeWhile(line -> line.startsWith("#")).count(), KILLER + found);
+    Files.writeString(path(root, name), String.join("\n", lines) + "\n");
+  }
 
-    private Source(Map.Entry<String, String> source) {
-      super(
-          URI.create("mutant:///" + CODE.relativize(Path.of(source.getKey()))),
-          JavaFileObject.Kind.SOURCE);
-      this.text = source.getValue();
-    }
+  /** Whether it edits one of these files, which are named without their directories. */
+  boolean editsAny(Collection<String> files) {
+    return edits.stream().anyMatch(edit -> files.contains(edit.file()));
+  }
 
-    @Override
-    public CharSequence getCharContent(boolean ignoreEncodingErrors) {
-      return text;
-    }
+  /** Whether these files include its own, or that of its test. */
+  boolean isDefinedByAny(Collection<String> files) {
+    return files.contains(name + SUFFIX)
+        || killer.filter(test -> files.contains(test.suite() + ".java")).isPresent();
+  }
+
+  private static Path path(Path root, String name) {
+    return root.resolve(DIRECTORY).resolve(name + SUFFIX);
   }
 }

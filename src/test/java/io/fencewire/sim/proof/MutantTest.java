@@ -7,113 +7,138 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import javax.tools.StandardJavaFileManager;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
-/** Every mutant still fits the sources, and what does not fit is said. */
+/** Every mutant still fits the sources, and one that does not is named. */
 class MutantTest {
   private static final Path ROOT = Path.of("").toAbsolutePath();
+  private static final String SOURCE = """
+      class B {
+        int one = sum(1, // the first
+            2);
+        int none = 1;
+        String url = "a://b c";
+      }
+      """;
 
   @TempDir
   private Path scratch;
 
   @Test
-  @Tag("slow")
-  void everyMutantAppliesAndCompiles() throws IOException {
+  void everyMutantMatchesExactlyOnce() throws IOException {
+    SourceMutator mutator = new SourceMutator(ROOT);
     List<Mutant> mutants = Mutant.all(ROOT);
-    try (StandardJavaFileManager files = Mutant.classPath()) {
-      for (Mutant several : together(mutants)) {
-        several.compile(files, scratch);
+    List<String> problems = new ArrayList<>();
+    for (Mutant mutant : mutants) {
+      try {
+        mutator.apply(mutant);
+      } catch (IllegalArgumentException e) {
+        problems.add(e.getMessage());
       }
     }
+    assertThat(String.join("\n", problems)).isEmpty();
     assertThat(mutants).hasSizeGreaterThanOrEqualTo(28);
   }
 
   @Test
-  void aPatchAppliesWhereItsSurroundingsHaveMoved() throws IOException {
-    source("class A {}", "", "// above", "class B {", "  int one() {", "    return 1;", "  }", "}");
-    Mutant mutant = Mutant.read(scratch, patch("# What it is.", "1", "2"));
-    assertThat(mutant.about()).containsExactly("What it is.");
-    assertThat(mutant.sources().get("src/main/java/B.java")).contains("    return 2;\n  }\n}\n");
+  void noFileIsIgnored() {
+    assertThat(Mutant.DIRECTORY.toFile().list())
+        .filteredOn(name -> !name.endsWith(".mutant"))
+        .containsExactly("run");
   }
 
   @Test
-  void aPatchWhoseSurroundingsHaveChangedDoesNotApply() throws IOException {
-    source("class B {", "  int one() {", "    return 3;", "  }", "}");
-    Path patch = patch("# What it is.", "1", "2");
-    assertThatThrownBy(() -> Mutant.read(scratch, patch))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("one-is-two does not apply");
+  void everyRecordedTestClassAndScheduleExists() throws IOException {
+    List<String> suites = new ArrayList<>(Schedules.names());
+    try (Stream<Path> files = Files.walk(ROOT.resolve("src/test/java"))) {
+      files.forEach(file -> suites.add(file.getFileName().toString().replace(".java", "")));
+    }
+    assertThat(Mutant.all(ROOT))
+        .filteredOn(mutant ->
+            mutant.killer().filter(killer -> !suites.contains(killer.suite())).isPresent())
+        .extracting(Mutant::name)
+        .isEmpty();
   }
 
-  @Test
-  void aPatchThatSaysNothingAboutItselfIsRefused() throws IOException {
-    source("class B {", "  int one() {", "    return 1;", "  }", "}");
-    Path patch = patch("", "1", "2");
-    assertThatThrownBy(() -> Mutant.read(scratch, patch))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("one-is-two lacks its first lines");
-  }
-
+  /** Mutants of different files are compiled together, because the compiler starts slowly. */
   @Test
   @Tag("slow")
-  void aChangeThatDoesNotCompileIsRefused() throws IOException {
-    source("class B {", "  int one() {", "    return 1;", "  }", "}");
-    Mutant mutant = Mutant.read(scratch, patch("# What it is.", "1", "\"two\""));
-    assertThatThrownBy(() -> mutant.compile(Mutant.classPath(), scratch))
-        .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("one-is-two does not compile")
-        .hasMessageContaining("B.java:3");
-  }
-
-  /**
-   * Those that change other files are compiled as one, because a start of the compiler takes longer
-   * than the classes do.
-   */
-  private static List<Mutant> together(List<Mutant> mutants) {
-    List<Mutant> all = new ArrayList<>();
-    for (Mutant mutant : mutants) {
-      int place = 0;
-      while (place < all.size()
-          && !Collections.disjoint(
-              all.get(place).sources().keySet(), mutant.sources().keySet())) {
-        place++;
-      }
-      if (place == all.size()) {
-        all.add(mutant);
-      } else {
-        Mutant others = all.get(place);
-        Map<String, String> sources = new TreeMap<>(others.sources());
-        sources.putAll(mutant.sources());
-        all.set(place, new Mutant(others.name() + ", " + mutant.name(), mutant.about(), sources));
+  void everyMutantCompiles() throws IOException {
+    SourceMutator mutator = new SourceMutator(ROOT);
+    List<Mutant> waiting = new ArrayList<>(Mutant.all(ROOT));
+    try (MutantCompiler compiler = new MutantCompiler()) {
+      while (!waiting.isEmpty()) {
+        List<String> names = new ArrayList<>();
+        Map<Path, String> sources = new HashMap<>();
+        for (Mutant mutant : List.copyOf(waiting)) {
+          if (!mutant.editsAny(sources.keySet().stream()
+              .map(file -> file.getFileName().toString())
+              .toList())) {
+            sources.putAll(mutator.apply(mutant));
+            names.add(mutant.name());
+            waiting.remove(mutant);
+          }
+        }
+        compiler.compile("one of " + names, sources, scratch);
       }
     }
-    return all;
+    assertThat(scratch).isNotEmptyDirectory();
   }
 
-  private void source(String... lines) throws IOException {
-    Path code = Files.createDirectories(scratch.resolve("src/main/java"));
-    Files.write(code.resolve("B.java"), List.of(lines));
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "- sum(1, 2)~+ 3 | int one = 3; int none",
+        "- one~+ two | int two = sum",
+        "' none =~- 1~+ 7' | int none = 7;",
+        "- int none = 1; | 2); String",
+        "- \"a://b c\";~+ null; | url = null; }",
+        "- B~+ Longer~file: B.java~- one~+ B | class Longer { int B = sum"
+      })
+  void anEditIgnoresDirectoryLayoutAndComments(String edit, String result) throws IOException {
+    assertThat(apply("# A bug.~file: B.java~" + edit)).containsIgnoringWhitespaces(result);
   }
 
-  private Path patch(String about, String before, String after) throws IOException {
-    List<String> lines = List.of(
-        about,
-        "--- a/src/main/java/B.java",
-        "+++ b/src/main/java/B.java",
-        "@@ -1,5 +1,5 @@",
-        " class B {",
-        "   int one() {",
-        "-    return " + before + ";",
-        "+    return " + after + ";",
-        "   }",
-        " }");
-    return Files.write(scratch.resolve("one-is-two.patch"), lines);
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "- sum(1, 3) | must match once in B.java, but matches 0 times: sum(1, 3)",
+        "- int | must match once in B.java, but matches 2 times",
+        "- the first | must match once in B.java, but matches 0 times",
+        "- \"a://bc\" | must match once in B.java, but matches 0 times",
+        "+ int two; | must match once in B.java, but matches 0 times",
+        "- one~file: C.java~- one | edits C.java, which does not exist",
+        "- int one~file: B.java~- one = | has edits that overlap",
+        "@@ -1 +1 @@ | has an unexpected line: @@",
+        "killed by: node x | has an unexpected line: killed by"
+      })
+  void aMutantThatDoesNotFitIsNamed(String edit, String message) {
+    assertThatThrownBy(() -> apply("# A bug.~file: B.java~" + edit))
+        .hasMessageStartingWith("some-bug " + message);
+  }
+
+  @Test
+  void aMutantNeedsADescriptionAndAnEdit() {
+    assertThatThrownBy(() -> apply("file: B.java~- one")).hasMessageStartingWith("some-bug needs");
+    assertThatThrownBy(() -> apply("# A bug.")).hasMessageStartingWith("some-bug needs");
+  }
+
+  /** A tilde ends a line. */
+  private String apply(String text) throws IOException {
+    Path file = Files.createDirectories(scratch.resolve("src/main/java/any")).resolve("B.java");
+    Files.writeString(file, SOURCE);
+    return new SourceMutator(scratch)
+        .apply(Mutant.parse("some-bug", text.replace('~', '\n')))
+        .get(file);
   }
 }

@@ -1,5 +1,6 @@
 package io.fencewire.sim.proof;
 
+import io.fencewire.sim.Schedule;
 import io.fencewire.sim.Silence;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -7,107 +8,107 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.ExecutionException;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
- * The long run behind {@code mvn -Pproof verify}: every mutant must be found, the product must
- * break no rule. Prints its tables, keeps them in {@code target/proof/report.md}, and ends with
- * exit code 1 if anything is not as it should be.
+ * The run behind {@code mvn -Pproof verify}: new seeds of every schedule, for a given time. Writes
+ * {@code target/proof/report.md}, and exits with 1 if a seed breaks an invariant.
  */
 final class Proof {
   private static final Path ROOT = Path.of("").toAbsolutePath();
 
   private final ProofOptions options;
+  private final Map<String, Supplier<Schedule>> schedules;
+  private final SeedFile seeds;
   private final Path directory;
   private final StringBuilder report = new StringBuilder();
-  private final List<String> problems = new ArrayList<>();
 
-  Proof(ProofOptions options, Path directory) {
+  Proof(
+      ProofOptions options,
+      Map<String, Supplier<Schedule>> schedules,
+      SeedFile seeds,
+      Path directory) {
     this.options = options;
+    this.schedules = schedules;
+    this.seeds = seeds;
     this.directory = directory;
   }
 
-  /** Runs all of it. */
-  public static void main(String[] args)
-      throws IOException, InterruptedException, ExecutionException {
+  /** Takes the directory for the reports. */
+  public static void main(String[] args) throws IOException, InterruptedException {
     Silence.forGood();
-    Proof proof = new Proof(ProofOptions.ofSystem(), Files.createDirectories(Path.of(args[0])));
-    System.exit(proof.run() ? 0 : 1);
+    ProofOptions options = ProofOptions.ofSystem();
+    Proof proof = new Proof(
+        options,
+        options.schedules().stream().collect(Collectors.toMap(name -> name, Schedules::named)),
+        new SeedFile(ROOT.resolve(".proof-seeds")),
+        Files.createDirectories(Path.of(args[0])));
+    System.exit(proof.run(suitesOfChangedCode(options.base())) ? 0 : 1);
   }
 
-  /** Whether everything was as it should be. */
-  boolean run() throws IOException, InterruptedException, ExecutionException {
-    say("revision %s, JDK %s, %d threads"
-        .formatted(Revision.current(), System.getProperty("java.version"), options.threads()));
-    huntMutants();
-    runProduct();
-    problems.forEach(problem -> say("FAILED: " + problem));
-    say(problems.isEmpty() ? "proof: all found, no rule broken" : "proof: FAILED");
-    Files.writeString(directory.resolve("report.md"), report);
-    return problems.isEmpty();
-  }
-
-  private void huntMutants() throws IOException, InterruptedException, ExecutionException {
-    List<Mutant> mutants =
-        Mutant.all(ROOT).stream().filter(mutant -> options.hunts(mutant.name())).toList();
-    if (mutants.isEmpty()) {
-      say("no mutant is hunted");
-      return;
+  /** What kills a mutant of a file tests that file. */
+  private static Set<String> suitesOfChangedCode(String base)
+      throws IOException, InterruptedException {
+    if (!Files.exists(ROOT.resolve(".git"))) {
+      return Set.of();
     }
-    Path place = Files.createDirectories(directory.resolve("mutants"));
-    MutantRun hunt = new MutantRun(place, options.mutant(), options.timeout());
-    Table table = new Table("mutant", "found by", "rule", "seeds", "choices", "s");
-    for (MutantRun.Row row : hunt.run(mutants, options.threads())) {
-      String name = row.mutant().name();
-      long seconds = row.time().toSeconds();
-      row.found()
-          .ifPresentOrElse(
-              found -> table.add(
-                  name, found.schedule(), found.rule(), found.seeds(), found.picks(), seconds),
-              () -> {
-                table.add(name, "SURVIVED", "", "", "", seconds);
-                problems.add(name + " survived " + options.mutant() + " within "
-                    + options.timeout().toMinutes() + " min");
-              });
-    }
-    say(table.toString());
+    Set<String> files = ChangedFiles.since(ROOT, base).names();
+    return Mutant.all(ROOT).stream()
+        .filter(mutant -> mutant.editsAny(files))
+        .flatMap(mutant -> mutant.killer().stream())
+        .map(MutantKiller::suite)
+        .collect(Collectors.toSet());
   }
 
-  private void runProduct() throws IOException {
-    Table table = new Table("schedule", "seeds", "violations", "time", "seeds/s");
-    for (Leg leg : options.product()) {
-      Campaign.Result result = run(leg);
+  /** Whether every invariant held. The schedules in {@code changed} get more time. */
+  boolean run(Set<String> changed) throws IOException {
+    say("revision %s, JDK %s, %d threads, %s"
+        .formatted(
+            Revision.current(),
+            System.getProperty("java.version"),
+            options.threads(),
+            text(options.time())));
+    ProofBudget budget = new ProofBudget(options.time(), options.schedules(), changed);
+    Table table = new Table("schedule", "weight", "seeds", "first", "last", "violations", "time");
+    List<Finding> findings = new ArrayList<>();
+    Duration spent = Duration.ZERO;
+    for (String name : options.schedules()) {
+      long first = options.from().orElse(seeds.next(name));
+      Campaign.Result result = new Campaign(schedules.get(name), options.threads())
+          .runFor(first, budget.share(name, spent));
+      spent = spent.plus(result.time());
+      long last = first + result.seeds() - 1;
       Finding finding = result.finding();
-      Duration time = result.time();
+      // A failing seed stays the next one, so that a second run can't pass without a repair.
+      seeds.save(name, finding == null ? last + 1 : last);
       table.add(
-          leg.schedule(),
+          name,
+          budget.weight(name),
           result.seeds(),
+          first,
+          last,
           finding == null ? 0 : 1,
-          text(time),
-          result.seeds() * 1_000 / Math.max(1, time.toMillis()));
-      if (finding != null) {
-        problems.add(finding.line() + "; the shortest way there: " + shortest(finding));
+          text(result.time()));
+      if (finding == null) {
+        System.out.printf("%s: seeds %d to %d, no violation%n", name, first, last);
+      } else {
+        System.out.println(finding.line());
+        findings.add(finding);
       }
     }
     say(table.toString());
-  }
-
-  private Path shortest(Finding finding) throws IOException {
-    Path file = directory.resolve(finding.schedule() + "-" + finding.seed() + ".txt");
-    new Hunt(Schedules::named, file).found(Schedules.named(finding.schedule()).get(), finding);
-    return file;
-  }
-
-  private Campaign.Result run(Leg leg) {
-    long start = System.nanoTime();
-    long from = options.from();
-    Campaign campaign = new Campaign(
-        Schedules.named(leg.schedule()),
-        options.threads(),
-        passed -> System.out.printf(
-            "%s: %,d seeds from %,d on, no rule broken, %s%n",
-            leg.schedule(), passed, from, text(Duration.ofNanos(System.nanoTime() - start))));
-    return campaign.run(from, Math.max(from, leg.seeds()));
+    for (Finding finding : findings) {
+      Path file = directory.resolve(finding.schedule() + "-" + finding.seed() + ".txt");
+      Files.writeString(
+          file, FailureReport.text(schedules.get(finding.schedule()).get(), finding));
+      say("FAILED: " + finding.line() + "; minimised in " + file);
+    }
+    say(findings.isEmpty() ? "proof: no violation" : "proof: FAILED");
+    Files.writeString(directory.resolve("report.md"), report);
+    return findings.isEmpty();
   }
 
   private static String text(Duration time) {

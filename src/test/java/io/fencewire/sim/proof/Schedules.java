@@ -1,5 +1,6 @@
 package io.fencewire.sim.proof;
 
+import io.fencewire.gossip.GossipScheduleAdapter;
 import io.fencewire.sim.BackpressureSchedule;
 import io.fencewire.sim.CompanySchedule;
 import io.fencewire.sim.CopySchedule;
@@ -28,6 +29,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -43,6 +45,7 @@ final class Schedules {
       Map.entry("operations", OperationsSchedule::new),
       Map.entry("expiry", ExpirySchedule::new),
       Map.entry("groups", GroupSchedule::new),
+      Map.entry("gossip", GossipScheduleAdapter::new),
       Map.entry("drain", DrainSchedule::new),
       Map.entry("reader", ReaderSchedule::new),
       Map.entry("backpressure", BackpressureSchedule::new),
@@ -63,6 +66,10 @@ final class Schedules {
   private static final String PREFIX = "fencewire-nodes-";
 
   private Schedules() {}
+
+  static List<String> names() {
+    return List.copyOf(ALL.keySet());
+  }
 
   /**
    * Makes schedules of this name.
