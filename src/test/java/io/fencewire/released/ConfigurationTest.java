@@ -48,7 +48,8 @@ class ConfigurationTest {
         "configuration.json",
         "aleo-configuration.json",
         "second/configuration.json",
-        "third/configuration.json"
+        "third/configuration.json",
+        "fourth/configuration.json"
       })
   void aFileOfTheReleaseMeansTheSameHereAndInTheEnvironment(String name) throws Exception {
     JsonObject file = new JsonObject(Files.readString(FilesTest.FOLDER.resolve(name)));
