@@ -3,10 +3,13 @@ package io.fencewire.released;
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.PrivateNetworkFixture;
 import io.fencewire.TwoNodes;
 import io.fencewire.api.PeerNetwork;
+import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -15,13 +18,16 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** Programs that speak JSON with a node over the event bus still understand each other with it. */
 class BusTest {
   private static final String ALPHA = "fencewire.alpha.json";
   private static final String BETA = "fencewire.beta.json";
+  private static final String HUB = "fencewire.hub.json";
 
   private final TwoNodes nodes = new TwoNodes();
+  private EventBus bus = nodes.vertx.eventBus();
   private final Set<String> now = new ConcurrentSkipListSet<>();
   private final BlockingQueue<JsonObject> heard = new LinkedBlockingQueue<>();
 
@@ -65,6 +71,92 @@ class BusTest {
     ask(ALPHA, "{'do': 'ban', 'peer': '" + peer + "', 'seconds': 1}");
 
     new Released("bus.txt").mustBeAmong(now);
+  }
+
+  @Test
+  @Tag("slow")
+  void aHubWithGroupsTakesWhatItTookAndAnswersWithWhatItDid(@TempDir Path folder) throws Exception {
+    try (PrivateNetworkFixture network = new PrivateNetworkFixture(folder, 2)) {
+      HubFixture.restart(network);
+      bus = network.vertx.eventBus();
+      String hub = network.hub.identity().toString();
+      succeed("{'do': 'publish', 'topic': 'alarms', 'text': 'ring', 'timeToLive': '1ms'}");
+      String anna = network.join(network.options("anna"), "member").identity().toString();
+      useHeaders(anna);
+      usePatterns();
+      useGroups(hub);
+      network.until(
+          () -> send(HUB, JsonObject.of("do", "presence")).encode().contains(anna), "anna is seen");
+      String cursor = succeed("{'do': 'presence'}").getString("cursor");
+      succeed("{'do': 'presence', 'witnesses': ['" + hub + "'], 'peer': '" + anna + "'}");
+      succeed("{'do': 'presence', 'most': 5, 'after': '" + "0".repeat(64) + "'}");
+      succeed("{'do': 'presence', 'cursor': '" + cursor + "', 'seconds': 1}");
+      succeed("{'do': 'flush', 'topic': 'news', 'copies': 0, 'acceptLoss': false}");
+      succeed(
+          "{'do': 'latest', 'topic': 'news', 'key': 'a', 'byAuthor': true, 'dismissMissing': true}");
+    }
+
+    // Whether a change comes within that second is open.
+    now.removeIf(line -> line.contains("[cursor, seconds] -> nodes"));
+    new Released("bus-hub.txt").mustBeAmong(now);
+  }
+
+  private void useHeaders(String anna) throws InterruptedException {
+    String headers = "'headers': {'tenant': 'north', 'tag': ['a', 'b']}";
+    answer(
+        "fencewire.anna.json.handle.chess",
+        JsonObject.of("text", "e5", "headers", JsonObject.of("clock", "90")));
+    succeed("{'do': 'request', 'peer': '" + anna + "', 'topic': 'chess', 'text': 'e4', " + headers
+        + "}");
+    listen(
+        succeed("{'do': 'subscribe', 'pattern': 'doors.*'}").getString("address"),
+        "a subscription");
+    succeed("{'do': 'publish', 'topic': 'doors.7', 'text': 'open', 'key': '7', 'timeToLive': 600, "
+        + headers + "}");
+    next("headers");
+    succeed("{'do': 'unsubscribe', 'pattern': 'doors.*'}");
+  }
+
+  private void usePatterns() throws InterruptedException {
+    succeed("{'do': 'read', 'pattern': 'doors.*'}");
+    String reader = "{'pattern': 'alarm*', 'as': 'guard', 'do': ";
+    listen(succeed(reader + "'continue'}").getString("address"), "a reader");
+    next("expired");
+    succeed("{'do': 'readers'}");
+    manage(reader);
+    succeed(reader + "'cancel'}");
+    succeed(reader + "'forget'}");
+  }
+
+  private void useGroups(String hub) throws InterruptedException {
+    succeed("{'do': 'groups'}");
+    succeed("{'do': 'groups', 'group': 'shipping'}");
+    String instance = succeed(
+            "{'do': 'consume', 'group': 'doors', 'pattern': 'doors.*', 'hubs': ['" + hub
+                + "'], 'concurrency': 2, 'maxBatchSize': 5, 'maxBatchWait': '20ms', 'timeout': 60}")
+        .getString("address");
+    bus.<JsonObject>localConsumer(instance, batch -> {
+      take("an instance is asked", batch.body());
+      batch.reply(new JsonObject());
+      heard.add(batch.body());
+    });
+    next("messages");
+    succeed("{'do': 'leave', 'address': '" + instance + "'}");
+    manage("{'group': 'shipping', 'do': ");
+    succeed("{'do': 'consume', 'group': 'shipping', 'topic': 'parcels'}");
+  }
+
+  private void manage(String reader) {
+    succeed(reader + "'deadLetters'}");
+    succeed(reader + "'discard', 'all': true}");
+    succeed(reader + "'retry', 'all': true}");
+    succeed(reader + "'seek', 'to': 'end'}");
+  }
+
+  private JsonObject succeed(String quoted) {
+    JsonObject answer = ask(HUB, quoted);
+    assertThat(answer.getString("error")).as(quoted).isNull();
+    return answer;
   }
 
   private void shareWork() {
@@ -133,7 +225,7 @@ class BusTest {
   }
 
   private JsonObject send(String address, JsonObject command) {
-    return await(nodes.vertx.eventBus().<JsonObject>request(address, command)).body();
+    return await(bus.<JsonObject>request(address, command)).body();
   }
 
   private JsonObject ask(String address, String quoted) {
@@ -145,10 +237,7 @@ class BusTest {
 
   /** Answers what the node asks at an address. */
   private void answer(String address, JsonObject answer) {
-    await(nodes
-        .vertx
-        .eventBus()
-        .<JsonObject>localConsumer(address, question -> {
+    await(bus.<JsonObject>localConsumer(address, question -> {
           take(address + " is asked", question.body());
           question.reply(answer);
         })
@@ -156,10 +245,7 @@ class BusTest {
   }
 
   private void listen(String address, String called) {
-    await(nodes
-        .vertx
-        .eventBus()
-        .localConsumer(address, (Message<JsonObject> message) -> {
+    await(bus.localConsumer(address, (Message<JsonObject> message) -> {
           JsonObject told = message.body();
           take(called + " tells " + told.getString("event", "a message"), told);
           heard.add(told);
@@ -177,7 +263,7 @@ class BusTest {
   }
 
   private void take(String what, JsonObject json) {
-    String beginning = what.replaceFirst("(alpha|beta)", "NODE");
+    String beginning = what.replaceFirst("(alpha|beta|hub|anna)", "NODE");
     Shape.of(json).forEach(field -> now.add(beginning + " -> " + field));
   }
 }

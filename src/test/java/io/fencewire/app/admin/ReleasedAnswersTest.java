@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.Node;
 import io.fencewire.PrivateNetworkFixture;
+import io.fencewire.api.Envelope;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.app.admin.Http.Answer;
 import io.fencewire.app.admin.Http.Events;
 import io.fencewire.released.DeadLetters;
+import io.fencewire.released.HubFixture;
 import io.fencewire.released.Nobody;
 import io.fencewire.released.Released;
 import io.fencewire.released.Shape;
@@ -143,6 +145,58 @@ class ReleasedAnswersTest {
 
     now.removeIf(line -> line.matches("[a-z].*") && !line.startsWith("fencewire_membership"));
     new Released("admin-private.txt").mustBeAmong(now);
+  }
+
+  @Test
+  @Tag("slow")
+  void aHubWithGroupsAnswersWithWhatItDid(@TempDir Path folder) throws Exception {
+    try (PrivateNetworkFixture network = new PrivateNetworkFixture(folder, 2)) {
+      HubFixture.restart(network);
+      http = MemberRoutesTest.open(network, "hub");
+      post("publish", JsonObject.of("topic", "doors.1", "text", "open", "timeToLive", "1ms"));
+      Node anna = network.join(network.options("anna"), "member");
+      awaitFirst("presence", "nodes", "witness");
+      for (String path : List.of(
+          "node",
+          "presence",
+          "groups",
+          "groups?group=shipping",
+          "readers/dead-letters?group=shipping",
+          "readers/dead-letters?pattern=doors.*&as=doors")) {
+        get(path, path);
+      }
+      useHeaders(anna);
+      for (JsonObject reader : List.of(
+          JsonObject.of("group", "shipping"), JsonObject.of("pattern", "doors.*", "as", "doors"))) {
+        post("readers/discard", reader.copy().put("all", true));
+        post("readers/retry", reader.copy().put("all", true));
+        post("readers/seek", reader.put("to", "end"));
+      }
+      post("flush", JsonObject.of("copies", 0, "acceptLoss", false));
+      JsonObject scan = JsonObject.of("topic", "scans", "text", "x".repeat(100_000));
+      network.until(() -> post("publish", scan).containsKey("isFull"), "the rule is full");
+      listMetrics(http.get("/metrics").text());
+    }
+
+    now.removeIf(line -> line.matches("(?!fencewire_(group|gossip_backlog)_)[a-z].*"));
+    new Released("admin-hub.txt").mustBeAmong(now);
+  }
+
+  private void useHeaders(Node peer) {
+    await(peer.network()
+        .handleWithHeaders(
+            "doors.1",
+            (request, headers) ->
+                Future.succeededFuture(Envelope.of(request.body()).addHeader("state", "shut"))));
+    JsonObject command = JsonObject.of(
+        "topic", "doors.1", "text", "shut", "headers", JsonObject.of("tenant", "north"));
+    post("request", command.copy().put("peer", peer.identity().toString()));
+    post("publish", command.put("key", "1").put("timeToLive", 600));
+    String path = "messages?pattern=doors.*&from=start";
+    Events events = http.events("/api/v1/" + path, Map.of());
+    told(path, "expired", events.nextWith("expired"));
+    told(path, "message", events.nextWith("id"));
+    assertThat(events.kinds()).contains("expired", "message");
   }
 
   private void manageReader(String letter) {

@@ -11,6 +11,7 @@ import io.fencewire.options.AdminOptions;
 import io.fencewire.options.QuantityFormatter;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.released.DeadLetters;
+import io.fencewire.released.HubFixture;
 import io.fencewire.released.Nobody;
 import io.fencewire.released.Released;
 import io.fencewire.released.Shape;
@@ -82,12 +83,14 @@ class ReleasedCommandsTest {
     List<String> now = new ArrayList<>();
     Set<String> fields = new TreeSet<>();
     try (PrivateNetworkFixture network = new PrivateNetworkFixture(folder)) {
+      HubFixture.restart(network);
       AdminVerticle admin = new AdminVerticle(AdminOptions.at(0), List.of("hub"), new JsonObject());
       await(network.vertx.deployVerticle(admin));
       DeadLetters.leaveOne(network.hub.network());
       await(PrivateNetworkFixture.table(network.hub, "invoices").complete());
       Map<String, String> places = Map.of(
           "{folder}", folder.toString(),
+          "{invitation}", await(network.owner.invite("guest", "member")),
           "{hub}", network.hub.address().toString(),
           "{stranger}", Ed25519Identity.fromSeed(new byte[32]).peerId().toString(),
           "{admin}", "127.0.0.1:" + admin.port());
