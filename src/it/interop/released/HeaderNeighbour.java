@@ -10,7 +10,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.stream.IntStream;
 
-/** An application of this build that uses headers. */
+/** An application that uses headers, compiled against the fourth release. */
 public final class HeaderNeighbour extends Neighbour {
 
   private final Topic<Envelope<Buffer>> orders = network.topic("envelopes").withHeaders();

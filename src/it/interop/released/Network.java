@@ -9,10 +9,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -31,6 +32,9 @@ public final class Network {
   private static final int UNWANTED_MESSAGES = 2_000;
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(60);
 
+  /** How many scenarios overlap. */
+  private static final int LANES = 2;
+
   /** Who dials whom, so that nodes of either age dial those of the other. */
   private static final int[][] DIALS = {
     {0, 1}, {0, 2}, {2, 1}, {3, 0}, {1, 3}, {2, 3}, {4, 0}, {1, 4}, {4, 2}, {3, 4}, {5, 0}, {1, 5},
@@ -39,10 +43,25 @@ public final class Network {
 
   /** A jar, and the application that runs on it. */
   record Version(String name, String classPath, String main) {
+    Version running(String application) {
+      return new Version(name, classPath, application);
+    }
+
     Version asShop() {
-      return new Version(name, classPath, "released.ShopNeighbour");
+      return running("released.ShopNeighbour");
     }
   }
+
+  /** Steps that throw if something is lost. */
+  private interface Scenario {
+    void run() throws Exception;
+  }
+
+  /** Scenarios that mostly wait. */
+  private final List<Scenario> overlapping = new ArrayList<>();
+
+  /** Scenarios that fill the CPU, reuse a port, or depend on a short timeout of release 2. */
+  private final List<Scenario> exclusive = new ArrayList<>();
 
   private final List<Process> processes = new ArrayList<>();
   private final Path folder;
@@ -51,41 +70,102 @@ public final class Network {
     this.folder = folder;
   }
 
-  /** Takes the three released jars, the new one, the compiled applications, a folder and the part. */
+  /** Takes the four released jars, the new one, the applications' jar, a folder and the part. */
   public static void main(String[] args) throws Exception {
-    Network network = new Network(Path.of(args[5]));
-    Version first = new Version("first", args[0] + ":" + args[4], "released.Neighbour");
-    Version second = new Version("second", args[1] + ":" + args[4], "released.SecondNeighbour");
-    Version third = new Version("third", args[2] + ":" + args[4], "released.ThirdNeighbour");
-    Version built = new Version("new", args[3] + ":" + args[4], "released.ThirdNeighbour");
+    Network network = new Network(Path.of(args[6]));
+    Version first = new Version("first", args[0] + ":" + args[5], "released.Neighbour");
+    Version second = new Version("second", args[1] + ":" + args[5], "released.SecondNeighbour");
+    Version third = new Version("third", args[2] + ":" + args[5], "released.ThirdNeighbour");
+    Version fourth = new Version("fourth", args[3] + ":" + args[5], "released.ThirdNeighbour");
+    Version built = new Version("new", args[4] + ":" + args[5], "released.ThirdNeighbour");
     int status = 0;
     try {
-      network.headers(
-          List.of(first, second, third),
-          new Version("new", built.classPath, "released.HeaderNeighbour"));
-      network.besideThird(third, built);
-      if (!args[6].equals("third")) {
-        network.besideAll(first, second, third, built);
+      switch (args[7]) {
+        case "fourth" -> {
+          network.archiveClasses(fourth, built);
+          network.besideFourth(fourth, built);
+        }
+        case "third" -> {
+          network.archiveClasses(third, built);
+          network.besideThird(third, built);
+          network.overlapping.add(() -> network.headers(List.of(third), built));
+        }
+        default -> {
+          network.archiveClasses(first, second, third, fourth, built);
+          network.besideFourth(fourth, built);
+          network.besideThird(third, built);
+          network.besideAll(first, second, third, built);
+        }
       }
+      runAll(network.overlapping, LANES);
+      runAll(network.exclusive, 1);
     } catch (IllegalStateException loss) {
       System.err.println("FAILED: " + loss.getMessage());
       status = 1;
-    } finally {
-      for (Process process : network.processes) {
-        process.destroyForcibly().waitFor();
-      }
+    } catch (IOException problem) {
+      problem.printStackTrace();
+      status = 2;
+    }
+    network.exit(status);
+  }
+
+  /** Holds the lock to the end, so that no scenario starts another node. */
+  private synchronized void exit(int status) throws InterruptedException {
+    for (Process process : processes) {
+      process.destroyForcibly().waitFor();
     }
     System.exit(status);
   }
 
+  /** Runs so many at a time, until the first failure. */
+  private static void runAll(List<Scenario> scenarios, int lanes) throws InterruptedException {
+    ExecutorService threads = Executors.newFixedThreadPool(lanes);
+    CompletionService<Scenario> ended = new ExecutorCompletionService<>(threads);
+    try {
+      for (Scenario scenario : scenarios) {
+        ended.submit(() -> {
+          scenario.run();
+          return scenario;
+        });
+      }
+      for (int i = 0; i < scenarios.size(); i++) {
+        ended.take().get();
+      }
+    } catch (ExecutionException problem) {
+      throw problem.getCause() instanceof IllegalStateException loss
+          ? loss
+          : new IllegalStateException(problem.getCause());
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  /** The first node of each version leaves a class archive, from which the others start faster. */
+  private void archiveClasses(Version... versions) throws Exception {
+    List<Member> members = new ArrayList<>();
+    for (Version version : versions) {
+      String name = "archive-" + version.name;
+      members.add(
+          version.name.equals("first") ? start(name, version) : startWithFolder(name, version));
+    }
+    Member last = members.get(members.size() - 1);
+    for (Member member : members.subList(0, members.size() - 1)) {
+      member.must("dial " + last.address, last.identity);
+      member.must("ask " + last.identity + " 1", 1);
+    }
+    // The JVM writes the archive as it exits.
+    runAll(members.stream().<Scenario>map(one -> () -> one.stop(120)).toList(), LANES);
+  }
+
   /** Envelopes cross a chain with a node of each release. Those exchange bare requests and replies. */
   private void headers(List<Version> releases, Version built) throws Exception {
-    Member author = start("headers-author", built);
+    Version application = built.running("released.HeaderNeighbour");
+    Member author = start("headers-author", application);
     List<Member> chain = new ArrayList<>(List.of(author));
     for (Version version : releases) {
       chain.add(start("headers-" + version.name, version));
     }
-    Member reader = start("headers-reader", built);
+    Member reader = start("headers-reader", application);
     chain.add(reader);
     for (int i = 1; i < chain.size(); i++) {
       chain.get(i).must("dial " + chain.get(i - 1).address, chain.get(i - 1).identity);
@@ -107,36 +187,44 @@ public final class Network {
         ENVELOPES + " envelopes have crossed the releases, which got bare requests and replies");
   }
 
-  private void besideThird(Version third, Version built) throws Exception {
-    new PrivateShop(this, folder, third, built).run(built);
-    new PrivateShop(this, folder, built, third).run(built);
-    relay(built, third, third);
-    relay(third, built, built);
-    new RollingUpgrade(this, folder.resolve("private-upgrade"))
-        .runPrivate(third.asShop(), built.asShop());
+  private void besideFourth(Version fourth, Version built) {
+    Version released = fourth.running("released.FourthNeighbour");
+    Version current = built.running("released.FourthNeighbour");
+    overlapping.add(new GatewayShop(this, folder, released, current)::run);
+    overlapping.add(() -> relay(built, fourth, fourth));
+    overlapping.add(() -> relay(fourth, built, built));
   }
 
-  private void besideAll(Version first, Version second, Version third, Version built)
-      throws Exception {
-    run(first, second, third, built);
-    upgrade(second, built, "hub", "till1", "billing", "till2");
-    upgrade(second, built, "billing", "till1", "till2", "hub");
-    flood(first, second, built);
-    history(first, built);
-    storage(built, second, built);
-    storage(second, built, built);
-    farReplica(second, built, built);
-    farReplica(second, second, built);
-    farReplica(built, second, built);
-    farReplica(built, built, second);
-    relay(second, built, second);
-    relay(second, built, built);
-    relay(built, second, second);
-    relay(built, second, built);
-    edge(second, built, false);
-    edge(first, built, false);
-    edge(second, built, true);
-    edge(first, built, true);
+  private void besideThird(Version third, Version built) {
+    overlapping.add(() -> new PrivateShop(this, folder, third, built).run(built));
+    overlapping.add(() -> new PrivateShop(this, folder, built, third).run(built));
+    overlapping.add(() -> relay(built, third, third));
+    overlapping.add(() -> relay(third, built, built));
+    exclusive.add(() -> new RollingUpgrade(this, folder.resolve("private-upgrade"))
+        .runPrivate(third.asShop(), built.asShop()));
+  }
+
+  private void besideAll(Version first, Version second, Version third, Version built) {
+    overlapping.add(() -> edge(second, built, false));
+    overlapping.add(() -> edge(first, built, false));
+    overlapping.add(() -> edge(second, built, true));
+    overlapping.add(() -> edge(first, built, true));
+    overlapping.add(() -> headers(List.of(first, second, third), built));
+    overlapping.add(() -> history(first, built));
+    overlapping.add(() -> storage(second, built, built));
+    overlapping.add(() -> farReplica(second, built, built));
+    overlapping.add(() -> farReplica(second, second, built));
+    overlapping.add(() -> farReplica(built, second, built));
+    overlapping.add(() -> relay(second, built, second));
+    overlapping.add(() -> relay(second, built, built));
+    overlapping.add(() -> relay(built, second, second));
+    overlapping.add(() -> relay(built, second, built));
+    exclusive.add(() -> run(first, second, third, built));
+    exclusive.add(() -> upgrade(second, built, "hub", "till1", "billing", "till2"));
+    exclusive.add(() -> upgrade(second, built, "billing", "till1", "till2", "hub"));
+    exclusive.add(() -> flood(first, second, built));
+    exclusive.add(() -> storage(built, second, built));
+    exclusive.add(() -> farReplica(built, built, second));
   }
 
   private void run(Version released, Version second, Version third, Version built)
@@ -357,23 +445,8 @@ public final class Network {
 
   /** All at a time, as in a network. */
   private void talk(List<Member> members) throws Exception {
-    ExecutorService threads = Executors.newCachedThreadPool();
-    try {
-      List<Future<?>> all = new ArrayList<>();
-      for (Member member : members) {
-        all.add(threads.submit(() -> {
-          talk(member, members);
-          return null;
-        }));
-      }
-      for (Future<?> one : all) {
-        one.get();
-      }
-    } catch (ExecutionException problem) {
-      throw new IllegalStateException(problem.getCause().getMessage(), problem);
-    } finally {
-      threads.shutdownNow();
-    }
+    runAll(
+        members.stream().<Scenario>map(one -> () -> talk(one, members)).toList(), members.size());
     for (Member member : members) {
       for (Member author : members) {
         member.hears(author);
@@ -396,23 +469,31 @@ public final class Network {
 
   Member start(String name, Version version, String... keys) throws IOException {
     Path home = Files.createDirectories(folder.resolve(name));
-    List<String> command = java(version.classPath, version.main);
+    List<String> command = java(version);
     command.add(home.toString());
     command.addAll(List.of(keys));
-    Process process =
-        new ProcessBuilder(command).redirectError(home.resolve("log").toFile()).start();
-    processes.add(process);
+    Process process;
+    synchronized (this) {
+      process = new ProcessBuilder(command)
+          .redirectError(home.resolve("log").toFile())
+          .start();
+      processes.add(process);
+    }
     return new Member(name, process, home.resolve("log"));
   }
 
-  static List<String> java(String classPath, String main) {
+  List<String> java(Version version) {
+    Path archive = folder.resolve(version.name + ".jsa");
     return new ArrayList<>(List.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-XX:TieredStopAtLevel=1",
+        "-XX:+UseSerialGC",
+        (Files.exists(archive) ? "-XX:SharedArchiveFile=" : "-XX:ArchiveClassesAtExit=") + archive,
+        "-Xlog:cds*=off",
         "-Xmx256m",
         "-cp",
-        classPath,
-        main));
+        version.classPath,
+        version.main));
   }
 
   static void same(String what, Object right, Object there) {
@@ -459,20 +540,32 @@ public final class Network {
     }
 
     void hears(Member author, int count) throws Exception {
+      same(name + ", messages of " + author.name, count, poll("heard " + author.identity, count));
+    }
+
+    /** Repeats an order until this comes of it. */
+    void awaits(String order, Object right) throws Exception {
+      same(name + ", " + order, right, poll(order, right));
+    }
+
+    private String poll(String order, Object right) throws Exception {
       long end = System.nanoTime() + PATIENCE_NANOS;
-      String heard;
-      do {
-        orders.println("heard " + author.identity);
-        heard = answer("done");
+      String answer = ask(order);
+      while (!answer.equals(right.toString()) && System.nanoTime() - end < 0) {
         Thread.sleep(50);
-      } while (!heard.equals("" + count) && System.nanoTime() < end);
-      same(name + ", messages of " + author.name, count, heard);
+        answer = ask(order);
+      }
+      return answer;
     }
 
     void stop() throws Exception {
+      stop(20);
+    }
+
+    private void stop(int timeoutSeconds) throws Exception {
       orders.close();
-      if (!process.waitFor(20, TimeUnit.SECONDS)) {
-        throw new IllegalStateException(name + " has not ended within 20 s");
+      if (!process.waitFor(timeoutSeconds, TimeUnit.SECONDS)) {
+        throw new IllegalStateException(name + " has not ended within " + timeoutSeconds + " s");
       }
     }
 

@@ -104,7 +104,7 @@ final class RollingUpgrade {
 
   /** Runs a command of the owner, and returns its output. */
   private String owner(Version version, int exitCode, String arguments) throws Exception {
-    List<String> command = Network.java(version.classPath(), "io.fencewire.cli.Main");
+    List<String> command = network.java(version.running("io.fencewire.cli.Main"));
     command.addAll(List.of(arguments.split(" ")));
     command.addAll(List.of("--folder", folder.resolve("owner").toString()));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();

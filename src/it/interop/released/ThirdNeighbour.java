@@ -11,10 +11,10 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 
 /** A {@link SecondNeighbour} with copies and private networks, compiled against the third release. */
-public final class ThirdNeighbour extends SecondNeighbour {
+public class ThirdNeighbour extends SecondNeighbour {
   private final Vertx vertx;
 
-  private ThirdNeighbour(Vertx vertx, PeerNetwork network) {
+  ThirdNeighbour(Vertx vertx, PeerNetwork network) {
     super(vertx, network);
     this.vertx = vertx;
   }
@@ -54,7 +54,7 @@ public final class ThirdNeighbour extends SecondNeighbour {
     return new PublishOptions().setReplicas(PeerId.parse(replica)).setTimeout(PATIENCE);
   }
 
-  private static String outcome(Future<?> call) throws Exception {
+  static String outcome(Future<?> call) throws Exception {
     return await(call.map("ok").otherwise(Throwable::getMessage));
   }
 }
