@@ -60,7 +60,7 @@ public final class Network {
   /** Scenarios that mostly wait. */
   private final List<Scenario> overlapping = new ArrayList<>();
 
-  /** Scenarios that fill the CPU, reuse a port, or depend on a short timeout of release 2. */
+  /** Scenarios that fill the CPU, reuse a port, or in which release 2 needs a free CPU. */
   private final List<Scenario> exclusive = new ArrayList<>();
 
   private final List<Process> processes = new ArrayList<>();
@@ -213,8 +213,6 @@ public final class Network {
     overlapping.add(() -> history(first, built));
     overlapping.add(() -> storage(second, built, built));
     overlapping.add(() -> farReplica(second, built, built));
-    overlapping.add(() -> farReplica(second, second, built));
-    overlapping.add(() -> farReplica(built, second, built));
     overlapping.add(() -> relay(second, built, second));
     overlapping.add(() -> relay(second, built, built));
     overlapping.add(() -> relay(built, second, second));
@@ -224,6 +222,8 @@ public final class Network {
     exclusive.add(() -> upgrade(second, built, "billing", "till1", "till2", "hub"));
     exclusive.add(() -> flood(first, second, built));
     exclusive.add(() -> storage(built, second, built));
+    exclusive.add(() -> farReplica(second, second, built));
+    exclusive.add(() -> farReplica(built, second, built));
     exclusive.add(() -> farReplica(built, built, second));
   }
 
