@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.platform.engine.DiscoverySelector;
+import org.junit.platform.engine.UniqueId;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.engine.support.descriptor.MethodSource;
 import org.junit.platform.launcher.EngineFilter;
@@ -20,6 +21,7 @@ import org.junit.platform.launcher.TestPlan;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 import org.junit.platform.launcher.listeners.SummaryGeneratingListener;
+import org.junit.platform.launcher.listeners.TestExecutionSummary;
 
 /** Runs single methods of a test class in this process. */
 final class TestMethodRunner {
@@ -28,7 +30,7 @@ final class TestMethodRunner {
   // One session for the whole process: the end of each costs three garbage collections.
   private static final Launcher LAUNCHER = LauncherFactory.openSession().getLauncher();
 
-  private final Map<String, List<DiscoverySelector>> methods = new LinkedHashMap<>();
+  private final Map<String, List<UniqueId>> methods = new LinkedHashMap<>();
 
   /**
    * Finds the methods of the classes with this simple name, and of their nested classes.
@@ -50,7 +52,7 @@ final class TestMethodRunner {
         if (test.getSource().orElse(null) instanceof MethodSource method) {
           methods
               .computeIfAbsent(method.getMethodName(), name -> new ArrayList<>())
-              .add(DiscoverySelectors.selectUniqueId(test.getUniqueId()));
+              .add(test.getUniqueIdObject());
         }
       }
     }
@@ -65,11 +67,29 @@ final class TestMethodRunner {
 
   /** Runs one of {@link #methods}, and returns its first failure. */
   Optional<String> failure(String method) {
-    SummaryGeneratingListener listener = new SummaryGeneratingListener();
-    LAUNCHER.execute(request(methods.get(method)), listener);
-    return listener.getSummary().getFailures().stream()
+    return methods.get(method).stream()
+        .flatMap(id -> runUntilFailure(id).getFailures().stream())
         .findFirst()
         .map(failure -> String.valueOf(failure.getException()));
+  }
+
+  /** Runs a parameterised method case by case, because each failing one may wait for a timeout. */
+  private static TestExecutionSummary runUntilFailure(UniqueId method) {
+    if (!method.getLastSegment().getType().equals("test-template")) {
+      return run(method);
+    }
+    for (int index = 1; ; index++) {
+      TestExecutionSummary summary = run(method.append("test-template-invocation", "#" + index));
+      if (summary.getTotalFailureCount() > 0 || summary.getTestsFoundCount() == 0) {
+        return summary;
+      }
+    }
+  }
+
+  private static TestExecutionSummary run(UniqueId test) {
+    SummaryGeneratingListener listener = new SummaryGeneratingListener();
+    LAUNCHER.execute(request(List.of(DiscoverySelectors.selectUniqueId(test))), listener);
+    return listener.getSummary();
   }
 
   private static LauncherDiscoveryRequest request(List<? extends DiscoverySelector> selectors) {
