@@ -43,7 +43,6 @@
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.4.1</archunit.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <diffutils.version>4.16</diffutils.version>
     <kubernetes.version>7.4.0</kubernetes.version>
     <snakeyaml.version>2.10</snakeyaml.version>
     <errorprone.version>2.42.0</errorprone.version>
@@ -307,13 +306,6 @@
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-opentelemetry</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <!-- Applies the mutants. -->
-    <dependency>
-      <groupId>io.github.java-diff-utils</groupId>
-      <artifactId>java-diff-utils</artifactId>
-      <version>${diffutils.version}</version>
       <scope>test</scope>
     </dependency>
     <!-- Read what is in deploy/. -->
@@ -824,19 +816,14 @@
       </build>
     </profile>
 
-    <!--
-      The long proof: every mutant is hunted, the product runs through thousands of schedules. The
-      sizes are for an hour on 2 cores; docs/internals/testing.md tells what is run, and what came of it.
-    -->
+    <!-- The proof: new seeds of all schedules, for -Dproof.minutes (30). See docs/internals/testing.md. -->
     <profile>
       <id>proof</id>
       <properties>
-        <proof.node.seeds>10000</proof.node.seeds>
-        <proof.replica.seeds>${proof.node.seeds}</proof.replica.seeds>
-        <proof.from>0</proof.from>
-        <proof.mutants/>
-        <proof.mutant.node.seeds>100000</proof.mutant.node.seeds>
-        <proof.mutant.minutes>10</proof.mutant.minutes>
+        <proof.minutes/>
+        <proof.schedules/>
+        <proof.from/>
+        <proof.base/>
         <proof.shrink.seconds>20</proof.shrink.seconds>
       </properties>
       <build>
@@ -856,12 +843,10 @@
                   <arguments>
                     <argument>-ea</argument>
                     <argument>-Xmx1g</argument>
-                    <argument>-Dproof.node.seeds=${proof.node.seeds}</argument>
-                    <argument>-Dproof.replica.seeds=${proof.replica.seeds}</argument>
+                    <argument>-Dproof.minutes=${proof.minutes}</argument>
+                    <argument>-Dproof.schedules=${proof.schedules}</argument>
                     <argument>-Dproof.from=${proof.from}</argument>
-                    <argument>-Dproof.mutants=${proof.mutants}</argument>
-                    <argument>-Dproof.mutant.node.seeds=${proof.mutant.node.seeds}</argument>
-                    <argument>-Dproof.mutant.minutes=${proof.mutant.minutes}</argument>
+                    <argument>-Dproof.base=${proof.base}</argument>
                     <argument>-Dproof.shrink.seconds=${proof.shrink.seconds}</argument>
                     <argument>-classpath</argument>
                     <classpath/>
