@@ -2,6 +2,8 @@ package io.fencewire.storm;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.bus.SingleTimer;
+import io.fencewire.bus.TimerSet;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.impl.EventBusImpl;
 import io.vertx.core.impl.VertxImpl;
@@ -27,8 +29,8 @@ import java.util.stream.Stream;
  * What a node holds when all is quiet, and what must be there again after a storm.
  *
  * @param files open ones of this process, by what they are, sockets included
- * @param timers periodic ones of the whole Vert.x
- * @param oneShots its other armed timers
+ * @param timers periodic ones of the whole Vert.x, by the class that set them
+ * @param oneShots its other armed timers, likewise
  * @param consumers of the whole event bus, those that wait for an answer included
  * @param entries connections in the server's table
  * @param sockets that the server has open
@@ -36,8 +38,8 @@ import java.util.stream.Stream;
  */
 record Balance(
     Map<String, Long> files,
-    long timers,
-    long oneShots,
+    Map<String, Long> timers,
+    Map<String, Long> oneShots,
     long consumers,
     long entries,
     long sockets,
@@ -48,15 +50,10 @@ record Balance(
   /** As it is now. */
   static Balance of(StormNode node) {
     Map<String, Long> gauges = node.stats().gauges();
-    List<?> armed =
-        List.copyOf(((Map<?, ?>) field(VertxImpl.class, "timeouts", node.vertx())).values());
-    long periodic = armed.stream()
-        .filter(timer -> (boolean) field(timer.getClass(), "periodic", timer))
-        .count();
     return new Balance(
         openFiles(),
-        periodic,
-        armed.size() - periodic,
+        timersOf(node.vertx(), true),
+        timersOf(node.vertx(), false),
         consumersOf(node.vertx()),
         gauges.get("connections"),
         gauges.get("sockets"),
@@ -86,6 +83,7 @@ record Balance(
       LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
       now = of(node);
     }
+    assertThat(now.timersBeyond(this)).as("leaked timers").isEmpty();
     assertThat(now.isNoMoreThan(this))
         .as("after the storm there is %s; before it there was %s; %s", now, this, openSockets())
         .isTrue();
@@ -113,10 +111,46 @@ record Balance(
   /** Tests that ran before in this JVM may close their last files meanwhile. A timer of the warm-up may fire. */
   private boolean isNoMoreThan(Balance before) {
     return count(files) <= count(before.files)
-        && oneShots <= before.oneShots
+        && timersBeyond(before).isEmpty()
         && new Balance(
                 before.files, timers, before.oneShots, consumers, entries, sockets, heartbeats)
             .equals(before);
+  }
+
+  private List<String> timersBeyond(Balance before) {
+    return Stream.concat(
+            excess("periodic", timers, before.timers),
+            excess("one-shot", oneShots, before.oneShots))
+        .toList();
+  }
+
+  private static Stream<String> excess(
+      String kind, Map<String, Long> now, Map<String, Long> before) {
+    return now.keySet().stream()
+        .filter(owner -> now.get(owner) > before.getOrDefault(owner, 0L))
+        .map(owner -> "%s of %s: %d, was %d"
+            .formatted(kind, owner, now.get(owner), before.getOrDefault(owner, 0L)));
+  }
+
+  private static Map<String, Long> timersOf(Vertx vertx, boolean periodic) {
+    Map<?, ?> armed = (Map<?, ?>) field(VertxImpl.class, "timeouts", vertx);
+    return armed.values().stream()
+        .filter(timer -> field(timer.getClass(), "periodic", timer).equals(periodic))
+        .map(timer -> ownerOf(field(timer.getClass(), "handler", timer)))
+        .collect(Collectors.groupingBy(owner -> owner, TreeMap::new, Collectors.counting()));
+  }
+
+  /** The class that declares a handler. TimerSet and SingleTimer only wrap that of their caller. */
+  private static String ownerOf(Object handler) {
+    Class<?> type = handler.getClass();
+    if (type.getNestHost() == TimerSet.class || type.getNestHost() == SingleTimer.class) {
+      for (Field captured : type.getDeclaredFields()) {
+        if (captured.getType() == Runnable.class) {
+          return ownerOf(field(type, captured.getName(), handler));
+        }
+      }
+    }
+    return type.getNestHost().getSimpleName();
   }
 
   /** The heap that is in use, garbage apart. */
