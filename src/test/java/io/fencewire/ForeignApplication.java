@@ -1,6 +1,7 @@
 package io.fencewire;
 
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerEvent;
@@ -16,10 +17,12 @@ public final class ForeignApplication extends VerticleBase {
   private static final long PUBLISH_MILLIS = 200;
   private static final long AGAIN_MILLIS = 100;
 
-  /** After so many items the application lets go of every peer, and they come back. */
+  /** After so many items the application lets go of every peer, until one has come back. */
   private static final int ROUND = 10;
 
   private PeerNetwork network;
+  private boolean hasDisconnected;
+  private boolean hasReconnected;
 
   @Override
   public Future<?> start() {
@@ -38,7 +41,7 @@ public final class ForeignApplication extends VerticleBase {
         .peers()
         .onSuccess(peers -> peers.forEach(peer -> {
           say("peer " + peer.connection().peer());
-          if (number % ROUND == ROUND - 1) {
+          if (!hasReconnected && number % ROUND == ROUND - 1) {
             network.disconnect(peer.connection().token());
           }
         }));
@@ -47,18 +50,20 @@ public final class ForeignApplication extends VerticleBase {
 
   private void heard(PeerEvent event) {
     if (event instanceof PeerEvent.Connected connected) {
+      hasReconnected = hasDisconnected;
       say("connected " + connected.connection().token());
     } else if (event instanceof PeerEvent.Disconnected over) {
-      closeAgain(over.connection().token(), "after " + over.reason());
+      closeAgain(over.connection().token(), over.reason());
     }
   }
 
-  private void closeAgain(ConnectionToken token, String when) {
+  private void closeAgain(ConnectionToken token, CloseReason reason) {
     network.disconnect(token).onSuccess(outcome -> {
       if (outcome == Outcome.CLOSING) { // its reason is still on its way out
-        vertx.setTimer(AGAIN_MILLIS, fired -> closeAgain(token, when));
+        vertx.setTimer(AGAIN_MILLIS, fired -> closeAgain(token, reason));
       } else {
-        say("closed " + when + ": " + outcome);
+        hasDisconnected |= reason == CloseReason.REQUESTED;
+        say("closed after " + reason + ": " + outcome);
       }
     });
   }

@@ -28,19 +28,20 @@ class ForeignApplicationTest {
     Path hazelcast = Files.writeString(folder.resolve("cluster.xml"), hazelcast());
     try (Jvm alpha = clustered(hazelcast, ReportingNode.class, conf("alpha"))) {
       String listening = alpha.await("listening");
-      try (Jvm application = clustered(
-              hazelcast, ForeignApplication.class, new JsonObject().put("node", "alpha"));
-          Jvm beta = Jvm.start(beta(listening))) {
+      try (Jvm application =
+          clustered(hazelcast, ForeignApplication.class, new JsonObject().put("node", "alpha"))) {
         application.await("published");
         application.await("item alpha");
 
-        String peer = application.await("peer");
-        assertThat(application.await("closed after REQUESTED:")).isEqualTo("STALE");
+        try (Jvm beta = Jvm.start(beta(listening))) {
+          String peer = application.await("peer");
+          assertThat(application.await("closed after REQUESTED:")).isEqualTo("STALE");
 
-        application.await("connected");
-        application.await("item beta");
-        beta.await("item application");
-        assertThat(beta.latest().peer()).as("whom beta sees").isNotEqualTo(peer);
+          application.await("connected");
+          application.await("item beta");
+          beta.await("item application");
+          assertThat(beta.latest().peer()).as("whom beta sees").isNotEqualTo(peer);
+        }
       }
     }
   }
