@@ -3,6 +3,7 @@ package io.fencewire.house;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
@@ -16,10 +17,14 @@ final class SourceFiles {
 
   /** All files below a directory whose names end like this, in a stable order. */
   static List<Path> endingWith(Path directory, String end) {
-    try (Stream<Path> files = Files.walk(directory)) {
-      return files
+    // It never enters target/, where other tests delete files meanwhile.
+    try (Stream<Path> entries = Files.list(directory)) {
+      return entries
+          .filter(SourceFiles::isOurs)
+          .flatMap(entry -> Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)
+              ? endingWith(entry, end).stream()
+              : Stream.of(entry))
           .filter(file -> file.toString().endsWith(end))
-          .filter(file -> isOurs(directory.relativize(file)))
           .sorted()
           .toList();
     } catch (IOException e) {
@@ -35,12 +40,8 @@ final class SourceFiles {
     }
   }
 
-  private static boolean isOurs(Path relative) {
-    for (Path part : relative) {
-      if (part.toString().startsWith(".") || part.toString().equals("target")) {
-        return false;
-      }
-    }
-    return true;
+  private static boolean isOurs(Path entry) {
+    String name = entry.getFileName().toString();
+    return !name.startsWith(".") && !name.equals("target");
   }
 }
