@@ -61,6 +61,7 @@ class AdminProcessTest {
   }
 
   @Test
+  @Tag("timed")
   void aStartWithAnAdminPortWarnsOfNothing() throws IOException {
     try (Jvm on = Jvm.start(List.of(), "-conf", conf("on", true, 0).encode())) {
       String line = "";

@@ -47,6 +47,7 @@ class ProcessTest {
   }
 
   @Test
+  @Tag("timed")
   void aNodeThatIsTerminatedSaysGoodbyeAndNeedsNoHazelcast() throws IOException {
     String classPath = Arrays.stream(
             System.getProperty("java.class.path").split(File.pathSeparator))
@@ -62,6 +63,7 @@ class ProcessTest {
       betaConf.getJsonObject("peers").put("bootstrap", new JsonArray().add(listening));
       try (Jvm beta = Jvm.start(betaConf)) {
         String token = beta.await("connected").split(" ")[1];
+        alpha.await("connected"); // the two ends finish the handshake at different times
 
         alpha.terminate();
 
@@ -72,6 +74,7 @@ class ProcessTest {
   }
 
   @Test
+  @Tag("timed")
   void aNodeThatCannotStopIsEndedAndASecondSignalEndsItAtOnce() throws IOException {
     String verticle = StubbornVerticle.class.getName();
     try (Jvm once = Jvm.start(List.of(), verticle);

@@ -71,6 +71,7 @@ class QuietJoinTest {
 
   @Test
   @Tag("cluster")
+  @Tag("timed")
   void norWhereTheNodeIsInSeveralJvms() {
     try (TestCluster cluster = new TestCluster();
         LoggedWarnings log = new LoggedWarnings()) {

@@ -444,6 +444,7 @@ class GossipEngineTest {
   }
 
   @Test
+  @Tag("timed")
   void whoAsksForTheSameAThousandTimesAtOnceHoldsNobodyUp() {
     Wire wire = world.connect(alice, bob);
     for (int i = 1; i < BatchSender.WANTED_MAX; i++) {

@@ -49,6 +49,7 @@ class PauseStormTest {
 
   @Test
   @Tag("slow")
+  @Tag("timed")
   void aPauseLongerThanTheSilenceLimitCostsNoConnection() throws IOException {
     storm("3s", 4);
   }
