@@ -49,6 +49,8 @@
     <nullaway.version>0.14.3</nullaway.version>
     <!-- Classes and resources that fencewire.jar alone has: a node inside of an application needs none. -->
     <program>io/fencewire/app/**,io/fencewire/cli/**,io/fencewire/launcher/**</program>
+    <!-- A build that runs beside another needs a directory of its own. -->
+    <output.directory>${project.basedir}/target</output.directory>
     <test.forks>3</test.forks>
     <test.sources>${project.basedir}/src/test/java</test.sources>
     <test.classes>${project.build.directory}/test-classes</test.classes>
@@ -361,6 +363,7 @@
   </dependencies>
 
   <build>
+    <directory>${output.directory}</directory>
     <testSourceDirectory>${test.sources}</testSourceDirectory>
     <testOutputDirectory>${test.classes}</testOutputDirectory>
     <!-- Tests log as the runnable jar does. -->
