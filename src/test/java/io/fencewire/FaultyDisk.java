@@ -1,6 +1,6 @@
 package io.fencewire;
 
-import io.fencewire.storage.journal.StorageDirectory;
+import io.fencewire.storage.file.StorageDirectory;
 import java.io.IOException;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;

@@ -8,7 +8,7 @@ import io.fencewire.api.Key;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.Reading;
-import io.fencewire.storage.journal.StorageDirectory;
+import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Context;
 import io.vertx.core.Future;

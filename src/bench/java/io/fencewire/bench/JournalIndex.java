@@ -66,7 +66,7 @@ public final class JournalIndex {
     NetworkBatchFilter network = new NetworkBatchFilter(
         NodeOptions.fromJson(new JsonObject()).gossip().network(), batch -> true);
     return DiskJournal.open(
-        io.fencewire.storage.journal.StorageDirectory.folder(folder),
+        io.fencewire.storage.file.StorageDirectory.folder(folder),
         JournalOptions.NONE.in(folder).keeping(2 * GIB),
         new JournalContext(
             network, null, 1 << 28, System::currentTimeMillis, System::nanoTime, new Random()));

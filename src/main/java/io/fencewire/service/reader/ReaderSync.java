@@ -8,7 +8,7 @@ import io.fencewire.bus.message.ReaderMessage.Done;
 import io.fencewire.bus.message.ReaderMessage.ReaderChanges;
 import io.fencewire.bus.message.ReaderMessage.ReaderList;
 import io.fencewire.bus.message.ReaderMessage.Refusal;
-import io.fencewire.storage.journal.FailureLog;
+import io.fencewire.storage.file.FailureLog;
 import io.vertx.core.Future;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,7 @@
 package io.fencewire.storage.journal;
 
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.storage.file.StorageDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -7,6 +7,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.BatchIndex.Removal;
 import io.fencewire.storage.journal.BatchStore.BatchMark;
 import io.fencewire.storage.journal.BatchStore.VoidRange;

@@ -1,5 +1,6 @@
 package io.fencewire.storage.journal;
 
+import io.fencewire.storage.file.StorageDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -11,6 +11,8 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.BatchId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.file.FailureLog;
+import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.BatchStore.AddResult;
 import io.fencewire.storage.journal.BatchStore.BatchMark;
 import io.fencewire.storage.journal.BatchStore.Inventory;

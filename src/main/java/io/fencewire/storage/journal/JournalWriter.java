@@ -5,6 +5,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.storage.file.WriteMonitor;
 import io.fencewire.storage.journal.BatchIndex.Removal;
 import java.io.IOException;
 import java.nio.file.FileSystemException;

@@ -4,6 +4,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import java.io.IOException;
 import java.util.ArrayList;

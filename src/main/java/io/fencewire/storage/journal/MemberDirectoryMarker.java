@@ -2,6 +2,7 @@ package io.fencewire.storage.journal;
 
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.storage.file.StorageDirectory;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;

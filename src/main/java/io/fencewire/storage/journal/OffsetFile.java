@@ -10,6 +10,7 @@ import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.PackedLogMap;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.file.StorageDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

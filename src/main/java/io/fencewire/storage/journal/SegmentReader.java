@@ -5,6 +5,7 @@ import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.VerdictMask;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.file.StorageDirectory;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -4,6 +4,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.file.StorageDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

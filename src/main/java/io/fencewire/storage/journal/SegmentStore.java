@@ -8,6 +8,8 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.file.FailureLog;
+import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.BatchIndex.Removal;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;

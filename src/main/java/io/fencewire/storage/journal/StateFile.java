@@ -9,6 +9,8 @@ import io.fencewire.protocol.wire.PackedLogMap;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.VerdictMask;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.file.FailureLog;
+import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.BatchStore.RefusedBatch;
 import java.io.IOException;
 import java.nio.ByteBuffer;

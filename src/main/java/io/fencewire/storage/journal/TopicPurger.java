@@ -1,5 +1,6 @@
 package io.fencewire.storage.journal;
 
+import io.fencewire.storage.file.StorageDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.NoSuchFileException;

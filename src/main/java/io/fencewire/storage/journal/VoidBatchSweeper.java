@@ -7,6 +7,7 @@ import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.Manifest;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.BatchStore.LogSummary;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -13,7 +13,7 @@ import io.fencewire.bus.message.ReaderMessage.KnownReader;
 import io.fencewire.bus.message.ReaderMessage.ReaderCall;
 import io.fencewire.peer.Gap;
 import io.fencewire.protocol.wire.Batches;
-import io.fencewire.storage.journal.FailureLog;
+import io.fencewire.storage.file.FailureLog;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

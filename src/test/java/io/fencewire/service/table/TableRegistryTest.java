@@ -6,7 +6,7 @@ import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.TableService;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.storage.journal.FailureLog;
+import io.fencewire.storage.file.FailureLog;
 import io.fencewire.storage.journal.ForgetfulDisk;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.NetworkBatchFilter;

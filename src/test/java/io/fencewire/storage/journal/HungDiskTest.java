@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.FaultyDisk;
 import io.fencewire.protocol.wire.Batches;
+import io.fencewire.storage.file.StorageDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;

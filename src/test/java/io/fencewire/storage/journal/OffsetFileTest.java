@@ -6,6 +6,7 @@ import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRunNumber;
+import io.fencewire.storage.file.StorageDirectory;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,6 +2,7 @@ package io.fencewire.storage.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.storage.file.StorageDirectory;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;

@@ -3,6 +3,7 @@ package io.fencewire.storage.journal;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.file.StorageDirectory;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.InvocationTargetException;

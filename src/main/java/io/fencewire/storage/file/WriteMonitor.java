@@ -1,4 +1,4 @@
-package io.fencewire.storage.journal;
+package io.fencewire.storage.file;
 
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;

@@ -1,4 +1,4 @@
-package io.fencewire.storage.journal;
+package io.fencewire.storage.file;
 
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.READ;
