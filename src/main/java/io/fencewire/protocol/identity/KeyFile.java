@@ -27,6 +27,7 @@ import java.util.EnumSet;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -98,6 +99,12 @@ public final class KeyFile {
       // Its own message is often no more than the path; the name of its class is what went wrong.
       throw new IOException("key file " + path + " can't be read or created: " + e, e);
     }
+  }
+
+  /** Fails or warns as a start would if the content of a key file is damaged. It changes nothing. */
+  public static void check(Path path, KeyFormat form, Consumer<String> warnings)
+      throws IOException {
+    new KeyFile(path, form, new SecureRandom()).keyIn(Files.readAllBytes(path), warnings);
   }
 
   /**
@@ -191,7 +198,7 @@ public final class KeyFile {
           "has " + attributes.size() + " bytes, too many for one line '" + form.line() + "'");
     }
     checkOwnerOnly();
-    return keyIn(Files.readAllBytes(path));
+    return keyIn(Files.readAllBytes(path), warning -> LOG.warn("Key file {} {}", path, warning));
   }
 
   private void checkOwnerOnly() throws IOException {
@@ -243,19 +250,36 @@ public final class KeyFile {
     return (Boolean.TRUE.equals(keepsPermissions(home)) ? home : "FOLDER") + "/fencewire.key";
   }
 
-  private SigningIdentity keyIn(byte[] content) throws IOException {
+  private SigningIdentity keyIn(byte[] content, Consumer<String> warnings) throws IOException {
     int number = 0;
     SigningIdentity key = null;
     for (String line : text(content).lines().toList()) {
       number++;
       if (!line.isBlank() && !line.strip().startsWith("#")) {
         key = keyOf(line.strip(), number, key);
+        checkComment(text(content), line.strip(), key, warnings);
       }
     }
     if (key == null) {
       throw refused("holds no key: one line must be '" + form.line() + "'");
     }
     return key;
+  }
+
+  /** A flipped bit would turn the key into another valid one. */
+  private void checkComment(
+      String text, String line, SigningIdentity key, Consumer<String> warnings) throws IOException {
+    String stated = KeyComment.identityIn(text);
+    if (stated == null || stated.equals(key.peerId().toString())) {
+      return;
+    }
+    if (KeyComment.isNear(
+        line, stated, other -> form.read(other, random), key instanceof Ed25519Identity)) {
+      throw refused("is damaged: it no longer gives the identity " + stated
+          + "; restore it from a backup, or delete it for a new identity");
+    }
+    warnings.accept("gives the identity " + key.peerId() + ", but its comment names " + stated
+        + ". If you have replaced the key, delete that comment; else restore the file");
   }
 
   private String text(byte[] content) throws IOException {
@@ -385,9 +409,9 @@ public final class KeyFile {
         Objects.requireNonNull(form.read(key, random), "a generated key must be valid");
     return """
         # The private key of a Fencewire node. Anyone who has it can pose as the node: keep it secret.
-        # The identity it gives, which is no secret: %s
         %s
-        """.formatted(form.named(identity), key);
+        %s
+        """.formatted(KeyComment.PREFIX + form.named(identity), key);
   }
 
   private boolean isPosix() {

@@ -51,6 +51,19 @@ class KeyFileTest {
     path = directory.resolve("node.key");
   }
 
+  @Test
+  void aChangedDigitIsDamageButAPastedKeyIsNot() throws IOException {
+    load(path);
+    Files.writeString(path, Files.readString(path).replaceAll("(?m)^fencewire-ed25519 .*", LINE));
+    assertThat(load(path).peerId()).isEqualTo(IDENTITY);
+
+    Files.writeString(path, KeyComment.PREFIX + IDENTITY + "\n" + LINE.replace("7f60", "7f61"));
+    assertThatIOException()
+        .isThrownBy(() -> load(path))
+        .withMessageContainingAll("is damaged", IDENTITY.toString(), "restore")
+        .withMessageNotContaining(SEED.substring(0, 16));
+  }
+
   /** A full disk names no file either. */
   @Test
   void whatFailsWhileTheKeyIsWrittenNamesTheFile() {
