@@ -47,6 +47,11 @@ final class CursorLogState {
 
   long holeSince;
 
+  /** Since when that hole is known. Holes that were known together share one wait for their author. */
+  long knownSince;
+
+  private @Nullable RangeSet knownHoles;
+
   @Nullable
   SyncRound round;
 
@@ -74,6 +79,10 @@ final class CursorLogState {
       long end = Math.min(log.nextLocal(batch), log.nextListed(batch));
       if (roundHoles == null || roundHoles.nextAbsent(batch) < end) {
         round = null;
+      }
+      if (knownHoles == null || !knownHoles.has(batch)) {
+        knownSince = now;
+        knownHoles = log.holes();
       }
     }
   }

@@ -337,7 +337,7 @@ final class ReplayCursor extends StoreCursor {
             hole, node.rounds().lookup(), node.replicas().hasUnlisted(), now))
         .then(
             isDurable
-                ? node.store().backlogs().atHole(log, offset.batch, track.holeSince)
+                ? node.store().backlogs().atHole(log, offset.batch, track.knownSince)
                 : CursorWait.READY);
   }
 
