@@ -87,14 +87,12 @@ final class MembershipCheck {
         .toList();
   }
 
-  /** Locks a directory. A member marks it, and an open node refuses a member's. */
+  /** Locks a directory. An open node refuses a member's. */
   static StorageDirectory openDirectory(Path folder, Bytes network, boolean isMember)
       throws IOException {
     StorageDirectory disk = StorageDirectory.folder(folder);
     try {
-      if (isMember) {
-        MemberDirectoryMarker.addTo(disk);
-      } else if (MemberDirectoryMarker.isIn(disk, network)) {
+      if (!isMember && MemberDirectoryMarker.isIn(disk, network)) {
         throw new IOException(
             "it belongs to a member of a private network, and this node has no membership;"
                 + " restore the key and network.folder, or set network.invitation."

@@ -43,12 +43,15 @@ import io.fencewire.service.members.MembershipVerticle;
 import io.fencewire.service.presence.WitnessVerticle;
 import io.fencewire.service.reach.ReachVerticle;
 import io.fencewire.service.work.WorkVerticle;
+import io.fencewire.storage.file.DirectoryGuard;
 import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.ConfiguredTableSpec;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.JournalContext;
 import io.fencewire.storage.journal.JournalOptions;
+import io.fencewire.storage.journal.MemberDirectoryMarker;
 import io.fencewire.storage.journal.NetworkBatchFilter;
+import io.fencewire.storage.journal.SegmentScrubber;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
@@ -69,9 +72,9 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -96,7 +99,8 @@ public final class NodeVerticle extends VerticleBase {
   private long startNumber;
   private Duration closeWait = Duration.ZERO;
   private @Nullable Context caller;
-  private LongConsumer startSaver = number -> {};
+  private @Nullable StartCounter starts;
+  private @Nullable FileMonitor fileMonitor;
   private @Nullable NodeReservations reservations;
   private @Nullable Closeable keyLock;
   private @Nullable DiskJournal journal;
@@ -193,7 +197,11 @@ public final class NodeVerticle extends VerticleBase {
   public Future<?> start() {
     diskThreads = new DiskExecutor(vertx);
     VertxInternals.addCloseHook(context, closeHook);
-    return startStep(options)
+    return startStep(() -> {
+          NodeOptions requested = options.call();
+          ReleaseCheck.run(requested, identity == null);
+          return requested;
+        })
         .compose(this::start)
         .recover(problem -> stop().transform(released -> Future.failedFuture(problem)));
   }
@@ -237,8 +245,21 @@ public final class NodeVerticle extends VerticleBase {
       return join(given, known, hasKeyFile)
           .compose(chosen -> agreed(chosen, known)
               .compose(agreed -> openJournal(chosen, known))
-              .compose(opened -> deployAll(chosen, known)));
+              .compose(opened -> deployAndMonitor(chosen, known)));
     });
+  }
+
+  private Future<?> deployAndMonitor(NodeOptions chosen, SigningIdentity known) {
+    List<DirectoryGuard> directories = Stream.concat(
+            Stream.ofNullable(journal).map(DiskJournal::guard),
+            Stream.ofNullable(membership).map(MembershipStore::guard))
+        .toList();
+    SegmentScrubber scrubber = journal == null ? null : journal.scrubber();
+    Future<?> deployed = deployAll(chosen, known);
+    return directories.isEmpty() && starts == null && chosen.refresh().book() == null
+        ? deployed
+        : deployed.compose(done -> startStep(
+            () -> fileMonitor = new FileMonitor(vertx, chosen, directories, starts, scrubber)));
   }
 
   /** A stored membership counts without an invitation, too. Returns the options for its network. */
@@ -355,6 +376,9 @@ public final class NodeVerticle extends VerticleBase {
 
   private @Nullable Void closeFiles() throws IOException {
     try {
+      if (fileMonitor != null) {
+        fileMonitor.close();
+      }
       if (journal != null) {
         journal.close();
       }
@@ -389,9 +413,8 @@ public final class NodeVerticle extends VerticleBase {
         keyLock = KeyFile.lock(chosen.key(), chosen.node());
       }
       if (chosen.gossip().signs()) {
-        StartCounter starts = new StartCounter(chosen.key(), chosen.refresh().book());
+        starts = new StartCounter(chosen.key(), chosen.refresh().book());
         startNumber = starts.next(isNew, System.currentTimeMillis());
-        startSaver = starts::raise;
       }
       return kept;
     });
@@ -409,6 +432,9 @@ public final class NodeVerticle extends VerticleBase {
                     folder, chosen.gossip().network(), membership != null)),
                 config,
                 journalContext(chosen.gossip(), known));
+            if (membership != null) {
+              MemberDirectoryMarker.addTo(journal.guard());
+            }
           } catch (IOException problem) {
             throw MembershipCheck.wrongDirectory(folder, problem);
           }
@@ -474,7 +500,7 @@ public final class NodeVerticle extends VerticleBase {
           node, known.peerId(), kind, gossip.signs(), chosen.journal(), journal);
       parts.add(history.asGateway(chosen.reach().isGateway()));
       parts.add(new GossipVerticle(node, gossip, known, startNumber, journal)
-          .savingStarts(startSaver)
+          .savingStarts(starts == null ? number -> {} : starts::raise)
           .replicating(chosen.journal().givePerSecond(), history.failures()));
       for (ConfiguredTableSpec table : chosen.journal().rules().tables()) {
         parts.add(

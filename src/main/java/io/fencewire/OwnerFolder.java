@@ -17,9 +17,11 @@ import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.service.members.MembershipFile;
 import io.fencewire.service.members.MembershipFolder;
+import io.fencewire.service.members.MembershipReader;
 import io.fencewire.service.members.NetworkRecovery;
 import io.fencewire.service.members.OwnerSession;
 import io.fencewire.service.members.OwnerStore;
+import io.fencewire.storage.file.StorageDirectory;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -229,6 +231,7 @@ final class OwnerFolder {
                 path.toAbsolutePath().normalize()
                     + " is not the folder of a network's owner; name the folder that 'network create' has made");
           }
+          MembershipReader.refuseNewer(StorageDirectory.readOnly(path));
           if (Files.notExists(path.resolve(OwnerStore.OWNER_KEY))) {
             throw new IllegalArgumentException(path + " has no " + OwnerStore.OWNER_KEY
                 + "; if it is lost, recover with the root key");
@@ -302,6 +305,7 @@ final class OwnerFolder {
   }
 
   private Optional<OwnerStore> lastPolicy(Invitation root, SigningIdentity key) throws IOException {
+    MembershipReader.refuseNewer(StorageDirectory.readOnly(path));
     OwnerStore store;
     try {
       store = OwnerStore.open(files, key::verify);

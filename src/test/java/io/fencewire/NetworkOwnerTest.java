@@ -227,6 +227,11 @@ class NetworkOwnerTest {
     MembershipFolder disk = MembershipFolder.at(Path.of(net.ownerFolder()));
     MembershipFolder full = new MembershipFolder() {
       @Override
+      public List<String> names() throws IOException {
+        return disk.names();
+      }
+
+      @Override
       public byte @Nullable [] read(String name) throws IOException {
         return disk.read(name);
       }

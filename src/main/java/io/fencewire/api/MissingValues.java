@@ -26,7 +26,7 @@ public final class MissingValues {
 
   /**
    * The batches whose values may be missing: a table with a coarser key has dropped them, or they
-   * were undecodable and had no space.
+   * were undecodable and had no space, or the table's file was damaged.
    */
   public List<BatchRange> batches() {
     return batches;

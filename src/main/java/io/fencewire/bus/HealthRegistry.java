@@ -9,6 +9,8 @@ import java.util.function.Supplier;
 
 /** The health checks that the parts and readers of a node add in this JVM. Thread-safe. */
 public final class HealthRegistry {
+  private static final int NAMED_MAX = 10;
+
   private final LocalMap<Check, String> checks;
   private final String node;
 
@@ -16,6 +18,10 @@ public final class HealthRegistry {
   public enum Subject {
     /** A durable reader is stuck, which degrades the node. */
     READER,
+    /** A damaged file is set aside, which degrades the node. */
+    DAMAGE,
+    /** A file can't be written, which degrades the node. */
+    WRITE,
     /** Strangers can join. The operator may want that, so it does not degrade the node. */
     EXPOSURE
   }
@@ -44,5 +50,12 @@ public final class HealthRegistry {
             .toList())
         .map(all ->
             all.<String>list().stream().filter(text -> !text.isEmpty()).sorted().toList());
+  }
+
+  /** Joins the first findings, and counts the rest. */
+  public static String summary(List<String> findings) {
+    int named = Math.min(findings.size(), NAMED_MAX);
+    return String.join("; ", findings.subList(0, named))
+        + (named < findings.size() ? "; and " + (findings.size() - named) + " more" : "");
   }
 }

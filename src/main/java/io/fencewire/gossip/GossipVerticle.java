@@ -16,6 +16,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.file.FailureLog;
+import io.fencewire.storage.file.NewerFormatException;
 import io.fencewire.storage.journal.BatchStore.Inventory;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.JournalOptions;
@@ -193,13 +194,16 @@ public final class GossipVerticle extends VerticleBase {
   private record FolderContent(
       Inventory inventory, RecoveredBatches recovery, Map<String, byte[]> files) {}
 
-  private Map<String, byte[]> readStateFiles(DiskJournal disk) {
+  private Map<String, byte[]> readStateFiles(DiskJournal disk) throws NewerFormatException {
     Map<String, byte[]> files = new HashMap<>();
     for (String name : List.of(CopyFile.NAME, BacklogRegistry.FILE, ResumeFile.NAME)) {
       try {
-        if (disk.disk().has(name)) {
-          files.put(name, disk.disk().readAll(name));
+        byte[] content = disk.guard().snapshot(name).readBytes();
+        if (content != null) {
+          files.put(name, content);
         }
+      } catch (NewerFormatException newer) {
+        throw newer;
       } catch (IOException problem) { // the other nodes are asked again
         failures.report("read " + name, problem);
       }

@@ -25,7 +25,7 @@ import io.fencewire.peer.SyncStatus;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.storage.file.FailureLog;
-import io.fencewire.storage.file.StorageDirectory;
+import io.fencewire.storage.file.SnapshotFile;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.replica.ReplicationPort;
 import io.vertx.core.Future;
@@ -200,11 +200,11 @@ final class ReplicationAdapter implements ReplicationPort {
 
   @Override
   public void saveFile(String name, byte[] content) {
-    StorageDirectory disk = Objects.requireNonNull(journal).disk();
+    SnapshotFile file = Objects.requireNonNull(journal).guard().snapshot(name);
     saved = saved
         .compose(earlier -> diskThreads.executeBlocking(
             () -> {
-              disk.replace(name, content);
+              file.writeOrKeep(content);
               return content;
             },
             false))

@@ -19,7 +19,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Finds why a running node needs an operator. Health and metrics both show its result for this JVM. */
 public final class DegradationProbe {
-  private static final int READERS_NAMED_MAX = 10;
 
   private DegradationProbe() {}
 
@@ -47,12 +46,25 @@ public final class DegradationProbe {
         gauges(bus, bus.addresses().history(bus.jvm()), new RoleQuestion.AskStats());
     return Map.of(
         "disk",
-        disk(gossip, history, member),
+        findings(bus, HealthRegistry.Subject.WRITE)
+            .compose(files -> withFiles(disk(gossip, history, member), files)),
+        "damage",
+        findings(bus, HealthRegistry.Subject.DAMAGE),
         "membership",
         member.compose(gauges -> membership(bus, gauges)),
         "reader",
-        bus.call(() -> bus.health().findings(HealthRegistry.Subject.READER))
-            .map(DegradationProbe::readers));
+        findings(bus, HealthRegistry.Subject.READER));
+  }
+
+  private static Future<String> findings(NodeBus bus, HealthRegistry.Subject subject) {
+    return bus.call(() -> bus.health().findings(subject)).map(HealthRegistry::summary);
+  }
+
+  /** A file that fails counts, even if a part does not reply. */
+  private static Future<String> withFiles(Future<String> parts, String files) {
+    return files.isEmpty()
+        ? parts
+        : parts.otherwise("").map(text -> text.isEmpty() ? files : text + "; " + files);
   }
 
   private static Future<Map<String, Long>> gauges(NodeBus bus, String address, BusRecord question) {
@@ -107,11 +119,5 @@ public final class DegradationProbe {
             servers.values().stream().anyMatch(stats -> stats.gauges().getOrDefault("held", 0L) > 0)
                 ? ""
                 : "peers refuse this node; it may be suspended or removed");
-  }
-
-  private static String readers(List<String> stuck) {
-    int named = Math.min(stuck.size(), READERS_NAMED_MAX);
-    return String.join("; ", stuck.subList(0, named))
-        + (named < stuck.size() ? "; and " + (stuck.size() - named) + " more" : "");
   }
 }

@@ -129,6 +129,12 @@ public final class Policy {
     return new Policy(network, PolicyCodec.content(format, owner, in), bytes);
   }
 
+  /** Whether these bytes state a format that only a newer release knows. */
+  public static boolean hasNewerFormat(Bytes bytes) {
+    return bytes.size() > 0
+        && Byte.toUnsignedInt(bytes.slice(0, 1).unwrap()[0]) > PolicyCodec.FORMAT_MAX;
+  }
+
   public PrivateNetwork network() {
     return network;
   }

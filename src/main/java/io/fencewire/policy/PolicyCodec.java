@@ -20,6 +20,7 @@ import java.util.regex.Pattern;
 
 /** The bytes of a policy, without its signature. docs/internals/protocol.md has the format. */
 final class PolicyCodec {
+  static final int FORMAT_MAX = 2;
   static final int SIGNATURE_SIZE = 64;
   static final int ROLES_MAX = 64;
   static final int PATTERNS_MAX = 64;
@@ -94,7 +95,7 @@ final class PolicyCodec {
   static int format(ByteReader in) throws WireException {
     int format = in.u8("format");
     require(
-        format == 1 || format == 2,
+        format >= 1 && format <= FORMAT_MAX,
         "has format " + format + "; this version reads formats 1 and 2");
     return format;
   }

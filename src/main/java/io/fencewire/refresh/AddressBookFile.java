@@ -14,13 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The address book on disk: a JSON file that only its owner may read. It is replaced atomically, so
  * that a crash can't leave half a book. The methods block.
  */
-final class AddressBookFile {
+public final class AddressBookFile {
   /** A larger file is not a book of ours. */
   static final long BYTES_MAX = 8L * 1024 * 1024;
 
@@ -71,6 +72,27 @@ final class AddressBookFile {
     } catch (IOException e) { // a full disk does not say where
       throw new IOException(path + " (peers.addressBook) can't be written: " + e.getMessage(), e);
     }
+  }
+
+  /** Whether the node is not meant to write here, as in a container with a read-only root. */
+  boolean isReadOnly() {
+    return Files.exists(directory) && !Files.isWritable(directory);
+  }
+
+  /** Fails if the book at this path can't be read. It changes nothing. */
+  public static void check(Path path) throws IOException {
+    try {
+      new AddressBookFile(path).read();
+    } catch (IllegalArgumentException | DecodeException damage) {
+      throw new IOException("it is not a valid address book", damage);
+    }
+  }
+
+  /** The names under which damaged versions of a book are set aside. */
+  public static List<Path> damagedCopies(Path path) {
+    return IntStream.rangeClosed(1, CORRUPT_MAX)
+        .mapToObj(new AddressBookFile(path)::corrupt)
+        .toList();
   }
 
   private List<KnownAddress> read() throws IOException {

@@ -24,7 +24,8 @@ final class AddressBookSaver {
   private final @Nullable AddressBookFile file;
   private Future<Void> writing = Future.succeededFuture();
   private boolean unwritten;
-  private boolean failing;
+  private volatile boolean failing;
+  private volatile boolean isReadOnly;
   private long writtenAt;
   private long writeFailures;
 
@@ -42,12 +43,17 @@ final class AddressBookSaver {
     if (kept == null) {
       return Future.succeededFuture(List.of());
     }
-    return diskThreads.executeBlocking(kept::load).map(loaded -> {
-      if (!loaded.problem().isEmpty()) {
-        LOG.warn("Starting with an empty address book: {}", loaded.problem());
-      }
-      return loaded.entries();
-    });
+    return diskThreads
+        .executeBlocking(() -> {
+          isReadOnly = kept.isReadOnly();
+          return kept.load();
+        })
+        .map(loaded -> {
+          if (!loaded.problem().isEmpty()) {
+            LOG.warn("Starting with an empty address book: {}", loaded.problem());
+          }
+          return loaded.entries();
+        });
   }
 
   /** Writes the book if it has changed and the last write is long enough ago. */
@@ -60,6 +66,11 @@ final class AddressBookSaver {
   /** Writes what is not written yet. */
   Future<Void> close(long now) {
     return writing.compose(done -> save(now));
+  }
+
+  /** Whether the last write has failed, though the directory was writable at the start. Any thread may ask. */
+  boolean isFailing() {
+    return failing && !isReadOnly;
   }
 
   long writeFailureCount() {

@@ -1,6 +1,7 @@
 package io.fencewire.refresh;
 
 import io.fencewire.bus.DialWaiter;
+import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.RoleAnnouncer;
@@ -83,6 +84,8 @@ public final class RefreshVerticle extends VerticleBase {
   @SuppressWarnings("NullAway.Init")
   private AddressBookSaver saver;
 
+  private Runnable removeHealthCheck = () -> {};
+
   @SuppressWarnings("NullAway.Init")
   private RoleAnnouncer announcer;
 
@@ -164,6 +167,13 @@ public final class RefreshVerticle extends VerticleBase {
     saver = new AddressBookSaver(vertx, selector.book(), file, nanoTime.getAsLong());
     return saver.load().compose(saved -> {
       selector.load(saved, nanoTime.getAsLong());
+      if (file != null) {
+        removeHealthCheck = bus.health()
+            .add(
+                HealthRegistry.Subject.WRITE,
+                () -> Future.succeededFuture(
+                    saver.isFailing() ? options.book() + " can't be written" : ""));
+      }
       var start = new RoleAnnouncer.Start(Role.REFRESH, random.nextLong(), nanoTime);
       announcer = new RoleAnnouncer(vertx, bus, start, this::hear);
       if (!vertx.isClustered()) {
@@ -194,6 +204,7 @@ public final class RefreshVerticle extends VerticleBase {
   }
 
   private Future<?> end() {
+    removeHealthCheck.run();
     stopWatchingPolicy.run();
     stopTicks();
     Future<?> left = failover == null ? Future.succeededFuture() : failover.end();

@@ -17,6 +17,7 @@ import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.OffsetFile;
+import io.fencewire.storage.journal.ReaderName;
 import io.vertx.core.Future;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -100,7 +101,7 @@ class FleetAgeTest {
         .findAny()
         .orElseThrow();
     List<Position> offsets = new ArrayList<>(List.of(new Position(log(1, 3, 1), 1, 2)));
-    try (OffsetFile file = new OffsetFile(disk, name)) {
+    try (OffsetFile file = new OffsetFile(disk, name, new ReaderName(AgedFleet.TOPIC, "billing"))) {
       file.archive().forEach(offsets::add);
       offsets.addAll(file.offsets());
     }

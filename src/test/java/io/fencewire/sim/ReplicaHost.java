@@ -218,12 +218,15 @@ final class ReplicaHost {
   void damageRecord() {
     List<BatchRecord> all = folder.records();
     if (!all.isEmpty()) {
-      BatchRecord record = all.get(world.choices().pick(all.size()));
-      note(() -> "a bit flips in " + record.batch());
-      folder.damage(record, world.choices().pick(record.length()));
-      excused.addAll(MessageLedger.ids(record.batch()));
-      storage.damaged(record.batch());
+      damage(all.get(world.choices().pick(all.size())));
     }
+  }
+
+  void damage(BatchRecord record) {
+    note(() -> "a bit flips in " + record.batch());
+    folder.damage(record, world.choices().pick(record.length()));
+    excused.addAll(MessageLedger.ids(record.batch()));
+    storage.damaged(record.batch());
   }
 
   void freeze(long nanos) {

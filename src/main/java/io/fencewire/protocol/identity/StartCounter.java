@@ -34,6 +34,9 @@ public final class StartCounter {
 
   private final List<Path> files;
 
+  // The number whose write has failed, or -1.
+  private volatile long unsaved = -1;
+
   /** The starts of the node with this key file, and this address book if it has one. */
   public StartCounter(Path key, @Nullable Path book) {
     files = (book == null ? Stream.of(key) : Stream.of(key, book))
@@ -70,7 +73,24 @@ public final class StartCounter {
     }
   }
 
-  private void save(long number) {
+  /** Whether the number can't be saved, though one of its directories is not read-only. It does not block. */
+  public boolean isFailing() {
+    return unsaved >= 0;
+  }
+
+  /** Repeats a failed write. */
+  public synchronized void retry() {
+    if (isFailing()) {
+      save(unsaved);
+    }
+  }
+
+  /** Where the last damaged content of one of its files is kept. */
+  public static Path damagedCopy(Path file) {
+    return file.resolveSibling(file.getFileName() + ".damaged");
+  }
+
+  private synchronized void save(long number) {
     String text = String.format(Locale.ROOT, """
         # The number of this node's last start. It keeps its messages in order across restarts.
         %d
@@ -80,28 +100,53 @@ public final class StartCounter {
       try {
         String marker = MemberMarker.isIn(file) ? MemberMarker.LINE + "\n" : "";
         AtomicFiles.replaceShared(file, (text + marker).getBytes(StandardCharsets.UTF_8));
+        unsaved = -1;
         return;
       } catch (IOException | UnsupportedOperationException problem) {
         problems.add(problem.toString());
       }
     }
-    LOG.warn(
-        "Failed to save the start number, so the clock orders this node's messages across restarts;"
-            + " make the directory of the key or of peers.addressBook writable: {}",
-        problems);
+    if (!isFailing()) {
+      LOG.warn(
+          "Failed to save the start number, so the clock orders this node's messages across restarts;"
+              + " make the directory of the key or of peers.addressBook writable: {}",
+          problems);
+    }
+    if (files.stream()
+        .anyMatch(file -> Files.isWritable(file.toAbsolutePath().resolveSibling(".")))) {
+      unsaved = number;
+    }
   }
 
   private long last() {
     return files.stream().mapToLong(StartCounter::last).max().orElse(-1);
   }
 
+  /**
+   * The number in a file.
+   *
+   * @throws IllegalArgumentException if it has none
+   */
+  public static long read(Path file) throws IOException {
+    for (String line : TextFileDecoder.loosely(Files.readAllBytes(file)).split("\\R")) {
+      if (!line.isBlank() && !line.startsWith("#")) {
+        return Long.parseLong(line.strip()); // accepts the digits of any locale
+      }
+    }
+    throw new IllegalArgumentException("it has no number");
+  }
+
+  private static void setAside(Path file) {
+    try {
+      AtomicFiles.replaceShared(damagedCopy(file), Files.readAllBytes(file));
+    } catch (IOException failure) {
+      LOG.warn("Failed to keep a copy of {}: {}", file, failure.toString());
+    }
+  }
+
   private static long last(Path file) {
     try {
-      for (String line : TextFileDecoder.loosely(Files.readAllBytes(file)).split("\\R")) {
-        if (!line.isBlank() && !line.startsWith("#")) {
-          return Long.parseLong(line.strip()); // accepts the digits of any locale
-        }
-      }
+      return read(file);
     } catch (NoSuchFileException first) {
       return -1;
     } catch (IOException | IllegalArgumentException unreadable) {
@@ -109,6 +154,7 @@ public final class StartCounter {
           "Failed to read the start counter {} ({}), so this start is numbered by the clock",
           file,
           unreadable.getMessage());
+      setAside(file);
     }
     return -1;
   }

@@ -50,6 +50,7 @@ import io.fencewire.service.history.legacy.LegacyServer;
 import io.fencewire.service.history.store.LocalStoreClient;
 import io.fencewire.service.history.store.SyncException;
 import io.fencewire.service.reader.OffsetReporter;
+import io.fencewire.service.reader.ReaderDirectory;
 import io.fencewire.service.reader.ReaderRegistry;
 import io.fencewire.service.table.TableRegistry;
 import io.fencewire.service.table.TableStore;
@@ -170,7 +171,7 @@ public final class HistoryVerticle extends VerticleBase {
     legacyServer = new LegacyServer(vertx, store, millis, this::snapshot);
     tables = new TableRegistry(
         vertx,
-        journal == null ? null : new TableStore(journal.disk(), journal.network()),
+        journal == null ? null : new TableStore(journal.disk(), journal.guard(), journal.network()),
         failures,
         options,
         (topic, isOpen) -> bus.run(context, () -> onTable(topic, isOpen)));
@@ -180,7 +181,7 @@ public final class HistoryVerticle extends VerticleBase {
         .executeBlocking(() -> new ReaderRegistry(
                 vertx,
                 bus,
-                journal == null ? null : journal.disk(),
+                journal == null ? null : new ReaderDirectory(journal.disk(), journal.guard()),
                 failures,
                 this::ends,
                 this::deliverableEnds)
@@ -417,8 +418,10 @@ public final class HistoryVerticle extends VerticleBase {
     gauges.put("streams", server.open() + legacyServer.open());
     gauges.put("named_readers", readers == null ? 0 : readers.reading());
     gauges.put("dead_letters", readers == null ? 0 : readers.deadLetters());
-    gauges.put(
-        "disk_failing", tables.isFailing() || (readers != null && readers.isFailing()) ? 1L : 0L);
+    boolean isFailing = tables.isFailing()
+        || (readers != null && readers.isFailing())
+        || (journal != null && !journal.guard().failingFiles().isEmpty());
+    gauges.put("disk_failing", isFailing ? 1L : 0L);
     gauges.put("lag", readers == null ? 0 : readers.lag());
     return new RoleStats(
         gauges,

@@ -40,7 +40,17 @@ public record MembershipFile(
   }
 
   static MembershipFile decode(byte[] bytes) throws WireException {
-    ByteReader in = StateFileCodec.open(bytes, HEAD);
+    return decode(StateFileCodec.open(bytes, HEAD));
+  }
+
+  /** Ignores the header and the checksum, so no field can be trusted. */
+  static MembershipFile decodeUnchecked(byte[] bytes) throws WireException {
+    ByteReader in = new ByteReader(bytes, 0, Math.max(0, bytes.length - Integer.BYTES));
+    in.part(StateFileCodec.HEADER_SIZE, "header");
+    return decode(in);
+  }
+
+  private static MembershipFile decode(ByteReader in) throws WireException {
     return new MembershipFile(
         PrivateNetwork.decode(in),
         Invitation.decodeAddresses(in),

@@ -1,25 +1,40 @@
 package io.fencewire.service.members;
 
 import io.fencewire.common.AtomicFiles;
+import io.fencewire.storage.file.FileStore;
+import io.fencewire.storage.file.StorageDirectory;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /** The files of a member or an owner. The methods block. */
-public interface MembershipFolder {
+public interface MembershipFolder extends FileStore {
   /** Null if there is no such file. */
   byte @Nullable [] read(String name) throws IOException;
 
-  /** A crash leaves the old content or the new one. */
-  void replace(String name, byte[] content) throws IOException;
+  @Override
+  default byte[] readAll(String name) throws IOException {
+    byte[] content = read(name);
+    if (content == null) {
+      throw new NoSuchFileException(name);
+    }
+    return content;
+  }
 
-  /** Does nothing if there is no such file. */
-  void delete(String name) throws IOException;
+  @Override
+  default boolean has(String name) {
+    try {
+      return read(name) != null;
+    } catch (IOException unknown) {
+      return true;
+    }
+  }
 
   /** A directory, which the first write creates. */
   static MembershipFolder at(Path path) {
@@ -33,6 +48,21 @@ public interface MembershipFolder {
 
   /** The JVMs of a node may share it. */
   record OnDisk(Path path) implements MembershipFolder {
+    @Override
+    public List<String> names() throws IOException {
+      return Files.notExists(path) ? List.of() : StorageDirectory.readOnly(path).names();
+    }
+
+    @Override
+    public boolean has(String name) {
+      return !Files.notExists(path.resolve(name));
+    }
+
+    @Override
+    public void rename(String name, String other) throws IOException {
+      AtomicFiles.rename(path.resolve(name), path.resolve(other));
+    }
+
     @Override
     public byte @Nullable [] read(String name) throws IOException {
       try {
@@ -65,6 +95,11 @@ public interface MembershipFolder {
   /** Lasts as long as the object. */
   final class InMemory implements MembershipFolder {
     private final Map<String, byte[]> files = new ConcurrentHashMap<>();
+
+    @Override
+    public List<String> names() {
+      return files.keySet().stream().sorted().toList();
+    }
 
     @Override
     public byte @Nullable [] read(String name) {

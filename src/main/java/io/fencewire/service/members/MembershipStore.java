@@ -15,26 +15,26 @@ import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.file.DirectoryGuard;
+import io.fencewire.storage.file.DirectoryVersion;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Loads and saves a member's policy, its manifests and the nodes that it has met. It blocks. */
 public final class MembershipStore {
-  private static final Logger LOG = LoggerFactory.getLogger(MembershipStore.class);
 
   /** The file of the nodes that were met. */
   static final String NODES = "nodes";
 
   private static final String NODES_HEAD = "fwmnodes";
 
-  private final MembershipFolder folder;
+  private final DirectoryGuard guard;
   private final MembershipFile file;
   private final PolicyState state;
   private final Set<Manifest.Name> manifests = new HashSet<>();
@@ -42,8 +42,8 @@ public final class MembershipStore {
   private volatile Authorizer saved = Authorizer.OPEN;
   private volatile long savedNodeChanges;
 
-  private MembershipStore(MembershipFolder folder, MembershipFile file, SignatureCheck check) {
-    this.folder = folder;
+  private MembershipStore(DirectoryGuard guard, MembershipFile file, SignatureCheck check) {
+    this.guard = guard;
     this.file = file;
     this.state = new PolicyState(file.network(), file.self(), file.lowest(), check);
   }
@@ -62,7 +62,10 @@ public final class MembershipStore {
       SigningIdentity node,
       boolean isReplica)
       throws IOException {
-    MembershipFile stored = read(folder, invitation != null);
+    DirectoryGuard guard = DirectoryGuard.withoutClocks(folder);
+    MembershipFile stored = invitation == null
+        ? MembershipReader.read(guard)
+        : MembershipReader.read(guard, invitation, node::verify);
     MembershipFile file;
     if (invitation != null) {
       if (stored != null && !stored.network().equals(invitation.network())) {
@@ -96,40 +99,21 @@ public final class MembershipStore {
           + ", and this one has another key; set network.invitation");
     }
     MembershipStore store =
-        load(folder, file, invitation == null ? Bytes.EMPTY : invitation.policy(), node::verify);
+        load(guard, file, invitation == null ? Bytes.EMPTY : invitation.policy(), node::verify);
     if (!store.file.with(store.policyBytes()).equals(stored)) {
       store.savePolicy();
     }
+    DirectoryVersion.addTo(guard);
     store.saved = store.state.current();
     store.invitedUnder = invitation == null ? PolicyVersion.NONE : invitation.lowest();
     return store;
   }
 
-  /** Null if there is none. A damaged one fails, unless the node can join again. */
-  static @Nullable MembershipFile read(MembershipFolder folder, boolean canRejoin)
-      throws IOException {
-    byte[] bytes = folder.read(MembershipFile.NAME);
-    try {
-      return bytes == null ? null : MembershipFile.decode(bytes);
-    } catch (WireException damaged) {
-      String problem = "the file '" + MembershipFile.NAME + "' in " + folder + " is damaged: "
-          + damaged.getMessage();
-      if (!canRejoin) {
-        throw new IOException(
-            problem
-                + "; a node joins again with network.invitation, and an owner recovers with the root key",
-            damaged);
-      }
-      LOG.warn("{}; it is replaced", problem);
-      return null;
-    }
-  }
-
   /** Loads the policy of a file, or a newer one, with all that belongs to it. */
   static MembershipStore load(
-      MembershipFolder folder, MembershipFile file, Bytes otherPolicy, SignatureCheck check)
+      DirectoryGuard guard, MembershipFile file, Bytes otherPolicy, SignatureCheck check)
       throws IOException {
-    MembershipStore store = new MembershipStore(folder, file, check);
+    MembershipStore store = new MembershipStore(guard, file, check);
     for (Bytes policy : List.of(file.policy(), otherPolicy)) {
       try {
         if (policy.size() > 0) {
@@ -137,21 +121,20 @@ public final class MembershipStore {
         }
       } catch (WireException wrong) {
         throw new IOException(
-            "the policy in " + (policy.equals(otherPolicy) ? "the invitation" : folder)
+            "the policy in " + (policy.equals(otherPolicy) ? "the invitation" : guard.disk())
                 + " is wrong: " + wrong.getMessage(),
             wrong);
       }
     }
     for (Manifest.Name name : store.state.current().missingManifests()) {
-      byte[] bytes = folder.read(fileName(name));
-      Manifest manifest = bytes == null ? null : Manifest.decode(name, bytes);
+      Manifest manifest = MembershipReader.read(guard, name);
       if (manifest != null) { // else it is fetched again
         store.state.add(manifest);
         store.manifests.add(name);
       }
     }
-    readNodes(folder, NODES).forEach(store.state::met);
-    ProfileFile.read(folder).forEach(store.state::addProfile);
+    readNodes(guard, NODES).forEach(store.state::met);
+    ProfileFile.read(guard).forEach(store.state::addProfile);
     store.savedNodeChanges = store.state.nodeChanges();
     return store;
   }
@@ -174,8 +157,9 @@ public final class MembershipStore {
     return file.addresses();
   }
 
-  MembershipFolder folder() {
-    return folder;
+  /** The damaged files and the failed writes of its folder. */
+  public DirectoryGuard guard() {
+    return guard;
   }
 
   private Bytes policyBytes() {
@@ -198,17 +182,20 @@ public final class MembershipStore {
     Authorizer current = state.current();
     for (Manifest manifest : current.manifests().values()) {
       if (!manifests.contains(manifest.name())) {
-        folder.replace(fileName(manifest.name()), manifest.bytes(0, Integer.MAX_VALUE));
+        guard
+            .disk()
+            .replace(
+                MembershipReader.fileName(manifest.name()), manifest.bytes(0, Integer.MAX_VALUE));
         manifests.add(manifest.name());
       }
     }
     Policy policy = current.policy();
-    folder.replace(
-        MembershipFile.NAME,
-        file.with(policy == null ? Bytes.EMPTY : policy.bytes()).encode());
+    guard
+        .snapshot(MembershipFile.NAME)
+        .write(file.with(policy == null ? Bytes.EMPTY : policy.bytes()).encode());
     for (Manifest.Name old : List.copyOf(manifests)) {
       if (!current.manifests().containsKey(old)) {
-        folder.delete(fileName(old));
+        guard.disk().delete(MembershipReader.fileName(old));
         manifests.remove(old);
       }
     }
@@ -217,36 +204,24 @@ public final class MembershipStore {
 
   synchronized void saveNodes() throws IOException {
     long changes = state.nodeChanges();
-    ProfileFile.write(folder, state.profiles());
-    writeNodes(folder, NODES, state.nodes());
+    ProfileFile.write(guard, state.profiles());
+    writeNodes(guard, NODES, state.nodes());
     savedNodeChanges = changes;
   }
 
-  private static String fileName(Manifest.Name manifest) {
-    return manifest.hash() + ".manifest";
-  }
-
-  static void writeNodes(MembershipFolder folder, String name, Collection<MemberNode> nodes)
+  static void writeNodes(DirectoryGuard guard, String name, Collection<MemberNode> nodes)
       throws IOException {
     ByteWriter out = StateFileCodec.begin(NODES_HEAD);
     nodes.forEach(node -> node.encode(out));
-    folder.replace(name, StateFileCodec.finish(out));
+    guard.snapshot(name).write(StateFileCodec.finish(out));
   }
 
   /** A damaged list is reported, and begins again. */
-  static List<MemberNode> readNodes(MembershipFolder folder, String name) throws IOException {
-    byte[] bytes = folder.read(name);
-    try {
-      return bytes == null
-          ? List.of()
-          : MemberCodec.decodeNodes(StateFileCodec.open(bytes, NODES_HEAD));
-    } catch (WireException damaged) {
-      LOG.warn(
-          "the file '{}' in {} is damaged, and is replaced: {}",
-          name,
-          folder,
-          damaged.getMessage());
-      return List.of();
-    }
+  static List<MemberNode> readNodes(DirectoryGuard guard, String name) throws IOException {
+    return Objects.requireNonNullElse(
+        guard
+            .snapshot(name)
+            .read(bytes -> MemberCodec.decodeNodes(StateFileCodec.open(bytes, NODES_HEAD))),
+        List.of());
   }
 }

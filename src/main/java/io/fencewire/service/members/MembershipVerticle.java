@@ -204,7 +204,7 @@ public final class MembershipVerticle extends VerticleBase {
             LOG.warn(
                 "{}: can't save the policy in {}; it is in force, and the write is retried: {}",
                 node,
-                store.folder(),
+                store.guard().disk(),
                 failure);
           }
           saveFailure = failure;

@@ -11,7 +11,8 @@ import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
 import io.fencewire.policy.SignatureCheck;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.file.DirectoryGuard;
+import io.fencewire.storage.file.DirectoryVersion;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
@@ -34,15 +35,9 @@ public final class OwnerStore {
 
   private OwnerStore(MembershipStore membership) throws IOException {
     this.membership = membership;
-    byte[] bytes = membership.folder().read(OwnerHistory.NAME);
-    try {
-      history = bytes == null ? new OwnerHistory() : OwnerHistory.decode(bytes);
-    } catch (WireException damaged) {
-      throw new IOException(
-          "the file '" + OwnerHistory.NAME + "' in " + membership.folder() + " is damaged: "
-              + damaged.getMessage() + "; restore the folder, or recover with the root key",
-          damaged);
-    }
+    history = Objects.requireNonNullElseGet(
+        membership.guard().snapshot(OwnerHistory.NAME).read(OwnerHistory::decode),
+        OwnerHistory::new);
     history.add(policy().version());
     history.endRemovals(policy());
   }
@@ -52,7 +47,9 @@ public final class OwnerStore {
   }
 
   void saveHistory() throws IOException {
-    membership.folder().replace(OwnerHistory.NAME, history.encode());
+    membership.guard().snapshot(OwnerHistory.NAME).write(history.encode());
+    DirectoryVersion.addTo(membership.guard());
+    membership.guard().retry(); // writes the files whose headers were repaired
   }
 
   List<NodeProfile> profiles() {
@@ -62,10 +59,11 @@ public final class OwnerStore {
   /** Opens a folder; null if it has no network. */
   public static @Nullable OwnerStore open(MembershipFolder folder, SignatureCheck check)
       throws IOException {
-    MembershipFile file = MembershipStore.read(folder, false);
+    DirectoryGuard guard = DirectoryGuard.withoutClocks(folder);
+    MembershipFile file = MembershipReader.read(guard);
     return file == null || file.policy().size() == 0
         ? null
-        : new OwnerStore(MembershipStore.load(folder, file, Bytes.EMPTY, check));
+        : new OwnerStore(MembershipStore.load(guard, file, Bytes.EMPTY, check));
   }
 
   /** Stores a policy as the owner's last, whatever the folder had. */
@@ -78,12 +76,13 @@ public final class OwnerStore {
       throws IOException {
     MemberNode self = new MemberNode(policy.content().owner().key(), MemberCertificate.NONE, false);
     MembershipStore store = MembershipStore.load(
-        folder,
+        DirectoryGuard.withoutClocks(folder),
         new MembershipFile(policy.network(), addresses, self, PolicyVersion.NONE, policy.bytes()),
         Bytes.EMPTY,
         check);
     manifests.forEach(store.state()::add);
     store.savePolicy();
+    DirectoryVersion.addTo(store.guard());
     return new OwnerStore(store);
   }
 

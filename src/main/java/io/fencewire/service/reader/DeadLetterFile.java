@@ -3,23 +3,18 @@ package io.fencewire.service.reader;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.Letter.Changes;
 import io.fencewire.bus.message.Letter.KeyRange;
-import io.fencewire.common.AtomicFiles;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
-import io.fencewire.storage.file.StorageDirectory;
+import io.fencewire.storage.file.AppendFile;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.List;
 
 /**
  * A reader's dead letters on disk. Changes are appended, and the file is rewritten when most of it
@@ -28,8 +23,6 @@ import org.slf4j.LoggerFactory;
 final class DeadLetterFile {
   static final String ENDING = ".letters";
 
-  private static final Logger LOG = LoggerFactory.getLogger(DeadLetterFile.class);
-  private static final String HEAD = "fwletter";
   private static final int LETTER = 1;
   private static final int REMOVALS = 2;
   private static final int PUBLISH_TIME = 3;
@@ -40,46 +33,35 @@ final class DeadLetterFile {
 
   private static final int SLACK_BYTES = 64 * 1024;
 
-  private final StorageDirectory disk;
-  private final String name;
-  private long size;
+  private final AppendFile file;
+  private boolean hasLostRecords;
   private long rewrittenSize;
   private int rewrittenLetters;
 
-  DeadLetterFile(StorageDirectory disk, String name) {
-    this.disk = disk;
-    this.name = name;
+  DeadLetterFile(AppendFile file) {
+    this.file = file;
   }
 
   /**
    * Reads all intact records. The next append overwrites an incomplete last one.
    *
    * @param hasTopics whether the reader has a pattern. No record says so: the third release would drop that mark
+   * @param hasMarkers whether the offset file would show the letters that a truncation has cost
    */
-  Changes read(boolean hasTopics) throws IOException {
-    byte[] content = disk.has(name) ? disk.readAll(name) : new byte[0];
+  Changes read(boolean hasTopics, boolean hasMarkers) throws IOException {
     Changes all = new Changes(new ArrayList<>(), new ArrayList<>());
-    long damaged = content.length;
-    for (RecordScanner.Span span : new RecordScanner(content, HEAD).intactRecords()) {
-      try {
-        decode(
-            StateFileCodec.open(Arrays.copyOfRange(content, span.from(), span.to()), HEAD),
-            hasTopics,
-            all);
-        size = span.to();
-        damaged -= Integer.BYTES + span.to() - span.from();
-      } catch (WireException unknown) {
-        LOG.warn("{}: a record of {} is skipped: {}", disk, name, unknown.getMessage());
-      }
-    }
-    if (damaged > 0) {
-      LOG.warn(
-          "{}: {} bytes of {} are incomplete or damaged, so dead letters may be missing",
-          disk,
-          damaged,
-          name);
-    }
+    hasLostRecords = !file.read(record -> decode(record, hasTopics, all), hasMarkers);
     return all;
+  }
+
+  /** Whether damage has cost that read a record. */
+  boolean hasLostRecords() {
+    return hasLostRecords;
+  }
+
+  /** See {@link AppendFile#needsRepair}. */
+  boolean needsRepair() {
+    return file.needsRepair();
   }
 
   private static void decode(ByteReader in, boolean hasTopics, Changes into) throws WireException {
@@ -129,23 +111,23 @@ final class DeadLetterFile {
   /** It is too short for a letter, so the third release skips it. */
   private static ByteWriter encodeProof(Letter.Key key, Letter.Proof proof) {
     PeerId issuer = proof.issuer();
-    ByteWriter record = StateFileCodec.begin(HEAD).u8(PROOF).u64(key.origin()).u64(key.serial());
+    ByteWriter record = new ByteWriter(OVERHEAD).u8(PROOF).u64(key.origin()).u64(key.serial());
     return (issuer == null ? record.u8(0) : record.u8(1).bytes(issuer.toBytes()))
         .bytes(proof.digest());
   }
 
   /** Removals come first: a new letter of the same message must not meet the old one. */
-  private static byte[] encode(Changes changes) {
-    ByteWriter out = new ByteWriter(4_096);
+  private static List<byte[]> encode(Changes changes) {
+    List<ByteWriter> out = new ArrayList<>();
     if (!changes.removed().isEmpty()) {
-      ByteWriter record = StateFileCodec.begin(HEAD).u8(REMOVALS);
+      ByteWriter record = new ByteWriter(OVERHEAD).u8(REMOVALS);
       changes.removed().forEach(one -> record.u64(one.origin()).u64(one.from()).u64(one.to()));
-      frame(record, out);
+      out.add(record);
     }
     for (Letter letter : changes.letters()) {
       Letter.Status status = letter.status();
       byte[] cause = status.cause().getBytes(StandardCharsets.UTF_8);
-      ByteWriter record = StateFileCodec.begin(HEAD)
+      ByteWriter record = new ByteWriter(OVERHEAD)
           .u8(LETTER)
           .u64(letter.key().origin())
           .u64(letter.key().serial())
@@ -163,81 +145,49 @@ final class DeadLetterFile {
         TopicMessage.encode(letter.topic(), record);
       }
       record.bytes(letter.body());
-      frame(record, out);
+      out.add(record);
       Letter.Proof proof = letter.proof();
       if (proof != null) {
-        frame(encodeProof(letter.key(), proof), out);
+        out.add(encodeProof(letter.key(), proof));
       }
       Long published = letter.publishedMillis();
       if (published != null) {
-        frame(
-            StateFileCodec.begin(HEAD)
-                .u8(PUBLISH_TIME)
-                .u64(letter.key().origin())
-                .u64(letter.key().serial())
-                .u64(published),
-            out);
+        out.add(new ByteWriter(OVERHEAD)
+            .u8(PUBLISH_TIME)
+            .u64(letter.key().origin())
+            .u64(letter.key().serial())
+            .u64(published));
       }
     }
-    return out.toArray();
-  }
-
-  private static void frame(ByteWriter record, ByteWriter out) {
-    byte[] bytes = StateFileCodec.finish(record);
-    out.u32(bytes.length).bytes(bytes);
+    return out.stream().map(ByteWriter::toArray).toList();
   }
 
   /** Whether most of the file is outdated. It does not block. */
   boolean needsCompaction(DeadLetterQueue queue) {
+    long size = file.size();
     long needed = queue.bytes() + (long) OVERHEAD * queue.size();
     boolean hasChangedMuch = size > 2 * rewrittenSize || queue.size() <= rewrittenLetters / 2;
     return size > 2 * needed + SLACK_BYTES && hasChangedMuch;
   }
 
   boolean isMissing() {
-    return size == 0 || !disk.has(name);
+    return !file.canAppend();
   }
 
   /** Deletes the file, and a temporary one. That needs no free space. */
   void delete() throws IOException {
-    disk.delete(name + AtomicFiles.TEMPORARY);
-    disk.delete(name);
-    size = 0;
-    disk.fsyncDirectory();
+    file.delete();
   }
 
   /** Replaces the file atomically. */
   void rewrite(Changes all) throws IOException {
-    byte[] content = encode(all);
-    try {
-      disk.replace(name, content);
-    } catch (IOException problem) {
-      if (!isMissing() && !hasSize()) {
-        size = 0; // it failed after the rename, so an append would go to the wrong position
-      }
-      throw problem;
-    }
-    size = content.length;
-    rewrittenSize = size;
+    file.replace(encode(all));
+    rewrittenSize = file.size();
     rewrittenLetters = all.letters().size();
-  }
-
-  private boolean hasSize() {
-    try (StorageDirectory.Input file = disk.open(name)) {
-      return file.size() == size;
-    } catch (IOException unknown) {
-      return false;
-    }
   }
 
   /** Appends and fsyncs. After a failure, the next call writes at the same position. */
   void append(Changes changes) throws IOException {
-    byte[] records = encode(changes);
-    try (StorageDirectory.Output file = disk.update(name)) {
-      file.truncate(size);
-      file.write(ByteBuffer.wrap(records), size);
-      file.fsync();
-    }
-    size += records.length;
+    file.append(encode(changes));
   }
 }

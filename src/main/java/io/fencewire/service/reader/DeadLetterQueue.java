@@ -1,6 +1,7 @@
 package io.fencewire.service.reader;
 
 import io.fencewire.bus.message.AuthorTopic;
+import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.Letter.Changes;
 import io.fencewire.bus.message.Letter.KeyRange;
@@ -8,6 +9,7 @@ import io.fencewire.bus.message.Letter.Status;
 import io.fencewire.common.RangeMap;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.storage.journal.LetterMarker;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -18,6 +20,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -232,6 +235,20 @@ final class DeadLetterQueue {
   /** Whether it has a letter of this message, or has removed the one with this key. */
   boolean knows(MessageId id, long keyOrigin, long keySerial) {
     return entries.containsKey(id) || removed.has(keyOrigin, keySerial);
+  }
+
+  /** Markers for the letters that have none among these, as far as an offset file has space for them. */
+  List<LetterMarker> markersBeside(List<LetterMarker> present) {
+    Set<MessageId> marked = present.stream().map(LetterMarker::message).collect(Collectors.toSet());
+    List<LetterMarker> all = letters().stream()
+        .filter(one -> !marked.contains(one.id()))
+        .map(one -> new LetterMarker(
+            new Position(one.id().log(), 1, one.id().number()),
+            one.key().origin(),
+            one.key().serial()))
+        .toList();
+    int space = Math.max(0, LetterMarker.COUNT_MAX - present.size());
+    return all.subList(Math.max(0, all.size() - space), all.size());
   }
 
   private boolean isRemoved(Letter letter) {

@@ -102,7 +102,8 @@ final class ReaderCommands {
       return explain(
               sync.fetch(call.topic(), call.name()),
               "the state of reader '" + call.name() + "' could not be fetched from another JVM")
-          .compose(fetched -> operate(require(call), operation));
+          .compose(fetched -> readers.loadIfUnnamed(call.topic(), call.name()))
+          .compose(loaded -> operate(require(call), operation));
     }
     ReaderStore store = require(call);
     ReaderMessage reply = executeRunning(store, command);

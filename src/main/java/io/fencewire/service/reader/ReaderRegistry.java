@@ -28,11 +28,9 @@ import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.Gap;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicSelector;
-import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.file.FailureLog;
-import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.BatchStore;
-import io.fencewire.storage.journal.OffsetFile;
+import io.fencewire.storage.journal.ReaderName;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -82,7 +80,7 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
   private final ShortWriteExecutor offsetThread;
   private final Context context;
   private final NodeBus bus;
-  private final @Nullable StorageDirectory folder;
+  private final @Nullable ReaderDirectory folder;
   private final FailureLog failures;
   private final Function<String, Future<List<Position>>> ends;
   private final Function<String, Future<List<Position>>> deliverableEnds;
@@ -116,7 +114,7 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
   public ReaderRegistry(
       Vertx vertx,
       NodeBus bus,
-      @Nullable StorageDirectory folder,
+      @Nullable ReaderDirectory folder,
       FailureLog failures,
       Function<String, Future<List<Position>>> ends,
       Function<String, Future<List<Position>>> deliverableEnds)
@@ -144,9 +142,10 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
         vertx.sharedData().getLocalMap("fencewire.readers." + bus.addresses().node());
     try {
       if (folder != null) {
-        for (String name : folder.names()) {
-          if (name.endsWith(OffsetFile.ENDING)) {
-            load(folder, name);
+        for (String file : folder.offsetFiles()) {
+          ReaderName reader = folder.identify(file);
+          if (reader != null) {
+            load(folder, reader);
           }
         }
       }
@@ -160,23 +159,17 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
   }
 
   /** A read error fails the start: a reader that started over could skip messages. */
-  private void load(StorageDirectory disk, String name) throws IOException {
-    try {
-      ReaderStore store =
-          ReaderStore.load(disk, name, newOrigin(), failures, RuntimeEnvironment.of(vertx));
-      // In a cluster, another JVM may have found the start.
-      if (bus.isClustered() || store.query(state -> state.startsAfter(steadyMillis.getAsLong()))) {
-        store.dropSavedAge();
-      }
-      store.setFilter(filter);
-      all.put(new Key(store.topic(), store.name()), store);
-    } catch (WireException damaged) {
-      LOG.warn(
-          "{}: {} is damaged, so its reader starts as a new one: {}",
-          disk,
-          name,
-          damaged.getMessage());
+  private ReaderStore load(ReaderDirectory disk, ReaderName name) throws IOException {
+    ReaderStore store =
+        ReaderStore.load(disk, name, newOrigin(), failures, RuntimeEnvironment.of(vertx));
+    // In a cluster, another JVM may have found the start.
+    if (bus.isClustered() || store.query(state -> state.startsAfter(steadyMillis.getAsLong()))) {
+      store.dropSavedAge();
     }
+    store.setFilter(filter);
+    all.put(new Key(store.topic(), store.name()), store);
+    disk.markNamed(name); // only now, or a concurrent call would create a new one
+    return store;
   }
 
   /** Gives the dead letters of earlier releases their proofs. The next start retries a failure. Blocks. */
@@ -233,11 +226,24 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
 
   /** A reader, with all that the other JVMs know of it. */
   Future<ReaderStore> findOrCreate(String topic, String name, boolean isFromNow) {
+    return loadIfUnnamed(topic, name).compose(loaded -> fetchOrCreate(topic, name, isFromNow));
+  }
+
+  /** Loads a reader whose damaged files did not name it at the start. It keeps its own start and offsets. */
+  Future<?> loadIfUnnamed(String topic, String name) {
+    return folder != null && folder.isUnnamed(new ReaderName(topic, name))
+        ? diskThreads.executeBlocking(
+            () -> create(ReaderProgress.startingAt(topic, name, 0, null, List.of())))
+        : Future.succeededFuture();
+  }
+
+  private Future<ReaderStore> fetchOrCreate(String topic, String name, boolean isFromNow) {
     return sync.fetch(topic, name).transform(asked -> {
       ReaderStore known = find(topic, name);
       if (known != null) {
         return Future.succeededFuture(known);
       }
+
       if (asked.failed() && isFromNow) { // a later start than another JVM's would skip messages
         return Future.failedFuture(new IllegalStateException(
             "the state of reader '" + name + "' could not be fetched from another JVM; try again",
@@ -287,13 +293,17 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
     }
   }
 
-  /** Creates a reader, unless another thread has just done so. */
+  /** Creates a reader, or loads one whose files had lost its name, unless another thread has just done so. */
   private synchronized ReaderStore create(ReaderProgress first) throws IOException {
     Key key = new Key(first.topic(), first.name());
     ReaderStore store = all.get(key);
     if (store == null) {
       if (isClosed) {
         throw new IllegalStateException("the node has stopped");
+      }
+      ReaderName reader = new ReaderName(key.topic, key.name);
+      if (folder != null && folder.isUnnamed(reader)) {
+        return load(folder, reader);
       }
       if (first.generation() < nextGenerations.getOrDefault(key, 0L)) {
         LOG.warn(
@@ -535,7 +545,7 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
         store.close(false);
       }
       if (folder != null) {
-        ReaderStore.delete(folder, key.topic, key.name);
+        folder.delete(new ReaderName(key.topic, key.name));
       }
       return null;
     });
@@ -547,20 +557,16 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
    * @param ends where its logs ended before the purge
    */
   public synchronized void purge(String topic, List<Position> ends) throws IOException {
-    Set<String> known = new HashSet<>();
+    Set<String> otherStems = new HashSet<>();
     for (ReaderStore store : all.values()) {
-      known.add(store.letterFileName());
       if (store.reads(topic)) {
         store.purge(topic, ends);
+      } else {
+        otherStems.add(store.reader().stem());
       }
     }
     if (folder != null) {
-      for (String name : folder.names()) {
-        if (name.endsWith(DeadLetterFile.ENDING) && !known.contains(name)) {
-          LOG.warn("{}: the purge of '{}' deletes {}, whose reader is lost", folder, topic, name);
-          new DeadLetterFile(folder, name).delete();
-        }
-      }
+      folder.purge(topic, otherStems);
     }
   }
 

@@ -10,7 +10,6 @@ import io.fencewire.bus.message.ReaderCommand.AddLetter;
 import io.fencewire.bus.message.ReaderMessage.ReaderChanges;
 import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
 import io.fencewire.bus.message.ReaderMessage.ReaderStart;
-import io.fencewire.common.Sha256;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
@@ -19,18 +18,15 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicSelector;
-import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.file.FailureLog;
-import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.file.WriteMonitor;
 import io.fencewire.storage.journal.LetterMarker;
 import io.fencewire.storage.journal.OffsetFile;
+import io.fencewire.storage.journal.ReaderName;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -41,8 +37,6 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * One named reader's state and dead letters, and their files if the node has a directory. The files
@@ -52,13 +46,10 @@ import org.slf4j.LoggerFactory;
 final class ReaderStore {
   static final String SAVE = "save a reader's offset";
 
-  private static final Logger LOG = LoggerFactory.getLogger(ReaderStore.class);
-  private static final String STATE_ENDING = ".cursor";
-
   private final String topic;
   private final TopicSelector selector;
   private final String name;
-  private final @Nullable StorageDirectory disk;
+  private final @Nullable ReaderDirectory disk;
   private final @Nullable DeadLetterFile letterFile;
   private final DeadLetterQueue letters;
   private final FailureLog failures;
@@ -85,7 +76,8 @@ final class ReaderStore {
   private ReaderStore(
       String topic,
       String name,
-      @Nullable StorageDirectory disk,
+      @Nullable ReaderDirectory disk,
+      @Nullable DeadLetterFile letterFile,
       ReaderState state,
       long origin,
       FailureLog failures,
@@ -94,8 +86,7 @@ final class ReaderStore {
     this.selector = TopicSelector.of(topic);
     this.name = name;
     this.disk = disk;
-    this.letterFile =
-        disk == null ? null : new DeadLetterFile(disk, stem(topic, name) + DeadLetterFile.ENDING);
+    this.letterFile = letterFile;
     this.state = state;
     this.letters = new DeadLetterQueue(origin);
     this.failures = failures;
@@ -104,13 +95,12 @@ final class ReaderStore {
   }
 
   /**
-   * Creates a reader. It exists once its offset file does, so that comes last. Dead letters that
-   * have outlived a damaged offset file are kept. Blocks.
+   * Creates a reader. It exists once its offset file does, so that comes last. Blocks.
    *
    * @param origin random; see {@link Letter.Key}
    */
   static ReaderStore create(
-      @Nullable StorageDirectory disk,
+      @Nullable ReaderDirectory disk,
       ReaderProgress first,
       long origin,
       long wallMillis,
@@ -118,99 +108,80 @@ final class ReaderStore {
       RuntimeEnvironment clocks)
       throws IOException {
     ReaderState state = new ReaderState(first.generation(), first.start(), wallMillis);
-    ReaderStore store =
-        new ReaderStore(first.topic(), first.name(), disk, state, origin, failures, clocks);
-    store.loadLetters();
+    ReaderName reader = new ReaderName(first.topic(), first.name());
+    ReaderStore store = new ReaderStore(
+        first.topic(),
+        first.name(),
+        disk,
+        disk == null ? null : disk.letters(reader.stem()),
+        state,
+        origin,
+        failures,
+        clocks);
     store.merge(first, wallMillis);
-    store.isStateUnsaved = !state.hasOnlyOffsets()
-        || (disk != null && disk.has(stem(first.topic(), first.name()) + STATE_ENDING));
+    store.isStateUnsaved = !state.hasOnlyOffsets() || (disk != null && disk.hasCursor(reader));
     store.isAnnounced = false;
     if (disk != null) {
-      store.saveState(disk);
+      store.createFiles(disk);
     }
     return store;
   }
 
-  /**
-   * Opens the reader of this offset file. Offsets from before its last seek are ignored. Blocks.
-   */
-  static ReaderStore load(
-      StorageDirectory disk,
-      String fileName,
-      long origin,
-      FailureLog failures,
-      RuntimeEnvironment clocks)
-      throws IOException, WireException {
-    OffsetFile file = new OffsetFile(disk, fileName);
+  /** After a failure no file stays: it would look like what is left of a damaged reader. */
+  private void createFiles(ReaderDirectory folder) throws IOException {
     try {
-      ReaderState state =
-          loadState(disk, fileName.replace(OffsetFile.ENDING, STATE_ENDING), file.generation());
-      ReaderStore store =
-          new ReaderStore(file.topic(), file.name(), disk, state, origin, failures, clocks);
-      store.file = file;
-      store.loadLetters();
-      if (state.generation() == file.generation()) {
-        store.loadOffsets(disk, file);
-      }
-      return store;
+      saveState(folder);
     } catch (IOException problem) {
-      file.close();
+      try {
+        folder.delete(reader());
+      } catch (IOException also) {
+        problem.addSuppressed(also);
+      }
       throw problem;
     }
   }
 
-  private static ReaderState loadState(StorageDirectory disk, String fileName, long generation)
+  /** Opens a stored reader, and replaces its damaged files. Blocks. */
+  static ReaderStore load(
+      ReaderDirectory disk,
+      ReaderName reader,
+      long origin,
+      FailureLog failures,
+      RuntimeEnvironment clocks)
       throws IOException {
+    ReaderDirectory.SavedReader saved = disk.load(reader);
+    ReaderStore store = new ReaderStore(
+        reader.topic(),
+        reader.name(),
+        disk,
+        saved.letterFile(),
+        saved.state(),
+        origin,
+        failures,
+        clocks);
+    OffsetFile offsets = saved.offsets();
+    store.file = offsets;
+    store.isStateUnsaved = saved.isCursorLost();
+    store.letters.merge(saved.letters().shifted(-store.wallOffsetMillis()));
+    store.letters.takeUnsaved();
+    if (offsets != null) {
+      // A file that can't be written fails the start.
+      disk.disk().update(reader.stem() + OffsetFile.ENDING).close();
+      store.unsavedMarkers.addAll(store.letters.markersBeside(offsets.markers()));
+    }
     try {
-      if (disk.has(fileName)) {
-        return ReaderState.decode(disk.readAll(fileName));
+      while (store.file == null || store.isStateUnsaved || store.isLetterRepairDue()) {
+        store.save();
       }
-    } catch (WireException damaged) {
-      LOG.warn(
-          "{}: {} is damaged, so its reader loses its start position and its gaps: {}",
-          disk,
-          fileName,
-          damaged.getMessage());
+    } catch (IOException problem) { // a node starts on a full disk too, and retries
+      failures.report(SAVE, problem);
     }
-    return new ReaderState(generation, null, 0);
+    return store;
   }
 
-  /** An offset goes back to a dead letter that a backup lacks. */
-  private void loadOffsets(StorageDirectory folder, OffsetFile from) throws IOException {
-    List<Position> missing = from.markers().stream()
-        .filter(one -> !letters.knows(
-            new MessageId(one.before().log(), one.before().message()), one.origin(), one.serial()))
-        .map(LetterMarker::before)
-        .toList();
-    if (missing.size() < LetterMarker.COUNT_MAX) { // else earlier ones may be missing in any log
-      state.restore(from.archive());
-      from.offsets().forEach(state::advance);
-    }
-    if (!missing.isEmpty()) {
-      LOG.warn(
-          "{}: reader '{}' of '{}' lacks {} dead letters, as after a restore; it goes back to their messages",
-          folder,
-          name,
-          TopicSelector.text(topic),
-          missing.size());
-      missing.forEach(state::rewind);
-      replaceOffsetFile(folder, state.generation(), state.offsets());
-    }
-  }
-
-  private void loadLetters() throws IOException {
-    if (letterFile != null) {
-      letters.merge(letterFile.read(TopicSelector.isPattern(topic)).shifted(-wallOffsetMillis()));
-      letters.takeUnsaved();
-    }
-  }
-
-  /** Deletes the files of a closed reader. Blocks. */
-  static void delete(StorageDirectory disk, String topic, String name) throws IOException {
-    for (String ending : List.of(OffsetFile.ENDING, STATE_ENDING, DeadLetterFile.ENDING)) {
-      disk.delete(stem(topic, name) + ending);
-      disk.fsyncDirectory();
-    }
+  /** The offsets go back first. Else a crash could leave no sign of a lost letter. */
+  private synchronized boolean isLetterRepairDue() {
+    return file != null && letterFile != null && letterFile.needsRepair();
   }
 
   private long monotonicMillis() {
@@ -221,9 +192,8 @@ final class ReaderStore {
     return clocks.wallMillis().getAsLong() - monotonicMillis();
   }
 
-  private static String stem(String topic, String name) {
-    return HexFormat.of()
-        .formatHex(Sha256.of((topic + "\0" + name).getBytes(StandardCharsets.UTF_8)), 0, 16);
+  ReaderName reader() {
+    return new ReaderName(topic, name);
   }
 
   String topic() {
@@ -499,7 +469,7 @@ final class ReaderStore {
 
   // The files.
 
-  /** Removes a topic's dead letters, and the bodies of removed ones. The next save writes their keys. Blocks. */
+  /** Removes a topic's dead letters, and the bodies of removed ones. Blocks. */
   void purge(String purged, List<Position> ends) throws IOException {
     synchronized (saveLock) {
       Letter.Changes rest;
@@ -511,10 +481,16 @@ final class ReaderStore {
         rest = letters.all();
         letters.restoreUnsaved(rest);
       }
-      if (letterFile != null && !rest.letters().isEmpty()) {
-        letterFile.rewrite(rest.shifted(wallOffsetMillis()));
-      } else if (letterFile != null) {
-        letterFile.delete();
+      try {
+        if (letterFile != null) {
+          letterFile.rewrite(rest.shifted(wallOffsetMillis()));
+        }
+      } catch (IOException problem) {
+        if (letterFile == null || !rest.letters().isEmpty()) {
+          throw problem;
+        }
+        failures.report("compact a reader's dead letters", problem);
+        letterFile.delete(); // that needs no space, and the next save writes the removed keys
       }
     }
   }
@@ -533,22 +509,20 @@ final class ReaderStore {
     }
   }
 
-  String letterFileName() {
-    return stem(topic, name) + DeadLetterFile.ENDING;
-  }
-
   /** Whether an offset waits for the next save. */
   synchronized boolean holdsOffsets() {
     return !isClosed && !heldLogs.isEmpty();
   }
 
   synchronized boolean isDirty() {
-    return file != null && !isClosed && (hasUnsavedState() || file.isDirty());
+    return disk != null && !isClosed && (file == null || hasUnsavedState() || file.isDirty());
   }
 
   private synchronized boolean hasUnsavedState() {
     return isStateUnsaved
         || letters.hasUnsaved()
+        || isLetterRepairDue()
+        || !unsavedMarkers.isEmpty()
         || !heldLogs.isEmpty()
         || file == null
         || file.generation() != state.generation();
@@ -575,7 +549,7 @@ final class ReaderStore {
     return monitor.isFailing();
   }
 
-  private void saveAndFsync(StorageDirectory folder) throws IOException {
+  private void saveAndFsync(ReaderDirectory folder) throws IOException {
     try {
       saveState(folder);
     } finally {
@@ -585,7 +559,7 @@ final class ReaderStore {
     }
   }
 
-  private void saveState(StorageDirectory folder) throws IOException {
+  private void saveState(ReaderDirectory folder) throws IOException {
     long savedVersion;
     ReaderState saved;
     byte[] content;
@@ -599,12 +573,15 @@ final class ReaderStore {
     boolean isMissing = letterFile != null && letterFile.isMissing();
     synchronized (this) {
       savedVersion = version;
+      if (!hasOffsetFile(state)) {
+        unsavedMarkers.addAll(letters.markersBeside(unsavedMarkers));
+      }
       markers = List.copyOf(unsavedMarkers);
       saved = state;
       content = isStateUnsaved ? state.encode() : null;
       isStateUnsaved = false;
       changes = letters.takeUnsaved();
-      all = !changes.isEmpty()
+      all = (!changes.isEmpty() || isLetterRepairDue())
               && letterFile != null
               && (isMissing || letterFile.needsCompaction(letters))
           ? letters.all()
@@ -616,7 +593,7 @@ final class ReaderStore {
       saveLetters(changes, all);
       unsaved = Letter.Changes.NONE;
       if (content != null) {
-        folder.replace(stem(topic, name) + STATE_ENDING, content);
+        folder.cursor(reader()).write(content);
       }
     } catch (IOException | RuntimeException problem) {
       synchronized (this) {
@@ -644,7 +621,7 @@ final class ReaderStore {
   /** A full disk may still have space for an append. */
   private void saveLetters(Letter.Changes changes, Letter.@Nullable Changes all)
       throws IOException {
-    if (letterFile == null || changes.isEmpty()) {
+    if (letterFile == null || (changes.isEmpty() && all == null)) {
       return;
     }
     if (all != null) {
@@ -661,14 +638,14 @@ final class ReaderStore {
     letterFile.append(changes.shifted(wallOffsetMillis()));
   }
 
-  private void replaceOffsetFile(StorageDirectory folder, long generation, List<Position> offsets)
+  private void replaceOffsetFile(ReaderDirectory folder, long generation, List<Position> offsets)
       throws IOException {
     Set<Position> written = new HashSet<>(offsets);
     if (file != null) {
       file.abandon();
     }
     OffsetFile next = new OffsetFile(
-        folder, stem(topic, name) + OffsetFile.ENDING, topic, name, generation, offsets);
+        folder.disk(), reader().stem() + OffsetFile.ENDING, topic, name, generation, offsets);
 
     synchronized (this) {
       file = next;
@@ -696,9 +673,6 @@ final class ReaderStore {
       try {
         if (isKept) {
           save();
-          if (file != null) {
-            file.clearMarkers();
-          }
         }
       } finally {
         synchronized (this) {

@@ -11,7 +11,6 @@ import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -31,8 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class TableChangeFile {
   static final String ENDING = ".changes";
-
-  private static final String HEAD = "fwchange";
 
   private TableChangeFile() {}
 
@@ -65,7 +62,7 @@ final class TableChangeFile {
 
   /** The record that leads to this table. It belongs to the snapshot with this checksum. */
   static byte[] encode(long checksum, Digest before, Digest after, Saved table) {
-    ByteWriter out = StateFileCodec.begin(HEAD).u32(checksum);
+    ByteWriter out = new ByteWriter(256).u32(checksum);
     Map<BatchId, BitSet> removed = new LinkedHashMap<>();
     before.hashes.forEach((id, hashes) -> {
       BitSet gone = without(hashes, after.hashes.get(id));
@@ -78,11 +75,7 @@ final class TableChangeFile {
         out.log(id.log()).u64(id.number()).u8(gone.toByteArray().length).bytes(gone.toByteArray()));
     TableFile.writeBatches(out, added(before, after, table));
     writeCoverage(out, before.coverage, after.coverage);
-    byte[] record = StateFileCodec.finish(out);
-    return new ByteWriter(Integer.BYTES + record.length)
-        .u32(record.length)
-        .bytes(record)
-        .toArray();
+    return out.toArray();
   }
 
   /** The batches with a message that has begun to count. */
@@ -138,32 +131,22 @@ final class TableChangeFile {
         RangeMap.of(all.dismissed()));
   }
 
-  /** Applies the records to their snapshot, up to the first that is torn or another snapshot's. */
-  static Saved apply(Saved snapshot, long checksum, byte[] file) {
+  /** Applies the records to their snapshot, up to the first that is another snapshot's. */
+  static Saved apply(Saved snapshot, long checksum, List<byte[]> records) throws WireException {
     if (snapshot.coverage() == null) {
       return snapshot;
     }
     Fold fold = new Fold(snapshot.batches(), snapshot.coverage());
-    ByteReader all = new ByteReader(file, 0, file.length);
     boolean hasRecords = false;
-    try {
-      for (ByteReader in = next(all, checksum); in != null; in = next(all, checksum)) {
-        fold.apply(in);
-        hasRecords = true;
+    for (byte[] record : records) {
+      ByteReader in = new ByteReader(record, 0, record.length);
+      if (in.u32("checksum") != checksum) {
+        break;
       }
-    } catch (WireException | IllegalArgumentException malformed) {
-      return snapshot; // half a record must not count
+      fold.apply(in);
+      hasRecords = true;
     }
     return hasRecords ? fold.table() : snapshot;
-  }
-
-  private static @Nullable ByteReader next(ByteReader all, long checksum) {
-    try {
-      ByteReader in = StateFileCodec.open(all.array(all.u32("length"), "record"), HEAD);
-      return in.u32("checksum") == checksum ? in : null;
-    } catch (WireException end) {
-      return null;
-    }
   }
 
   /** A table after some records. */

@@ -134,21 +134,29 @@ final class TableFile {
     out.u16(bytes.length).bytes(bytes);
   }
 
-  /** Null if the file is damaged. */
-  static @Nullable Content decode(byte[] all) {
+  static Content decode(byte[] all) throws WireException {
+    ByteReader in = StateFileCodec.open(all, HEAD);
+    skipOffsets(in); // a released node's offsets may have passed missing messages
+    List<Kept> batches = readBatches(in);
+    if (in.remaining() <= NETWORK_SIZE) {
+      return new Content(
+          new Saved(batches, null),
+          in.remaining() == 0 ? null : in.bytes(in.remaining(), "network"),
+          null,
+          true);
+    }
+    return readTrailer(in, batches);
+  }
+
+  /** The topic that the first batch of a damaged file names; null if that is unreadable too. */
+  static @Nullable String topicOf(byte[] all) {
     try {
-      ByteReader in = StateFileCodec.open(all, HEAD);
-      skipOffsets(in); // a released node's offsets may have passed missing messages
-      List<Kept> batches = readBatches(in);
-      if (in.remaining() <= NETWORK_SIZE) {
-        return new Content(
-            new Saved(batches, null),
-            in.remaining() == 0 ? null : in.bytes(in.remaining(), "network"),
-            null,
-            true);
-      }
-      return readTrailer(in, batches);
-    } catch (WireException | IllegalArgumentException damaged) {
+      ByteReader in =
+          new ByteReader(all, Math.min(all.length, StateFileCodec.HEADER_SIZE), all.length);
+      skipOffsets(in);
+      in.u32("batches");
+      return Batch.decode(in.part(in.u32("length"), "batch")).topic();
+    } catch (WireException damaged) {
       return null;
     }
   }
@@ -219,16 +227,20 @@ final class TableFile {
   static List<Kept> readBatches(ByteReader in) throws WireException {
     List<Kept> batches = new ArrayList<>();
     for (int left = in.room(in.u32("batches"), 6, "batches"); left > 0; left--) {
-      Batch batch = Batch.decode(in.part(in.u32("length"), "batch"));
-      List<Mark> marks = new ArrayList<>();
-      for (int more = in.u16("marks"); more > 0; more--) {
-        int index = in.u8("index");
-        boolean isRemoved = in.flag("removal");
-        marks.add(new Mark(index, readKey(in), isRemoved));
-      }
-      batches.add(new Kept(batch, marks));
+      batches.add(readBatch(in));
     }
     return batches;
+  }
+
+  static Kept readBatch(ByteReader in) throws WireException {
+    Batch batch = Batch.decode(in.part(in.u32("length"), "batch"));
+    List<Mark> marks = new ArrayList<>();
+    for (int more = in.u16("marks"); more > 0; more--) {
+      int index = in.u8("index");
+      boolean isRemoved = in.flag("removal");
+      marks.add(new Mark(index, readKey(in), isRemoved));
+    }
+    return new Kept(batch, marks);
   }
 
   private static void skipOffsets(ByteReader in) throws WireException {

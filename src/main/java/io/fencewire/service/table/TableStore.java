@@ -3,13 +3,17 @@ package io.fencewire.service.table;
 import io.fencewire.bus.TableService.Coverage;
 import io.fencewire.bus.TableService.Kept;
 import io.fencewire.bus.TableService.Saved;
+import io.fencewire.common.AtomicFiles;
 import io.fencewire.common.Sha256;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.service.table.TableChangeFile.Digest;
+import io.fencewire.service.table.TableReader.LoadedTable;
+import io.fencewire.storage.file.AppendFile;
+import io.fencewire.storage.file.DirectoryGuard;
+import io.fencewire.storage.file.FileKind;
 import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.NetworkBatchFilter;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -18,8 +22,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -28,14 +32,13 @@ import org.slf4j.LoggerFactory;
 /** Loads, saves and deletes the table files of a directory, one at a time. The methods block. */
 public final class TableStore {
   private static final Logger LOG = LoggerFactory.getLogger(TableStore.class);
-  private static final Pattern NAME = Pattern.compile("[0-9a-f-]{32,}\\.table(\\.tmp)?");
-
-  private static final Pattern CHANGES = Pattern.compile("[0-9a-f-]{32,}\\.changes");
 
   /** A snapshot of one disk block is no dearer than a record of changes. */
   private static final int BLOCK_BYTES = 4_096;
 
   private final StorageDirectory disk;
+  private final DirectoryGuard guard;
+  private final TableReader reader;
   private final NetworkBatchFilter network;
 
   // Files with another network's messages. A mistyped network.name must not overwrite them.
@@ -61,10 +64,12 @@ public final class TableStore {
   }
 
   /** What a table's files hold: a snapshot with this checksum, and changes. */
-  private record LastSave(Digest digest, long checksum, int snapshotBytes, long changeBytes) {}
+  private record LastSave(Digest digest, long checksum, int snapshotBytes, AppendFile changes) {}
 
-  public TableStore(StorageDirectory disk, NetworkBatchFilter network) {
+  public TableStore(StorageDirectory disk, DirectoryGuard guard, NetworkBatchFilter network) {
     this.disk = disk;
+    this.guard = guard;
+    this.reader = new TableReader(disk, guard);
     this.network = network;
   }
 
@@ -86,25 +91,22 @@ public final class TableStore {
   /** The saved table, without messages of other networks; null if there is none. */
   synchronized @Nullable Saved load(String topic, String name, long wallMillis) throws IOException {
     String file = fileName(topic, name);
-    if (!disk.has(file)) {
+    LoadedTable loaded = read(file);
+    if (loaded == null) {
       return null;
     }
-    byte[] snapshot = disk.readAll(file);
-    TableFile.Content content = withChanges(file, snapshot);
-    if (content == null) {
-      LOG.warn("{}: {} is damaged, so the table of '{}' is rebuilt", disk, file, topic);
-      return null;
-    }
+    TableFile.Content content = loaded.content();
     List<Kept> ours = ownBatches(content);
     if (ours.size() == content.table().batches().size()) {
       Coverage coverage = content.table().coverage();
       if (coverage != null && content.mayHaveSkipped()) {
         return new Saved(ours, coverage.inherited(wallMillis));
       }
-      if (!disk.has(changeFile(file))
+      if (!disk.has(TableReader.changeFile(file))
+          && !guard.snapshot(file).isUnsaved()
           && network.id().equals(content.network())
           && (name.isEmpty() || content.name() != null)) {
-        remember(file, Digest.of(content.table()), snapshot);
+        remember(file, Digest.of(content.table()), loaded.checksum(), loaded.snapshotBytes());
       }
       return content.table();
     }
@@ -116,26 +118,46 @@ public final class TableStore {
     return ours.isEmpty() ? null : new Saved(ours, null);
   }
 
-  private static String changeFile(String file) {
-    return file.replace(TableFile.ENDING, TableChangeFile.ENDING);
+  /** Reads a table. What is intact of a damaged one becomes its new snapshot. */
+  private @Nullable LoadedTable read(String file) throws IOException {
+    String changeFile = TableReader.changeFile(file);
+    boolean hadSnapshot = disk.has(file);
+    boolean hadChanges = disk.has(changeFile);
+    LoadedTable loaded = readWithChanges(file);
+    if (loaded != null || !hadSnapshot) {
+      return loaded;
+    }
+    lastSaves.remove(file);
+    Saved rest = TableSalvager.salvage(
+        guard.quarantine().contentOf(file),
+        hadChanges ? guard.quarantine().contentOf(changeFile) : new byte[0],
+        network::isSigned);
+    if (rest != null) {
+      guard.snapshot(file).save(TableFile.encode(rest, network.id(), ""));
+    }
+    return readWithChanges(file);
   }
 
-  private TableFile.@Nullable Content withChanges(String file, byte[] snapshot) throws IOException {
-    TableFile.Content content = TableFile.decode(snapshot);
-    return content == null || !disk.has(changeFile(file))
-        ? content
-        : new TableFile.Content(
-            TableChangeFile.apply(
-                content.table(), TableFile.checksum(snapshot), disk.readAll(changeFile(file))),
-            content.network(),
-            content.name(),
-            content.mayHaveSkipped());
+  private @Nullable LoadedTable readWithChanges(String file) throws IOException {
+    return reader.read(file, (changes, records) -> {
+      lastSaves.remove(file);
+      try {
+        changes.replace(records);
+      } catch (IOException problem) { // the table opens on a full disk too
+        guard.forget(TableReader.changeFile(file));
+        LOG.warn(
+            "{}: the changes of {} stay damaged until it is saved: {}",
+            disk,
+            file,
+            problem.toString());
+      }
+    });
   }
 
   /** A snapshot without batches names no topic, so a purge would miss its changes. */
-  private void remember(String file, @Nullable Digest digest, byte[] snapshot) {
+  private void remember(String file, @Nullable Digest digest, long checksum, int snapshotBytes) {
     if (digest != null && !digest.hashes().isEmpty()) {
-      lastSaves.put(file, new LastSave(digest, TableFile.checksum(snapshot), snapshot.length, 0));
+      lastSaves.put(file, new LastSave(digest, checksum, snapshotBytes, reader.changes(file)));
     }
   }
 
@@ -145,7 +167,7 @@ public final class TableStore {
         .toList();
   }
 
-  /** The last save of a table. It leaves only a snapshot, which released nodes can read. */
+  /** The last save of a table. It leaves only a snapshot, which released nodes can read. A failure is also retried. */
   public synchronized void save(String topic, String name, Supplier<Saved> source)
       throws IOException {
     write(topic, name, source.get(), false);
@@ -168,13 +190,14 @@ public final class TableStore {
     LastSave last = lastSaves.remove(file); // it stays removed after a failure
     LastSave next = null;
     if (last != null && digest != null && disk.has(file)) {
-      if (last.digest.isSame(digest) && (mayAppend || last.changeBytes == 0)) {
+      if (last.digest.isSame(digest) && (mayAppend || last.changes.size() == 0)) {
         next = last;
       } else if (mayAppend) {
-        next = append(file, last, digest, table);
+        next = append(last, digest, table);
       }
     }
-    int size = next == null ? writeSnapshot(file, name, table, digest) : next.snapshotBytes;
+    int size =
+        next == null ? writeSnapshot(file, name, table, digest, !mayAppend) : next.snapshotBytes;
     if (next != null) {
       lastSaves.put(file, next);
     }
@@ -186,38 +209,37 @@ public final class TableStore {
     return size;
   }
 
-  private int writeSnapshot(String file, String name, Saved table, @Nullable Digest digest)
+  private int writeSnapshot(
+      String file, String name, Saved table, @Nullable Digest digest, boolean isLast)
       throws IOException {
     byte[] snapshot = TableFile.encode(table, network.id(), name);
-    disk.replace(file, snapshot);
-    if (disk.has(changeFile(file))) {
-      disk.delete(changeFile(file));
-      disk.fsyncDirectory();
+    guard.forget(TableReader.changeFile(file)); // this is the retry of a failed append
+    if (isLast) {
+      guard.snapshot(file).writeOrKeep(snapshot);
+    } else {
+      guard.snapshot(file).write(snapshot);
     }
-    remember(file, digest, snapshot);
+    reader.changes(file).delete();
+    remember(file, digest, TableFile.checksum(snapshot), snapshot.length);
     return snapshot.length;
   }
 
   /** Null if a snapshot is due. */
-  private @Nullable LastSave append(String file, LastSave last, Digest digest, Saved table)
-      throws IOException {
+  private @Nullable LastSave append(LastSave last, Digest digest, Saved table) throws IOException {
     long addedBytes = TableFile.size(TableChangeFile.added(last.digest, digest, table));
     if (last.snapshotBytes <= BLOCK_BYTES
         || !last.digest.coverage().finished().equals(digest.coverage().finished())
-        || last.changeBytes + addedBytes > last.snapshotBytes / 4) {
+        || last.changes.size() + addedBytes > last.snapshotBytes / 4) {
       return null;
     }
-    byte[] record = TableChangeFile.encode(last.checksum, last.digest, digest, table);
-    if (last.changeBytes == 0) {
-      disk.write(changeFile(file), new byte[0]);
-      disk.fsyncDirectory();
+    List<byte[]> record =
+        List.of(TableChangeFile.encode(last.checksum, last.digest, digest, table));
+    if (last.changes.size() == 0) {
+      last.changes.replace(record);
+    } else {
+      last.changes.append(record);
     }
-    try (StorageDirectory.Output out = disk.update(changeFile(file))) {
-      out.write(ByteBuffer.wrap(record), last.changeBytes);
-      out.fsync();
-    }
-    return new LastSave(
-        digest, last.checksum, last.snapshotBytes, last.changeBytes + record.length);
+    return new LastSave(digest, last.checksum, last.snapshotBytes, last.changes);
   }
 
   /** The topics of the saved tables of all networks. The file of an empty table names none. */
@@ -232,11 +254,10 @@ public final class TableStore {
 
   /** The batches of this network in a listed file. */
   synchronized List<Batch> batches(StoredTable table) throws IOException {
-    TableFile.Content content =
-        disk.has(table.file) ? withChanges(table.file, disk.readAll(table.file)) : null;
-    return content == null
+    LoadedTable loaded = read(table.file);
+    return loaded == null
         ? List.of()
-        : ownBatches(content).stream().map(Kept::batch).toList();
+        : ownBatches(loaded.content()).stream().map(Kept::batch).toList();
   }
 
   /** Only the first call reads the files. */
@@ -244,11 +265,9 @@ public final class TableStore {
     if (stored == null) {
       Map<String, StoredTable> found = new TreeMap<>();
       for (String file : disk.names()) {
-        TableFile.Content content = NAME.matcher(file).matches() && file.endsWith(TableFile.ENDING)
-            ? withChanges(file, disk.readAll(file))
-            : null;
-        if (content != null) {
-          found.compute(file, (same, none) -> summary(file, content));
+        LoadedTable loaded = FileKind.TABLE.matches(file) ? read(file) : null;
+        if (loaded != null) {
+          found.compute(file, (same, none) -> summary(file, loaded.content()));
         }
       }
       stored = found;
@@ -271,28 +290,42 @@ public final class TableStore {
 
   /** Deletes the tables of a topic, and damaged files, which may hold its messages. */
   synchronized void delete(String topic) throws IOException {
-    for (String file : disk.names()) {
-      if (NAME.matcher(file).matches()) {
-        TableFile.Content content = TableFile.decode(disk.readAll(file));
-        if (content == null
-            || content.table().batches().stream()
-                .anyMatch(kept -> kept.batch().topic().equals(topic))) {
-          lastSaves.remove(file);
-          disk.delete(file);
-        } else if (content.table().batches().isEmpty()) {
-          disk.delete(changeFile(file)); // a crash may have left an earlier snapshot's
-        }
-      }
-    }
-    for (String file : disk.names()) {
-      if (CHANGES.matcher(file).matches()
-          && !disk.has(file.replace(TableChangeFile.ENDING, TableFile.ENDING))) {
+    Set<String> files = new TreeSet<>(disk.names());
+    files.addAll(guard.failingFiles()); // a retry must not bring the topic back
+    for (String file : files) {
+      LoadedTable loaded =
+          FileKind.TABLE.matches(file) && read(file) != null ? reader.readSnapshot(file) : null;
+      List<Kept> batches = loaded == null ? List.of() : loaded.content().table().batches();
+      if (batches.stream().anyMatch(kept -> kept.batch().topic().equals(topic))) {
+        lastSaves.remove(file);
+        guard.snapshot(file).delete();
+      } else if (loaded != null && batches.isEmpty()) {
+        reader.changes(file).delete(); // a crash may have left an earlier snapshot's
+      } else if (file.endsWith(TableFile.ENDING + AtomicFiles.TEMPORARY)) {
         disk.delete(file);
       }
     }
+    for (String file : files) {
+      String snapshot = file.replace(TableChangeFile.ENDING, TableFile.ENDING);
+      if (FileKind.TABLE_CHANGES.matches(file) && !disk.has(snapshot)) {
+        reader.changes(snapshot).delete();
+      }
+    }
+    // A damaged table may have the only copy of its values, so that of another topic stays.
+    guard
+        .quarantine()
+        .erase(
+            FileKind.TABLE::matches,
+            content -> TableFile.topicOf(content) == null || mentions(content, topic));
+    guard.quarantine().erase(FileKind.TABLE_CHANGES::matches, content -> mentions(content, topic));
     disk.fsyncDirectory();
     if (stored != null) {
       stored.values().removeIf(table -> table.topic.equals(topic));
     }
+  }
+
+  private static boolean mentions(byte[] content, String topic) {
+    return new String(content, StandardCharsets.ISO_8859_1)
+        .contains(new String(topic.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1));
   }
 }

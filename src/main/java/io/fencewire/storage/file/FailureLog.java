@@ -38,6 +38,11 @@ public final class FailureLog {
     }
   }
 
+  /** Counts a failure that the caller has logged. */
+  synchronized void countLogged() {
+    count++;
+  }
+
   /** The number of failures, logged or not. */
   public synchronized long count() {
     return count;

@@ -21,7 +21,6 @@ import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -42,6 +41,7 @@ final class FileSystemDirectory implements StorageDirectory {
   private static final int DIRECT_BLOCK_MAX = 4_096;
 
   private final Path path;
+  private final ReadOnlyDirectory reader;
   private final String property;
   private FileChannel lock;
   private boolean isClosed;
@@ -49,6 +49,7 @@ final class FileSystemDirectory implements StorageDirectory {
   /** Locks the directory, and creates it if it is missing. Fails if another node has the lock. */
   FileSystemDirectory(Path path) throws IOException {
     this.path = path;
+    this.reader = new ReadOnlyDirectory(path);
     createFolder();
     this.property = IN_USE + path.toRealPath();
     if (System.getProperties().putIfAbsent(property, "true") != null) {
@@ -92,6 +93,20 @@ final class FileSystemDirectory implements StorageDirectory {
     return channel;
   }
 
+  static boolean isLocked(Path path) throws IOException {
+    if (System.getProperty(IN_USE + path.toRealPath()) != null) {
+      return true;
+    }
+    if (!Files.isRegularFile(path.resolve(LOCK))) {
+      return false;
+    }
+    try (FileChannel channel = FileChannel.open(path.resolve(LOCK), READ)) {
+      return channel.tryLock(0, Long.MAX_VALUE, true) == null;
+    } catch (OverlappingFileLockException here) {
+      return true;
+    }
+  }
+
   private static IOException inUse() {
     return new IOException("it is locked by another node; each node needs its own directory");
   }
@@ -114,9 +129,7 @@ final class FileSystemDirectory implements StorageDirectory {
 
   @Override
   public List<String> names() throws IOException {
-    try (Stream<Path> files = Files.list(path)) {
-      return files.map(file -> file.getFileName().toString()).sorted().toList();
-    }
+    return reader.names();
   }
 
   @Override
@@ -233,23 +246,7 @@ final class FileSystemDirectory implements StorageDirectory {
 
   @Override
   public Input open(String name) throws IOException {
-    FileChannel channel = FileChannel.open(path.resolve(name), READ);
-    return new Input() {
-      @Override
-      public int read(ByteBuffer into, long position) throws IOException {
-        return channel.read(into, position);
-      }
-
-      @Override
-      public long size() throws IOException {
-        return channel.size();
-      }
-
-      @Override
-      public void close() throws IOException {
-        channel.close();
-      }
-    };
+    return reader.open(name);
   }
 
   @Override
@@ -264,7 +261,7 @@ final class FileSystemDirectory implements StorageDirectory {
 
   @Override
   public boolean has(String name) {
-    return !Files.notExists(path.resolve(name));
+    return reader.has(name);
   }
 
   @Override

@@ -6,17 +6,23 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Path;
-import java.util.List;
 
 /** The directory of the journal, offset and table files. The methods block. */
-public interface StorageDirectory extends Closeable {
+public interface StorageDirectory extends FileStore, Closeable {
   /** Locks a directory, and creates it if it is missing. Fails if another node uses it. */
   static StorageDirectory folder(Path path) throws IOException {
     return new FileSystemDirectory(path);
   }
 
-  /** The names of all files. */
-  List<String> names() throws IOException;
+  /** Opens a directory without a lock. Every write fails. */
+  static StorageDirectory readOnly(Path path) {
+    return new ReadOnlyDirectory(path);
+  }
+
+  /** Whether a running node has locked this directory. It changes no file. */
+  static boolean isInUse(Path path) throws IOException {
+    return FileSystemDirectory.isLocked(path);
+  }
 
   /** Creates a file that is written sequentially. It replaces any file of that name. */
   Output create(String name) throws IOException;
@@ -24,13 +30,10 @@ public interface StorageDirectory extends Closeable {
   /** Writes a short file without fsync. A power cut may lose it. */
   void write(String name, byte[] content) throws IOException;
 
-  /** Replaces a file atomically and durably. */
-  void replace(String name, byte[] content) throws IOException;
-
   /** Opens a file for writes of any size in place. A write survives the end of the process. */
   Output update(String name) throws IOException;
 
-  /** Reads a whole file. */
+  @Override
   default byte[] readAll(String name) throws IOException {
     try (Input file = open(name)) {
       byte[] content = new byte[Math.toIntExact(file.size())];
@@ -44,22 +47,19 @@ public interface StorageDirectory extends Closeable {
     }
   }
 
-  /** The free bytes of the volume; {@code Long.MAX_VALUE} if unknown. */
-  default long freeBytes() {
-    return Long.MAX_VALUE;
+  @Override
+  default long size(String name) throws IOException {
+    try (Input file = open(name)) {
+      return file.size();
+    }
   }
 
   /** Opens a file for reading. */
   Input open(String name) throws IOException;
 
   /** Renames a file atomically, over any file of that name. */
+  @Override
   void rename(String name, String other) throws IOException;
-
-  /** Deletes a file, if it is there. */
-  void delete(String name) throws IOException;
-
-  /** False only if the file is known to be missing. */
-  boolean has(String name);
 
   /** Fsyncs the directory, so that file names survive a power cut. */
   void fsyncDirectory() throws IOException;

@@ -1,6 +1,7 @@
 package io.fencewire.storage.journal;
 
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.storage.file.FileKind;
 import io.fencewire.storage.file.StorageDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -107,6 +108,12 @@ final class ActiveSegments {
     store.tidy();
     if (store.metadataBlocksExpiry()) {
       roll(open(SegmentKind.WANTED));
+    }
+    if (options.keepMillisMin() != Long.MAX_VALUE) {
+      store
+          .guard
+          .quarantine()
+          .eraseBefore(wallMillis.getAsLong() - options.keepMillisMin(), FileKind.SEGMENT::matches);
     }
   }
 

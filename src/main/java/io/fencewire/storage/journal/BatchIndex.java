@@ -505,6 +505,21 @@ final class BatchIndex {
     return segment.logs.stream().map(logs::get).filter(Objects::nonNull).toList();
   }
 
+  /** What a segment should hold: its size, its known damage, and its batches that are in the index. */
+  synchronized SegmentSummary summaryOf(SegmentInfo segment) {
+    SegmentSummary summary = new SegmentSummary();
+    summary.syncMarker = segment.syncMarker;
+    summary.bytes = segment.bytes;
+    summary.damaged = segment.damaged;
+    for (LogLocations log : logsOf(segment)) {
+      List<SegmentBatchRange> extents = log.extents(segment);
+      if (!extents.isEmpty()) {
+        summary.logs.add(new SegmentSummary.LogExtents(log.id, log.topic, log.firstTime, extents));
+      }
+    }
+    return summary;
+  }
+
   /** All segments, in the order in which they were begun. */
   synchronized List<SegmentInfo> segments() {
     return new ArrayList<>(segments.values());

@@ -222,7 +222,7 @@ final class BatchReader {
   /** A scan finds all damage of a closed segment, and the new index file remembers it. */
   private void removeDamaged(LogId log, SegmentInfo segment, IndexEntry entry) throws IOException {
     if (segment.isOpen()) {
-      store.countDamage(segment, entry.end() - entry.offset());
+      store.recovery.lostRecord(segment, log, entry);
     } else {
       store.rebuild(segment);
     }

@@ -81,11 +81,19 @@ public interface BatchStore {
   }
 
   /**
+   * The last batch of a log, which damage has cost. It makes a gap of the messages that no replica has.
+   *
+   * @param time the author's time of the log's first batch
+   */
+  record LostEnd(LogId log, String topic, long time, long number, long nextMessage) {}
+
+  /**
    * What the directory held at the start.
    *
    * @param store a random number that names the directory. Never 0
    */
-  record Inventory(long store, List<LogSummary> logs, List<RefusedBatch> refused) {}
+  record Inventory(
+      long store, List<LogSummary> logs, List<RefusedBatch> refused, List<LostEnd> lost) {}
 
   /** Consecutive batches that are void under the policy, and the numbers of their messages. */
   record VoidRange(String topic, LogRange batches, LogRange messages) {
@@ -210,6 +218,9 @@ public interface BatchStore {
   /** The batch that was a log's last when it was evicted or expired; null if none is kept. Not to be delivered. */
   @Nullable
   StoredBatch end(LogId log);
+
+  /** Whether damage has cost the end of this log. */
+  boolean hasLostEnd(LogId log);
 
   /** Keeps a verified end of another store. It may be gone after a restart. */
   void keepEnd(Batch batch, long ageMillis);

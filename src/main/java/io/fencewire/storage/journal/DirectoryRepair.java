@@ -1,5 +1,10 @@
 package io.fencewire.storage.journal;
 
+import io.fencewire.protocol.wire.StateFileCodec;
+import io.fencewire.storage.file.DirectoryGuard;
+import io.fencewire.storage.file.DirectoryVersion;
+import io.fencewire.storage.file.FileKind;
+import io.fencewire.storage.file.Quarantine;
 import io.fencewire.storage.file.StorageDirectory;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -8,11 +13,10 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Repairs the file names that a crash or an earlier version has left, before the journal opens. */
+/** Completes what a crash or an earlier release has left, before the journal opens. */
 final class DirectoryRepair {
-  private static final Pattern TEMPORARY =
-      Pattern.compile("([0-9a-f-]{32,}\\.(reader|cursor|letters|table)"
-          + "|(store|ends|copies|backlog|resume)\\.state)\\.(draft|tmp)");
+  private static final String RESUME = "resume.state";
+  private static final Pattern TEMPORARY = Pattern.compile("(.+)\\.(draft|tmp)");
 
   /** Summaries are what released versions have in place of an index. They rebuild them. */
   private static final Pattern DERIVED =
@@ -22,14 +26,21 @@ final class DirectoryRepair {
 
   private record Found(String name, SegmentInfo segment) {}
 
-  static void run(StorageDirectory disk) throws IOException {
+  static void run(StorageDirectory disk, DirectoryGuard guard) throws IOException {
+    if (!disk.has(DirectoryVersion.NAME)
+        && !disk.has(RESUME)) { // from now on, a missing one is lost
+      guard
+          .snapshot(RESUME)
+          .save(StateFileCodec.finish(StateFileCodec.begin(FileKind.RESUME.magic())));
+    }
+    DirectoryVersion.addTo(guard);
     List<Found> all = new ArrayList<>();
     for (String name : disk.names()) {
       boolean isDraft = name.endsWith(SegmentInfo.DRAFT);
       String target =
           isDraft ? name.substring(0, name.length() - SegmentInfo.DRAFT.length()) : name;
       SegmentInfo segment = SegmentInfo.of(target);
-      if (TEMPORARY.matcher(name).matches() || (segment != null && isDraft && disk.has(target))) {
+      if (segment == null ? isTemporary(name) : isDraft && disk.has(target)) {
         disk.delete(name);
       } else if (segment != null) {
         if (isDraft) { // the crash came between unlink and rename
@@ -43,12 +54,17 @@ final class DirectoryRepair {
       renumber(disk, all);
     }
     for (String name : disk.names()) {
-      Matcher derived = DERIVED.matcher(name);
-      if (derived.matches()
-          && (derived.group(2).equals("sum") || !disk.has(derived.group(1) + ".log"))) {
+      // An index without its segment stays: it says what is lost.
+      if (DERIVED.matcher(name).matches() && SegmentInfo.ofIndex(name) == null) {
         disk.delete(name);
       }
     }
+  }
+
+  private static boolean isTemporary(String name) {
+    Matcher parts = TEMPORARY.matcher(name);
+    return parts.matches()
+        && (FileKind.of(parts.group(1)) != null || Quarantine.originalOf(parts.group(1)) != null);
   }
 
   /**

@@ -11,6 +11,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.BatchId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.file.DirectoryGuard;
 import io.fencewire.storage.file.FailureLog;
 import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.BatchStore.AddResult;
@@ -52,6 +53,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   private final BatchReader reader;
   private final VoidBatchSweeper sweeper;
   private final JournalWriter writer;
+  private final SegmentScrubber scrubber;
   private final @Nullable Thread thread;
 
   // Held while a topic is deleted or compacted: a copy must not bring deleted messages back.
@@ -108,6 +110,7 @@ public final class DiskJournal implements BatchStore, Closeable {
     reader = new BatchReader(store);
     sweeper = new VoidBatchSweeper(store, reader);
     reader.expire();
+    scrubber = new SegmentScrubber(store);
     writer = new JournalWriter(store, reader, retryNanos, listener == null ? () -> {} : listener);
     long free = disk.freeBytes();
     if (options.keepBytes() - bytes() > free) {
@@ -118,9 +121,7 @@ public final class DiskJournal implements BatchStore, Closeable {
           options.keepBytes() >> 20,
           (free + bytes()) >> 20);
     }
-    if (damaged() > 0) {
-      LOG.warn("{}: {} bytes are damaged and were skipped; the rest is used", disk, damaged());
-    }
+
     thread = listener == null ? new Thread(writer::run, "fencewire-journal") : null;
     if (thread != null) {
       thread.setDaemon(true);
@@ -450,6 +451,11 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   @Override
+  public boolean hasLostEnd(LogId log) {
+    return store.state.hasLost(log);
+  }
+
+  @Override
   public void keepEnd(Batch batch, long ageMillis) {
     store.ends.keep(batch, ageMillis);
   }
@@ -481,7 +487,7 @@ public final class DiskJournal implements BatchStore, Closeable {
 
   /** How many damaged bytes were found since the start. */
   public long damaged() {
-    return store.damaged();
+    return store.recovery.damagedBytes();
   }
 
   /** How many bytes were added since the start. */
@@ -520,6 +526,16 @@ public final class DiskJournal implements BatchStore, Closeable {
     return store.disk;
   }
 
+  /** The damaged files and the failed writes of that directory. */
+  public DirectoryGuard guard() {
+    return store.guard;
+  }
+
+  /** What verifies the segments of earlier runs, when its caller steps it. */
+  public SegmentScrubber scrubber() {
+    return scrubber;
+  }
+
   public JournalOptions options() {
     return store.options;
   }
@@ -536,6 +552,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   /** Writes the queued records, and unlocks the directory. */
   @Override
   public void close() throws IOException {
+    scrubber.close();
     writer.close();
     try {
       if (thread == null) {
@@ -546,6 +563,7 @@ public final class DiskJournal implements BatchStore, Closeable {
     } catch (InterruptedException problem) {
       Thread.currentThread().interrupt();
     }
+    store.guard.close();
     store.disk.close();
   }
 }

@@ -49,9 +49,13 @@ final class IndexFile {
     return out.put(tail).array();
   }
 
-  /** Null if the file is damaged, was made for another network, or may lack mixed batches of the store. */
+  /**
+   * Null if the file is damaged, was made for another network, or may lack mixed batches of the store.
+   *
+   * @param network null for any
+   */
   static @Nullable SegmentSummary readSummary(
-      StorageDirectory.Input file, SegmentInfo segment, Bytes network, boolean hasMixed)
+      StorageDirectory.Input file, SegmentInfo segment, @Nullable Bytes network, boolean hasMixed)
       throws IOException {
     ByteBuffer header = file.readAt(0, HEADER);
     if (header.limit() < HEADER || header.getLong() != MAGIC) {
@@ -73,7 +77,9 @@ final class IndexFile {
     try {
       ByteReader in = new ByteReader(tail, 0, tail.length);
       SegmentSummary summary = SegmentSummary.decode(segment, in);
-      return in.bytes(in.remaining(), "network").equals(network) ? summary : null;
+      return network == null || in.bytes(in.remaining(), "network").equals(network)
+          ? summary
+          : null;
     } catch (WireException damaged) {
       return null;
     }

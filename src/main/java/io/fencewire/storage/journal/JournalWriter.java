@@ -282,6 +282,9 @@ final class JournalWriter {
     if (isStateSaved || work.isTimerDue || work.isLast) {
       isStateSaved = store.saveState();
     }
+    if (work.isTimerDue || work.isLast) {
+      retryIndexes();
+    }
     monitor.end(trouble().isEmpty());
     work.callbacks.forEach(Runnable::run);
   }
@@ -315,6 +318,14 @@ final class JournalWriter {
    */
   private QueuedRecord probe() {
     return new QueuedRecord(store.context.wallMillis().getAsLong(), "", Bytes.EMPTY);
+  }
+
+  private void retryIndexes() {
+    try {
+      store.retryIndexes();
+    } catch (IOException | RuntimeException problem) {
+      store.failures.report("write an index file", problem);
+    }
   }
 
   private void expire() {

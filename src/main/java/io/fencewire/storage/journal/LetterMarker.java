@@ -1,6 +1,7 @@
 package io.fencewire.storage.journal;
 
 import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
@@ -8,8 +9,8 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Notes in the offset file of a running reader that an offset passes a dead letter. A backup copies
- * the two files at different times, and may lack that letter.
+ * Notes in the offset file that an offset passes a dead letter. If damage or a backup
+ * has lost that letter, the offset goes back to it.
  *
  * @param before the offset from which its message is delivered again
  * @param origin with {@code serial}, the letter's key
@@ -19,7 +20,12 @@ public record LetterMarker(Position before, long origin, long serial) {
   public static final int COUNT_MAX = 1_024;
 
   static final int SIZE = 88;
-  private static final String MAGIC = "fwmarker";
+  static final String MAGIC = "fwmarker";
+
+  /** The message of its letter. */
+  public MessageId message() {
+    return new MessageId(before.log(), before.message());
+  }
 
   byte[] encode() {
     return StateFileCodec.finish(StateFileCodec.begin(MAGIC)

@@ -50,10 +50,12 @@ final class LogEndStore {
   LogEndStore(SegmentStore store) throws IOException {
     this.store = store;
     this.index = store.index;
-    this.file = new LogEndFile(store.disk, store.context.network());
+    this.file = new LogEndFile(store.disk, store.guard, store.context.network());
     this.bytesMax =
         Math.min(BYTES_MAX, Math.max(JournalOptions.KEEP_MIN, store.options.keepBytes()) / 8);
-    file.read(store.failures).forEach(this::put);
+    file.read().forEach(this::put);
+    LogEndFile.checkPresent(store.state, store.guard);
+    store.state.setEndFile(store.disk.has(LogEndFile.NAME));
   }
 
   /** See {@link BatchStore#end}. */
@@ -176,14 +178,24 @@ final class LogEndStore {
     collect();
     List<JournalRecord> added = List.copyOf(unsaved);
     unsaved.clear();
-    if (mustReplace || !added.isEmpty()) {
+    if (mustReplace || file.needsRepair() || !added.isEmpty()) {
       boolean mayAppend = !mustReplace;
       mustReplace = true; // if this fails
       if (!mayAppend || !file.append(added, 2 * bytes)) {
-        file.replace(all());
+        replaceFile(all());
       }
       mustReplace = false;
     }
+  }
+
+  /** Without ends the file is deleted. The state says so first, or a crash would make it look lost. */
+  private void replaceFile(List<JournalRecord> records) throws IOException {
+    if (records.isEmpty() && store.state.hasEndFile()) {
+      store.state.setEndFile(false);
+      store.state.save();
+    }
+    file.replace(records);
+    store.state.setEndFile(!records.isEmpty());
   }
 
   /** Deletes a topic's ends with the next save, also those that only the file still has. */
@@ -197,7 +209,7 @@ final class LogEndStore {
   synchronized void sweep(boolean mayVoid) throws IOException {
     if (mayVoid) {
       removeIf(this::isVoid);
-      mustReplace |= file.read(store.failures).stream().anyMatch(one -> isVoid(one.batch()));
+      mustReplace |= file.read().stream().anyMatch(one -> isVoid(one.batch()));
     }
     synchronized (index) {
       ends.keySet().forEach(this::markChanged);
@@ -222,6 +234,7 @@ final class LogEndStore {
 
   private void read(SegmentInfo segment, Map<LogId, Long> numbers) throws IOException {
     List<IndexEntry> entries = store.findEntries(segment, numbers);
+    boolean isDamaged = entries.size() < numbers.size();
     try (StorageDirectory.Input input = store.disk.open(segment.name())) {
       for (IndexEntry entry : entries) {
         Batch batch = SegmentReader.batchAt(
@@ -230,7 +243,7 @@ final class LogEndStore {
             entry,
             segment.syncMarker);
         if (batch == null) {
-          store.countDamage(segment, entry.end() - entry.offset());
+          isDamaged = true;
         } else if (!isVoid(batch)) {
           long age = store.retention.age(segment, entry.time()) + batch.age();
           JournalRecord end = new JournalRecord(batch.aged(0), now() - age, 0);
@@ -239,6 +252,9 @@ final class LogEndStore {
           }
         }
       }
+    }
+    if (isDamaged) {
+      store.recovery.inspect(segment);
     }
   }
 }

@@ -2,6 +2,7 @@ package io.fencewire.storage.journal;
 
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.storage.file.DirectoryGuard;
 import io.fencewire.storage.file.StorageDirectory;
 import java.io.IOException;
 import java.util.Comparator;
@@ -17,14 +18,10 @@ public final class MemberDirectoryMarker {
 
   private MemberDirectoryMarker() {}
 
-  /** A node starts on a full disk too, so the next start retries a failure. */
-  public static void addTo(StorageDirectory disk) {
-    try {
-      if (!disk.has(NAME)) {
-        disk.replace(NAME, new byte[0]);
-      }
-    } catch (IOException problem) {
-      LOG.warn("Failed to mark {} as a member's: {}", disk, problem.toString());
+  /** A node starts on a full disk too, and retries the write. */
+  public static void addTo(DirectoryGuard guard) {
+    if (!guard.disk().has(NAME)) {
+      guard.snapshot(NAME).save(new byte[0]);
     }
   }
 

@@ -42,4 +42,10 @@ public final class NetworkBatchFilter {
         ? verified.computeIfAbsent(batch.log(), log -> verifier.test(batch))
         : id.size() == 0 || id.equals(fileId);
   }
+
+  /** Whether its signature proves a batch intact. In a network without signatures, none does. */
+  public boolean isSigned(Batch batch) {
+    return !batch.signature().equals(Bytes.wrap(new byte[batch.signature().size()]))
+        && verifier.test(batch);
+  }
 }

@@ -10,6 +10,8 @@ import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.PackedLogMap;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.file.DirectoryVersion;
+import io.fencewire.storage.file.NewerFormatException;
 import io.fencewire.storage.file.StorageDirectory;
 import java.io.Closeable;
 import java.io.IOException;
@@ -28,8 +30,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The offsets of a named reader (a durable consumer), in a file. Each log has two slots, which are
@@ -41,11 +41,11 @@ public final class OffsetFile implements Closeable {
   /** The suffix of the file names. */
   public static final String ENDING = ".reader";
 
-  private static final Logger LOG = LoggerFactory.getLogger(OffsetFile.class);
   private static final String MAGIC = "fwreader";
   private static final int FORMAT = 1;
-  private static final int HEADER_SIZE = 1024;
+  static final int HEADER_SIZE = 1024;
   private static final int SLOT_SIZE = 64;
+  private static final byte[] EMPTY_SLOT = new byte[SLOT_SIZE];
   private static final int CHECKSUM_AT = SLOT_SIZE - 2 * Integer.BYTES;
 
   /** The initial capacity, in logs. */
@@ -81,6 +81,7 @@ public final class OffsetFile implements Closeable {
   private int archiveBytes;
   private volatile int archivedRuns;
   private int slotsMax = OffsetArchive.RUNS_MIN;
+  private String damage = "";
   private boolean isReplaced;
   private boolean hasFailed;
   private volatile boolean isClosed;
@@ -104,27 +105,42 @@ public final class OffsetFile implements Closeable {
     disk.replace(fileName, content);
   }
 
-  /**
-   * Opens an existing file.
-   *
-   * @throws WireException if its header is damaged
-   */
-  public OffsetFile(StorageDirectory disk, String fileName) throws IOException, WireException {
+  /** Reads what is intact of a reader's file. If it has {@link #damage}, it must be replaced and not written. */
+  public OffsetFile(StorageDirectory disk, String fileName, ReaderName reader) throws IOException {
+    byte[] found = disk.readAll(fileName);
     this.disk = disk;
     this.fileName = fileName;
-    this.content = disk.readAll(fileName);
-    ByteReader in = new ByteReader(content, 0, content.length).part(HEADER_SIZE, "header");
-    String kind = new String(in.array(MAGIC.length(), "head"), StandardCharsets.US_ASCII);
-    if (!kind.equals(MAGIC) || in.u32("format") != FORMAT) {
-      throw new WireException("it is not an offset file of format " + FORMAT);
+    this.topic = reader.topic();
+    this.name = reader.name();
+    this.content = Arrays.copyOf(found, Math.max(HEADER_SIZE, found.length));
+    ByteBuffer in = ByteBuffer.wrap(content).order(ByteOrder.LITTLE_ENDIAN);
+    in.position(header().length - Long.BYTES - Integer.BYTES);
+    this.generation = in.getLong();
+    this.archiveBytes = Math.max(0, Math.min(in.getInt(), content.length - HEADER_SIZE));
+    if (!Arrays.equals(Arrays.copyOf(header(), HEADER_SIZE), Arrays.copyOf(content, HEADER_SIZE))) {
+      damage = "a wrong header";
     }
-    this.topic = text(in);
-    this.name = text(in);
-    this.generation = in.u64("generation");
-    this.archiveBytes = (int) Math.min(in.u32("archive"), content.length - HEADER_SIZE);
-    readOffsets();
+    refuseNewer();
     this.archivedRuns = archive().size();
-    disk.update(fileName).close(); // a file that can't be written fails the start
+    readOffsets();
+    if (found.length < position(2 * LOGS_MIN) || found.length % SLOT_SIZE != 0) {
+      damage = "a truncated file";
+    }
+  }
+
+  /** Only the archive and the markers have a format that a checksum covers. */
+  private void refuseNewer() throws NewerFormatException {
+    DirectoryVersion.refuseNewer(
+        fileName, ARCHIVE, Arrays.copyOfRange(content, HEADER_SIZE, HEADER_SIZE + archiveBytes));
+    for (int at = HEADER_SIZE; at < content.length; at += 2 * SLOT_SIZE) {
+      DirectoryVersion.refuseNewer(
+          fileName, LetterMarker.MAGIC, Arrays.copyOfRange(content, at, at + LetterMarker.SIZE));
+    }
+  }
+
+  /** What was wrong with the file when it was opened; empty if nothing was. */
+  public synchronized String damage() {
+    return damage;
   }
 
   private byte[] header() {
@@ -140,10 +156,6 @@ public final class OffsetFile implements Closeable {
         .u64(generation)
         .u32(archiveBytes)
         .toArray();
-  }
-
-  private static String text(ByteReader in) throws WireException {
-    return new String(in.array(in.u16("length"), "text"), StandardCharsets.UTF_8);
   }
 
   private static int position(int slot) {
@@ -178,11 +190,7 @@ public final class OffsetFile implements Closeable {
       }
     } catch (WireException | IllegalArgumentException damaged) {
       archiveBytes = 0;
-      LOG.warn(
-          "{}: {} is damaged, so its reader repeats finished runs: {}",
-          disk,
-          fileName,
-          damaged.getMessage());
+      damage = "unreadable offsets of finished runs";
     }
     return new OffsetArchive(FinishedRuns.NONE);
   }
@@ -257,26 +265,13 @@ public final class OffsetFile implements Closeable {
     return List.copyOf(markers);
   }
 
-  /** The files of a closed reader agree, and need no markers. */
-  public synchronized void clearMarkers() throws IOException {
-    for (Integer slot = markerSlots.poll(); slot != null; slot = markerSlots.poll()) {
-      Arrays.fill(content, position(slot), position(slot + 2), (byte) 0);
-      writePair(slot);
-    }
-  }
-
-  private void writePair(int slot) throws IOException {
-    isFsynced = false;
-    writeSlot(position(slot));
-    writeSlot(position(slot + 1));
-  }
-
   /** Writes a marker into a pair of slots. If that fails, {@link #fsync} retries it. */
   public synchronized void mark(LetterMarker marker) throws IOException {
     int slot = markerSlots.size() < LetterMarker.COUNT_MAX ? addPair() : markerSlots.remove();
     markerSlots.add(slot);
     System.arraycopy(marker.encode(), 0, content, position(slot), LetterMarker.SIZE);
-    writePair(slot);
+    isFsynced = false;
+    write(position(slot), 2 * SLOT_SIZE);
   }
 
   private int addPair() {
@@ -292,7 +287,7 @@ public final class OffsetFile implements Closeable {
     }
   }
 
-  private void readMarker(int slot) {
+  private boolean readMarker(int slot) {
     LetterMarker marker = LetterMarker.decode(content, position(slot));
     if (marker != null) {
       markers.add(marker);
@@ -300,6 +295,7 @@ public final class OffsetFile implements Closeable {
       reserve(slot + 1);
       usedPairs.set(slot / 2);
     }
+    return marker != null;
   }
 
   private Position offsetAt(int slot) {
@@ -316,7 +312,7 @@ public final class OffsetFile implements Closeable {
     markerSlots.clear();
     usedPairs.clear();
     usedPairs.set(0, pairs(archiveBytes));
-    for (int slot = 0; position(slot + 1) <= content.length; slot++) {
+    for (int slot = 2 * pairs(archiveBytes); position(slot + 1) <= content.length; slot++) {
       slotBuffer.put(0, content, position(slot), SLOT_SIZE);
       if (slotBuffer.getInt(CHECKSUM_AT) == checksum()) {
         Position here = offsetAt(slot);
@@ -325,8 +321,10 @@ public final class OffsetFile implements Closeable {
           slots.put(here.log(), slot);
         }
         usedPairs.set(slot / 2);
-      } else if (slot % 2 == 0 && content[position(slot)] != 0) {
-        readMarker(slot);
+      } else if (slot % 2 == 0 && content[position(slot)] != 0 && readMarker(slot)) {
+        slot++;
+      } else if (!Arrays.equals(slotBuffer.array(), EMPTY_SLOT)) {
+        damage = "an unreadable offset";
       }
     }
   }
@@ -355,16 +353,16 @@ public final class OffsetFile implements Closeable {
       queued.clear();
     }
     for (int at : changed) {
-      writeSlot(at);
+      write(at, SLOT_SIZE);
     }
   }
 
-  private void writeSlot(int at) throws IOException {
+  private void write(int at, int length) throws IOException {
     if (isReplaced) {
       return;
     }
     try {
-      descriptor().write(ByteBuffer.wrap(content, at, SLOT_SIZE), at);
+      descriptor().write(ByteBuffer.wrap(content, at, length), at);
     } catch (IOException problem) {
       hasFailed = true;
       throw problem;

@@ -88,6 +88,12 @@ final class SegmentInfo {
         : null;
   }
 
+  /** The segment whose index file has this name; null if it names none. */
+  static @Nullable SegmentInfo ofIndex(String name) {
+    SegmentInfo segment = of(name.replace(".idx", ".log"));
+    return segment != null && segment.indexName().equals(name) ? segment : null;
+  }
+
   String name() {
     return stem + ".log";
   }

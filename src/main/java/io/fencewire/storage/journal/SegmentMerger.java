@@ -91,6 +91,9 @@ final class SegmentMerger {
   }
 
   private void merge(Group group) throws IOException {
+    for (SegmentInfo segment : group.segments) {
+      store.verify(segment);
+    }
     int older = group.segments.size() - 1;
     SegmentInfo newest = group.segments.get(older);
     String draft = newest.name() + SegmentInfo.DRAFT;
@@ -131,7 +134,7 @@ final class SegmentMerger {
         }
       }
       if (reader.damaged() > 0) {
-        disk.delete(segment.indexName()); // the next scan counts the damage
+
         throw new IOException(segment.name() + " is damaged");
       }
     }

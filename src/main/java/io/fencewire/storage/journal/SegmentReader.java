@@ -5,12 +5,18 @@ import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.VerdictMask;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.file.DirectoryVersion;
+import io.fencewire.storage.file.FileKind;
 import io.fencewire.storage.file.StorageDirectory;
+import io.fencewire.storage.file.TornWrite;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,11 +25,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class SegmentReader implements Closeable {
   /** After a kill, the last block of a file ends with zeros where nothing was written yet. */
-  private static final int UNWRITTEN_MAX = 64 * 1024;
+  private static final int UNWRITTEN_MAX = 4_096;
 
   private final StorageDirectory.Input in;
   private final long end;
   private final int syncMarker;
+  private final boolean hasHeader;
   private byte[] bytes; // a long record makes it longer
   private ByteBuffer view;
   private long base; // the file offset of the buffer's first byte
@@ -33,7 +40,9 @@ final class SegmentReader implements Closeable {
   private int length;
   private long good;
   private long damaged;
-  private boolean isEmpty = true;
+  private long torn;
+  private final List<Batch> unverified = new ArrayList<>();
+  private long dataEnd; // after the last skipped byte that is not zero
   private boolean over;
   private @Nullable Bytes network;
   private final BatchOrderKeys keys = new BatchOrderKeys();
@@ -49,18 +58,26 @@ final class SegmentReader implements Closeable {
       bytes = new byte[(int) Math.min(end, SegmentWriter.PIECE / 4)];
       view = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
       fill(SegmentWriter.HEADER_SIZE);
+      int stated = SegmentWriter.syncMarker(view.slice(0, limit).order(ByteOrder.LITTLE_ENDIAN));
+      this.hasHeader = stated != 0;
+      this.syncMarker = hasHeader ? stated : recoverSyncMarker();
     } catch (IOException problem) {
       in.close();
       throw problem;
     }
-    this.syncMarker = SegmentWriter.syncMarker(view.slice(0, limit).order(ByteOrder.LITTLE_ENDIAN));
-    this.at = SegmentWriter.HEADER_SIZE;
-    this.good = syncMarker == 0 ? 0 : SegmentWriter.HEADER_SIZE;
+    this.at = syncMarker == 0 ? 0 : SegmentWriter.HEADER_SIZE;
+    this.good = at;
+  }
+
+  private int recoverSyncMarker() throws IOException {
+    DirectoryVersion.refuseNewer(
+        "a segment", FileKind.SEGMENT.magic(), Arrays.copyOf(bytes, SegmentWriter.HEADER_SIZE));
+    return SyncMarkerSearch.find(in.readAt(0, (int) Math.min(end, SyncMarkerSearch.BYTES_MAX)));
   }
 
   /** Advances to the next record; false if there is none. */
   boolean next() throws IOException {
-    while (syncMarker != 0) {
+    while (syncMarker != 0 && !over) {
       if (limit - at < SegmentWriter.RECORD) {
         if (!fill(SegmentWriter.RECORD)) {
           break;
@@ -80,20 +97,43 @@ final class SegmentReader implements Closeable {
         length = size;
         at = body + size;
         good = base + at;
-        isEmpty = true;
         decode();
         return true;
       }
-      isEmpty &= bytes[at] == 0;
+      if (mayBe && limit - at >= SegmentWriter.RECORD + size) {
+        int from = at + SegmentWriter.RECORD;
+        Stream.ofNullable(decode(SegmentWriter.BATCH, new ByteReader(bytes, from, from + size)))
+            .forEach(unverified::add);
+      }
+      dataEnd = bytes[at] == 0 ? dataEnd : base + at + 1;
       at++;
     }
-    for (int i = at; i < limit; i++) {
-      isEmpty &= bytes[i] == 0;
+    if (!over) {
+      over = true;
+      countTail();
     }
-    boolean isUnwritten = isEmpty && end - good < UNWRITTEN_MAX;
-    damaged += over || isUnwritten ? 0 : end - good;
-    over = true;
     return false;
+  }
+
+  /** Decides whether the bytes after the last record are unwritten, torn or damaged. */
+  private void countTail() throws IOException {
+    for (int i = at; i < limit; i++) {
+      dataEnd = bytes[i] == 0 ? dataEnd : base + i + 1;
+    }
+    if (syncMarker == 0) { // the header is fsynced before the first batch
+      damaged = dataEnd == 0 && end <= UNWRITTEN_MAX ? 0 : end;
+      torn = end < SegmentWriter.HEADER_SIZE ? damaged : 0;
+    } else if (dataEnd > good || end - good >= UNWRITTEN_MAX) {
+      ByteBuffer header = in.readAt(good, SegmentWriter.RECORD).clear();
+      int size = header.getInt(4);
+      boolean hasSize =
+          header.getInt(0) == syncMarker && size > 0 && size <= SegmentWriter.BODY_MAX;
+      damaged += end - good;
+      torn =
+          TornWrite.explains(good, good + SegmentWriter.RECORD + (hasSize ? size : 0), dataEnd, end)
+              ? end - good
+              : 0;
+    }
   }
 
   /**
@@ -213,6 +253,21 @@ final class SegmentReader implements Closeable {
   /** How many bytes so far were no records; 0 if the file is whole. */
   long damaged() {
     return damaged;
+  }
+
+  /** What the records with a wrong checksum seem to hold. Any field may be wrong. */
+  List<Batch> unverified() {
+    return unverified;
+  }
+
+  /** How many of those are at the end, and are explained by a crash. */
+  long torn() {
+    return torn;
+  }
+
+  /** Whether the header is damaged, and the records have supplied the sync marker. */
+  boolean isRecovered() {
+    return !hasHeader && syncMarker != 0;
   }
 
   @Override

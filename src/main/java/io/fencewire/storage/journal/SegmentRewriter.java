@@ -23,8 +23,7 @@ final class SegmentRewriter {
       throws IOException {
     String draft = segment.name() + SegmentInfo.DRAFT;
     try {
-      copy(segment, draft, isDropped);
-      replace(segment, draft);
+      replace(segment, draft, copy(segment, draft, isDropped));
     } catch (NoSuchFileException problem) {
       store.missing(segment, problem);
     } finally {
@@ -32,7 +31,8 @@ final class SegmentRewriter {
     }
   }
 
-  private void copy(SegmentInfo segment, String draft, Predicate<SegmentReader> isDropped)
+  /** Returns how many bytes of the segment are damaged. */
+  private long copy(SegmentInfo segment, String draft, Predicate<SegmentReader> isDropped)
       throws IOException {
     try (SegmentReader reader = new SegmentReader(disk.open(segment.name()));
         SegmentWriter copy =
@@ -51,22 +51,26 @@ final class SegmentRewriter {
         }
       }
       copy.fsync();
-      store.countDamage(segment, reader.damaged() - segment.damaged);
+      return reader.damaged();
     } catch (WireException impossible) {
       throw new IOException(impossible);
     }
   }
 
-  private void replace(SegmentInfo segment, String draft) throws IOException {
-    SegmentIndex entries = store.scan(segment, draft);
+  private void replace(SegmentInfo segment, String draft, long damaged) throws IOException {
+    SegmentScan copy = store.scan(segment, draft);
     synchronized (store.fileLock) {
       if (store.index.isListed(segment)) { // else it was evicted meanwhile
+        if (damaged > segment.damaged
+            || !copy.incomplete(store.index.summaryOf(segment)).isEmpty()) {
+          store.rebuild(segment);
+        }
         segment.isIndexSaved = false; // a rename that fails may have happened
         disk.delete(segment.indexName());
         disk.rename(draft, segment.name());
         segment.isTorn = false;
         segment.damaged = 0;
-        store.replaceIndex(segment, entries);
+        store.replaceIndex(segment, copy.entries());
       }
     }
   }

@@ -95,6 +95,7 @@ final class SegmentSplitter {
   }
 
   private void split(SegmentInfo segment) throws IOException {
+    store.verify(segment);
     long lastRoll = nextNumber + PARTS_MAX - options.rules().retentionClasses().size() - 2;
     try (SegmentReader reader = new SegmentReader(disk.open(segment.name()))) {
       while (reader.next()) {

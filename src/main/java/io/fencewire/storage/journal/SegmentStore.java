@@ -7,8 +7,9 @@ import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.TopicSelector;
-import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.file.DirectoryGuard;
 import io.fencewire.storage.file.FailureLog;
+import io.fencewire.storage.file.FileKind;
 import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.BatchIndex.Removal;
 import java.io.IOException;
@@ -54,6 +55,8 @@ final class SegmentStore {
   final JournalContext context;
   final SegmentExpiryTracker retention;
   final FailureLog failures;
+  final DirectoryGuard guard;
+  final SegmentRecovery recovery;
   final StateFile state;
   final BatchIndex index;
   final EvictionPolicy eviction;
@@ -73,7 +76,7 @@ final class SegmentStore {
   private final Map<String, TopicSelector> usedPatterns =
       new BoundedMap<>(TopicUsePeriod.PATTERNS_MAX, true);
   private final Set<SegmentInfo> toDelete = new LinkedHashSet<>();
-  private long damaged;
+
   private Supplier<List<SegmentInfo>> awaitedVictims = List::of;
 
   // Guarded by the file lock.
@@ -91,12 +94,17 @@ final class SegmentStore {
         (int) Math.min(
             METADATA_MAX, options.keepBytes(RetentionClass.WANTED) / BYTES_PER_METADATA_RECORD),
         true);
-    DirectoryRepair.run(disk);
-    state = new StateFile(disk, context.random(), failures);
+    guard = new DirectoryGuard(disk, failures, context.wallMillis(), context.nanoTime());
+    DirectoryRepair.run(disk, guard);
+    state = new StateFile(disk, guard, context.random());
     hadMixedAtStart = state.refused().stream().anyMatch(BatchStore.RefusedBatch::isMixed);
     index = new BatchIndex(context.self(), state::raiseFloor);
     eviction = new EvictionPolicy(index, retention, options);
     rewriter = new SegmentRewriter(this);
+    recovery = new SegmentRecovery(this);
+    SegmentRecovery.Orphans orphans = recovery.readOrphans();
+    lastNumber =
+        orphans.summaries().keySet().stream().mapToLong(one -> one.number).max().orElse(0);
     new SegmentSplitter(this).run();
     new SegmentMerger(this).run();
     Map<PeerId, PeerId> authors = new HashMap<>();
@@ -107,6 +115,7 @@ final class SegmentStore {
       }
     }
     ends = new LogEndStore(this);
+    recovery.handleOrphans(orphans);
     if (retention.start(index.segments())) {
       LOG.warn(
           "{}: the downtime exceeds storage.maxAge or a rule's keepFor. Expired messages"
@@ -147,13 +156,17 @@ final class SegmentStore {
     SegmentSummary summary = readSummary(segment);
     if (summary == null) {
       fsync(segment);
-      SegmentIndex entries = scan(segment, segment.name());
-      writeIndex(segment, entries);
-      summary = entries.summary;
-      damaged += summary.damaged;
+      summary = verify(segment);
     }
     segment.kind = new SegmentKind(rowOf(segment, summary), segment.kind.isFetched());
     return summary;
+  }
+
+  /** Reads and indexes a segment that is not listed yet, so that none of its damage goes unnoticed. */
+  SegmentSummary verify(SegmentInfo segment) throws IOException {
+    SegmentIndex entries = recovery.inspect(segment);
+    writeIndex(segment, entries);
+    return entries.summary;
   }
 
   /** No file names its rule, because rules change. A segment with only a rule's topics is its. */
@@ -175,7 +188,9 @@ final class SegmentStore {
     segment.damaged = summary.damaged;
     segment.isTorn = summary.damaged > 0;
     if (summary.logs.isEmpty() && summary.metadata.isEmpty() && summary.foreign == 0) {
-      toDelete.add(segment);
+      if (summary.damaged == 0 || recovery.setAside(segment)) {
+        toDelete.add(segment);
+      }
     } else {
       summary.metadata.forEach(this::putMetadata); // each file begins with all that held then
       index.load(segment, summary, authors);
@@ -200,10 +215,8 @@ final class SegmentStore {
   /** Null if the index file is missing, damaged or outdated. */
   @Nullable
   SegmentSummary readSummary(SegmentInfo segment) throws IOException {
-    SegmentSummary summary = readIndex(
-        segment,
-        file -> IndexFile.readSummary(file, segment, context.network().id(), hadMixedAtStart));
-    if (summary == null) {
+    SegmentSummary summary = savedSummary(segment);
+    if (summary == null || summary.syncMarker == 0) {
       return null;
     }
     try (StorageDirectory.Input file = disk.open(segment.name())) {
@@ -213,6 +226,14 @@ final class SegmentStore {
           ? summary
           : null;
     }
+  }
+
+  /** What the index file says, whether or not its segment agrees. Null if it is missing or damaged. */
+  @Nullable
+  SegmentSummary savedSummary(SegmentInfo segment) {
+    return readIndex(
+        segment,
+        file -> IndexFile.readSummary(file, segment, context.network().id(), hadMixedAtStart));
   }
 
   private interface IndexDecoder<T> {
@@ -232,49 +253,46 @@ final class SegmentStore {
   }
 
   /** Reads a segment, or its draft, and indexes the intact records. */
-  SegmentIndex scan(SegmentInfo segment, String name) throws IOException {
-    SegmentIndex entries = new SegmentIndex();
-    SegmentSummary summary = entries.summary;
-    try (SegmentReader reader = new SegmentReader(disk.open(name))) {
-      while (reader.next()) {
-        Batch batch = reader.batch();
-        if (batch != null && context.network().accepts(batch, reader.network())) {
-          entries.add(batch, IndexEntry.of(batch, reader.offset(), reader.time(), reader.order()));
-        } else if (batch != null) {
-          summary.foreign++;
-          summary.addTime(reader.time());
-        } else if (reader.kind() == SegmentWriter.METADATA) {
-          addMetadata(reader, summary);
-        }
-        summary.isFetchedOthers |= reader.kind() == SegmentWriter.FETCHED_OTHERS;
-      }
-      summary.syncMarker = reader.syncMarker();
-      summary.bytes = reader.size();
-      summary.damaged = reader.damaged();
-    }
-    entries.finish(segment);
-    return entries;
-  }
-
-  private static void addMetadata(SegmentReader reader, SegmentSummary summary) {
-    try {
-      summary.decodeMetadata(reader.body());
-      summary.addTime(reader.time());
-    } catch (WireException later) {
-      // a later version wrote it
-    }
+  SegmentScan scan(SegmentInfo segment, String name) throws IOException {
+    return SegmentScan.of(segment, disk.open(name), context.network());
   }
 
   private void writeIndex(SegmentInfo segment, SegmentIndex entries) {
     segment.isIndexSaved = false;
     cached.remove(segment);
     try {
-      disk.write(
-          segment.indexName(), IndexFile.encode(entries, context.network().id()));
+      guard.write(segment.indexName(), () -> {
+        if (state.hasLost()) {
+          state.save(); // until then only the old index file says what is lost
+        }
+        disk.write(
+            segment.indexName(), IndexFile.encode(entries, context.network().id()));
+      });
       segment.isIndexSaved = true;
     } catch (IOException problem) {
       cached.put(segment, entries);
       failures.report("write an index file", problem);
+    }
+  }
+
+  /** Writes the index files that have failed, up to the first that fails again. */
+  void retryIndexes() throws IOException {
+    for (String name :
+        guard.failingFiles().stream().filter(FileKind.INDEX::matches).toList()) {
+      synchronized (fileLock) {
+        SegmentInfo segment = index.segments().stream()
+            .filter(one -> one.indexName().equals(name))
+            .findAny()
+            .orElse(null);
+        if (segment == null) {
+          guard.forget(name);
+          continue;
+        }
+        rebuild(segment);
+        if (!segment.isIndexSaved) {
+          return;
+        }
+      }
     }
   }
 
@@ -291,9 +309,7 @@ final class SegmentStore {
   /** Scans a closed segment again. Needs the file lock. */
   void rebuild(SegmentInfo segment) throws IOException {
     try {
-      SegmentIndex entries = scan(segment, segment.name());
-      long truncated = Math.max(0, segment.bytes - entries.summary.bytes);
-      countDamage(segment, entries.summary.damaged + truncated - segment.damaged);
+      SegmentIndex entries = recovery.inspectListed(segment);
       replaceIndex(segment, entries);
       cached.put(segment, entries); // the new file may be unreadable too
     } catch (NoSuchFileException problem) {
@@ -342,7 +358,7 @@ final class SegmentStore {
       }
     }
     if (found.size() < numbers.size()) {
-      SegmentIndex all = open == null ? scan(segment, segment.name()) : open;
+      SegmentIndex all = open == null ? scan(segment, segment.name()).entries() : open;
       found.clear();
       synchronized (index) {
         numbers.forEach((log, number) ->
@@ -350,25 +366,6 @@ final class SegmentStore {
       }
     }
     return found;
-  }
-
-  void countDamage(SegmentInfo segment, long bytes) {
-    if (bytes > 0) {
-      synchronized (index) {
-        segment.damaged += bytes;
-        segment.isTorn = true;
-        damaged += bytes;
-      }
-      failures.report(
-          "read a stored message",
-          new IOException(bytes + " bytes of " + segment.name() + " are damaged and were skipped"));
-    }
-  }
-
-  long damaged() {
-    synchronized (index) {
-      return damaged;
-    }
   }
 
   // New segments.
@@ -390,7 +387,7 @@ final class SegmentStore {
       throw problem;
     }
     if (index.isListed(segment)) {
-      failures.report("find a segment", problem);
+      recovery.lostSegment(segment, index.summaryOf(segment).logs);
     }
     if (segment.isOpen()) { // the writer will notice it
       index.clear(segment, Removal.LOST);
@@ -401,9 +398,12 @@ final class SegmentStore {
 
   /** Drops segments whose files were deleted from outside. No segment is open. */
   void removeMissing() {
-    index.segments().stream()
-        .filter(one -> !disk.has(one.name()))
-        .forEach(one -> remove(one, Removal.LOST));
+    for (SegmentInfo segment : index.segments()) {
+      if (!disk.has(segment.name())) {
+        recovery.lostSegment(segment, index.summaryOf(segment).logs);
+        remove(segment, Removal.LOST);
+      }
+    }
     if (!disk.has(StateFile.NAME)) {
       state.invalidate();
     }
@@ -559,7 +559,7 @@ final class SegmentStore {
     synchronized (index) {
       all = List.copyOf(toDelete);
     }
-    if (all.stream().anyMatch(SegmentInfo::hasMessages)) {
+    if (all.stream().anyMatch(one -> one.hasMessages() || state.hasLost())) {
       saveState(); // floors and ends first; on a full disk the segments are deleted anyway
     }
     IOException failure = null;

@@ -1,5 +1,6 @@
 package io.fencewire.storage.journal;
 
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ByteReader;
@@ -12,6 +13,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.ToLongFunction;
 
 /** The part of a segment's index that is read at the start. */
 final class SegmentSummary {
@@ -32,6 +35,18 @@ final class SegmentSummary {
   void addTime(long time) {
     from = Math.min(from, time);
     to = Math.max(to, time);
+  }
+
+  /** The logs with a batch that is neither stored elsewhere nor evicted. */
+  List<LogExtents> lacking(Function<LogId, RangeSet> stored, ToLongFunction<LogId> floor) {
+    return logs.stream()
+        .filter(log -> {
+          RangeSet present = stored.apply(log.log());
+          long first = floor.applyAsLong(log.log()) + 1;
+          return log.extents().stream()
+              .anyMatch(one -> present.nextAbsent(Math.max(first, one.from())) <= one.to());
+        })
+        .toList();
   }
 
   void encode(ByteWriter out) {

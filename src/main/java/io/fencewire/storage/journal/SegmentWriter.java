@@ -3,6 +3,7 @@ package io.fencewire.storage.journal;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.storage.file.DirectoryVersion;
 import io.fencewire.storage.file.StorageDirectory;
 import java.io.Closeable;
 import java.io.IOException;
@@ -35,7 +36,7 @@ final class SegmentWriter implements Closeable {
   static final int MIXED_BATCH = 6;
 
   /** The size of the file header. */
-  static final int HEADER_SIZE = 28;
+  static final int HEADER_SIZE = DirectoryVersion.SEGMENT_HEADER_SIZE;
 
   /** The size of a record's header. */
   static final int RECORD = 21;
@@ -68,8 +69,13 @@ final class SegmentWriter implements Closeable {
     this.out = out;
     this.syncMarker = syncMarker;
     this.piece = piece(PIECE / 64);
-    piece.putLong(MAGIC).putInt(FORMAT).putInt(syncMarker).putLong(number);
-    piece.putInt(crc(piece, 0, piece.position()));
+    piece.put(header(number, syncMarker));
+  }
+
+  static ByteBuffer header(long number, int syncMarker) {
+    ByteBuffer header = ByteBuffer.allocate(HEADER_SIZE).order(ByteOrder.LITTLE_ENDIAN);
+    header.putLong(MAGIC).putInt(FORMAT).putInt(syncMarker).putLong(number);
+    return header.putInt(crc(header, 0, header.position())).flip();
   }
 
   private ByteBuffer piece(int least) {

@@ -40,7 +40,8 @@ final class StartupReader {
     }
     store.saveEnds();
 
-    return new Inventory(store.state.id(), logs, store.state.refused());
+    return new Inventory(
+        store.state.id(), logs, store.state.refused(), store.recovery.unprovenEnds());
   }
 
   /** Null if the log has no batch left. */

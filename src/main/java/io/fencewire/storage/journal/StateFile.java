@@ -9,13 +9,12 @@ import io.fencewire.protocol.wire.PackedLogMap;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.VerdictMask;
 import io.fencewire.protocol.wire.WireException;
-import io.fencewire.storage.file.FailureLog;
+import io.fencewire.storage.file.AppendFile;
+import io.fencewire.storage.file.DirectoryGuard;
 import io.fencewire.storage.file.StorageDirectory;
+import io.fencewire.storage.journal.BatchStore.LostEnd;
 import io.fencewire.storage.journal.BatchStore.RefusedBatch;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -24,7 +23,7 @@ import java.util.random.RandomGenerator;
 import java.util.stream.Stream;
 
 /**
- * The store's id, its floors and its refused batches. Changes are appended to a file, which is
+ * The store's id, its floors, its refused batches and its lost log ends. Changes are appended to a file, which is
  * compacted when half of it is outdated. Thread-safe; only the constructor and {@link #save} block.
  */
 final class StateFile {
@@ -32,102 +31,82 @@ final class StateFile {
   static final int FLOORS_MAX = 131_072;
   static final int REFUSED_MAX = 65_536;
 
-  private static final long MAGIC = 0x7365746174737766L; // "fwstates"
-  private static final int FORMAT = 1;
-  private static final int HEADER = 12;
-  private static final int FRAME = Short.BYTES + Integer.BYTES;
-  private static final int BODY_MAX = 512;
+  private static final int LOST_MAX = 65_536;
   private static final int OUTDATED_MIN = 1_024;
   private static final int ID = 1;
   private static final int FLOOR = 2;
   private static final int REFUSED = 3;
   private static final int VERDICTS = 8;
   private static final int FLOORS = 9;
+  private static final int LOST_END = 10;
+  private static final int END_FILE = 11;
 
   /** Fewer floors get a record each, which the third release can read. */
   private static final int PACKED_MIN = 1_024;
 
-  private final StorageDirectory disk;
+  private final AppendFile file;
   private final Object saving = new Object();
   private final PackedLogMap floors = new PackedLogMap();
   private final Map<BatchId, RefusedBatch> refused = new BoundedMap<>(REFUSED_MAX);
   private final Map<BatchId, RefusedBatch> mixed = new LinkedHashMap<>(); // the caller limits them
-  private ByteWriter unsaved = new ByteWriter(64);
+  private final Map<LogId, LostEnd> lost = new BoundedMap<>(LOST_MAX);
+  private List<byte[]> unsaved = new ArrayList<>();
   private long id;
+  private boolean hasEndFile;
   private long records;
-  private long size;
-  private boolean mustRewrite = true;
+  private boolean mustRewrite;
 
-  StateFile(StorageDirectory disk, RandomGenerator random, FailureLog failures) throws IOException {
-    this.disk = disk;
-    if (disk.has(NAME)) {
-      mustRewrite = !decode(disk.readAll(NAME)) || id == 0;
-      if (mustRewrite) {
-        failures.report("read all of " + NAME, new IOException("it is damaged; the rest is used"));
-      }
-    }
+  StateFile(StorageDirectory disk, DirectoryGuard guard, RandomGenerator random)
+      throws IOException {
+    file = new AppendFile(disk, guard, NAME);
+    file.read(this::apply);
+    mustRewrite = file.needsRepair() || id == 0;
     id = id == 0 ? random.nextLong() | 1 : id;
   }
 
-  /** Reads all intact records. False if there is anything else. */
-  private boolean decode(byte[] bytes) {
-    ByteBuffer in = ByteBuffer.wrap(bytes).order(ByteOrder.LITTLE_ENDIAN);
-    boolean isIntact = bytes.length >= HEADER && in.getLong() == MAGIC && in.getInt() == FORMAT;
-    int at = HEADER;
-    while (at + FRAME < bytes.length) {
-      int length = in.getShort(at);
-      int body = at + FRAME;
-      if (length > 0
-          && length <= Math.min(BODY_MAX, bytes.length - body)
-          && in.getInt(at + Short.BYTES) == IndexFile.checksum(bytes, body, length)) {
-        at = body + length;
-        isIntact &= apply(new ByteReader(bytes, body, at));
-        records++;
+  private void apply(ByteReader in) throws WireException {
+    records++;
+    int kind = in.u8("kind");
+    if (kind == ID) {
+      id = in.u64("store");
+    } else if (kind == END_FILE) {
+      hasEndFile = in.flag("has ends");
+    } else if (kind == FLOORS) {
+      PackedLogMap.decode(in.bytes(in.remaining(), "floors"))
+          .forEach(one -> putFloor(
+              one.log(),
+              new LogFloor(Math.min(one.first(), LogLocations.NUMBER_MAX), one.second())));
+    } else if (kind == FLOOR || kind == REFUSED || kind == VERDICTS || kind == LOST_END) {
+      LogId log = in.log();
+      long number = in.u64("batch");
+      if (number < 1 || number > LogLocations.NUMBER_MAX) {
+        throw new WireException("no batch has the number " + number);
+      }
+      if (kind == FLOOR) {
+        putFloor(log, new LogFloor(number, in.remaining() > 0 ? in.u64("message") : 0));
+      } else if (kind == LOST_END) {
+        lost.put(
+            log,
+            new LostEnd(
+                log, TopicMessage.decode(in), in.u64("time"), number, in.u64("next message")));
       } else {
-        isIntact = false;
-        at++;
+        put(new RefusedBatch(
+            log,
+            TopicMessage.decode(in),
+            number,
+            in.u64("first message"),
+            in.u64("next message"),
+            kind == VERDICTS ? VerdictMask.decode(in) : VerdictMask.NONE));
       }
-    }
-    size = bytes.length;
-    return isIntact && at == size;
-  }
-
-  private boolean apply(ByteReader in) {
-    try {
-      int kind = in.u8("kind");
-      if (kind == ID) {
-        id = in.u64("store");
-      } else if (kind == FLOORS) {
-        PackedLogMap.decode(in.bytes(in.remaining(), "floors"))
-            .forEach(one -> putFloor(
-                one.log(),
-                new LogFloor(Math.min(one.first(), LogLocations.NUMBER_MAX), one.second())));
-      } else if (kind == FLOOR || kind == REFUSED || kind == VERDICTS) {
-        LogId log = in.log();
-        long number = in.u64("batch");
-        if (number < 1 || number > LogLocations.NUMBER_MAX) {
-          return false;
-        }
-        if (kind == FLOOR) {
-          putFloor(log, new LogFloor(number, in.remaining() > 0 ? in.u64("message") : 0));
-        } else {
-          put(new RefusedBatch(
-              log,
-              TopicMessage.decode(in),
-              number,
-              in.u64("first message"),
-              in.u64("next message"),
-              kind == VERDICTS ? VerdictMask.decode(in) : VerdictMask.NONE));
-        }
-      }
-      return true;
-    } catch (WireException | IllegalArgumentException damaged) {
-      return false;
     }
   }
 
   long id() {
     return id;
+  }
+
+  synchronized boolean hasFloors() {
+    return !floors.isEmpty();
   }
 
   synchronized long floor(LogId log) {
@@ -181,8 +160,50 @@ final class StateFile {
     }
   }
 
+  /** Whether {@link LogEndFile} should exist. Its loss would hide gaps, and nothing else shows it. */
+  synchronized boolean hasEndFile() {
+    return hasEndFile;
+  }
+
+  synchronized void setEndFile(boolean exists) {
+    if (hasEndFile != exists) {
+      hasEndFile = exists;
+      append(endFileBody());
+    }
+  }
+
+  private synchronized ByteWriter endFileBody() {
+    return new ByteWriter(2).u8(END_FILE).u8(hasEndFile ? 1 : 0);
+  }
+
+  synchronized void addLost(LostEnd end) {
+    LostEnd known = lost.get(end.log());
+    if (known == null || known.number() < end.number()) {
+      lost.put(end.log(), end);
+      append(body(end));
+    }
+  }
+
+  synchronized List<LostEnd> lost() {
+    return List.copyOf(lost.values());
+  }
+
+  synchronized boolean hasLost() {
+    return !lost.isEmpty();
+  }
+
+  synchronized boolean hasLost(LogId log) {
+    return lost.containsKey(log);
+  }
+
+  /** A signed batch proves this end again. */
+  synchronized void removeLost(LostEnd end) {
+    mustRewrite |= lost.remove(end.log(), end);
+  }
+
   /** Removes a topic's name from the file. Floors replace its refused batches. */
   synchronized void purge(String topic) {
+    mustRewrite |= lost.values().removeIf(end -> end.topic().equals(topic));
     for (RefusedBatch batch : refused()) {
       if (batch.topic().equals(topic)) {
         refused.remove(batch.id());
@@ -200,11 +221,11 @@ final class StateFile {
   private void append(ByteWriter body) {
     records++;
     mustRewrite |= records
-        > 2L * (floors.chunkCount() + refused.size() + mixed.size())
+        > 2L * (floors.chunkCount() + refused.size() + mixed.size() + lost.size())
             + floors.size() / 8
             + OUTDATED_MIN;
     if (!mustRewrite) {
-      frame(body, unsaved);
+      unsaved.add(body.toArray());
     }
   }
 
@@ -227,11 +248,10 @@ final class StateFile {
     return out;
   }
 
-  private static void frame(ByteWriter body, ByteWriter out) {
-    byte[] bytes = body.toArray();
-    out.u16(bytes.length)
-        .u32(Integer.toUnsignedLong(IndexFile.checksum(bytes, 0, bytes.length)))
-        .bytes(bytes);
+  private static ByteWriter body(LostEnd end) {
+    ByteWriter out = body(LOST_END, end.log(), end.number());
+    TopicMessage.encode(end.topic(), out);
+    return out.u64(end.time()).u64(end.nextMessage());
   }
 
   /** The next save writes the whole file. */
@@ -254,27 +274,25 @@ final class StateFile {
   }
 
   private boolean appendChanges() throws IOException {
-    byte[] changes;
+    List<byte[]> changes;
     synchronized (this) {
-      if (mustRewrite || unsaved.size() == 0) {
+      if (mustRewrite || unsaved.isEmpty()) {
         return !mustRewrite;
       }
-      changes = unsaved.toArray();
-      unsaved = new ByteWriter(64);
+      changes = unsaved;
+      unsaved = new ArrayList<>();
     }
-    try (StorageDirectory.Output file = disk.update(NAME)) {
-      file.write(ByteBuffer.wrap(changes), size);
-      file.fsync();
-    } catch (NoSuchFileException deleted) {
+    if (!file.canAppend()) {
       return false;
     }
-    size += changes.length;
+    file.append(changes);
     return true;
   }
 
   private void rewrite() throws IOException {
     List<ByteWriter> allFloors = new ArrayList<>();
     List<RefusedBatch> allRefused;
+    List<LostEnd> allLost;
     synchronized (this) {
       if (floors.size() < PACKED_MIN) {
         floors.forEach(
@@ -286,15 +304,19 @@ final class StateFile {
                 allFloors.add(new ByteWriter(1 + chunk.size()).u8(FLOORS).bytes(chunk)));
       }
       allRefused = refused();
-      records = (long) allFloors.size() + refused.size() + mixed.size();
-      unsaved = new ByteWriter(64);
+      allLost = lost();
+      records = (long) allFloors.size() + refused.size() + mixed.size() + lost.size();
+      unsaved = new ArrayList<>();
       mustRewrite = false;
     }
-    ByteWriter out = new ByteWriter(64).u64(MAGIC).u32(FORMAT);
-    frame(new ByteWriter(16).u8(ID).u64(id), out);
-    allFloors.forEach(body -> frame(body, out));
-    allRefused.forEach(batch -> frame(body(batch), out));
-    disk.replace(NAME, out.toArray());
-    size = out.size();
+    List<byte[]> bodies = new ArrayList<>();
+    bodies.add(new ByteWriter(16).u8(ID).u64(id).toArray());
+    allFloors.forEach(body -> bodies.add(body.toArray()));
+    allRefused.forEach(batch -> bodies.add(body(batch).toArray()));
+    allLost.forEach(end -> bodies.add(body(end).toArray()));
+    if (hasEndFile()) {
+      bodies.add(endFileBody().toArray());
+    }
+    file.replace(bodies);
   }
 }

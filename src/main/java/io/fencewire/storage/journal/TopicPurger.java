@@ -1,5 +1,6 @@
 package io.fencewire.storage.journal;
 
+import io.fencewire.storage.file.FileKind;
 import io.fencewire.storage.file.StorageDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -32,8 +33,8 @@ final class TopicPurger {
           .filter(one -> !one.isOpen() && one.mayHave(topic))
           .toList();
     }
-    store.state.purge(topic);
     store.ends.purge(topic);
+    store.state.purge(topic);
     store.saveState();
     Map<SegmentInfo, Long> toCopy = new LinkedHashMap<>();
     for (SegmentInfo one : affected) {
@@ -68,11 +69,19 @@ final class TopicPurger {
         .forEach(one -> store.state.purgeMixed(one.id()));
     store.state.save();
     store.ends.save();
+    // Nobody can tell which topics the unreadable bytes had.
+    store
+        .guard
+        .quarantine()
+        .erase(name -> FileKind.SEGMENT.matches(name)
+            || name.equals(LogEndFile.NAME)
+            || name.equals(StateFile.NAME));
   }
 
   private long otherBatches(SegmentInfo segment) throws IOException {
     SegmentSummary saved = store.readSummary(segment);
-    SegmentSummary summary = saved != null ? saved : store.scan(segment, segment.name()).summary;
+    SegmentSummary summary =
+        saved != null ? saved : store.scan(segment, segment.name()).entries().summary;
     return summary.foreign
         + summary.logs.stream()
             .filter(log -> !log.topic().equals(topic))

@@ -1,6 +1,7 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.peer.PeerId;
+import io.fencewire.storage.journal.BatchStore;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -55,8 +56,10 @@ final class FinishedLogSweeper {
   }
 
   private boolean isNeeded(LogIndex log) {
+    BatchStore disk = store.disk();
     return !log.stored.isEmpty()
         || log.keptEnd > 0
+        || (disk != null && disk.hasLostEnd(log.id))
         || !log.refused.isEmpty()
         || log.unjudged != null
         || store.backlogs().refuses(log.topic.name)

@@ -115,6 +115,14 @@ public final class LocalStore {
     disk = folder;
     inventory.logs().forEach(summary -> addStored(summary, summary.batches()));
     inventory.refused().forEach(this::restoreVerdicts);
+    inventory.lost().forEach(this::restoreLostEnd);
+  }
+
+  private void restoreLostEnd(BatchStore.LostEnd end) {
+    LogIndex log = prove(end.topic(), end.log(), end.time(), end.number(), end.nextMessage());
+    if (log != null) {
+      touch(log);
+    }
   }
 
   private void restoreVerdicts(RefusedBatch batch) {

@@ -39,7 +39,7 @@ public interface ReplicationPort {
   /** Fsyncs what waits for the disk. The callback also follows a failure. */
   void fsync(Runnable done);
 
-  /** Replaces a file in the directory. A failure is logged. */
+  /** Replaces a file in the directory. A failure is retried, and shows in health meanwhile. */
   void saveFile(String name, byte[] content);
 
   /** Gives a subscriber its next parts. */

@@ -58,9 +58,10 @@ public final class ResumeFile {
     this.task = clock.task(() -> save(false));
   }
 
-  /** Restores the marks of the stored logs from the file's content, if there is a file. */
+  /** Restores the marks of the stored logs from the file's content. Null means that the file is lost. */
   public void open(byte @Nullable [] content) {
     if (content == null) {
+      repeatAll("it is missing or damaged");
       return;
     }
     try {
@@ -84,9 +85,14 @@ public final class ResumeFile {
         store.logs(topic).forEach(log -> restore(log, entries.getOrDefault(log.id, Entry.UNKNOWN)));
       }
     } catch (WireException damaged) {
-      port.report("read " + NAME, damaged.getMessage() + "; a resume repeats more");
-      store.logs().forEach(log -> restore(log, Entry.UNKNOWN));
+      repeatAll(String.valueOf(damaged.getMessage()));
     }
+  }
+
+  private void repeatAll(String cause) {
+    port.report("read " + NAME, cause + "; a resume repeats more");
+    store.logs().forEach(log -> restore(log, Entry.UNKNOWN));
+    task.after(FIRST_SAVE_MILLIS);
   }
 
   private void restore(LogIndex log, Entry entry) {

@@ -18,6 +18,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.service.table.TableStore;
+import io.fencewire.storage.file.DirectoryGuard;
 import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.NetworkBatchFilter;
 import io.fencewire.storm.Patience;
@@ -152,7 +153,7 @@ class LatestTest {
         none,
         Bytes.EMPTY);
     try (StorageDirectory disk = StorageDirectory.folder(folder.resolve("shop"))) {
-      new TableStore(disk, NetworkBatchFilter.any())
+      new TableStore(disk, DirectoryGuard.withoutClocks(disk), NetworkBatchFilter.any())
           .save("prices", "", () -> new TableService.Saved(List.of(), coverage));
     }
     Node shop = keeping("shop");

@@ -15,6 +15,7 @@ import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.StateFileCodec;
+import io.fencewire.storage.file.DirectoryGuard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
@@ -70,7 +71,8 @@ class MemberCodecFuzzTest {
         MembershipFile::encode);
     MembershipFolder folder = MembershipFolder.inMemory();
     folder.replace(MembershipStore.NODES, file);
-    assertThat(MembershipStore.readNodes(folder, MembershipStore.NODES))
+    assertThat(
+            MembershipStore.readNodes(DirectoryGuard.withoutClocks(folder), MembershipStore.NODES))
         .hasSizeLessThanOrEqualTo(input.length / 193);
     folder.delete(MembershipStore.NODES);
     folder.replace(MembershipFile.NAME, file);

@@ -25,6 +25,8 @@ import io.fencewire.policy.PolicyEditor;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.StateFileCodec;
+import io.fencewire.storage.file.DirectoryVersion;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -56,6 +58,11 @@ class MembershipStoreTest {
     private final Map<String, byte[]> files = new TreeMap<>();
     private int writesLeft = Integer.MAX_VALUE;
     private boolean failsAfterEffect;
+
+    @Override
+    public List<String> names() {
+      return List.copyOf(files.keySet());
+    }
 
     @Override
     public byte @Nullable [] read(String name) {
@@ -102,7 +109,8 @@ class MembershipStoreTest {
         folder.writesLeft = Integer.MAX_VALUE;
         store.savePolicy();
         assertThat(store.isPolicySaved()).isTrue();
-        assertThat(folder.files).containsOnlyKeys("membership", fileOf(NEW), fileOf(NEWER));
+        assertThat(folder.files)
+            .containsOnlyKeys("membership", DirectoryVersion.NAME, fileOf(NEW), fileOf(NEWER));
         assertThat(open(null).state().current().version()).isEqualTo(THIRD.version());
       }
     }
@@ -185,7 +193,7 @@ class MembershipStoreTest {
   void aDamagedMembershipNeverMeansAnOpenNetwork() throws IOException {
     joined();
     Bytes good = Bytes.wrap(Objects.requireNonNull(folder.read("membership")));
-    for (int at = 0; at < good.size(); at++) {
+    for (int at = StateFileCodec.HEADER_SIZE; at < good.size(); at++) {
       for (Bytes damaged : List.of(flipped(good, at), good.slice(0, at))) {
         folder.replace("membership", damaged.toArray());
         assertThatThrownBy(() -> open(null))
@@ -193,8 +201,29 @@ class MembershipStoreTest {
             .hasMessageContainingAll("is damaged", "network.invitation");
       }
     }
+    folder.delete("membership");
     assertThat(open(INVITATION).state().current().policy()).isNull();
     assertThat(open(null).state().self()).isEqualTo(MEMBER);
+  }
+
+  @Test
+  void anInvitationReplacesAllOfADamagedMembershipButItsPolicy() throws IOException {
+    joined();
+    Bytes good = Bytes.wrap(folder.readAll("membership"));
+    int checksumAt = good.size() - Integer.BYTES;
+    int policyAt = checksumAt - SECOND.bytes().size();
+    for (int at = policyAt; at < checksumAt; at++) {
+      folder.replace("membership", flipped(good, at).toArray());
+      assertThatThrownBy(() -> open(INVITATION))
+          .hasMessageContainingAll("is damaged", "delete the file");
+    }
+    for (int at : List.of(0, 8, 20, policyAt - 100, policyAt - 1, checksumAt)) {
+      folder.replace("membership", flipped(good, at).toArray());
+      MembershipStore store = open(INVITATION);
+      assertThat(store.state().current().version()).as("byte %d", at).isEqualTo(SECOND.version());
+      assertThat(store.state().self()).isEqualTo(MEMBER);
+      assertThat(store.guard().damagedFiles()).isNotEmpty();
+    }
   }
 
   @Test
@@ -219,6 +248,7 @@ class MembershipStoreTest {
     store.saveNodes();
     assertThat(store.areNodesSaved()).isTrue();
     assertThat(open(null).state().nodes()).containsExactly(MEMBER);
+    folder.writesLeft = Integer.MAX_VALUE;
     folder.replace("nodes", new byte[300]);
     assertThat(open(null).state().nodes()).isEmpty();
   }

@@ -20,8 +20,11 @@ import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.file.DirectoryGuard;
 import io.fencewire.storage.file.FailureLog;
 import io.fencewire.storage.file.StorageDirectory;
+import io.fencewire.storage.journal.LetterMarker;
+import io.fencewire.storage.journal.OffsetFile;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -30,6 +33,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -80,7 +84,12 @@ class ReaderStoreTest {
   private ReaderStore create(@Nullable StorageDirectory on) throws IOException {
     ReaderProgress first = ReaderProgress.startingAt(
         "t", "billing", 0, new ReaderStart(NOW, 0), List.of(new Position(LOG, 3, 3)));
-    return ReaderStore.create(on, first, ++origins, NOW, failures, clocks());
+    return ReaderStore.create(
+        on == null ? null : directory(), first, ++origins, NOW, failures, clocks());
+  }
+
+  private ReaderDirectory directory() throws IOException {
+    return new ReaderDirectory(disk, DirectoryGuard.withoutClocks(disk));
   }
 
   private String file(String ending) throws IOException {
@@ -88,7 +97,12 @@ class ReaderStoreTest {
   }
 
   private ReaderStore load() throws IOException, WireException {
-    return ReaderStore.load(disk, file(".reader"), ++origins, failures, clocks());
+    return ReaderStore.load(
+        directory(),
+        Objects.requireNonNull(ReaderDirectory.nameOf(disk, file(".reader"))),
+        ++origins,
+        failures,
+        clocks());
   }
 
   private ReaderProgress afterCrash() throws IOException, WireException {
@@ -193,6 +207,77 @@ class ReaderStoreTest {
     giveUp(again, 6);
     again.close(true);
     assertThat(letters(afterCrash())).containsExactly(4L, 6L);
+  }
+
+  @Test
+  void theOffsetGoesBackToADamagedLetterOnlyOnce() throws Exception {
+    ReaderStore store = create(disk);
+    List.of(3L, 4L, 5L).forEach(number -> giveUp(store, number));
+    store.close(true);
+    flip(".letters", 1_500);
+
+    ReaderStore again = load();
+    assertThat(again.progress(NOW).offsets()).map(Position::message).containsExactly(4L);
+    again.put(0, new Position(LOG, 8, 9));
+    again.close(true);
+
+    assertThat(afterCrash().offsets()).map(Position::message).containsExactly(9L);
+    assertThat(letters(afterCrash())).containsExactly(3L, 5L);
+  }
+
+  @Test
+  void allOffsetsGoBackIfNoMarkerNamesADamagedLetter() throws Exception {
+    ReaderStore store = create(disk);
+    LongStream.range(3, LetterMarker.COUNT_MAX + 10).forEach(number -> giveUp(store, number));
+    store.close(true);
+    flip(".letters", 500);
+
+    assertThat(afterCrash().offsets()).isEmpty();
+    assertThat(afterCrash().starts()).containsExactly(new Position(LOG, 3, 3));
+  }
+
+  /** The fourth release clears its markers at a stop. */
+  @Test
+  void withoutMarkersATruncationOfLettersRepeatsAll() throws Exception {
+    ReaderStore store = create(disk);
+    List.of(3L, 4L, 5L).forEach(number -> giveUp(store, number));
+    store.close(true);
+    new OffsetFile(disk, file(".reader"), "t", "billing", 0, store.progress(NOW).offsets()).close();
+    disk.write(file(".letters"), Arrays.copyOf(disk.readAll(file(".letters")), 1_500));
+
+    assertThat(afterCrash().offsets()).isEmpty();
+  }
+
+  @Test
+  void aCrashAfterAPurgeIsNoDamage() throws Exception {
+    ReaderStore store = create(disk);
+    giveUp(store, 3);
+    store.save();
+    store.purge("t", List.of());
+
+    assertThat(afterCrash().offsets()).map(Position::message).containsExactly(4L);
+    assertThat(disk.names()).noneMatch(name -> name.endsWith(".damaged"));
+    store.close(false);
+  }
+
+  @Test
+  void aDeletedReaderLeavesNoLetterInACopy() throws Exception {
+    ReaderStore store = create(disk);
+    giveUp(store, 3);
+    store.close(true);
+    flip(".letters", 500);
+    afterCrash();
+
+    directory().delete(store.reader());
+
+    assertThat(disk.names()).containsExactly(file(".damaged"), "lock");
+    assertThat(disk.readAll(file(".damaged"))).isEmpty();
+  }
+
+  private void flip(String ending, int at) throws IOException {
+    byte[] content = disk.readAll(file(ending));
+    content[at] ^= 1;
+    disk.write(file(ending), content);
   }
 
   @Test
@@ -366,7 +451,7 @@ class ReaderStoreTest {
   private ReaderStore patternReaderWithALetter() throws IOException {
     ReaderProgress first = ReaderProgress.startingAt(
         TopicSelector.ofPattern("house.*").name(), "climate", 0, null, List.of());
-    ReaderStore store = ReaderStore.create(disk, first, ++origins, NOW, failures, clocks());
+    ReaderStore store = ReaderStore.create(directory(), first, ++origins, NOW, failures, clocks());
     store.add(letterOn("house.1", 3));
     store.save();
     return store;

@@ -33,7 +33,7 @@ class TableChangeFileTest {
   private static final int KEYS = 40;
 
   private final ForgetfulDisk disk = new ForgetfulDisk();
-  private final TableStore store = new TableStore(disk, NetworkBatchFilter.any());
+  private final TableStore store = TableStores.on(disk, NetworkBatchFilter.any());
 
   /** Each step replaces a value, and changes each field of the coverage. */
   private static Saved table(int step) {
@@ -71,7 +71,7 @@ class TableChangeFileTest {
 
   private Saved reopened() throws IOException {
     return Objects.requireNonNull(
-        new TableStore(disk, NetworkBatchFilter.any()).load(TOPIC, "open", 0));
+        TableStores.on(disk, NetworkBatchFilter.any()).load(TOPIC, "open", 0));
   }
 
   @Test
@@ -90,7 +90,7 @@ class TableChangeFileTest {
     save(0, 1, 2);
     byte[] whole = disk.readAll(CHANGES);
     disk.replace(CHANGES, Arrays.copyOf(whole, whole.length - 1));
-    TableStore next = new TableStore(disk, NetworkBatchFilter.any());
+    TableStore next = TableStores.on(disk, NetworkBatchFilter.any());
 
     assertThat(next.load(TOPIC, "open", 0)).isEqualTo(table(1));
     next.saveChanges(TOPIC, "open", () -> table(3));

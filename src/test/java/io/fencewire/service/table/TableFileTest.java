@@ -5,6 +5,7 @@ import static io.fencewire.service.history.SyncSamples.TOPIC;
 import static io.fencewire.service.history.SyncSamples.batch;
 import static io.fencewire.service.history.SyncSamples.log;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.bus.TableService.Coverage;
 import io.fencewire.bus.TableService.Kept;
@@ -13,9 +14,9 @@ import io.fencewire.bus.TableService.Saved;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.PackedLogMap;
+import io.fencewire.storage.file.DirectoryGuard;
 import io.fencewire.storage.journal.ForgetfulDisk;
 import io.fencewire.storage.journal.NetworkBatchFilter;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,11 +51,11 @@ class TableFileTest {
           Bytes.EMPTY));
 
   @Test
-  void theSampleOpensWithItsValuesItsNetworkAndItsCoverage() throws IOException {
+  void theSampleOpensWithItsValuesItsNetworkAndItsCoverage() throws Exception {
     ForgetfulDisk disk = new ForgetfulDisk();
     disk.replace(SAMPLE.getFileName().toString(), Files.readAllBytes(SAMPLE));
     // No signature passes, so only the trailer can say that the batches are of this network.
-    TableStore store = new TableStore(disk, new NetworkBatchFilter(NETWORK, batch -> false));
+    TableStore store = TableStores.on(disk, new NetworkBatchFilter(NETWORK, batch -> false));
 
     Saved opened = Objects.requireNonNull(store.load(TOPIC, "open", 7));
 
@@ -63,36 +64,71 @@ class TableFileTest {
   }
 
   @Test
-  void aTableOfAnotherNetworkIsNotListedButItsTopicStaysInUse() throws IOException {
+  void onlyThePurgeOfItsOwnTopicEmptiesADamagedTable() throws Exception {
+    ForgetfulDisk disk = new ForgetfulDisk();
+    byte[] damaged = Files.readAllBytes(SAMPLE);
+    damaged[damaged.length - 1] ^= 1;
+    disk.replace(SAMPLE.getFileName().toString(), damaged);
+    TableStore store = TableStores.on(disk, NetworkBatchFilter.any());
+    String copy = SAMPLE.getFileName() + ".1.damaged";
+
+    store.delete("another topic");
+    assertThat(disk.readAll(copy)).isEqualTo(damaged);
+    store.delete(TOPIC);
+    assertThat(disk.readAll(copy)).isEmpty();
+  }
+
+  @Test
+  void aFailedLastSaveIsRetriedUnlessItsTopicIsPurged() throws Exception {
+    for (boolean isPurged : List.of(false, true)) {
+      ForgetfulDisk disk = new ForgetfulDisk();
+      DirectoryGuard guard = DirectoryGuard.withoutClocks(disk);
+      TableStore store = new TableStore(disk, guard, NetworkBatchFilter.any());
+      disk.leave(0);
+      assertThatThrownBy(() -> store.save(TOPIC, "open", () -> CONTENT))
+          .hasMessageContaining("No space");
+      assertThat(store.load(TOPIC, "open", 0)).isEqualTo(CONTENT);
+      store.delete(isPurged ? TOPIC : "another topic");
+      disk.leave(Long.MAX_VALUE);
+      guard.close();
+
+      assertThat(TableStores.on(disk, NetworkBatchFilter.any()).load(TOPIC, "open", 0))
+          .isEqualTo(isPurged ? null : CONTENT);
+      assertThat(guard.failingFiles()).isEmpty();
+    }
+  }
+
+  @Test
+  void aTableOfAnotherNetworkIsNotListedButItsTopicStaysInUse() throws Exception {
     ForgetfulDisk disk = new ForgetfulDisk();
     disk.replace(SAMPLE.getFileName().toString(), Files.readAllBytes(SAMPLE));
     TableStore store =
-        new TableStore(disk, new NetworkBatchFilter(Bytes.parse("6b".repeat(32)), batch -> true));
+        TableStores.on(disk, new NetworkBatchFilter(Bytes.parse("6b".repeat(32)), batch -> true));
 
     assertThat(store.list()).isEmpty();
     assertThat(store.topics()).containsExactly(TOPIC);
   }
 
   @Test
-  void aFileWithoutItsNameIsListedAndGetsTheNameWhenItIsSaved() throws IOException {
+  void aFileWithoutItsNameIsListedAndGetsTheNameWhenItIsSaved() throws Exception {
     ForgetfulDisk disk = new ForgetfulDisk();
     disk.replace(SAMPLE.getFileName().toString(), Files.readAllBytes(SAMPLE));
     NetworkBatchFilter network = new NetworkBatchFilter(NETWORK, batch -> false);
-    TableStore store = new TableStore(disk, network);
+    TableStore store = TableStores.on(disk, network);
 
     TableStore.StoredTable old = store.list().get(0);
     assertThat(old.name()).isNull();
     assertThat(old.isOf(TOPIC, "open")).isTrue();
 
     store.save(TOPIC, "open", () -> CONTENT);
-    assertThat(new TableStore(disk, network).list())
+    assertThat(TableStores.on(disk, network).list())
         .isEqualTo(store.list())
         .extracting(TableStore.StoredTable::name)
         .containsExactly("open");
   }
 
   @Test
-  void aNameThatDoesNotFitIsOmitted() {
+  void aNameThatDoesNotFitIsOmitted() throws Exception {
     String longest = "é".repeat(32_767) + "n";
 
     assertThat(TableFile.encode(CONTENT, NETWORK, longest + "n"))
@@ -102,7 +138,7 @@ class TableFileTest {
   }
 
   @Test
-  void finishedLogsAreSaved() {
+  void finishedLogsAreSaved() throws Exception {
     PackedLogMap finished = new PackedLogMap();
     finished.put(log(3, 1), 9, 4);
     List<LogRange> none = List.of();
@@ -126,10 +162,10 @@ class TableFileTest {
   }
 
   @Test
-  void whatRelease3HasAppliedIsReadOnceMore() throws IOException {
+  void whatRelease3HasAppliedIsReadOnceMore() throws Exception {
     ForgetfulDisk disk = new ForgetfulDisk();
     disk.replace(SAMPLE.getFileName().toString(), Files.readAllBytes(SAMPLE));
-    TableStore store = new TableStore(disk, new NetworkBatchFilter(NETWORK, batch -> false));
+    TableStore store = TableStores.on(disk, new NetworkBatchFilter(NETWORK, batch -> false));
 
     Coverage opened = store.load(TOPIC, "open", 7).coverage();
     assertThat(opened.applied()).isEmpty();

@@ -44,7 +44,7 @@ class TableRegistryTest {
             : Future.succeededFuture(((Callable<?>) args[0]).call()));
     TableRegistry desk = new TableRegistry(
         inline,
-        new TableStore(new ForgetfulDisk(), NetworkBatchFilter.any()),
+        TableStores.on(new ForgetfulDisk(), NetworkBatchFilter.any()),
         new FailureLog("test", () -> 0),
         new JournalOptions(null, 64 << 20, Duration.ofSeconds(keepSeconds), 1, 1, true),
         (topic, isOpen) -> {});

@@ -210,7 +210,7 @@ class DiskJournalTest {
       assertThat(count(garbled)).as("garbage from %d", at).isBetween(intact, intact + 1);
       assertThat(count(altered))
           .as("altered at %d", at)
-          .isEqualTo(at < SegmentWriter.HEADER_SIZE ? 0 : 11);
+          .isEqualTo(at < SegmentWriter.HEADER_SIZE ? 12 : 11);
     }
   }
 

@@ -93,7 +93,7 @@ class LogEndStoreTest {
     store.disk.write(
         LogEndFile.NAME,
         Files.readAllBytes(Path.of("src/test/resources/released/files/ends.state")));
-    store.disk.damage(LogEndFile.NAME, 9);
+    store.disk.damage(LogEndFile.NAME, 30);
     store.restart();
     assertThat(end(1)).isZero();
     assertThat(end(2)).isEqualTo(5);

@@ -51,7 +51,7 @@ class OffsetFileTest {
   void itSaysWhereTheReaderWasInEachLog() throws Exception {
     written();
     try (StorageDirectory disk = StorageDirectory.folder(folder);
-        OffsetFile file = new OffsetFile(disk, "one.reader")) {
+        OffsetFile file = new OffsetFile(disk, "one.reader", new ReaderName("orders", "billing"))) {
       assertThat(file.topic()).isEqualTo("orders");
       assertThat(file.name()).isEqualTo("billing");
       assertThat(file.offsets())
@@ -60,7 +60,7 @@ class OffsetFileTest {
       put(file, new Position(log(LOGS), 7, 7));
     }
     try (StorageDirectory disk = StorageDirectory.folder(folder);
-        OffsetFile file = new OffsetFile(disk, "one.reader")) {
+        OffsetFile file = new OffsetFile(disk, "one.reader", new ReaderName("orders", "billing"))) {
       assertThat(file.offsets()).hasSize(LOGS + 1).contains(new Position(log(LOGS), 7, 7));
     }
   }
@@ -78,7 +78,7 @@ class OffsetFileTest {
     }
     Files.write(path, bytes);
     try (StorageDirectory disk = StorageDirectory.folder(folder);
-        OffsetFile file = new OffsetFile(disk, "one.reader")) {
+        OffsetFile file = new OffsetFile(disk, "one.reader", new ReaderName("orders", "billing"))) {
       assertThat(file.offsets()).containsExactlyInAnyOrderElementsOf(expected);
     }
   }
@@ -98,7 +98,8 @@ class OffsetFileTest {
       put(file, late);
     }
     assertThat(disk.readAll("one.reader").length).isLessThan(12_000);
-    try (OffsetFile file = new OffsetFile(disk, "one.reader")) {
+    try (OffsetFile file =
+        new OffsetFile(disk, "one.reader", new ReaderName("orders", "billing"))) {
       List<Position> archived = new ArrayList<>();
       file.archive().forEach(archived::add);
       assertThat(archived).isEqualTo(all.subList(0, 999));
@@ -106,7 +107,8 @@ class OffsetFileTest {
       assertThat(file.markers()).containsExactly(marker);
     }
     disk.damage("one.reader", 2_000);
-    try (OffsetFile file = new OffsetFile(disk, "one.reader")) {
+    try (OffsetFile file =
+        new OffsetFile(disk, "one.reader", new ReaderName("orders", "billing"))) {
       assertThat(file.archive().size()).isZero();
       assertThat(file.offsets()).containsExactly(all.get(999), late);
     }
@@ -117,7 +119,7 @@ class OffsetFileTest {
   void onlyABusyReaderHoldsADescriptor() throws Exception {
     Path path = written().toRealPath();
     try (StorageDirectory disk = StorageDirectory.folder(folder);
-        OffsetFile file = new OffsetFile(disk, "one.reader")) {
+        OffsetFile file = new OffsetFile(disk, "one.reader", new ReaderName("orders", "billing"))) {
       put(file, new Position(log(0), 4, 4));
       assertThat(isOpen(path)).isFalse();
       for (int number = 0; number < LOGS; number++) {
@@ -146,7 +148,8 @@ class OffsetFileTest {
       new OffsetFile(disk, "one.reader", "orders", "billing", 1, List.of()).close();
       put(old, new Position(log(0), 4, 4));
     }
-    try (OffsetFile file = new OffsetFile(disk, "one.reader")) {
+    try (OffsetFile file =
+        new OffsetFile(disk, "one.reader", new ReaderName("orders", "billing"))) {
       assertThat(file.offsets()).isEmpty();
     }
   }

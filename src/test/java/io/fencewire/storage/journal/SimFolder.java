@@ -88,11 +88,15 @@ public final class SimFolder {
     disk.names().forEach(this::parse);
   }
 
-  /** Flips a bit in one byte of a record. */
+  /** Flips a bit in one byte of a record, and one in its segment's header, which must cost no other record. */
   public void damage(BatchRecord record, int index) {
     try (StorageDirectory.Output out = disk.update(record.file)) {
       int at = record.offset + index;
       out.write(ByteBuffer.wrap(new byte[] {(byte) (disk.readAll(record.file)[at] ^ 4)}), at);
+      int inHeader =
+          16 + index % 12; // behind the magic and the sync marker, by which this class parses
+      out.write(
+          ByteBuffer.wrap(new byte[] {(byte) (disk.readAll(record.file)[inHeader] ^ 4)}), inHeader);
       out.fsync();
     } catch (IOException problem) {
       throw new UncheckedIOException(problem);
