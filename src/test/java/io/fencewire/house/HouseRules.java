@@ -60,6 +60,21 @@ final class HouseRules {
       "io.fencewire.storage.file.FileSystemDirectory",
       "io.fencewire.storage.journal.DirectoryRepair",
       "io.fencewire.storage.file.FailureLog",
+      "io.fencewire.storage.file.FileStore",
+      "io.fencewire.storage.file.ReadOnlyDirectory",
+      "io.fencewire.storage.file.DirectoryGuard",
+      "io.fencewire.storage.file.DirectoryVersion",
+      "io.fencewire.storage.file.Quarantine",
+      "io.fencewire.storage.file.SnapshotFile",
+      "io.fencewire.storage.file.AppendFile",
+      "io.fencewire.storage.journal.SegmentScan",
+      "io.fencewire.storage.journal.SegmentScrubber",
+      "io.fencewire.storage.journal.SyncMarkerSearch",
+      "io.fencewire.storage.journal.SegmentRecovery",
+      "io.fencewire.storage.journal.JournalCheck",
+      "io.fencewire.service.reader.ReaderDirectory",
+      "io.fencewire.service.table.TableReader",
+      "io.fencewire.service.members.MembershipReader",
       "io.fencewire.storage.journal.ActiveSegments",
       "io.fencewire.storage.journal.SegmentWriter",
       "io.fencewire.storage.journal.SegmentReader",
@@ -148,13 +163,17 @@ final class HouseRules {
           "service.history",
           "api bus service.history.legacy service.history.store service.reader protocol.identity storage.journal storage.file bus.message peer policy protocol.wire service.table storage.replica"),
       room("service.reach", "api bus bus.message peer policy protocol.wire"),
-      room("service.members", "api bus bus.message peer policy protocol.identity protocol.wire"),
+      room(
+          "service.members",
+          "api bus bus.message peer policy protocol.identity protocol.wire storage.file"),
       room(
           "service.history.legacy",
           "api bus bus.message peer protocol.identity protocol.wire service.history.store"),
       room("service.history.store", "api bus bus.message peer protocol.wire"),
       room("service.reader", "bus bus.message peer protocol.wire storage.file storage.journal"),
-      room("service.table", "bus bus.message peer protocol.wire storage.file storage.journal"),
+      room(
+          "service.table",
+          "bus bus.message storage.table peer protocol.wire storage.file storage.journal"),
       room("service.work", "bus bus.message peer"),
       room("service.presence", "api bus peer policy protocol.wire"),
       room("monitor", "bus bus.message peer policy"),
@@ -204,6 +223,7 @@ final class HouseRules {
   private static final Set<String> IMPURE_ROOMS = Set.of(
       "",
       "app.admin",
+      "app.check",
       "app.cli",
       "app.devnet",
       "app.launcher",
@@ -256,7 +276,7 @@ final class HouseRules {
       room(
           "service.reader",
           "AttemptWriter OffsetReporter ReaderCommands ReaderState ReaderStore ReaderSync"),
-      room("service.table", "TableChangeFile TableRegistry TableStore"),
+      room("service.table", "TableChangeFile TableRegistry TableSalvager TableStore"),
       room("service.work", "DispatcherRegistry JobDispatcher"));
 
   private static final Set<String> SOCKETS = Set.of(

@@ -26,6 +26,7 @@ final class CommandHelp {
         network, member, role               Create it, invite members, set rights
       Tools:
         config, keygen                      Check a configuration, create a key
+        check                               Verify a stopped node's files
         send-file, receive                  Copy a file to another machine
         devnet                              Stress-test many nodes in one process
         help, generate-completion           Describe a command, complete it in bash
@@ -74,6 +75,7 @@ final class CommandHelp {
       role list
       config --conf node.json --validate
       config --explain peers.inbound
+      check /var/lib/fencewire
       keygen --out node.key
       devnet --nodes 20 --hidden 10 --rotate-every 1s --late 2%
       """.lines().toList();

@@ -81,6 +81,7 @@ public final class CommandParser implements Callable<Integer> {
       MemberCommand.class,
       RoleCommand.class,
       ConfigCommand.class,
+      CheckCommand.class,
       KeygenCommand.class,
       DevnetCommand.class);
 
