@@ -1,0 +1,196 @@
+package io.fencewire;
+
+import static io.fencewire.PrivateNetworkFixture.await;
+import static io.fencewire.PrivateNetworkFixture.publish;
+import static io.fencewire.PrivateNetworkFixture.table;
+
+import io.fencewire.api.Latest;
+import io.fencewire.api.PublishOptions;
+import io.fencewire.api.ReaderOptions;
+import io.fencewire.app.check.TextFileKind;
+import io.fencewire.peer.PeerId;
+import io.fencewire.policy.PolicyVersion;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.storage.file.FileKind;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/**
+ * The files of a hub and its owner, with every kind among them. The hub has published eight orders. Its
+ * reader began after the first, has given up the third, and has yet to get the last four.
+ */
+record SampleFiles(Path root, PeerId hub, PolicyVersion policy, String invitation) {
+  static final int PRICES = 41;
+
+  static SampleFiles create(Path root) throws IOException {
+    try (PrivateNetworkFixture shops = new PrivateNetworkFixture(root, 2)) {
+      Node thief = shops.join(new FencewireOptions().setName("thief"), "member");
+      await(thief
+          .network()
+          .publish(
+              "news",
+              Buffer.buffer("signed"),
+              new PublishOptions().setReplicas(shops.hub.identity())));
+      await(thief.close());
+      await(shops.owner.remove("thief"));
+      String invitation = await(shops.owner.invite("anna", "member"));
+      SampleFiles sample = new SampleFiles(
+          root, shops.hub.identity(), shops.policy(shops.hub).current().version(), invitation);
+      await(shops.hub.close());
+
+      sample.fill(shops);
+      return sample;
+    }
+  }
+
+  FencewireOptions options() {
+    return new FencewireOptions()
+        .setKeyFile(root.resolve("hub.key").toString())
+        .setStorageDirectory(root.resolve("hub").toString())
+        .set("peers.addressBook", root.resolve("address-book.json").toString())
+        .set("peers.outbound", 0)
+        .set("gossip.linger", "0s")
+        .set("gossip.retention", new JsonArray("""
+            [{"topic": "orders", "keep": "1MiB", "whenFull": "refuse", "readers": [{"name": "billing"}]},
+             {"topic": "weather*", "keep": "1MiB"}]
+            """));
+  }
+
+  static ReaderOptions billing() {
+    return new ReaderOptions().setFromNow(true).setMaxAttempts(1);
+  }
+
+  /** Connects an empty node. Alone, a member waits long before it reports a gap. */
+  void addPeer(Vertx vertx, Node node) {
+    Node peer = await(Fencewire.start(
+        vertx,
+        new FencewireOptions()
+            .setInvitation(invitation)
+            .set("peers.outbound", 0)
+            .set("gossip.linger", "0s")));
+    await(node.network().connect(peer.address()));
+  }
+
+  /** Leaves only the end of a log of the topic {@code weather}. */
+  static Future<?> publishAndEvict(Node node) {
+    Future<?> done = node.network().publish("weather", Buffer.buffer("rain"));
+    for (int i = 0; i < 14; i++) {
+      done = done.compose(
+          earlier -> node.network().publish("weather/radar", Buffer.buffer(new byte[100_000])));
+    }
+    return done;
+  }
+
+  private void fill(PrivateNetworkFixture shops) throws IOException {
+    Files.writeString(root.resolve("address-book.json"), "{\"version\":1,\"entries\":[]}");
+    Node node = shops.start(options());
+    addPeer(shops.vertx, node);
+    await(publishAndEvict(node));
+    await(node.network().purge("weather/radar"));
+    publish(node, "orders", "order 1");
+    var reader = await(node.network()
+        .read(
+            "orders",
+            "billing",
+            billing(),
+            order -> order.number() == 3
+                ? Future.failedFuture("no such article")
+                : Future.succeededFuture()));
+    IntStream.rangeClosed(2, 4).forEach(number -> publish(node, "orders", "order " + number));
+    shops.until(
+        () -> await(node.network().readers()).get(0).lag() == 0, "the reader has caught up");
+    await(reader.cancel());
+    IntStream.rangeClosed(5, 8).forEach(number -> publish(node, "orders", "order " + number));
+    PrivateNetworkFixture.replay(node, "orders");
+
+    IntStream.range(1, PRICES).forEach(key -> publish(node, "prices", key + "=1"));
+    Latest<String> prices = table(node, "prices");
+    await(prices.complete().compose(done -> prices.close()));
+    publish(node, "prices", PRICES + "=1");
+    await(table(node, "prices").complete());
+    shops.until(
+        () -> files().stream()
+                .filter(file -> file.matches(".*(\\.changes|ends\\.state)"))
+                .count()
+            == 2,
+        "a table's changes and a log's end are saved");
+    // A stop would merge the changes into the snapshot.
+    Map<String, byte[]> table = new HashMap<>();
+    for (String file : files()) {
+      if (file.matches(".*\\.(table|changes)")) {
+        table.put(file, Files.readAllBytes(root.resolve(file)));
+      }
+    }
+    await(node.close());
+    for (Map.Entry<String, byte[]> file : table.entrySet()) {
+      Files.write(root.resolve(file.getKey()), file.getValue());
+    }
+  }
+
+  /** The relative paths of all files but the locks, which hold no data. */
+  List<String> files() {
+    return Stream.of("", "hub/", "hub.key.network/", "owner/")
+        .flatMap(directory -> Stream.of(
+                Objects.requireNonNull(root.resolve(directory).toFile().list()))
+            .sorted()
+            .map(name -> directory + name))
+        .filter(file -> !file.endsWith("lock") && !Files.isDirectory(root.resolve(file)))
+        .toList();
+  }
+
+  Map<String, Bytes> content() throws IOException {
+    Map<String, Bytes> all = new TreeMap<>();
+    for (String file : files()) {
+      all.put(file, Bytes.wrap(Files.readAllBytes(root.resolve(file))));
+    }
+    return all;
+  }
+
+  SampleFiles copyTo(Path other) throws IOException {
+    for (String file : files()) {
+      Files.createDirectories(other.resolve(file).getParent());
+      Files.copy(root.resolve(file), other.resolve(file), StandardCopyOption.COPY_ATTRIBUTES);
+    }
+    return new SampleFiles(other, hub, policy, invitation);
+  }
+
+  /** Its {@link FileKind} or {@link TextFileKind}. */
+  Enum<?> kindOf(String file) throws IOException {
+    FileKind kind = FileKind.of(Path.of(file).getFileName().toString());
+    return kind != null
+        ? kind
+        : Objects.requireNonNull(
+            TextFileKind.of(root.resolve(file)), file + " is of no known kind");
+  }
+
+  /** One file of each kind: the hub's if it has one, and the segment and the index of the orders. */
+  Map<Enum<?>, String> oneOfEachKind() throws IOException {
+    Map<Enum<?>, String> chosen = new LinkedHashMap<>();
+    for (String file : files()) {
+      Enum<?> kind = kindOf(file);
+      if (kind == FileKind.SEGMENT
+          && Files.readString(root.resolve(file), StandardCharsets.ISO_8859_1)
+              .contains("order 8")) {
+        chosen.put(kind, file);
+        chosen.put(FileKind.INDEX, file.replace(".log", ".idx"));
+      }
+      chosen.putIfAbsent(kind, file);
+    }
+    return chosen;
+  }
+}
