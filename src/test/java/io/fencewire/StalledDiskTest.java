@@ -42,7 +42,13 @@ class StalledDiskTest {
 
   /** No event loop takes these monitors. A plain object is a lock that exists for I/O. */
   private static final Set<String> DISK_LOCKS = Set.of(
-      "Object", "LogEndStore", "OffsetFile", "ReaderRegistry", "SegmentRewriter", "TableStore");
+      "Object",
+      "LogEndStore",
+      "OffsetFile",
+      "ReaderRegistry",
+      "SegmentRewriter",
+      "SnapshotFile",
+      "TableStore");
 
   private final Vertx vertx = Vertx.vertx(new VertxOptions().setWorkerPoolSize(1));
   private final Path folder;
