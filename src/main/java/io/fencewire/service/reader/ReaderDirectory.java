@@ -226,22 +226,23 @@ public final class ReaderDirectory {
     guard.quarantine().erase(file -> isReaderFile(file) && stemOf(file).equals(reader.stem()));
   }
 
-  /** Deletes the dead letters that are set aside or whose topic is unknown, except those of these readers. */
-  void purge(String topic, Set<String> otherStems) throws IOException {
-    for (String stem : unnamed) {
-      if (disk.has(stem + DeadLetterFile.ENDING)) {
-        LOG.warn(
-            "{}: the purge of '{}' deletes {}, whose reader is lost",
-            disk,
-            topic,
-            stem + DeadLetterFile.ENDING);
-        disk.replace(
-            stem + OffsetFile.ENDING, new byte[0]); // its offsets have passed those letters
-        letters(stem).delete();
+  /** Deletes the dead letters of unknown readers, and those that are set aside and may be of this topic. */
+  void purge(String topic, List<ReaderName> known) throws IOException {
+    Map<String, Boolean> readsTopic = new HashMap<>();
+    known.forEach(
+        reader -> readsTopic.put(reader.stem(), TopicSelector.of(reader.topic()).matches(topic)));
+    for (String file : disk.names()) {
+      if (FileKind.LETTERS.matches(file) && !readsTopic.containsKey(stemOf(file))) {
+        LOG.warn("{}: the purge of '{}' deletes {}, whose reader is lost", disk, topic, file);
+        if (unnamed.contains(stemOf(file))) { // its offsets have passed those letters
+          disk.replace(stemOf(file) + OffsetFile.ENDING, new byte[0]);
+        }
+        letters(stemOf(file)).delete();
       }
     }
     guard
         .quarantine()
-        .erase(file -> FileKind.LETTERS.matches(file) && !otherStems.contains(stemOf(file)));
+        .erase(
+            file -> FileKind.LETTERS.matches(file) && readsTopic.getOrDefault(stemOf(file), true));
   }
 }

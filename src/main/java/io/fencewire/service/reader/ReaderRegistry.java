@@ -44,7 +44,6 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -557,16 +556,14 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
    * @param ends where its logs ended before the purge
    */
   public synchronized void purge(String topic, List<Position> ends) throws IOException {
-    Set<String> otherStems = new HashSet<>();
+
     for (ReaderStore store : all.values()) {
       if (store.reads(topic)) {
         store.purge(topic, ends);
-      } else {
-        otherStems.add(store.reader().stem());
       }
     }
     if (folder != null) {
-      folder.purge(topic, otherStems);
+      folder.purge(topic, all.values().stream().map(ReaderStore::reader).toList());
     }
   }
 
