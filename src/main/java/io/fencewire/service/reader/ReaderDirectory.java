@@ -1,5 +1,7 @@
 package io.fencewire.service.reader;
 
+import java.util.Map;
+import java.util.HashMap;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.file.AppendFile;
