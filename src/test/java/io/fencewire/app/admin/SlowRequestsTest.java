@@ -82,6 +82,7 @@ class SlowRequestsTest {
 
   @Test
   @Tag("slow")
+  @Tag("timed")
   void aRequestThatComesByteByByteIsCutOffAndAListenerIsNot() throws IOException {
     int impatient = openImpatient();
     Http.Events events = new Http(port.nodes.vertx, impatient).events("/api/v1/events", Map.of());
