@@ -1,7 +1,5 @@
 package io.fencewire.service.reader;
 
-import java.util.Map;
-import java.util.HashMap;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.file.AppendFile;
@@ -13,7 +11,9 @@ import io.fencewire.storage.journal.LetterMarker;
 import io.fencewire.storage.journal.OffsetFile;
 import io.fencewire.storage.journal.ReaderName;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.stream.Stream;
