@@ -61,7 +61,7 @@ public final class TreeCheck {
         directories.computeIfAbsent(directory, none -> new TreeMap<>()).put(name, Files.size(file));
       }
     }
-    // Alone, a file with a common name is somebody else's.
+    // Alone, a file with a common name belongs to another program.
     directories.computeIfPresent(directory, (same, files) -> {
       if (!files.containsKey(MembershipFile.NAME)
           && !files.containsKey(DirectoryVersion.NAME)
