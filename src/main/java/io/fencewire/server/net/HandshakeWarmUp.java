@@ -87,7 +87,9 @@ public final class HandshakeWarmUp {
 
   /** Warms up record encryption. Runs once per JVM, for a tenth of a second. */
   public static void ofRecords() {
-    if (RECORDS_DONE.getAndSet(true)) {
+    // Only the C2 compiler has the fast code, and an "emulated client" runs without it.
+    if (RECORDS_DONE.getAndSet(true)
+        || System.getProperty("java.vm.info", "").contains("emulated-client")) {
       return;
     }
     try {
