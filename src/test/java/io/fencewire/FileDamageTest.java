@@ -177,6 +177,7 @@ class FileDamageTest {
     files
         .keySet()
         .removeAll(Set.of(TextFileKind.NODE_KEY, TextFileKind.OWNER_KEY, FileKind.HISTORY));
+    files.remove(FileKind.SEGMENT_LIST); // only a stop writes it, and a start does without it
     tryAll(List.copyOf(files.keySet()), (kind, copy, vertx) -> {
       WriteFault fault =
           new WriteFault(kind, copy.root().resolve(Objects.requireNonNull(files.get(kind))));

@@ -83,6 +83,7 @@ record FileFault(
       case LOG_ENDS -> 17;
       case LETTERS, TABLE_CHANGES -> 16;
       case STORE_STATE,
+          SEGMENT_LIST,
           COPIES,
           BACKLOG,
           RESUME,
@@ -153,7 +154,12 @@ record FileFault(
     return switch (type) {
       // Without one of the others, a directory looks like one that has never had it.
       case DELETION ->
-        isOf(FileKind.SEGMENT, FileKind.LOG_ENDS, FileKind.OFFSETS, FileKind.LETTERS);
+        isOf(
+            FileKind.SEGMENT,
+            FileKind.LOG_ENDS,
+            FileKind.OFFSETS,
+            FileKind.CURSOR,
+            FileKind.LETTERS);
       // A file of records that is cut short can't be told from a torn write.
       case TRUNCATION ->
         kind != FileKind.INDEX && ((FileKind) kind).layout() != FileKind.Layout.RECORDS;

@@ -113,6 +113,7 @@ final class DirectoryCheck implements DamageHandler {
     Step step = switch (kind) {
       case SEGMENT -> () -> journal.checkSegment(name);
       case INDEX -> () -> journal.checkIndex(name);
+      case SEGMENT_LIST -> journal::checkList;
       case STORE_STATE -> journal::checkState;
       case LOG_ENDS -> journal::checkEnds;
       case COPIES, BACKLOG, RESUME, NODES, PROFILES, HISTORY -> guard.snapshot(name)::readBytes;

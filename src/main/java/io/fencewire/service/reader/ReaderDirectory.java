@@ -128,7 +128,14 @@ public final class ReaderDirectory {
   SavedReader load(ReaderName reader) throws IOException {
     String fileName = reader.stem() + OffsetFile.ENDING;
     OffsetFile file = disk.has(fileName) ? new OffsetFile(disk, fileName, reader) : null;
-    boolean hadCursor = hasCursor(reader);
+    boolean hadCursor = hasCursor(reader) || (file != null && file.hasCursor());
+    if (hadCursor && !hasCursor(reader)) {
+      guard
+          .damage()
+          .damaged(
+              reader.stem() + CURSOR_ENDING,
+              "it is missing, with the start and the gaps of " + reader);
+    }
     ReaderState cursor = cursor(reader).read(ReaderState::decode);
     boolean isCursorLost = hadCursor && cursor == null;
     long generation =

@@ -611,6 +611,9 @@ final class ReaderStore {
       }
       Objects.requireNonNull(file).mark(marker);
     }
+    if (file != null && !file.hasCursor() && folder.hasCursor(reader())) {
+      file.markCursor();
+    }
     release(savedVersion, saved, offsets);
   }
 

@@ -21,6 +21,12 @@ public enum FileKind {
       "fwsegidx",
       Layout.OTHER,
       "it is rebuilt from its segment"),
+  /** The segments at the last clean stop. */
+  SEGMENT_LIST(
+      "segments\\.state",
+      "fwseglst",
+      Layout.SNAPSHOT,
+      "a segment that is missing with its index is not noticed"),
   /** The store's id, floors and verdicts. */
   STORE_STATE(
       "store\\.state",

@@ -34,6 +34,9 @@ final class DirectoryRepair {
           .save(StateFileCodec.finish(StateFileCodec.begin(FileKind.RESUME.magic())));
     }
     DirectoryVersion.addTo(guard);
+    SegmentListFile list = new SegmentListFile(guard);
+    list.reportMissing();
+    list.delete();
     List<Found> all = new ArrayList<>();
     for (String name : disk.names()) {
       boolean isDraft = name.endsWith(SegmentInfo.DRAFT);

@@ -69,6 +69,11 @@ public final class JournalCheck {
     }
   }
 
+  /** Reads {@code segments.state}, and looks for the files that it names. */
+  public void checkList() throws IOException {
+    new SegmentListFile(guard).reportMissing();
+  }
+
   /** Reads {@code ends.state}. */
   public void checkEnds() throws IOException {
     new LogEndFile(disk, guard, NetworkBatchFilter.any())

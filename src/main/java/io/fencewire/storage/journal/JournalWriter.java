@@ -285,8 +285,19 @@ final class JournalWriter {
     if (work.isTimerDue || work.isLast) {
       retryIndexes();
     }
+    if (work.isLast) {
+      saveSegmentList();
+    }
     monitor.end(trouble().isEmpty());
     work.callbacks.forEach(Runnable::run);
+  }
+
+  private void saveSegmentList() {
+    try {
+      new SegmentListFile(store.guard).save();
+    } catch (IOException problem) {
+      store.failures.report("list the segments", problem);
+    }
   }
 
   private synchronized Work take() {

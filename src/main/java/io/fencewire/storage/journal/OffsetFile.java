@@ -56,6 +56,9 @@ public final class OffsetFile implements Closeable {
 
   private static final String ARCHIVE = "fwfinish";
 
+  /** The header's last byte, once the reader has a cursor file. No flipped bit turns it into 0. */
+  private static final byte HAS_CURSOR = 'c';
+
   private final StorageDirectory disk;
   private final String fileName;
 
@@ -117,7 +120,9 @@ public final class OffsetFile implements Closeable {
     in.position(header().length - Long.BYTES - Integer.BYTES);
     this.generation = in.getLong();
     this.archiveBytes = Math.max(0, Math.min(in.getInt(), content.length - HEADER_SIZE));
-    if (!Arrays.equals(Arrays.copyOf(header(), HEADER_SIZE), Arrays.copyOf(content, HEADER_SIZE))) {
+    byte[] expected = Arrays.copyOf(header(), HEADER_SIZE);
+    expected[HEADER_SIZE - 1] = hasCursor() ? HAS_CURSOR : 0;
+    if (!Arrays.equals(expected, Arrays.copyOf(content, HEADER_SIZE))) {
       damage = "a wrong header";
     }
     refuseNewer();
@@ -272,6 +277,18 @@ public final class OffsetFile implements Closeable {
     System.arraycopy(marker.encode(), 0, content, position(slot), LetterMarker.SIZE);
     isFsynced = false;
     write(position(slot), 2 * SLOT_SIZE);
+  }
+
+  /** Whether the reader should have a cursor file. */
+  public synchronized boolean hasCursor() {
+    return content[HEADER_SIZE - 1] == HAS_CURSOR;
+  }
+
+  /** Records that a cursor file is durable. If that fails, {@link #fsync} retries it. */
+  public synchronized void markCursor() throws IOException {
+    content[HEADER_SIZE - 1] = HAS_CURSOR;
+    isFsynced = false;
+    write(HEADER_SIZE - 1, 1);
   }
 
   private int addPair() {

@@ -209,4 +209,39 @@ class SegmentRecoveryTest {
       }
     }
   }
+
+  @Test
+  void aSegmentThatIsDeletedWithItsIndexIsDamage() throws IOException {
+    store.journal.close();
+    store.files(".idx").forEach(store.disk::delete);
+    store.disk.delete(segment);
+    store.restart();
+
+    assertThat(damage()).singleElement().asString().contains(segment, "it is missing");
+  }
+
+  /** Release 4 leaves the list of segments as it finds it. */
+  @Test
+  void segmentsThatExpireOrMergeDuringARollbackAreNoDamage() throws IOException {
+    for (boolean expires : List.of(true, false)) {
+      store.live(expires ? 4 : 6, 1, 1, OTHERS);
+      store.journal.close();
+      byte[] outdated = store.disk.readAll("segments.state");
+      String oldest = store.files(".log").get(0);
+      store.restart();
+      if (expires) {
+        store.pass(Duration.ofHours(2).toMillis());
+      }
+      for (int run = 1; !expires && run <= SegmentMerger.SEGMENTS_MIN; run++) {
+        store.live(8, run, run, OTHERS);
+        store.restart();
+      }
+      store.journal.close();
+      store.disk.replace("segments.state", outdated);
+      store.restart();
+
+      assertThat(store.files(".log")).doesNotContain(oldest);
+      assertThat(damage()).isEmpty();
+    }
+  }
 }
