@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.Scanner;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
@@ -49,10 +48,6 @@ public class Neighbour {
 
   static void run(String[] args, BiFunction<Vertx, PeerNetwork, Neighbour> application)
       throws Exception {
-    Thread.currentThread().setUncaughtExceptionHandler((main, problem) -> {
-      problem.printStackTrace();
-      System.exit(1); // else the threads of Vert.x keep the process, and the run hangs
-    });
     Vertx vertx = Vertx.vertx();
     FencewireOptions options = new FencewireOptions()
         .setName(NAME)
@@ -67,16 +62,17 @@ public class Neighbour {
     Neighbour neighbour = application.apply(vertx, node.network());
     neighbour.serve();
     System.out.println("up " + node.identity() + " " + node.address());
-    Scanner orders = new Scanner(System.in);
-    while (orders.hasNextLine()) {
-      String[] order = orders.nextLine().split(" ");
+    for (String line = NodeHost.INPUT.nextLine();
+        !line.equals(NodeHost.STOP);
+        line = NodeHost.INPUT.nextLine()) {
+      String[] order = line.split(" ");
       try {
         System.out.println("done " + neighbour.carryOut(order));
       } catch (Exception | AssertionError problem) {
         System.out.println("failed " + Arrays.toString(order) + ": " + problem);
       }
     }
-    await(vertx.close());
+    vertx.close().await(20, TimeUnit.SECONDS);
   }
 
   Object carryOut(String[] order) throws Exception {

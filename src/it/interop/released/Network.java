@@ -1,9 +1,6 @@
 package released;
 
-import java.io.BufferedReader;
 import java.io.IOException;
-import java.io.InputStreamReader;
-import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -63,14 +60,15 @@ public final class Network {
   /** Scenarios that fill the CPU, reuse a port, or in which release 2 needs a free CPU. */
   private final List<Scenario> exclusive = new ArrayList<>();
 
-  private final List<Process> processes = new ArrayList<>();
+  private final HostPool hosts;
   private final Path folder;
 
   private Network(Path folder) {
     this.folder = folder;
+    this.hosts = new HostPool(folder);
   }
 
-  /** Takes the four released jars, the new one, the applications' jar, a folder and the part. */
+  /** Takes the four released jars, the new one, the applications' classes, a folder and the part. */
   public static void main(String[] args) throws Exception {
     Network network = new Network(Path.of(args[6]));
     Version first = new Version("first", args[0] + ":" + args[5], "released.Neighbour");
@@ -81,17 +79,12 @@ public final class Network {
     int status = 0;
     try {
       switch (args[7]) {
-        case "fourth" -> {
-          network.archiveClasses(fourth, built);
-          network.besideFourth(fourth, built);
-        }
+        case "fourth" -> network.besideFourth(fourth, built);
         case "third" -> {
-          network.archiveClasses(third, built);
           network.besideThird(third, built);
           network.overlapping.add(() -> network.headers(List.of(third), built));
         }
         default -> {
-          network.archiveClasses(first, second, third, fourth, built);
           network.besideFourth(fourth, built);
           network.besideThird(third, built);
           network.besideAll(first, second, third, built);
@@ -99,6 +92,7 @@ public final class Network {
       }
       runAll(network.overlapping, LANES);
       runAll(network.exclusive, 1);
+      network.hosts.close();
     } catch (IllegalStateException loss) {
       System.err.println("FAILED: " + loss.getMessage());
       status = 1;
@@ -106,15 +100,7 @@ public final class Network {
       problem.printStackTrace();
       status = 2;
     }
-    network.exit(status);
-  }
-
-  /** Holds the lock to the end, so that no scenario starts another node. */
-  private synchronized void exit(int status) throws InterruptedException {
-    for (Process process : processes) {
-      process.destroyForcibly().waitFor();
-    }
-    System.exit(status);
+    network.hosts.killAndExit(status);
   }
 
   /** Runs so many at a time, until the first failure. */
@@ -138,23 +124,6 @@ public final class Network {
     } finally {
       threads.shutdownNow();
     }
-  }
-
-  /** The first node of each version leaves a class archive, from which the others start faster. */
-  private void archiveClasses(Version... versions) throws Exception {
-    List<Member> members = new ArrayList<>();
-    for (Version version : versions) {
-      String name = "archive-" + version.name;
-      members.add(
-          version.name.equals("first") ? start(name, version) : startWithFolder(name, version));
-    }
-    Member last = members.get(members.size() - 1);
-    for (Member member : members.subList(0, members.size() - 1)) {
-      member.must("dial " + last.address, last.identity);
-      member.must("ask " + last.identity + " 1", 1);
-    }
-    // The JVM writes the archive as it exits.
-    runAll(members.stream().<Scenario>map(one -> () -> one.stop(120)).toList(), LANES);
   }
 
   /** Envelopes cross a chain with a node of each release. Those exchange bare requests and replies. */
@@ -257,7 +226,6 @@ public final class Network {
   }
 
   private void upgrade(Version released, Version built, String... names) throws Exception {
-
     new RollingUpgrade(this, folder.resolve(names[0] + "-first"))
         .run(released.asShop(), built.asShop(), List.of(names));
   }
@@ -469,31 +437,9 @@ public final class Network {
 
   Member start(String name, Version version, String... keys) throws IOException {
     Path home = Files.createDirectories(folder.resolve(name));
-    List<String> command = java(version);
-    command.add(home.toString());
-    command.addAll(List.of(keys));
-    Process process;
-    synchronized (this) {
-      process = new ProcessBuilder(command)
-          .redirectError(home.resolve("log").toFile())
-          .start();
-      processes.add(process);
-    }
-    return new Member(name, process, home.resolve("log"));
-  }
-
-  List<String> java(Version version) {
-    Path archive = folder.resolve(version.name + ".jsa");
-    return new ArrayList<>(List.of(
-        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-        "-XX:TieredStopAtLevel=1",
-        "-XX:+UseSerialGC",
-        (Files.exists(archive) ? "-XX:SharedArchiveFile=" : "-XX:ArchiveClassesAtExit=") + archive,
-        "-Xlog:cds*=off",
-        "-Xmx256m",
-        "-cp",
-        version.classPath,
-        version.main));
+    List<String> words = new ArrayList<>(List.of(version.main, home.toString()));
+    words.addAll(List.of(keys));
+    return new Member(name, hosts.acquire(version.classPath), String.join("\t", words));
   }
 
   static void same(String what, Object right, Object there) {
@@ -507,19 +453,12 @@ public final class Network {
     final String name;
     final String identity;
     final String address;
-    private final Process process;
-    private final Path log;
-    private final BufferedReader answers;
-    private final PrintStream orders;
+    private final HostPool.Host host;
 
-    Member(String name, Process process, Path log) throws IOException {
+    Member(String name, HostPool.Host host, String application) throws IOException {
       this.name = name;
-      this.process = process;
-      this.log = log;
-      this.answers = new BufferedReader(
-          new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8));
-      this.orders = new PrintStream(process.getOutputStream(), true, StandardCharsets.UTF_8);
-      String[] up = answer("up").split(" ");
+      this.host = host;
+      String[] up = answer(application, "up").split(" ");
       this.identity = up[0];
       this.address = up[1];
     }
@@ -530,8 +469,7 @@ public final class Network {
     }
 
     String ask(String order) throws IOException {
-      orders.println(order);
-      return answer("done");
+      return answer(order, "done");
     }
 
     /** Waits until it has heard all that this one has published. */
@@ -558,25 +496,13 @@ public final class Network {
       return answer;
     }
 
-    void stop() throws Exception {
-      stop(20);
+    void stop() throws IOException {
+      must(NodeHost.STOP, NodeHost.STOP);
+      host.release();
     }
 
-    private void stop(int timeoutSeconds) throws Exception {
-      orders.close();
-      if (!process.waitFor(timeoutSeconds, TimeUnit.SECONDS)) {
-        throw new IllegalStateException(name + " has not ended within " + timeoutSeconds + " s");
-      }
-    }
-
-    private String answer(String beginning) throws IOException {
-      String line = answers.readLine();
-      while (line != null && !line.matches("(up|done|failed) .*")) {
-        line = answers.readLine(); // a line of the log
-      }
-      if (line == null) {
-        throw new IllegalStateException(name + " has ended: " + Files.readString(log));
-      }
+    private String answer(String order, String beginning) throws IOException {
+      String line = host.exchange(order);
       if (!line.startsWith(beginning + " ")) {
         throw new IllegalStateException(name + " " + line);
       }

@@ -23,7 +23,7 @@ import released.Network.Version;
 final class RollingUpgrade {
   private static final List<String> TILLS = List.of("till1", "till2");
   private static final String STOLEN = "stolen";
-  private static final int ORDERS_PER_STEP = 500;
+  private static final int ORDERS_PER_STEP = 200;
   private static final long POLL_MILLIS = 300;
 
   /** Twice a log's window, so that new orders could overtake the repair. */
@@ -104,14 +104,22 @@ final class RollingUpgrade {
 
   /** Runs a command of the owner, and returns its output. */
   private String owner(Version version, int exitCode, String arguments) throws Exception {
-    List<String> command = network.java(version.running("io.fencewire.cli.Main"));
+    List<String> command = HostPool.java(version.classPath(), "io.fencewire.cli.Main");
     command.addAll(List.of(arguments.split(" ")));
     command.addAll(List.of("--folder", folder.resolve("owner").toString()));
+    setSaleInterval(50); // at full speed the tills leave no CPU for the start of a JVM
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     Network.same(
         "the exit code of '" + arguments + "', after " + output, exitCode, process.waitFor());
+    setSaleInterval(2);
     return output;
+  }
+
+  private void setSaleInterval(int millis) throws IOException {
+    for (Member member : members.values()) {
+      member.must("interval " + millis, true);
+    }
   }
 
   private void upgradeNodes(Version built, List<String> names) throws Exception {

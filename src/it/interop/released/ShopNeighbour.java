@@ -26,6 +26,7 @@ public final class ShopNeighbour extends Neighbour {
   private final Vertx vertx;
   private final Promise<Integer> sold = Promise.promise();
   private volatile boolean isSelling = true;
+  private volatile int intervalMillis = 2;
   private @Nullable Latest<JsonObject> totals;
 
   private ShopNeighbour(Vertx vertx, PeerNetwork network) {
@@ -49,6 +50,7 @@ public final class ShopNeighbour extends Neighbour {
         isSelling = false;
         await(sold.future());
       }
+      case "interval" -> intervalMillis = Integer.parseInt(order[1]);
       case "book" -> book(Path.of(order[1]));
       case "totals" -> {
         Latest<JsonObject> table = totals();
@@ -80,7 +82,8 @@ public final class ShopNeighbour extends Neighbour {
                 "totals", JsonObject.of("till", till, "total", number + 1).toBuffer()))
         .onSuccess(published -> append(file, till + " " + number))
         .onComplete(
-            published -> vertx.setTimer(2, fired -> sell(till, number + 1, file)), sold::fail);
+            published -> vertx.setTimer(intervalMillis, fired -> sell(till, number + 1, file)),
+            sold::fail);
   }
 
   private void book(Path file) throws Exception {
