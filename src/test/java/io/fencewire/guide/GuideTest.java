@@ -19,6 +19,7 @@ import io.fencewire.api.Topic;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
+import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -333,12 +334,8 @@ class GuideTest {
   }
 
   private void prints(String text) {
-    long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
-    while (!printed.toString(StandardCharsets.UTF_8).contains(text)) {
-      assertThat(System.nanoTime())
-          .as("'" + text + "' in time; there is " + printed)
-          .isLessThan(end);
-      Thread.onSpinWait();
-    }
+    Patience.until(
+        () -> printed.toString(StandardCharsets.UTF_8).contains(text),
+        () -> "'" + text + "'; there is " + printed);
   }
 }

@@ -10,18 +10,20 @@ public final class Patience {
   /** A server that stood still dials nobody's peers for 15 s: on a busy machine that happens. */
   private static final long NANOS = Duration.ofSeconds(60).toNanos();
 
-  private static final long PAUSE_NANOS = Duration.ofMillis(1).toNanos();
+  private static final long PAUSE_MIN_NANOS = Duration.ofMillis(1).toNanos();
+  private static final long PAUSE_MAX_NANOS = Duration.ofMillis(50).toNanos();
 
   private Patience() {}
 
-  /** Returns once it holds. It looks every millisecond: the processor is for what it waits for. */
+  /** Returns once it holds. It looks less and less often, because a look can cost more CPU than the work. */
   public static void until(BooleanSupplier holds, Supplier<String> instead) {
-    long end = System.nanoTime() + NANOS;
+    long start = System.nanoTime();
     while (!holds.getAsBoolean()) {
-      if (System.nanoTime() - end >= 0) {
+      long waited = System.nanoTime() - start;
+      if (waited >= NANOS) {
         throw new AssertionError("it did not come about: " + instead.get());
       }
-      LockSupport.parkNanos(PAUSE_NANOS);
+      LockSupport.parkNanos(Math.min(PAUSE_MIN_NANOS + waited / 10, PAUSE_MAX_NANOS));
     }
   }
 }
