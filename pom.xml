@@ -62,7 +62,7 @@
     <!-- What needs a library that its profile alone brings. -->
     <test.uncompiled>io/fencewire/browser/**</test.uncompiled>
     <!-- Most code of a test runs for the first time and the last: to compile it well doesn't pay. -->
-    <test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jit>
+    <test.jit>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -Xms1g -XX:MetaspaceSize=256m -XX:ReservedCodeCacheSize=128m</test.jit>
     <!-- Tracks every buffer, but takes no stack trace at each read and write. -->
     <test.leaks>-Dio.netty.leakDetection.level=paranoid -Dio.netty.leakDetection.acquireAndReleaseOnly=true</test.leaks>
     <test.argLine>${test.jit} -Xmx1g -XX:+EnableDynamicAgentLoading -Djdk.attach.allowAttachSelf ${test.leaks} -Dhazelcast.logging.type=slf4j</test.argLine>
@@ -597,7 +597,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
-        <version>3.6.0</version>
+        <version>3.6.2</version>
         <executions>
           <execution>
             <!--
@@ -714,6 +714,20 @@
   </build>
 
   <profiles>
+    <!-- Compiling the tests is half of a build. A profile below that needs their classes undoes this. -->
+    <profile>
+      <id>no-tests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>true</value>
+        </property>
+      </activation>
+      <properties>
+        <maven.test.skip>true</maven.test.skip>
+      </properties>
+    </profile>
+
     <!-- A test that is named with -Dtest runs, also if it is slow, and its output is shown. -->
     <profile>
       <id>named-test</id>
@@ -771,6 +785,7 @@
     <profile>
       <id>bench</id>
       <properties>
+        <maven.test.skip>false</maven.test.skip>
         <test.sources>${project.basedir}/src/bench/java</test.sources>
       </properties>
       <dependencies>
@@ -823,6 +838,7 @@
     <profile>
       <id>proof</id>
       <properties>
+        <maven.test.skip>false</maven.test.skip>
         <proof.minutes/>
         <proof.schedules/>
         <proof.from/>
@@ -871,6 +887,7 @@
     <profile>
       <id>matrix</id>
       <properties>
+        <maven.test.skip>false</maven.test.skip>
         <matrix.rounds>5</matrix.rounds>
         <matrix.peers>12</matrix.peers>
         <matrix.only>.*</matrix.only>
@@ -915,6 +932,7 @@
     <profile>
       <id>blackbox</id>
       <properties>
+        <maven.test.skip>false</maven.test.skip>
         <blackbox.jar>${project.build.directory}/fencewire.jar</blackbox.jar>
       </properties>
       <build>
@@ -949,6 +967,9 @@
     -->
     <profile>
       <id>soak</id>
+      <properties>
+        <maven.test.skip>false</maven.test.skip>
+      </properties>
       <build>
         <plugins>
           <plugin>
@@ -1152,6 +1173,7 @@
     <profile>
       <id>strict</id>
       <properties>
+        <maven.test.skip>false</maven.test.skip>
         <strict.checks>-Xep:EnumOrdinal:OFF -Xep:StringSplitter:OFF -XepOpt:NullAway:OnlyNullMarked=true -XepExcludedPaths:.*/eventbus/generated/.*</strict.checks>
       </properties>
       <build>

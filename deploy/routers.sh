@@ -15,7 +15,7 @@
 # and three one that does so and takes another port for each connection. All are processes on this
 # machine, in network namespaces that end with the script; nothing leaves them. Logs are in
 # target/routers. It needs Linux, root or user namespaces, ip and nft (on Debian: apt-get install
-# iproute2 nftables), a JDK, 2 GiB of memory, and what `mvn -B -DskipTests package` builds.
+# iproute2 nftables), a JDK, 2 GiB of memory, and what `mvn -B -DskipTests -Dmaven.test.skip=false package` builds.
 set -eEuo pipefail
 cd "$(dirname "$0")/.."
 
@@ -40,7 +40,7 @@ if [[ ${3:-} != --inside ]]; then
     command -v "$program" >/dev/null || untried "there is no $program"
   done
   [[ -f target/fencewire.jar && -f target/test-classes/io/fencewire/routers/Routers.class ]] \
-    || untried "the program is not built; build it with: mvn -B -DskipTests package"
+    || untried "the program is not built; build it with: mvn -B -DskipTests -Dmaven.test.skip=false package"
   namespaces=(unshare -n -m -p -f --kill-child)
   ((EUID == 0)) || namespaces+=(-r)
   "${namespaces[@]}" true || untried "this machine lets us make no namespaces"
