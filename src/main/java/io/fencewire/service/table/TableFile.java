@@ -16,6 +16,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -159,6 +160,22 @@ final class TableFile {
     } catch (WireException damaged) {
       return null;
     }
+  }
+
+  /** The ranges of a damaged file, which follow the network's id; null if they are unreadable too. */
+  static @Nullable Coverage coverageOf(byte[] all, Bytes network) {
+    byte[] start = new ByteWriter(64).u8(network.size()).bytes(network).toArray();
+    int end = all.length - Integer.BYTES;
+    for (int at = end - start.length; at >= 0; at--) {
+      if (Arrays.equals(all, at, at + start.length, start, 0, start.length)) {
+        try {
+          return readTrailer(new ByteReader(all, at, end), List.of()).table().coverage();
+        } catch (WireException | IllegalArgumentException damaged) {
+          return null;
+        }
+      }
+    }
+    return null;
   }
 
   private static Content readTrailer(ByteReader in, List<Kept> batches) throws WireException {

@@ -63,7 +63,7 @@ public final class TableReader {
     LoadedTable snapshot = readSnapshot(file);
     if (snapshot == null) {
       if (hadSnapshot && disk.has(changeFile(file))) {
-        guard.damage().unusable(changeFile(file), "its snapshot is damaged");
+        guard.damage().damaged(changeFile(file), "its snapshot is damaged");
       }
       return null;
     }

@@ -14,6 +14,7 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.journal.NetworkBatchFilter;
 import io.fencewire.storage.table.LastValueMap;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -23,6 +24,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,14 +46,16 @@ final class TableSalvager {
     this.isSigned = isSigned;
   }
 
-  /** A table that lacks the batches that may be lost, so it is incomplete until it has them. Null if none is intact. */
-  static @Nullable Saved salvage(byte[] snapshot, byte[] changes, Predicate<Batch> isSigned) {
-    TableSalvager found = new TableSalvager(isSigned);
+  /** A table that lacks the batches that may be lost, so it is incomplete until it has them. Null if neither a batch nor the ranges are left. */
+  static @Nullable Saved salvage(byte[] snapshot, byte[] changes, NetworkBatchFilter network) {
+    TableSalvager found = new TableSalvager(network::isSigned);
     found.search(snapshot);
     boolean areAllNamed = !found.intact.isEmpty()
         && numberAt(snapshot, COUNT_AT) == found.intact.size() + found.damaged.size();
     found.search(changes);
-    if (found.intact.isEmpty()) {
+    // A batch is lost with its id. The damage is there, so the ranges are probably right.
+    Coverage stated = areAllNamed ? null : TableFile.coverageOf(snapshot, network.id());
+    if (found.intact.isEmpty() && stated == null) {
       return null;
     }
     RangeMap<LogId> held =
@@ -59,6 +63,10 @@ final class TableSalvager {
     RangeMap<LogId> lacking = RangeMap.of(found.damaged);
     if (!areAllNamed) {
       held.forEach((log, numbers) -> lacking.add(log, 1, numbers.last()));
+    }
+    if (stated != null) {
+      Stream.concat(stated.applied().stream(), stated.covered().stream())
+          .forEach(range -> lacking.add(range.log(), range.from(), range.to()));
     }
     return new Saved(
         found.intact,

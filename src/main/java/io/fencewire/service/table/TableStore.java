@@ -121,19 +121,21 @@ public final class TableStore {
   /** Reads a table. What is intact of a damaged one becomes its new snapshot. */
   private @Nullable LoadedTable read(String file) throws IOException {
     String changeFile = TableReader.changeFile(file);
-    boolean hadSnapshot = disk.has(file);
-    boolean hadChanges = disk.has(changeFile);
+
     LoadedTable loaded = readWithChanges(file);
-    if (loaded != null || !hadSnapshot) {
+    if (loaded != null || !disk.has(file)) {
       return loaded;
     }
     lastSaves.remove(file);
     Saved rest = TableSalvager.salvage(
-        guard.quarantine().contentOf(file),
-        hadChanges ? guard.quarantine().contentOf(changeFile) : new byte[0],
-        network::isSigned);
-    if (rest != null) {
+        disk.readAll(file), disk.has(changeFile) ? disk.readAll(changeFile) : new byte[0], network);
+    if (rest == null) {
+      guard.damage().unusable(file, "nothing in it is intact");
+    } else {
       guard.snapshot(file).save(TableFile.encode(rest, network.id(), ""));
+    }
+    if (!guard.snapshot(file).isUnsaved()) { // else the next start needs both files again
+      reader.changes(file).delete();
     }
     return readWithChanges(file);
   }

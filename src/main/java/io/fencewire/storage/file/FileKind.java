@@ -164,4 +164,9 @@ public enum FileKind {
   boolean failsClosed() {
     return this == MEMBERSHIP || this == HISTORY;
   }
+
+  /** Whether a damaged file stays in place, until its intact parts replace it. */
+  boolean isSalvaged() {
+    return this == TABLE;
+  }
 }

@@ -166,15 +166,6 @@ public final class Quarantine implements DamageHandler {
     entry.bytes = 0;
   }
 
-  /** What was last set aside of a file; empty if nothing is kept. */
-  public synchronized byte[] contentOf(String name) throws IOException {
-    Entry last = entries.stream()
-        .filter(entry -> entry.original.equals(name))
-        .reduce((older, newer) -> newer)
-        .orElse(null);
-    return last == null || !disk.has(last.name()) ? new byte[0] : disk.readAll(last.name());
-  }
-
   /** Deletes the content that was set aside of files with these names. Health still shows their damage. */
   public void erase(Predicate<String> names) throws IOException {
     eraseBefore(Long.MAX_VALUE, names);

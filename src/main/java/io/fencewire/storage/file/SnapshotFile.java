@@ -88,7 +88,11 @@ public final class SnapshotFile {
               + kind.consequence(),
           damage);
     }
-    guard.damage().unusable(name, String.valueOf(damage.getMessage()));
+    if (kind.isSalvaged()) {
+      guard.damage().damaged(name, String.valueOf(damage.getMessage()));
+    } else {
+      guard.damage().unusable(name, String.valueOf(damage.getMessage()));
+    }
   }
 
   /** Replaces the file. The caller retries a failure, because its other files depend on this one. */

@@ -8,6 +8,8 @@ import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
 import io.fencewire.PrivateNetworkFixture;
 import io.fencewire.api.Latest;
+import io.fencewire.storage.journal.ForgetfulDisk;
+import io.fencewire.storage.journal.NetworkBatchFilter;
 import io.vertx.core.Vertx;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,7 +39,7 @@ class TableSalvagerTest {
         Fencewire.start(vertx, new FencewireOptions().setStorageDirectory(folder.toString())));
   }
 
-  private Latest<String> openAfter(UnaryOperator<String> damage) throws IOException {
+  private void saveWith(UnaryOperator<String> damage) throws IOException {
     Node first = start();
     IntStream.range(10, 40)
         .forEach(key -> PrivateNetworkFixture.publish(first, "prices", "sku" + key + "=1"));
@@ -55,6 +57,10 @@ class TableSalvagerTest {
         }
       }
     }
+  }
+
+  private Latest<String> openAfter(UnaryOperator<String> damage) throws IOException {
+    saveWith(damage);
     Latest<String> prices = PrivateNetworkFixture.table(start(), "prices");
     await(prices.complete());
     return prices;
@@ -84,5 +90,36 @@ class TableSalvagerTest {
 
     assertThat(prices.keys()).hasSizeBetween(26, 27);
     assertThat(prices.isComplete()).isFalse();
+  }
+
+  @Test
+  void aLostLastBatchIsMissing() throws IOException {
+    Latest<String> prices = openAfter(file -> file.replaceFirst("(?s)(.*)prices", "$1prizes"));
+
+    assertThat(prices.keys()).hasSize(29);
+    assertThat(prices.isComplete()).isFalse();
+  }
+
+  @Test
+  void aTableWithoutAnIntactValueIsIncomplete() throws IOException {
+    Latest<String> prices = openAfter(file -> file.replace("=1", "=2"));
+
+    assertThat(prices.keys()).isEmpty();
+    assertThat(prices.isComplete()).isFalse();
+  }
+
+  @Test
+  void theValuesOutlastARestartOnAFullDisk() throws IOException {
+    saveWith(file -> file.replace("sku39=1", "sku39=9"));
+    ForgetfulDisk disk = new ForgetfulDisk();
+    try (Stream<Path> files = Files.list(folder)) {
+      Path table = files.findAny().orElseThrow();
+      disk.replace(table.getFileName().toString(), Files.readAllBytes(table));
+    }
+    for (long free : new long[] {0, Long.MAX_VALUE}) {
+      disk.leave(free);
+
+      assertThat(TableStores.on(disk, NetworkBatchFilter.any()).topics()).containsExactly("prices");
+    }
   }
 }
