@@ -17,7 +17,9 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.TrustedPeer;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -329,6 +331,21 @@ class PeerSelectorTest {
     ListenAddress elsewhere = new ListenAddress("50.1.0.1", 5000);
     stage.refresh.book().learn(elsewhere, "g", stage.now);
     assertThat(stage.tick().dials()).hasSize(3).contains(elsewhere);
+  }
+
+  @Test
+  void aNetworkInWhichDialsFailIsNotPreferred() {
+    Set<DialTarget> dialled = new HashSet<>();
+    ListenAddress hidden = new ListenAddress("50.1.0.1", 5000);
+    ListenAddress untried = new ListenAddress("60.1.0.1", 5000);
+    for (int seed = 0; seed < 20; seed++) {
+      stage = new Stage(Stage.options(1), seed);
+      stage.refresh.book().learn(hidden, "a", stage.now);
+      stage.refresh.book().learn(untried, "b", stage.now);
+      stage.refresh.book().failed(hidden);
+      dialled.addAll(stage.tick().dials());
+    }
+    assertThat(dialled).containsExactly(untried);
   }
 
   // Trusted peers.
