@@ -173,6 +173,7 @@ final class ReaderStore {
       while (store.file == null || store.isStateUnsaved || store.isLetterRepairDue()) {
         store.save();
       }
+      store.markCursor(disk); // release 4 does not
     } catch (IOException problem) { // a node starts on a full disk too, and retries
       failures.report(SAVE, problem);
     }
@@ -611,10 +612,14 @@ final class ReaderStore {
       }
       Objects.requireNonNull(file).mark(marker);
     }
+    markCursor(folder);
+    release(savedVersion, saved, offsets);
+  }
+
+  private void markCursor(ReaderDirectory folder) throws IOException {
     if (file != null && !file.hasCursor() && folder.hasCursor(reader())) {
       file.markCursor();
     }
-    release(savedVersion, saved, offsets);
   }
 
   private boolean hasOffsetFile(ReaderState of) {

@@ -34,8 +34,8 @@ final class DirectoryRepair {
           .save(StateFileCodec.finish(StateFileCodec.begin(FileKind.RESUME.magic())));
     }
     DirectoryVersion.addTo(guard);
-    SegmentListFile list = new SegmentListFile(guard);
-    list.reportMissing();
+    SegmentListFile list = new SegmentListFile(disk, guard);
+    list.reportLost();
     list.delete();
     List<Found> all = new ArrayList<>();
     for (String name : disk.names()) {

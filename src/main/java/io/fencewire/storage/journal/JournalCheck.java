@@ -71,7 +71,7 @@ public final class JournalCheck {
 
   /** Reads {@code segments.state}, and looks for the files that it names. */
   public void checkList() throws IOException {
-    new SegmentListFile(guard).reportMissing();
+    new SegmentListFile(disk, guard).reportLost();
   }
 
   /** Reads {@code ends.state}. */

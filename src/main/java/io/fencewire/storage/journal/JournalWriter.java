@@ -294,7 +294,7 @@ final class JournalWriter {
 
   private void saveSegmentList() {
     try {
-      new SegmentListFile(store.guard).save();
+      new SegmentListFile(store.disk, store.guard).save();
     } catch (IOException problem) {
       store.failures.report("list the segments", problem);
     }

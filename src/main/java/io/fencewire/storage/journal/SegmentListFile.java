@@ -7,9 +7,11 @@ import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.file.DirectoryGuard;
 import io.fencewire.storage.file.FileKind;
-import io.fencewire.storage.file.FileStore;
+import io.fencewire.storage.file.StorageDirectory;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -21,11 +23,11 @@ final class SegmentListFile {
   static final String NAME = "segments.state";
 
   private final DirectoryGuard guard;
-  private final FileStore disk;
+  private final StorageDirectory disk;
 
-  SegmentListFile(DirectoryGuard guard) {
+  SegmentListFile(StorageDirectory disk, DirectoryGuard guard) {
     this.guard = guard;
-    this.disk = guard.disk();
+    this.disk = disk;
   }
 
   /** Lists the files, after the journal's last write. */
@@ -37,19 +39,38 @@ final class SegmentListFile {
     guard.snapshot(NAME).save(StateFileCodec.finish(out));
   }
 
-  /** Reports the listed segments that are gone. {@link SegmentRecovery} reports one that has left its index. */
-  void reportMissing() throws IOException {
+  /** Reports the listed segments that are gone or shorter. {@link SegmentRecovery} reports those that have an index. */
+  void reportLost() throws IOException {
     Map<String, Long> listed = guard.snapshot(NAME).read(SegmentListFile::decode);
-    // Release 4 ignores the list. If that has merged or evicted segments, some file is new or has
-    // another size.
-    if (listed == null || !listed.entrySet().containsAll(sizes().entrySet())) {
+    if (listed == null) {
       return;
     }
-    for (String name : listed.keySet()) {
+    Map<String, Long> present = sizes();
+    List<String> lost = new ArrayList<>();
+    listed.forEach((name, size) -> {
       SegmentInfo segment = SegmentInfo.of(name);
-      if (segment != null && !disk.has(name) && !disk.has(segment.indexName())) {
-        guard.damage().damaged(name, "it is missing, though it was there at the last stop");
+      if (segment != null && present.getOrDefault(name, 0L) < size && !hasIndex(segment)) {
+        lost.add(name);
+        present.remove(name);
       }
+    });
+    // Release 4 ignores the list. After its merges and evictions, another file has changed too.
+    if (listed.entrySet().containsAll(present.entrySet())) {
+      for (String name : lost) {
+        guard
+            .damage()
+            .damaged(
+                name,
+                (disk.has(name) ? "it is truncated" : "it is missing") + SegmentScan.NO_INDEX);
+      }
+    }
+  }
+
+  private boolean hasIndex(SegmentInfo segment) {
+    try (StorageDirectory.Input file = disk.open(segment.indexName())) {
+      return IndexFile.readSummary(file, segment, null, false) != null;
+    } catch (IOException unreadable) {
+      return false;
     }
   }
 

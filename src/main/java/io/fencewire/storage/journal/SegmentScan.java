@@ -22,6 +22,9 @@ import org.jspecify.annotations.Nullable;
  */
 record SegmentScan(
     SegmentIndex entries, List<LogExtents> damagedEnds, long tornBytes, boolean isRecovered) {
+  static final String NO_INDEX =
+      "; no index lists the lost messages, so the last ones of a log may get no gap";
+
   private static final int TOPICS_NAMED_MAX = 5;
 
   /** Reads a segment, or its draft, and closes the file. Blocks. */
@@ -114,10 +117,7 @@ record SegmentScan(
       return "it has lost " + messagesOf(incomplete);
     }
     if (unreadable > 0) {
-      return unreadable + " bytes are unreadable"
-          + (expected.bytes == 0
-              ? "; no index lists their messages, so the last ones of a log may get no gap"
-              : "");
+      return unreadable + " bytes are unreadable" + (expected.bytes == 0 ? NO_INDEX : "");
     }
     if (entries.summary.bytes < expectedBy(expected).bytes) {
       return "it is truncated";

@@ -12,9 +12,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 public final class SegmentScrubber {
   private static final long STEP_BYTES = 8L << 20;
 
+  /** A read error may pass, so it is damage only after so many steps. */
+  private static final int ATTEMPTS = 5;
+
   private final SegmentStore store;
   private final Queue<SegmentInfo> waiting;
   private boolean isClosed;
+  private int failures;
 
   SegmentScrubber(SegmentStore store) {
     this.store = store;
@@ -29,7 +33,7 @@ public final class SegmentScrubber {
   /** Reads the next segment, or several small ones. Blocks. */
   public void step() {
     for (long left = STEP_BYTES; left > 0; ) {
-      SegmentInfo segment = waiting.poll();
+      SegmentInfo segment = waiting.peek();
       if (segment == null) {
         return;
       }
@@ -40,7 +44,13 @@ public final class SegmentScrubber {
         }
       } catch (IOException problem) { // a reader that needs the segment gets the error too
         store.failures.report("verify a segment", problem);
+        if (++failures < ATTEMPTS) {
+          return;
+        }
+        reportUnreadable(segment, problem);
       }
+      failures = 0;
+      waiting.remove(segment);
     }
   }
 
@@ -61,6 +71,12 @@ public final class SegmentScrubber {
       if (!isClosed && store.index.isListed(segment)) {
         store.rebuild(segment);
       }
+    }
+  }
+
+  private synchronized void reportUnreadable(SegmentInfo segment, IOException problem) {
+    if (!isClosed) {
+      store.guard.damage().damaged(segment.name(), "it can't be read: " + problem.getMessage());
     }
   }
 

@@ -448,6 +448,20 @@ class ReaderStoreTest {
         .containsExactly("house.1 10");
   }
 
+  @Test
+  void aReaderOfTheFourthReleaseMissesItsCursorAfterOneStart() throws Exception {
+    create(disk).close(true);
+    byte[] unmarked = disk.readAll(file(".reader"));
+    unmarked[1_023] = 0;
+    disk.write(file(".reader"), unmarked);
+    load().close(true);
+    disk.delete(file(".cursor"));
+
+    load().close(true);
+
+    assertThat(file(".damaged")).contains(".cursor");
+  }
+
   private ReaderStore patternReaderWithALetter() throws IOException {
     ReaderProgress first = ReaderProgress.startingAt(
         TopicSelector.ofPattern("house.*").name(), "climate", 0, null, List.of());

@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** However a segment's damage is found, it is set aside, and the end of its log stays known. */
 class SegmentRecoveryTest {
@@ -210,14 +212,37 @@ class SegmentRecoveryTest {
     }
   }
 
-  @Test
-  void aSegmentThatIsDeletedWithItsIndexIsDamage() throws IOException {
+  @ParameterizedTest(name = "{0} bytes of the segment and {1} of its index are left; -1 is no file")
+  @CsvSource({"-1, -1", "-1, 0", "0, 0", "5000, -1"})
+  void aSegmentThatIsLostWithItsIndexIsDamage(int segmentBytes, int indexBytes) throws IOException {
     store.journal.close();
-    store.files(".idx").forEach(store.disk::delete);
-    store.disk.delete(segment);
+    truncate(store.files(".idx").get(0), indexBytes);
+    truncate(segment, segmentBytes);
     store.restart();
 
-    assertThat(damage()).singleElement().asString().contains(segment, "it is missing");
+    assertThat(damage()).singleElement().asString().contains(segment, "may get no gap");
+  }
+
+  private void truncate(String file, int bytes) throws IOException {
+    if (bytes < 0) {
+      store.disk.delete(file);
+    } else {
+      store.disk.replace(file, Arrays.copyOf(store.disk.readAll(file), bytes));
+    }
+  }
+
+  @Test
+  void aReadErrorThatStaysIsDamage() throws IOException {
+    store.restart();
+    store.disk.failReads(true);
+    store.journal.scrubber().step();
+    assertThat(damage()).isEmpty();
+
+    while (!store.journal.scrubber().isDone()) {
+      store.journal.scrubber().step();
+    }
+
+    assertThat(damage()).singleElement().asString().contains("Input/output error");
   }
 
   /** Release 4 leaves the list of segments as it finds it. */
