@@ -70,6 +70,7 @@ final class HouseRules {
       "io.fencewire.storage.journal.SegmentScan",
       "io.fencewire.storage.journal.SegmentScrubber",
       "io.fencewire.storage.journal.SyncMarkerSearch",
+      "io.fencewire.storage.journal.SegmentListFile",
       "io.fencewire.storage.journal.SegmentRecovery",
       "io.fencewire.storage.journal.JournalCheck",
       "io.fencewire.service.reader.ReaderDirectory",
