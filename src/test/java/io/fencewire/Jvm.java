@@ -7,7 +7,6 @@ import io.fencewire.house.LeakWatch;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
 import java.io.IOException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -38,12 +37,8 @@ public final class Jvm implements AutoCloseable {
 
   /** Starts the program with these options of the JVM and these arguments. */
   public static Jvm start(List<String> options, String... args) throws IOException {
-    List<String> command = new ArrayList<>();
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    // Half of the time to its start goes into compiling what it will hardly use.
-    command.addAll(List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
+    List<String> command = JavaCommand.withHeap("256m");
     command.add("-D" + LEAK_LEVEL + "=" + System.getProperty(LEAK_LEVEL, "simple"));
-    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
     command.addAll(options);
     command.add(Main.class.getName());
     command.addAll(List.of(args));
