@@ -12,8 +12,8 @@ final class JavaCommand {
 
   private JavaCommand() {}
 
-  /** Everything before the main class, with the class path of the tests. */
-  static List<String> withHeap(String size) {
+  /** Everything before the main class. Unless the options have a class path, it is that of the tests. */
+  static List<String> withHeap(String size, List<String> options) {
     String classPath = System.getProperty("java.class.path");
     List<String> command = new ArrayList<>(List.of(
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -21,11 +21,12 @@ final class JavaCommand {
         "-XX:TieredStopAtLevel=1",
         "-XX:+UseSerialGC",
         "-XX:MetaspaceSize=128m"));
-    if (!ARCHIVE.isEmpty()) {
+    if (!ARCHIVE.isEmpty() && !options.contains("-cp")) {
       command.add("-XX:SharedArchiveFile=" + ARCHIVE);
       classPath = "target/fencewire.jar" + File.pathSeparator + classPath;
     }
     command.addAll(List.of("-cp", classPath));
+    command.addAll(options);
     return command;
   }
 }

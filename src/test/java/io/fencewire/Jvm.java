@@ -37,9 +37,8 @@ public final class Jvm implements AutoCloseable {
 
   /** Starts the program with these options of the JVM and these arguments. */
   public static Jvm start(List<String> options, String... args) throws IOException {
-    List<String> command = JavaCommand.withHeap("256m");
+    List<String> command = JavaCommand.withHeap("256m", options);
     command.add("-D" + LEAK_LEVEL + "=" + System.getProperty(LEAK_LEVEL, "simple"));
-    command.addAll(options);
     command.add(Main.class.getName());
     command.addAll(List.of(args));
     return new Jvm(new ProcessBuilder(command).redirectErrorStream(true).start());

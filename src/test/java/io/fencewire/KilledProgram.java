@@ -18,7 +18,7 @@ public final class KilledProgram {
   /** Kills it when it has published so many messages; answers all that it has named. */
   public static List<MessageId> run(Class<?> program, int enough, String... arguments)
       throws IOException {
-    List<String> command = JavaCommand.withHeap("128m");
+    List<String> command = JavaCommand.withHeap("128m", List.of());
     command.add(program.getName());
     command.addAll(List.of(arguments));
     Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
