@@ -50,8 +50,7 @@ class ResumeTest {
     }
 
     assertThat(jsonPages(node)).containsExactlyInAnyOrderElementsOf(published);
-    assertThat(replayPages(PeerNetwork.of(vertx, node.name())))
-        .containsExactlyInAnyOrderElementsOf(published);
+    assertThat(replayPages(PeerNetwork.of(vertx, node.name()))).hasSameElementsAs(published);
   }
 
   private static List<MessageId> jsonPages(Node node) {
@@ -68,18 +67,24 @@ class ResumeTest {
     return ids;
   }
 
-  /** Each stream delivers more than is used, as to a client whose connection breaks. */
+  /**
+   * Each stream delivers more than is used, as to a client whose connection breaks. Two streams may
+   * interleave the authors differently, and then a resume repeats what is in doubt.
+   */
   private static List<MessageId> replayPages(PeerNetwork network) {
     List<MessageId> ids = new ArrayList<>();
-    for (int page = 0; page < 5; page++) {
+    for (int page = 0; page < 40; page++) {
       List<MessageId> heard = new CopyOnWriteArrayList<>();
       MessageStream<Buffer> stream = network.replay(
           "orders", page == 0 ? From.beginning() : From.after(ids.get(ids.size() - 1)));
       await(Future.<Void>future(
           all -> stream.caughtUpHandler(all::complete).handler(one -> heard.add(one.id()))));
       await(stream.cancel());
+      if (heard.isEmpty()) {
+        return ids;
+      }
       heard.stream().limit(3).forEach(ids::add);
     }
-    return ids;
+    throw new AssertionError("the pages don't end: " + ids);
   }
 }
