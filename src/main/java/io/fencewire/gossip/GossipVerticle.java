@@ -1,6 +1,7 @@
 package io.fencewire.gossip;
 
 import io.fencewire.bus.DiskExecutor;
+import io.fencewire.bus.LoneComponentException;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.RoleAnnouncer;
@@ -101,6 +102,12 @@ public final class GossipVerticle extends VerticleBase {
   private boolean ended;
   private boolean isFilterFull;
   private OptionalLong armedFor = OptionalLong.empty();
+
+  /** Vert.x calls this for a deployment by class name. It fails, and says what to launch. */
+  @SuppressWarnings("NullAway.Init")
+  public GossipVerticle() {
+    throw new LoneComponentException(Role.GOSSIP);
+  }
 
   /**
    * Gossip for the node with this name, which signs with this identity.

@@ -1,5 +1,6 @@
 package io.fencewire.heartbeat;
 
+import io.fencewire.bus.LoneComponentException;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RoleAnnouncer;
 import io.fencewire.bus.ServerClient;
@@ -54,6 +55,12 @@ public final class HeartbeatVerticle extends VerticleBase {
 
   @SuppressWarnings("NullAway.Init")
   private RoleAnnouncer announcer;
+
+  /** Vert.x calls this for a deployment by class name. It fails, and says what to launch. */
+  @SuppressWarnings("NullAway.Init")
+  public HeartbeatVerticle() {
+    throw new LoneComponentException(Role.HEARTBEAT);
+  }
 
   /** The heartbeat of the node with this name. */
   public HeartbeatVerticle(String node, HeartbeatOptions options) {

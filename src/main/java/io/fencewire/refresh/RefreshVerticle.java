@@ -2,6 +2,7 @@ package io.fencewire.refresh;
 
 import io.fencewire.bus.DialWaiter;
 import io.fencewire.bus.HealthRegistry;
+import io.fencewire.bus.LoneComponentException;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.RoleAnnouncer;
@@ -111,6 +112,12 @@ public final class RefreshVerticle extends VerticleBase {
     AFTER_THIS,
     /** The same, but something has happened since: the next one comes soon. */
     SOON_AFTER_THIS
+  }
+
+  /** Vert.x calls this for a deployment by class name. It fails, and says what to launch. */
+  @SuppressWarnings("NullAway.Init")
+  public RefreshVerticle() {
+    throw new LoneComponentException(Role.REFRESH);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.fencewire.server;
 
 import io.fencewire.bus.DialWaiter;
 import io.fencewire.bus.JobRegistry;
+import io.fencewire.bus.LoneComponentException;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.message.BusRecord;
@@ -13,6 +14,7 @@ import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Role;
 import io.fencewire.peer.ServerId;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.identity.SigningIdentity;
@@ -81,6 +83,12 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
   private @Nullable ListedPeers listed;
   private long tickTimer = -1;
   private Runnable stopWatchingPolicy = () -> {};
+
+  /** Vert.x calls this for a deployment by class name. It fails, and says what to launch. */
+  @SuppressWarnings("NullAway.Init")
+  public PeerServerVerticle() {
+    throw new LoneComponentException(Role.SERVER);
+  }
 
   /** A server of this node that proves itself with this identity. */
   public PeerServerVerticle(String node, ServerOptions options, SigningIdentity identity) {

@@ -22,6 +22,7 @@ import io.vertx.core.json.JsonObject;
 import io.vertx.launcher.application.HookContext;
 import io.vertx.launcher.application.VertxApplication;
 import io.vertx.launcher.application.VertxApplicationHooks;
+import java.lang.reflect.InvocationTargetException;
 import java.net.BindException;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -157,6 +158,9 @@ final class ProgramLauncher extends VertxApplication implements VertxApplication
   private static String reason(@Nullable Throwable problem) {
     if (problem == null) {
       return "it took too long";
+    }
+    if (problem instanceof InvocationTargetException constructor) {
+      return reason(constructor.getCause());
     }
     return Objects.requireNonNullElse(problem.getMessage(), problem.toString());
   }
