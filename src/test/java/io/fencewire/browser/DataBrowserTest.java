@@ -272,6 +272,7 @@ class DataBrowserTest {
     BROWSER.open("http://127.0.0.1:" + openAdmin(AdminOptions.at(0)) + "/", 1280, 720);
 
     awaitText("#identity", hub.identity().toString());
+    awaitText("#verticles", "this JVM: server, heartbeat, gossip, refresh");
     awaitText("#version", "Vert.x 5");
     awaitText("#listen", "" + hub.address());
     awaitText("#access", "open");

@@ -3,6 +3,7 @@ package io.fencewire.browser;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.Jvm;
+import io.fencewire.peer.ConnectionToken;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.net.Socket;
@@ -120,6 +121,8 @@ class PageBrowserTest {
 
     String row = "#ended tbody tr[data-key^=\"" + connection.getString("session") + "\"]";
     browser.until("document.querySelector('" + row + "')");
+    assertThat(browser.value("document.querySelector('" + row + "').cells[2].textContent"))
+        .isEqualTo(ConnectionToken.parse(connection.getString("token")).toString());
     browser.click(row);
 
     String generation = token.getString("token").split("@")[0];

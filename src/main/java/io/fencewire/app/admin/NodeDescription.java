@@ -3,6 +3,8 @@ package io.fencewire.app.admin;
 import io.fencewire.bus.message.RoleAnswer.Identified;
 import io.fencewire.bus.message.RoleMessage.Snapshot;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.Role;
+import io.fencewire.peer.RoleInstance;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.net.Inet4Address;
@@ -11,10 +13,14 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 
-/** A node's identity and addresses, as JSON. */
+/** A node's identity, addresses and JVMs, as JSON. */
 final class NodeDescription {
   private NodeDescription() {}
 
@@ -45,7 +51,25 @@ final class NodeDescription {
                 .distinct()
                 .toList()))
         .put("bootstrap", bootstrap)
-        .put("isLoopback", first.inetAddress().isLoopbackAddress());
+        .put("isLoopback", first.inetAddress().isLoopbackAddress())
+        .put("jvms", jvms(sorted, jvm));
+  }
+
+  /** Which JVM runs which components, as far as these servers know. */
+  private static JsonArray jvms(List<Snapshot> servers, String local) {
+    Map<String, Set<Role>> roles = new TreeMap<>();
+    for (Snapshot server : servers) {
+      roles.computeIfAbsent(server.jvm(), none -> EnumSet.noneOf(Role.class)).add(Role.SERVER);
+      for (RoleInstance one : server.instances()) {
+        roles.computeIfAbsent(one.jvm(), none -> EnumSet.noneOf(Role.class)).add(one.role());
+      }
+    }
+    JsonArray all = new JsonArray();
+    roles.forEach((id, own) -> all.add(new JsonObject()
+        .put("id", id)
+        .put("isLocal", id.equals(local))
+        .put("components", new JsonArray(own.stream().map(Role::word).toList()))));
+    return all;
   }
 
   /** The oldest interface wins: bridges and tunnels come later. */

@@ -12,6 +12,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.ServerId;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.storm.Patience;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -39,6 +40,9 @@ class NodeDescriptionTest {
     vertx.deployVerticle(admin).await();
     Http http = new Http(vertx, admin.port());
     String address = String.valueOf(node.address());
+    Patience.until(
+        () -> http.get("/api/v1/node").text().contains("heartbeat\",\"gossip\",\"refresh"),
+        () -> http.get("/api/v1/node").text());
 
     assertThat(http.get("/api/v1/node").json())
         .isEqualTo(JsonObject.of(
@@ -51,7 +55,15 @@ class NodeDescriptionTest {
             "bootstrap",
             address,
             "isLoopback",
-            true));
+            true,
+            "jvms",
+            JsonArray.of(JsonObject.of(
+                "id",
+                "",
+                "isLocal",
+                true,
+                "components",
+                JsonArray.of("server", "heartbeat", "gossip", "refresh")))));
     node.close().await();
     assertThat(http.get("/api/v1/node").status()).isEqualTo(503);
   }

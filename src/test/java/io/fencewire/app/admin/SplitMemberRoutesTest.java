@@ -58,6 +58,13 @@ class SplitMemberRoutesTest {
           () ->
               http.get("/api/v1/members").text().contains(network.hub.identity().toString()),
           "the hub is connected");
+      network.until(
+          () -> http.get("/api/v1/node")
+              .text()
+              .contains("\"isLocal\":true,\"components\":[\"heartbeat\",\"gossip\",\"refresh\"]"),
+          "the components of this JVM are listed");
+      assertThat(http.get("/api/v1/node").text())
+          .contains("\"isLocal\":false,\"components\":[\"server\"]");
       assertThat(http.get("/metrics").text())
           .containsPattern("fencewire_membership_active\\{member=.*} 1\\.0");
     }

@@ -5,6 +5,7 @@ import { visible } from './text.js';
 
 const find = id => document.getElementById(id);
 const HEALTH_TIMEOUT_MILLIS = 15000;
+const COMPONENTS = ['server', 'heartbeat', 'gossip', 'refresh'];
 
 const quoted = word => /^[\w.:-]+$/.test(word) ? word : `'${word.replaceAll('\'', '\'\\\'\'')}'`;
 const warningsOf = check => [check.data?.warning ?? [], ...(check.checks ?? []).map(warningsOf)].flat();
@@ -25,11 +26,20 @@ function join({ bootstrap, isLoopback, isPrivate }, { network = {}, listen = {},
     : [run, note];
 }
 
+/** A line for each JVM, and one for the components that none runs. */
+function verticles(jvms) {
+  const missing = COMPONENTS.filter(one => !jvms.some(({ components }) => components.includes(one)));
+  return [
+    ...jvms.map(({ id, isLocal, components }) => `${isLocal ? 'this JVM' : `JVM ${id.slice(0, 8)}`}: ${components.join(', ')}`),
+    ...(missing.length > 0 ? [`no JVM runs ${missing.join(', ')}`] : []),
+  ].join('\n');
+}
+
 export class About {
   show(node) {
     if (node !== this.node) {
       this.node = node;
-      ['identity', 'listen', 'access', 'join', 'join-note'].forEach(id => set(find(id), ''));
+      ['identity', 'listen', 'access', 'verticles', 'join', 'join-note'].forEach(id => set(find(id), ''));
       this.load();
     }
   }
@@ -55,6 +65,7 @@ export class About {
     set(find('version'), `${version.fencewire}, Vert.x ${version.vertx}, Java ${version.java}`);
     set(find('listen'), self.listen.join(', '));
     badge(find('access'), ...(self.isPrivate ? ['private: members only', 'good'] : ['open: no invitation needed', 'warn']));
+    set(find('verticles'), verticles(self.jvms));
     const [commands, note] = join(self, config);
     set(find('join'), commands);
     set(find('join-note'), note);

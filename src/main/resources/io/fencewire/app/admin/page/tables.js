@@ -19,6 +19,8 @@ export const words = {
   },
   count: (number, one, many = `${one}s`) => `${number.toLocaleString()} ${number === 1 ? one : many}`,
   time: millis => new Date(millis).toLocaleTimeString(),
+  /** As the log shows it, and as `fencewire disconnect` takes it. */
+  token: token => token.slice(0, token.indexOf('@') + 9),
   through: ({ through }) => through ? `, through ${through.slice(0, 8)}` : '',
 };
 
@@ -131,7 +133,8 @@ export function connections(table, peers, courses, open) {
     set(cells[1], peer.direction + words.through(peer));
     set(cells[2], peer.state);
     set(cells[3], peer.ageMillis === undefined ? '–' : words.age(peer.ageMillis));
-    set(cells[4], token.split('@')[0]);
+    set(cells[4], words.token(token));
+    cells[4].title = token;
     cells[5].replaceChildren(
       peer.rtt ? words.micros(peer.rtt.smoothedMicros) : '–', ...(courses.has(token) ? [spark(courses.get(token))] : []));
     set(cells[6], words.bytes(peer.bytesIn ?? 0));
@@ -147,7 +150,7 @@ export function ended(table, events, open) {
     const cells = made.get(id).cells;
     set(cells[0], words.time(event.at));
     set(cells[1], event.peer.slice(0, 12));
-    set(cells[2], event.token?.split('@')[0] ?? '–');
+    set(cells[2], event.token ? words.token(event.token) : '–');
     set(cells[3], event.reason);
     set(cells[4], event.why);
     cells[4].className = 'why';
