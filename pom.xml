@@ -466,44 +466,6 @@
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.1.0</version>
-        <executions>
-          <execution>
-            <id>parts</id>
-            <phase>prepare-package</phase>
-            <goals><goal>run</goal></goals>
-            <configuration>
-              <target>
-                <mkdir dir="${project.build.directory}/module"/>
-                <mkdir dir="${project.build.directory}/module-22"/>
-                <presetdef name="module">
-                  <javac release="${maven.compiler.release}" includeantruntime="false">
-                    <modulepath><path refid="maven.compile.classpath"/></modulepath>
-                    <compilerarg value="--patch-module"/>
-                    <compilerarg value="io.fencewire=${project.build.outputDirectory}"/>
-                  </javac>
-                </presetdef>
-                <module srcdir="${project.basedir}/src/main/module"
-                        destdir="${project.build.directory}/module"/>
-                <!-- The same for Java 22 and later, where jdk.crypto.ec is empty, and will be gone. -->
-                <copy file="${project.basedir}/src/main/module/module-info.java"
-                      todir="${project.build.directory}/module-22">
-                  <filterchain>
-                    <linecontains negate="true"><contains value="requires jdk.crypto.ec;"/></linecontains>
-                  </filterchain>
-                </copy>
-                <module srcdir="${project.build.directory}/module-22"
-                        destdir="${project.build.directory}/module-22"/>
-                <jar destfile="${project.build.directory}/program.jar"
-                     basedir="${project.build.outputDirectory}" includes="${program}"/>
-              </target>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
         <version>3.3.1</version>
         <executions>
@@ -710,6 +672,45 @@
           </execution>
         </executions>
       </plugin>
+      <plugin>
+        <!-- After Shade, because the profile "dist" packs its jar in the same phase. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>3.1.0</version>
+        <executions>
+          <execution>
+            <id>parts</id>
+            <phase>prepare-package</phase>
+            <goals><goal>run</goal></goals>
+            <configuration>
+              <target>
+                <mkdir dir="${project.build.directory}/module"/>
+                <mkdir dir="${project.build.directory}/module-22"/>
+                <presetdef name="module">
+                  <javac release="${maven.compiler.release}" includeantruntime="false">
+                    <modulepath><path refid="maven.compile.classpath"/></modulepath>
+                    <compilerarg value="--patch-module"/>
+                    <compilerarg value="io.fencewire=${project.build.outputDirectory}"/>
+                  </javac>
+                </presetdef>
+                <module srcdir="${project.basedir}/src/main/module"
+                        destdir="${project.build.directory}/module"/>
+                <!-- The same for Java 22 and later, where jdk.crypto.ec is empty, and will be gone. -->
+                <copy file="${project.basedir}/src/main/module/module-info.java"
+                      todir="${project.build.directory}/module-22">
+                  <filterchain>
+                    <linecontains negate="true"><contains value="requires jdk.crypto.ec;"/></linecontains>
+                  </filterchain>
+                </copy>
+                <module srcdir="${project.build.directory}/module-22"
+                        destdir="${project.build.directory}/module-22"/>
+                <jar destfile="${project.build.directory}/program.jar"
+                     basedir="${project.build.outputDirectory}" includes="${program}"/>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
@@ -739,6 +740,33 @@
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>
+    <!-- target/fencewire.tar.gz, with launchers: mvn -Pdist -DskipTests package. -Druntime adds a JVM. -->
+    <profile>
+      <id>dist</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>dist</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <ant dir="${project.basedir}/src/main/dist"/>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+
     <!-- The tests that take more than a few seconds each: mvn -Pslow test. -->
     <profile>
       <id>slow</id>
