@@ -6,7 +6,7 @@
 
   Another file:  java -Dvertx.hazelcast.config=/etc/fencewire/cluster.xml -jar fencewire.jar ...
   To span machines, change <interface> and <member-list>, and secure the event bus itself, which
-  has a port of its own (-cluster-host): docs/how-to/cluster.md. All JVMs of a cluster need the same file.
+  has a port of its own (-cluster-host): docs/how-to/cluster.md. Only <interface> may differ between JVMs.
   Hazelcast's own traffic, in its open source edition, is neither encrypted nor authenticated. Off
   loopback it belongs into a network that only the machines of the node can enter.
 -->
