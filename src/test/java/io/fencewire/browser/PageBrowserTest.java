@@ -116,11 +116,10 @@ class PageBrowserTest {
     JsonObject connection = get("peers").getJsonArray("peers").getJsonObject(0);
     JsonObject token = new JsonObject().put("token", connection.getString("token"));
     post("peers/disconnect", token); // it may be over already: what counts is what comes then
-    JsonObject late = post("peers/disconnect", token);
-    assertThat(late.getString("outcome")).isEqualTo("stale");
 
     String row = "#ended tbody tr[data-key^=\"" + connection.getString("session") + "\"]";
     browser.until("document.querySelector('" + row + "')");
+    assertThat(post("peers/disconnect", token).getString("outcome")).isEqualTo("stale");
     assertThat(browser.value("document.querySelector('" + row + "').cells[2].textContent"))
         .isEqualTo(ConnectionToken.parse(connection.getString("token")).toString());
     browser.click(row);
