@@ -48,6 +48,8 @@
       <arg line="-J-XX:TieredStopAtLevel=1 --no-header-files --no-man-pages"/>
       <arg line="--add-modules java.logging,java.naming,java.sql,java.xml,jdk.charsets,jdk.crypto.ec"/>
       <arg line="--add-modules jdk.jfr,jdk.management,jdk.naming.dns,jdk.net,jdk.unsupported"/>
+      <!-- For JMX, agents and debuggers in JAVA_OPTS. -->
+      <arg line="--add-modules jdk.management.agent,java.instrument,jdk.jdwp.agent"/>
       <arg value="--output"/>
       <arg file="${root}/runtime"/>
     </exec>

@@ -34,10 +34,11 @@ if exist "%FW_ARCHIVE%.tried" goto share
 rem The first short command waits for the archive: a background process would keep its pipes open.
 mkdir "%FW_ARCHIVE%.tried" 2>nul
 if not exist "%FW_ARCHIVE%.tried" goto share
+echo fencewire: creating a class archive, so that later commands start faster 1>&2
 "%FW_JAVA%" -Xshare:dump "-XX:SharedClassListFile=%FW_HOME%\lib\classes.txt" "-XX:SharedArchiveFile=%FW_ARCHIVE%" -cp "%FW_JAR%" <nul >nul 2>&1
 :share
 if exist "%FW_ARCHIVE%" set FW_SHARE="-XX:SharedArchiveFile=%FW_ARCHIVE%" -XX:+VerifySharedSpaces
 
 :run
-"%FW_JAVA%" -Xlog:disable "-Xlog:all=warning,cds*=off:stderr" %FW_SHORT% %FW_SHARE% %JAVA_OPTS% -jar "%FW_JAR%" %*
+"%FW_JAVA%" -Xlog:all=off:stdout "-Xlog:all=warning,cds*=off:stderr" %FW_SHORT% %FW_SHARE% %JAVA_OPTS% -jar "%FW_JAR%" %*
 exit /b %ERRORLEVEL%
