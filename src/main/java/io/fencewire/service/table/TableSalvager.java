@@ -50,7 +50,8 @@ final class TableSalvager {
   static @Nullable Saved salvage(byte[] snapshot, byte[] changes, NetworkBatchFilter network) {
     TableSalvager found = new TableSalvager(network::isSigned);
     found.search(snapshot);
-    boolean areAllNamed = !found.intact.isEmpty()
+    boolean areAllNamed = snapshot.length >= COUNT_AT + Integer.BYTES
+        && (found.damaged.isEmpty() || !found.intact.isEmpty())
         && numberAt(snapshot, COUNT_AT) == found.intact.size() + found.damaged.size();
     found.search(changes);
     // A batch is lost with its id. The damage is there, so the ranges are probably right.

@@ -36,7 +36,7 @@ public final class SnapshotFile {
   /**
    * Reads the file, or the content that waits for a retry.
    *
-   * @return null if the file is missing, or was damaged and is now set aside
+   * @return null if the file is missing, or is damaged. It is then set aside, or copied if its caller salvages it
    * @throws DamagedFileException if it is damaged, and its kind fails closed
    * @throws NewerFormatException if a newer release has written it
    */
