@@ -55,13 +55,15 @@ final class SegmentListFile {
       }
     });
     // Release 4 ignores the list. After its merges and evictions, another file has changed too.
-    if (listed.entrySet().containsAll(present.entrySet())) {
-      for (String name : lost) {
+    boolean isCurrent = listed.entrySet().containsAll(present.entrySet());
+    for (String name : lost) {
+      String problem = disk.has(name) ? "it is truncated" : "it is missing";
+      if (isCurrent) {
+        guard.damage().damaged(name, problem + SegmentScan.NO_INDEX);
+      } else {
         guard
             .damage()
-            .damaged(
-                name,
-                (disk.has(name) ? "it is truncated" : "it is missing") + SegmentScan.NO_INDEX);
+            .outdated(name, problem + ", and other files have changed, as after a rollback");
       }
     }
   }

@@ -75,8 +75,14 @@ public final class SegmentScrubber {
   }
 
   private synchronized void reportUnreadable(SegmentInfo segment, IOException problem) {
-    if (!isClosed) {
-      store.guard.damage().damaged(segment.name(), "it can't be read: " + problem.getMessage());
+    if (!isClosed && store.index.isListed(segment)) {
+      store
+          .guard
+          .damage()
+          .damaged(
+              segment.name(),
+              "it can't be read: " + problem.getMessage()
+                  + "; readers get that error until you restore or delete the file");
     }
   }
 
