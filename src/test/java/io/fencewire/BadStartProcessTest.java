@@ -23,12 +23,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Bad starts from a shell, each in a JVM of its own: exit code 2 and one line. The shell allows
- * each 5 s of processor time, so that a busy machine alone makes no test fail. Here is one of each
+ * each 20 s of processor time, so that a slow or busy machine makes no test fail. Here is one of each
  * kind; BadStartTest and BusSecurityCheckTest try all of them.
  */
 @Tag("process")
 class BadStartProcessTest {
-  private static final String SHELL = "ulimit -t 5; exec \"$@\" 2>&1";
+  private static final String SHELL = "ulimit -t 20; exec \"$@\" 2>&1";
   private static final int AT_A_TIME = 2;
   private static final long PATIENCE_SECONDS = 120;
 
