@@ -13,7 +13,7 @@
 <hazelcast xmlns="http://www.hazelcast.com/schema/config"
            xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
            xsi:schemaLocation="http://www.hazelcast.com/schema/config
-           https://www.hazelcast.com/schema/config/hazelcast-config-5.6.xsd">
+           https://www.hazelcast.com/schema/config/hazelcast-config-5.7.xsd">
 
   <!-- Only members that give the same name are let in. -->
   <cluster-name>fencewire</cluster-name>

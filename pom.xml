@@ -31,14 +31,18 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>17</maven.compiler.release>
+    <!-- The library needs only the core. The other modules have the newest version in which all are available. -->
+    <vertx.core.version>5.2.5</vertx.core.version>
     <vertx.version>5.2.3</vertx.version>
     <netty.version>4.2.22.Final</netty.version>
     <junit.version>5.13.4</junit.version>
-    <slf4j.version>2.0.17</slf4j.version>
+    <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <jspecify.version>1.0.0</jspecify.version>
-    <micrometer.version>1.17.3</micrometer.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <hazelcast.version>5.7.0</hazelcast.version>
+    <spring.version>6.2.19</spring.version>
     <picocli.version>4.7.7</picocli.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.4.1</archunit.version>
@@ -72,7 +76,7 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <!-- One release of all its parts: that for which Vert.x's metrics are made. -->
+        <!-- One release of all its parts. -->
         <groupId>io.micrometer</groupId>
         <artifactId>micrometer-bom</artifactId>
         <version>${micrometer.version}</version>
@@ -97,6 +101,21 @@
         <groupId>org.slf4j</groupId>
         <artifactId>slf4j-api</artifactId>
         <version>${slf4j.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>com.hazelcast</groupId>
+        <artifactId>hazelcast</artifactId>
+        <version>${hazelcast.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-core</artifactId>
+        <version>${vertx.core.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.vertx</groupId>
+        <artifactId>vertx-core-logging</artifactId>
+        <version>${vertx.core.version}</version>
       </dependency>
       <dependency>
         <groupId>io.vertx</groupId>
@@ -304,11 +323,17 @@
       <artifactId>vertx-openapi</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The real tracer and SDK, for TracingTest. -->
+    <!-- For OpenTelemetryAdapter and SpringNodeDrainer, which are loaded only where the application has these. -->
     <dependency>
       <groupId>io.vertx</groupId>
       <artifactId>vertx-opentelemetry</artifactId>
-      <scope>test</scope>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context</artifactId>
+      <version>${spring.version}</version>
+      <scope>provided</scope>
     </dependency>
     <!-- Read what is in deploy/. -->
     <dependency>

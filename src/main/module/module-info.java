@@ -14,9 +14,14 @@ module io.fencewire {
   requires java.logging; // Bouncy Castle
   requires jdk.unsupported; // files past the cache of the system
   requires org.slf4j;
+  requires static io.opentelemetry.api; // these three only for OpenTelemetryAdapter
+  requires static io.opentelemetry.context;
+  requires static io.vertx.tracing.opentelemetry;
   requires static jdk.jfr;
   requires static micrometer.core; // only for NodeMeterBinder
   requires static org.jspecify;
+  requires static spring.beans; // these two only for SpringNodeDrainer
+  requires static spring.context;
 
   // Vert.x reads JSON with it, and leaves it to others to ask for it.
   requires com.fasterxml.jackson.core;
@@ -28,4 +33,6 @@ module io.fencewire {
   exports io.fencewire;
   exports io.fencewire.api;
   exports io.fencewire.peer;
+
+  opens io.fencewire to spring.beans, spring.core;
 }

@@ -55,6 +55,7 @@ final class HouseRules {
       "io.fencewire.server.JfrEvents",
       "io.fencewire.server.FlightRecorderAdapter",
       "io.fencewire.common.AtomicFiles",
+      "io.fencewire.common.PrivateFiles",
       "io.fencewire.storage.file.StorageDirectory",
       "io.fencewire.storage.journal.DiskJournal",
       "io.fencewire.storage.file.FileSystemDirectory",
@@ -238,7 +239,7 @@ final class HouseRules {
       room(
           "api",
           "AnycastClient Asking PeerRequestOptions AssignmentGuard AttemptRunner ExpiryReporter Blocks ChangeListeners Codec CopyClient DeadLetter"
-              + " Envelope EnvelopeCodec MessageTracer"
+              + " Envelope EnvelopeCodec MessageTracer OpenTelemetryAdapter"
               + " DeadLetterRetrier DialClient Discovery DurableReader From HandlerRegistration JobCaller"
               + " JsonCommandParser JsonCommands JsonGateway JsonHandlerCommands JsonReaderCommands JsonTableCommands"
               + " JsonConsumerCommands JsonDelivery JsonGroupCommands JsonGroupInstance JsonPage JsonSubscription JsonSubscriptionCommands KeyedTaskQueue"
