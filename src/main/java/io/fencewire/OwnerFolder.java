@@ -4,7 +4,7 @@ import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
 import io.fencewire.bus.EventLoopRegistry;
 import io.fencewire.bus.VertxInternals;
-import io.fencewire.common.AtomicFiles;
+import io.fencewire.common.PrivateFiles;
 import io.fencewire.common.TextFileDecoder;
 import io.fencewire.options.InvitationMasker;
 import io.fencewire.peer.DialTarget;
@@ -133,8 +133,7 @@ final class OwnerFolder {
   }
 
   private Closeable lock() throws IOException {
-    Path real =
-        Files.createDirectories(path, AtomicFiles.mode(path, "rwx------")).toRealPath();
+    Path real = PrivateFiles.createDirectories(path).toRealPath();
     IOException busy =
         new IOException("another command is using " + path + "; retry when it has ended");
     if (!LOCKED.add(real)) {

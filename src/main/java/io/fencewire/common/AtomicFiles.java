@@ -1,6 +1,5 @@
 package io.fencewire.common;
 
-import static java.nio.file.StandardOpenOption.CREATE_NEW;
 import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -9,15 +8,16 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.AtomicMoveNotSupportedException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 
 /** Replaces files so that a crash leaves the old content or the new one. The methods block. */
@@ -25,15 +25,22 @@ public final class AtomicFiles {
   /** The suffix of a file that is not complete yet. */
   public static final String TEMPORARY = ".tmp";
 
+  private static final int BUSY_RETRIES = 40;
+  private static final long BUSY_WAIT_NANOS = 50_000_000;
+
+  interface FileChange {
+    void run() throws IOException;
+  }
+
   private AtomicFiles() {}
 
   /**
-   * Writes a temporary file with mode 0600, fsyncs it, renames it and fsyncs the directory. One
+   * Writes a private temporary file, fsyncs it, renames it and fsyncs the directory. One
    * writer at a time for each file.
    */
   public static void replace(Path file, byte[] content) throws IOException {
     Path temporary = file.resolveSibling(file.getFileName() + TEMPORARY);
-    Files.deleteIfExists(temporary);
+    delete(temporary);
     replaceThrough(temporary, file, content);
   }
 
@@ -45,8 +52,8 @@ public final class AtomicFiles {
 
   private static void replaceThrough(Path temporary, Path file, byte[] content) throws IOException {
     try {
-      try (FileChannel channel =
-          FileChannel.open(temporary, Set.of(CREATE_NEW, WRITE), mode(file, "rw-------"))) {
+      PrivateFiles.createFile(temporary);
+      try (FileChannel channel = FileChannel.open(temporary, WRITE, LinkOption.NOFOLLOW_LINKS)) {
         ByteBuffer rest = ByteBuffer.wrap(content);
         while (rest.hasRemaining()) {
           channel.write(rest);
@@ -70,6 +77,41 @@ public final class AtomicFiles {
 
   /** Renames a file over the target: in one step, unless the file system has no such operation. */
   public static void rename(Path source, Path target) throws IOException {
+    retryWhileBusy(target, () -> move(source, target));
+    if (!PrivateFiles.isPosix(target) && Files.isRegularFile(target)) {
+      // Windows can't fsync a directory. A file's fsync also commits its new name.
+      try (FileChannel channel = FileChannel.open(target, WRITE)) {
+        channel.force(true);
+      } catch (FileSystemException notWritable) {
+        // it is renamed, and the system commits that within seconds
+      }
+    }
+  }
+
+  /** Deletes a file if it exists. */
+  public static void delete(Path file) throws IOException {
+    retryWhileBusy(file, () -> Files.deleteIfExists(file));
+  }
+
+  /** Windows refuses to change a file while a backup or a virus scanner has it open. */
+  static void retryWhileBusy(Path file, FileChange change) throws IOException {
+    for (int retries = 0; ; retries++) {
+      try {
+        change.run();
+        return;
+      } catch (FileSystemException problem) {
+        if (PrivateFiles.isPosix(file)
+            || problem instanceof NoSuchFileException
+            || Files.isDirectory(file)
+            || retries == BUSY_RETRIES) {
+          throw problem;
+        }
+        LockSupport.parkNanos(BUSY_WAIT_NANOS);
+      }
+    }
+  }
+
+  private static void move(Path source, Path target) throws IOException {
     try {
       Files.move(source, target, StandardCopyOption.ATOMIC_MOVE);
     } catch (AtomicMoveNotSupportedException unionFileSystem) {
@@ -106,14 +148,5 @@ public final class AtomicFiles {
     } catch (IOException sample) {
       return Objects.equals(sample.getMessage(), problem.getMessage());
     }
-  }
-
-  /** The attributes of a new file with these permissions; none without POSIX permissions. */
-  public static FileAttribute<?>[] mode(Path file, String permissions) {
-    return file.getFileSystem().supportedFileAttributeViews().contains("posix")
-        ? new FileAttribute<?>[] {
-          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
-        }
-        : new FileAttribute<?>[0];
   }
 }

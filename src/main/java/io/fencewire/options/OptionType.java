@@ -9,6 +9,7 @@ import io.fencewire.peer.TrustedPeer;
 import io.fencewire.policy.Invitation;
 import io.vertx.core.json.JsonArray;
 import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -107,8 +108,9 @@ record OptionType<T>(
   private static String named(String text) {
     Path file = PathParser.local().parse(text);
     String ends = text.charAt(0) + text.substring(text.length() - 1);
-    return require(
-        InvisibleCharacters.unmeant(ends).isEmpty() || Files.exists(file), file.toString());
+    boolean isUsual = InvisibleCharacters.unmeant(ends).isEmpty()
+        && StandardCharsets.UTF_8.newEncoder().canEncode(text);
+    return require(isUsual || Files.exists(file), file.toString());
   }
 
   /** An enum constant, by its lower-case name. */

@@ -1,6 +1,7 @@
 package io.fencewire.app.admin;
 
 import io.fencewire.common.AtomicFiles;
+import io.fencewire.common.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.Charset;
@@ -9,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
+import org.slf4j.LoggerFactory;
 
 /** Reads and creates the file of the admin token. The methods block. */
 public final class AdminTokenFile {
@@ -18,7 +20,7 @@ public final class AdminTokenFile {
 
   private AdminTokenFile() {}
 
-  /** Reads the token. A missing file is created first, with a random token and mode 0600. */
+  /** Reads the token. A missing file is created first, private and with a random token. */
   static String readOrCreate(Path file) throws IOException {
     if (Files.notExists(file)) {
       byte[] random = new byte[RANDOM_BYTES];
@@ -27,6 +29,10 @@ public final class AdminTokenFile {
       AtomicFiles.replaceShared(
           file, (HexFormat.of().formatHex(random) + "\n").getBytes(StandardCharsets.US_ASCII));
     }
+    PrivateFiles.checkAcl(
+        file,
+        warning ->
+            LoggerFactory.getLogger(AdminTokenFile.class).warn("Token file {} {}", file, warning));
     return read(file);
   }
 

@@ -37,6 +37,10 @@ public final class ProgramRunner {
 
   /** Runs the program. The manifest that names this main class may name the main verticle. */
   public static void run(Class<?> mainClass, String[] args) {
+    if (System.getProperty("os.name", "").startsWith("Mac")) {
+      // Netty's resolver needs a native library there, and warns without it.
+      System.getProperties().putIfAbsent("vertx.disableDnsResolver", "true");
+    }
     OutputBuffer log = OutputBuffer.ofErrors();
     OutputBuffer output = OutputBuffer.ofOutput();
     Surroundings around = new Surroundings(System.getenv(), properties(), mainVerticle(mainClass));

@@ -18,8 +18,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -53,15 +51,16 @@ final class TerminalInfo {
   }
 
   /**
-   * A writer in the system encoding. ASCII, as without a locale, is replaced with UTF-8, like the
-   * log. A character that the encoding lacks is escaped, never printed as a question mark.
+   * A writer in the terminal's encoding. A pipe or file gets UTF-8, and so does ASCII, as without a locale. A character
+   * that the encoding lacks is escaped as in JSON, never printed as a question mark.
    */
   static PrintWriter writer(PrintStream stream, Map<String, String> properties) {
-    String name = Stream.of("stdout.encoding", "sun.stdout.encoding", "native.encoding")
-        .map(properties::get)
-        .filter(Objects::nonNull)
-        .findFirst()
-        .orElse("UTF-8");
+    String property = stream.equals(System.err) ? "stderr.encoding" : "stdout.encoding";
+    // JDK 17 names an encoding only for a terminal. Later ones name the native one for a pipe.
+    String named = properties.getOrDefault(property, "UTF-8");
+    boolean isPipe =
+        !named.equals("UTF-8") && named.equals(properties.get("native.encoding")) && !hasConsole();
+    String name = properties.getOrDefault("sun." + property, isPipe ? "UTF-8" : named);
     Charset system = Charset.isSupported(name) ? Charset.forName(name) : UTF_8;
     Charset charset = system.equals(US_ASCII) ? UTF_8 : system;
     Writer out = new OutputStreamWriter(stream, charset);
@@ -92,18 +91,26 @@ final class TerminalInfo {
       StringBuilder escaped = new StringBuilder();
       text.substring(from, from + length).codePoints().forEach(character -> {
         String one = Character.toString(character);
-        escaped.append(
-            encoder.canEncode(one) ? one : String.format(Locale.ROOT, "\\u%04x", character));
+        if (encoder.canEncode(one)) {
+          escaped.append(one);
+        } else {
+          one.chars().forEach(unit -> escaped.append(String.format(Locale.ROOT, "\\u%04x", unit)));
+        }
       });
       out.write(escaped.toString());
     }
   }
 
-  /** Whether output goes to a terminal. From JDK 22 on, a console may exist without one. */
-  @SuppressWarnings("SystemConsoleNull")
+  /** Whether output goes to a terminal that takes escape sequences. */
   static boolean isTerminal() {
+    return System.getenv("TERM") != null && hasConsole();
+  }
+
+  /** From JDK 22 on, a console may exist without a terminal. */
+  @SuppressWarnings("SystemConsoleNull")
+  private static boolean hasConsole() {
     Console console = System.console();
-    if (console == null || System.getenv("TERM") == null) {
+    if (console == null) {
       return false;
     }
     try {

@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.fencewire.common.AtomicFiles;
 import io.fencewire.common.InvisibleCharacters;
+import io.fencewire.common.PrivateFiles;
 import io.fencewire.common.TextFileDecoder;
 import java.io.Closeable;
 import java.io.IOException;
@@ -198,11 +199,13 @@ public final class KeyFile {
           "has " + attributes.size() + " bytes, too many for one line '" + form.line() + "'");
     }
     checkOwnerOnly();
-    return keyIn(Files.readAllBytes(path), warning -> LOG.warn("Key file {} {}", path, warning));
+    Consumer<String> log = warning -> LOG.warn("Key file {} {}", path, warning);
+    PrivateFiles.checkAcl(path, log); // earlier releases made such keys, which must still load
+    return keyIn(Files.readAllBytes(path), log);
   }
 
   private void checkOwnerOnly() throws IOException {
-    if (isPosix() && !isPrivate(path)) {
+    if (PrivateFiles.isPosix(path) && !isPrivate(path)) {
       String remedy = canBeMadePrivate()
           ? "make it private with 'chmod 600 " + path + "'"
           : "chmod can't change that here, so copy it with 'install -m 600 " + path + " "
@@ -247,7 +250,9 @@ public final class KeyFile {
   /** A file that can be private: in the home directory, if that is a place for it. */
   private static String elsewhere() {
     Path home = Path.of(System.getProperty("user.home", "")).toAbsolutePath();
-    return (Boolean.TRUE.equals(keepsPermissions(home)) ? home : "FOLDER") + "/fencewire.key";
+    return (Boolean.TRUE.equals(keepsPermissions(home)) ? home : Path.of("FOLDER"))
+        .resolve("fencewire.key")
+        .toString();
   }
 
   private SigningIdentity keyIn(byte[] content, Consumer<String> warnings) throws IOException {
@@ -327,7 +332,7 @@ public final class KeyFile {
     Path draft = directory.resolve("." + path.getFileName() + "." + random.nextLong() + ".draft");
     makePrivate(draft);
     try {
-      if (isPosix() && !isPrivate(draft)) {
+      if (PrivateFiles.isPosix(path) && !isPrivate(draft)) {
         throw refused(
             "can't be created: other users can access every file in " + directory + ", and chmod"
                 + " can't change that; name a file elsewhere with 'key', such as " + elsewhere());
@@ -342,7 +347,7 @@ public final class KeyFile {
 
   private void makePrivate(Path draft) throws IOException {
     try {
-      Files.createFile(draft, AtomicFiles.mode(draft, "rw-------"));
+      PrivateFiles.createFile(draft);
     } catch (FileSystemException | ReadOnlyFileSystemException e) {
       String reason = e instanceof FileSystemException named ? named.getReason() : null;
       String why = reason == null ? e.getClass().getSimpleName() : reason;
@@ -412,10 +417,6 @@ public final class KeyFile {
         %s
         %s
         """.formatted(KeyComment.PREFIX + form.named(identity), key);
-  }
-
-  private boolean isPosix() {
-    return path.getFileSystem().supportedFileAttributeViews().contains("posix");
   }
 
   private IOException refused(String why) {

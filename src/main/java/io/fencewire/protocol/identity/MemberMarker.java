@@ -1,5 +1,6 @@
 package io.fencewire.protocol.identity;
 
+import io.fencewire.common.PrivateFiles;
 import io.fencewire.common.TextFileDecoder;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -50,7 +51,8 @@ public final class MemberMarker {
 
   /** Root could write it anyway. */
   private static boolean isWriteProtected(Path file) throws IOException {
-    return file.getFileSystem().supportedFileAttributeViews().contains("posix")
-        && !Files.getPosixFilePermissions(file).contains(PosixFilePermission.OWNER_WRITE);
+    return PrivateFiles.isPosix(file)
+        ? !Files.getPosixFilePermissions(file).contains(PosixFilePermission.OWNER_WRITE)
+        : Boolean.TRUE.equals(Files.getAttribute(file, "dos:readonly"));
   }
 }

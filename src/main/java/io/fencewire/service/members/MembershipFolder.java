@@ -1,6 +1,7 @@
 package io.fencewire.service.members;
 
 import io.fencewire.common.AtomicFiles;
+import io.fencewire.common.PrivateFiles;
 import io.fencewire.storage.file.FileStore;
 import io.fencewire.storage.file.StorageDirectory;
 import java.io.IOException;
@@ -75,7 +76,7 @@ public interface MembershipFolder extends FileStore {
     @Override
     public void replace(String name, byte[] content) throws IOException {
       if (!Files.isDirectory(path)) {
-        Files.createDirectories(path, AtomicFiles.mode(path, "rwx------"));
+        PrivateFiles.createDirectories(path);
         AtomicFiles.syncDirectory(Objects.requireNonNull(path.toAbsolutePath().getParent()));
       }
       AtomicFiles.replaceShared(path.resolve(name), content);

@@ -6,10 +6,12 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import com.sun.nio.file.ExtendedOpenOption;
 import io.fencewire.common.AtomicFiles;
+import io.fencewire.common.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -70,7 +72,7 @@ final class FileSystemDirectory implements StorageDirectory {
       if (!Files.isDirectory(parent)) {
         Files.createDirectories(parent);
       }
-      Files.createDirectories(path, AtomicFiles.mode(path, "rwx------"));
+      PrivateFiles.createDirectories(path);
       AtomicFiles.syncDirectory(parent);
     }
   }
@@ -112,8 +114,11 @@ final class FileSystemDirectory implements StorageDirectory {
   }
 
   private FileChannel channel(String name, OpenOption... options) throws IOException {
+    if (!PrivateFiles.isPosix(path) && !name.equals(LOCK) && !has(name)) {
+      PrivateFiles.createFile(path.resolve(name));
+    }
     return FileChannel.open(
-        path.resolve(name), Set.of(options), AtomicFiles.mode(path, "rw-------"));
+        path.resolve(name), Set.of(options), PrivateFiles.mode(path, "rw-------"));
   }
 
   private synchronized void recreateIfDeleted() throws IOException {
@@ -172,7 +177,15 @@ final class FileSystemDirectory implements StorageDirectory {
     if (!has(name)) {
       throw new NoSuchFileException(path.resolve(name).toString());
     }
-    return new Updated(new RandomAccessFile(path.resolve(name).toFile(), "rw"));
+    RandomAccessFile file = new RandomAccessFile(path.resolve(name).toFile(), "rw");
+    try {
+      boolean isMac = System.getProperty("os.name", "").startsWith("Mac");
+      return new Updated(
+          file, isMac ? AsynchronousFileChannel.open(path.resolve(name), WRITE) : null);
+    } catch (IOException problem) {
+      file.close();
+      throw problem;
+    }
   }
 
   @Override
@@ -184,8 +197,13 @@ final class FileSystemDirectory implements StorageDirectory {
     }
   }
 
-  /** A file that is written in place. Unlike a channel, it survives an interrupt. */
-  private record Updated(RandomAccessFile file) implements Output {
+  /**
+   * A file that is written in place. Unlike a FileChannel, it survives an interrupt.
+   *
+   * @param fullSync the same file on macOS, where only a channel's fsync also flushes the drive's cache
+   */
+  private record Updated(RandomAccessFile file, @Nullable AsynchronousFileChannel fullSync)
+      implements Output {
     @Override
     public int block() {
       return 1;
@@ -206,12 +224,18 @@ final class FileSystemDirectory implements StorageDirectory {
 
     @Override
     public void fsync() throws IOException {
-      file.getFD().sync();
+      if (fullSync == null) {
+        file.getFD().sync();
+      } else {
+        fullSync.force(true);
+      }
     }
 
     @Override
     public void close() throws IOException {
-      file.close();
+      try (fullSync) {
+        file.close();
+      }
     }
   }
 
@@ -256,7 +280,7 @@ final class FileSystemDirectory implements StorageDirectory {
 
   @Override
   public void delete(String name) throws IOException {
-    Files.deleteIfExists(path.resolve(name));
+    AtomicFiles.delete(path.resolve(name));
   }
 
   @Override
