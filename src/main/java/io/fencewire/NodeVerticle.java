@@ -450,7 +450,8 @@ public final class NodeVerticle extends VerticleBase {
         gossip.journalBytes(),
         environment.wallMillis(),
         environment.nanoTime(),
-        environment.random());
+        environment.random(),
+        environment.sleptNanos());
   }
 
   /** In a network without signatures, a batch has zeros in their place. */

@@ -226,7 +226,7 @@ final class DeadLetterRetrier {
     RuntimeEnvironment clocks = RuntimeEnvironment.of(context.owner());
     Long published = letter.publishedMillis();
     long age = published == null ? clocks.wallMillis().getAsLong() - letter.time() : -published;
-    return clocks.nanoTime().getAsLong() - Math.max(0, Math.min(age, Batch.AGE_MAX)) * 1_000_000;
+    return clocks.elapsedNanos() - Math.max(0, Math.min(age, Batch.AGE_MAX)) * 1_000_000;
   }
 
   private <R> void then(Future<R> step, Consumer<AsyncResult<R>> next) {

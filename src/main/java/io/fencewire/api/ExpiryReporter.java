@@ -19,27 +19,27 @@ final class ExpiryReporter {
   private static final long LOG_NANOS = 60_000_000_000L;
 
   private final String node;
-  private final LongSupplier nanoTime;
+  private final LongSupplier elapsedNanos;
   private final Runnable counter;
   private volatile @Nullable Handler<Message<Envelope<Buffer>>> handler;
   private @Nullable Consumer<Predicate<Envelope<?>>> delegate;
   private long loggedAt;
   private long count;
 
-  ExpiryReporter(String node, LongSupplier nanoTime, Runnable counter) {
+  ExpiryReporter(String node, LongSupplier elapsedNanos, Runnable counter) {
     this.node = node;
-    this.nanoTime = nanoTime;
+    this.elapsedNanos = elapsedNanos;
     this.counter = counter;
-    this.loggedAt = nanoTime.getAsLong() - LOG_NANOS;
+    this.loggedAt = elapsedNanos.getAsLong() - LOG_NANOS;
   }
 
   void setHandler(@Nullable Handler<Message<Envelope<Buffer>>> next) {
     handler = next;
   }
 
-  /** The age of a message that was published at this time of the monotonic clock. */
+  /** The age of a message that was published at this time of a clock that counts sleep. */
   long ageMillis(long publishedAt) {
-    return Math.max(0, nanoTime.getAsLong() - publishedAt) / 1_000_000;
+    return Math.max(0, elapsedNanos.getAsLong() - publishedAt) / 1_000_000;
   }
 
   /** For how long a message may still be handled. Without a time to live, no clock is read. */
@@ -83,8 +83,8 @@ final class ExpiryReporter {
           message.topic(),
           message.time(),
           EnvelopeCodec.ENVELOPES.decode(message.body())));
-    } else if (nanoTime.getAsLong() - loggedAt >= LOG_NANOS) {
-      loggedAt = nanoTime.getAsLong();
+    } else if (elapsedNanos.getAsLong() - loggedAt >= LOG_NANOS) {
+      loggedAt = elapsedNanos.getAsLong();
       LOG.warn(
           "{}: message {} of '{}' is past its time to live. Its consumer has no expired handler, and has skipped {} so far",
           node,

@@ -111,7 +111,7 @@ final class GroupDispatcher implements ReaderTarget {
   }
 
   private long now() {
-    return environment.nanoTime().getAsLong() / 1_000_000;
+    return environment.elapsedNanos() / 1_000_000; // as at the instances
   }
 
   // The reader.

@@ -140,7 +140,7 @@ final class LateMessageWatcher {
       refreshSoon(); // the gap stays open
       bus.run(context, this::addNext);
     } else if (!over) {
-      long age = RuntimeEnvironment.of(context.owner()).nanoTime().getAsLong()
+      long age = RuntimeEnvironment.of(context.owner()).elapsedNanos()
           - Objects.requireNonNull(adding).publishedAt;
       bookmark
           .call(new AddLate(

@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
+import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.CursorEvent.SummaryDue;
@@ -257,14 +258,17 @@ final class SubscriptionClient {
     }
   }
 
-  /** When a delivered batch was published, on this JVM's monotonic clock. */
+  /** When a delivered batch was published, by {@link RuntimeEnvironment#elapsedNanos} of this JVM. */
   long publishedAt(Delivery.Part part) {
     Long time = part.publishedAt();
-    if (time == null) { // from a JVM of an earlier release
-      return nanoTime.getAsLong() - Objects.requireNonNull(part.batch()).age() * 1_000_000;
-    }
     ServerClock clock = remoteClock;
-    return clock == null ? time : time - clock.at(0);
+    if (time != null && clock == null) {
+      return time + Objects.requireNonNullElse(part.sleptNanos(), 0L);
+    }
+    RuntimeEnvironment clocks = RuntimeEnvironment.of(context.owner());
+    return time == null || clock == null // from a JVM of an earlier release
+        ? clocks.elapsedNanos() - Objects.requireNonNull(part.batch()).age() * 1_000_000
+        : time - clock.at(0) + clocks.sleptNanos().getAsLong();
   }
 
   private void unsubscribe(@Nullable RoleInstance instance) {

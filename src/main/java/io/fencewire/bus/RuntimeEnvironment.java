@@ -1,17 +1,34 @@
 package io.fencewire.bus;
 
+import io.fencewire.common.SleepClock;
 import io.vertx.core.Vertx;
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 /** The clocks and the randomness of one Vert.x. The simulator supplies its own. */
 public record RuntimeEnvironment(
-    LongSupplier nanoTime, LongSupplier wallMillis, RandomGenerator random) {
+    LongSupplier nanoTime,
+    LongSupplier wallMillis,
+    RandomGenerator random,
+    LongSupplier sleptNanos) {
   private static final RuntimeEnvironment SYSTEM = new RuntimeEnvironment(
       System::nanoTime,
       System::currentTimeMillis,
-      () -> ThreadLocalRandom.current().nextLong());
+      () -> ThreadLocalRandom.current().nextLong(),
+      new SleepClock(System::nanoTime, System::currentTimeMillis, RuntimeEnvironment::bootMillis)
+          ::sleptNanos);
+
+  /** That of a machine that never sleeps. */
+  public RuntimeEnvironment(
+      LongSupplier nanoTime, LongSupplier wallMillis, RandomGenerator random) {
+    this(nanoTime, wallMillis, random, () -> 0);
+  }
 
   /** A Vert.x with an environment of its own. */
   public interface Provider {
@@ -22,5 +39,24 @@ public record RuntimeEnvironment(
   /** The environment of this Vert.x. It may be used on any thread. */
   public static RuntimeEnvironment of(Vertx vertx) {
     return vertx instanceof Provider provider ? provider.environment() : SYSTEM;
+  }
+
+  /** The monotonic clock plus the machine's sleep. A time to live is measured on it. */
+  public long elapsedNanos() {
+    return nanoTime.getAsLong() + sleptNanos.getAsLong();
+  }
+
+  /** Linux counts sleep in its uptime. The kernel answers from memory, so this does not block. */
+  private static long bootMillis() {
+    if (File.separatorChar == '\\') {
+      return System.nanoTime() / 1_000_000; // on Windows it goes on during sleep
+    }
+    try (InputStream in =
+        new FileInputStream("/proc/uptime")) { // a channel would fail on an interrupted thread
+      String seconds = new String(in.readNBytes(64), StandardCharsets.US_ASCII).split(" ", 2)[0];
+      return Math.round(Double.parseDouble(seconds) * 1_000);
+    } catch (IOException | NumberFormatException | SecurityException otherSystem) {
+      return SleepClock.UNKNOWN;
+    }
   }
 }

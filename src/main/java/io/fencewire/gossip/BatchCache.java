@@ -6,6 +6,7 @@ import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.JournalRecord;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.replica.LocalStore;
+import io.fencewire.storage.replica.SleepLedger;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
@@ -427,5 +428,9 @@ final class BatchCache {
 
   private int index(long position) {
     return (int) (position & (ring.length - 1));
+  }
+
+  SleepLedger sleeps() {
+    return store.sleeps();
   }
 }

@@ -463,7 +463,8 @@ final class BatchSender {
     if (!link.mayRead(entry.log())) {
       return; // it was queued under an earlier policy
     }
-    for (WireMessage message : link.isPlain() ? entry.items() : List.of(entry.passedOn(now))) {
+    for (WireMessage message :
+        link.isPlain() ? entry.items() : List.of(entry.passedOn(now, cache.sleeps()))) {
       int size = Frame.length(message);
       counters.add(GossipCounter.PUSHED);
       link.stateOf(entry.log().id()).sent(size, link.bytesPerSecond(), now);

@@ -4,6 +4,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.journal.RetentionClass;
+import io.fencewire.storage.replica.SleepLedger;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -89,10 +90,11 @@ final class CachedBatch {
   }
 
   /** The batch to forward now, with its current age. All links share one object in a turn. */
-  Batch passedOn(long now) {
+  Batch passedOn(long now, SleepLedger sleeps) {
     long age = batch.age() + (now - acceptedAt) / 1_000_000;
-    if (age - passed.age() > AGE_STEP_MILLIS) {
-      passed = batch.aged(age);
+    long withSleep = sleeps.ageToSend(batch, age);
+    if (withSleep > age || age - passed.age() > AGE_STEP_MILLIS) {
+      passed = passed.aged(withSleep);
     }
     return passed;
   }

@@ -301,7 +301,7 @@ final class GossipEngine {
 
   /** Handles one event, and then runs each stage once for its consequences. */
   void turn(Runnable event, long now) {
-    receiver.turnBegan(now - turnAt, now);
+    receiver.turnBegan(now - turnAt + cache.sleeps().advance(), now);
     turnAt = now;
     replication.setTime(now);
     applyPolicy(now);

@@ -38,6 +38,7 @@ final class LiveSubscription {
   private final LocalStore store;
   private final ReadBuffer disk;
   private final long since;
+  private final long sleptAtStart;
   private final JoinBacklogDetector joinTracker;
   private final Map<LogId, Offset> offsets = new BoundedMap<>(OFFSETS_MAX, true);
   private long highestOrder;
@@ -68,6 +69,7 @@ final class LiveSubscription {
     this.store = replication.store();
     this.disk = replication.newBuffer(loaded, error -> add(Part.ofError(error)));
     this.since = asked.begunAt(now);
+    this.sleptAtStart = store.sleeps().sleptNanos();
     this.joinTracker = joinTracker;
     for (Position position : asked.positions()) {
       Offset offset = new Offset(position.batch(), position.message());
@@ -397,7 +399,9 @@ final class LiveSubscription {
       return; // another instance has said that it is lost
     }
     boolean begins = offset.message == 0;
-    if (begins && joinTracker.isOld(entry, since)) {
+    if (begins
+        && joinTracker.isOld(
+            entry, since - store.sleeps().ageTolerance(batch, batch.age(), sleptAtStart))) {
       offset.skipped = batch.first() + batch.count();
       return;
     }
@@ -428,7 +432,7 @@ final class LiveSubscription {
       store.markDelivered(batch, order, highestOrder);
     }
     highestOrder = Math.max(highestOrder, order);
-    add(Part.ofBatch(batch, null, publishedAt));
+    add(store.sleeps().part(batch, null, publishedAt));
   }
 
   /** Tells the store what it has yet to get, so that a replay after its last message has that. */

@@ -2,6 +2,7 @@ package io.fencewire.gossip;
 
 import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.StoreMessage.TopicPage;
 import io.fencewire.bus.message.StoreMessage.TopicSummary;
@@ -60,6 +61,7 @@ final class ReplicationAdapter implements ReplicationPort {
   private final @Nullable DiskJournal journal;
   private final FailureLog failures;
   private final LongSupplier wallMillis;
+  private final LongSupplier sleptNanos;
   private final Consumer<Runnable> turns;
   private Future<?> saved = Future.succeededFuture();
   private Future<?> measured = Future.succeededFuture();
@@ -75,6 +77,7 @@ final class ReplicationAdapter implements ReplicationPort {
       LongSupplier wallMillis,
       Consumer<Runnable> turns) {
     this.diskThreads = new DiskExecutor(vertx);
+    this.sleptNanos = RuntimeEnvironment.of(vertx).sleptNanos();
     this.bus = bus;
     this.siblings = siblings;
     this.subscribers = subscribers;
@@ -255,5 +258,10 @@ final class ReplicationAdapter implements ReplicationPort {
   @Override
   public long wallMillis() {
     return wallMillis.getAsLong();
+  }
+
+  @Override
+  public long sleptNanos() {
+    return sleptNanos.getAsLong();
   }
 }

@@ -71,12 +71,14 @@ final class ValidationPipeline {
     private final Batch batch;
     private final List<GossipLink> holders;
     private final long arrivedAt;
+    private final long sleptAtArrival;
 
     // The wait before its last retry; 0 before the first. From then on it takes none of its link's
     // credit.
     private long backoffNanos;
 
-    private Candidate(Batch batch, List<GossipLink> holders, long arrivedAt) {
+    private Candidate(Batch batch, List<GossipLink> holders, long arrivedAt, long sleptAtArrival) {
+      this.sleptAtArrival = sleptAtArrival;
       this.arrivedAt = arrivedAt;
       this.batch = batch;
       this.holders = holders;
@@ -131,7 +133,8 @@ final class ValidationPipeline {
       }
       return true;
     }
-    Candidate candidate = new Candidate(batch, new ArrayList<>(List.of(link)), now);
+    Candidate candidate =
+        new Candidate(batch, new ArrayList<>(List.of(link)), now, cache.sleeps().sleptNanos());
     candidates.computeIfAbsent(candidate.id(), none -> new ArrayList<>(1)).add(candidate);
     link.addValidating(batch.size());
     if (link.isOurs()) {
@@ -227,8 +230,10 @@ final class ValidationPipeline {
     if (retries(candidate, attempt, arrivals, now)) {
       return;
     }
-    Batch batch =
-        attempt.batch().aged(candidate.batch.age() + (now - candidate.arrivedAt) / 1_000_000);
+    long age = candidate.batch.age() + (now - candidate.arrivedAt) / 1_000_000;
+    Batch batch = attempt
+        .batch()
+        .aged(cache.sleeps().addSleep(candidate.batch, age, candidate.sleptAtArrival));
     withdraw(candidate);
     LogState log = logOf(candidate, now);
     if (log == null || log.isSettled(batch.number())) {

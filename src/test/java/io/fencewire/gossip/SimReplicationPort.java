@@ -194,4 +194,9 @@ final class SimReplicationPort implements ReplicationPort {
   public List<PeerId> nodesOf(String member) {
     return List.of();
   }
+
+  @Override
+  public long sleptNanos() {
+    return 0;
+  }
 }

@@ -18,7 +18,7 @@ public final class Actor {
   private final World world;
   private final String name;
   private final int number;
-  private final long clockOffset;
+  private long clockOffset;
   private final ArrayDeque<Runnable> soon = new ArrayDeque<>();
   private final List<World.Task> overdue = new ArrayList<>();
   private final Map<Long, Timer> timers = new LinkedHashMap<>();
@@ -76,7 +76,7 @@ public final class Actor {
 
     @Override
     public void run() {
-      if (timers.remove(id) != null) {
+      if (timers.remove(id, this)) {
         handler.handle(id);
       }
     }
@@ -88,7 +88,7 @@ public final class Actor {
 
     @Override
     public boolean isOver() {
-      return !timers.containsKey(id);
+      return timers.get(id) != this;
     }
   }
 
@@ -166,6 +166,18 @@ public final class Actor {
     pauses++;
     boolean inOrder = world.choices().oneIn(8);
     world.after(nanos, () -> resume(inOrder));
+  }
+
+  /** Its machine sleeps: the monotonic clock and the timers stop too. */
+  void sleep(long nanos) {
+    pause(nanos);
+    clockOffset -= nanos;
+    for (Timer old : List.copyOf(timers.values())) {
+      Timer later = new Timer(old.id, Math.max(old.dueAt, world.now()) + nanos, old.handler);
+      timers.put(later.id, later);
+      world.over();
+      world.at(later.dueAt, this, later);
+    }
   }
 
   /** Does something in a later turn, behind all that waits for one. */

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.Envelope;
 import io.fencewire.api.ReaderOptions;
+import io.fencewire.storage.journal.JournalOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Commands with a time to live wait at a hub, while clocks step and nodes restart. */
@@ -135,6 +137,106 @@ class DoorLockTest {
     lock.freeze(seconds * ReplicaNetwork.SECOND);
     twoCommands();
     fleet.run(seconds);
+
+    assertThat(seen).containsExactly("expired 1", "opened 2");
+  }
+
+  /** Of {@link #beforeSleep}, the first expires only if this counts, and the second only if it counts twice. */
+  private void sleep(ReplicaHost host) {
+    host.sleep(400 * ReplicaNetwork.SECOND);
+    fleet.run(420);
+  }
+
+  private void beforeSleep() {
+    command(300);
+    command(700);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "memory, true",
+    "memory, false",
+    "disk, true",
+    "disk, false",
+    "earlier run, true",
+    "earlier run, false"
+  })
+  void sleepCountsOnceWhereACommandWaits(String place, boolean isReadThere) {
+    beforeSleep();
+    if (!place.equals("memory")) {
+      fillCache();
+    }
+    if (place.equals("earlier run")) {
+      restart(hub);
+    }
+    sleep(hub);
+    read(isReadThere ? hub : fleet.start(true, fleet.folder, hub));
+
+    assertThat(seen).containsExactly("expired 1", "opened 2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {40, 150})
+  void aLockCountsItsSleepOnceForWhatWasSentMeanwhile(int seconds) {
+    ReplicaHost lock = read(fleet.start(true, fleet.folder, hub));
+    lock.sleep(seconds * ReplicaNetwork.SECOND);
+    twoCommands();
+    fleet.run(seconds + 60);
+
+    assertThat(seen).containsExactly("expired 1", "opened 2");
+  }
+
+  @Test
+  void aDeadLetterAgesDuringSleep() {
+    isJammed = true;
+    ReplicaHost lock = read(fleet.start(true, fleet.folder, hub));
+    beforeSleep();
+    sleep(lock);
+    isJammed = false;
+    var unused =
+        fleet.call(lock, peers -> peers.reader(LockerFleet.CODES, "lock").retryAll());
+
+    assertThat(seen).containsExactly("expired 1", "opened 2");
+  }
+
+  @Test
+  void withoutABootClockAJumpForwardCounts() {
+    hub.removeBootClock();
+    beforeSleep();
+    hub.skewClock(400_000);
+    aNewLockOpensOnce();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void sleepDoesNotCountTowardRetention(boolean isReadThere) {
+    JournalOptions brief = new JournalOptions(
+        fleet.folder.folder(), fleet.folder.keepBytes(), Duration.ofMinutes(10), 1, 1, true);
+    hub.configure(brief);
+    restart(hub);
+    command(86_400);
+    hub.sleep(7_200 * ReplicaNetwork.SECOND);
+    fleet.run(7_220);
+    read(isReadThere ? hub : fleet.start(true, brief, hub));
+
+    assertThat(seen).containsExactly("opened 1");
+  }
+
+  @Test
+  void aSubscriberThatHasSleptTooHearsOfWhatExpiredAtTheSender() {
+    fleet.network.net.cut(hub.address, hub.address + 1, true);
+    ReplicaHost lock = fleet.start(true, fleet.folder, hub);
+    var unused = fleet.call(
+        lock,
+        peers -> peers
+            .subscribe(LockerFleet.CODES)
+            .expiredHandler(message -> seen.add("expired " + message.number()))
+            .handler(message -> seen.add("opened " + message.number())));
+    beforeSleep();
+    lock.sleep(400 * ReplicaNetwork.SECOND);
+    sleep(hub);
+    fleet.network.net.cut(hub.address, hub.address + 1, false);
+    fleet.run(60);
 
     assertThat(seen).containsExactly("expired 1", "opened 2");
   }

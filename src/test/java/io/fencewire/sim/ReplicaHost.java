@@ -235,6 +235,17 @@ final class ReplicaHost {
     Objects.requireNonNull(process).jvm.actors().forEach(actor -> actor.pause(nanos));
   }
 
+  void sleep(long nanos) {
+    note(() -> "sleeps for " + nanos / MILLI + " ms");
+    disturb(nanos);
+    Objects.requireNonNull(process).jvm.sleep(nanos);
+  }
+
+  /** Until its next start, it can't tell a step of its clock from sleep. */
+  void removeBootClock() {
+    Objects.requireNonNull(process).jvm.hasBootClock = false;
+  }
+
   void skewClock(long millis) {
     if (millis != skewMillis) {
       note(() -> "its clock is off by " + millis + " ms");

@@ -158,7 +158,8 @@ final class ReplicaProcess implements SimServers.Deployer {
         gossip.journalBytes(),
         environment.wallMillis(),
         environment.nanoTime(),
-        environment.random());
+        environment.random(),
+        environment.sleptNanos());
     return DiskJournal.openStepped(
         host.folder.mount(), host.journal, context, () -> main.post(this::scheduleWriter));
   }

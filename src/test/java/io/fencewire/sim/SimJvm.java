@@ -4,6 +4,7 @@ import static io.fencewire.sim.SimVertx.handler;
 import static io.fencewire.sim.SimVertx.proxy;
 
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.common.SleepClock;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -36,7 +37,7 @@ final class SimJvm {
   private final World world;
   private final SimCluster cluster;
   private final String name;
-  private final long clockOffset;
+  private long clockOffset;
   private final RuntimeEnvironment environment;
   private final EventBus bus;
   private final Vertx vertx = proxy(SimVertx.Simulated.class, this::invoke);
@@ -46,15 +47,18 @@ final class SimJvm {
   private final Map<Object, Object> localMaps = new HashMap<>();
   private long timerIds;
   private boolean isDead;
+  boolean hasBootClock = true;
 
   SimJvm(World world, SimCluster cluster, String name, LongSupplier wallMillis) {
     this.world = world;
     this.cluster = cluster;
     this.name = name;
-    long offset = world.choices().among(0, -7_000_000_000L, 86_400_000_000_000L);
-    this.clockOffset = offset;
+    this.clockOffset = world.choices().among(0, -7_000_000_000L, 86_400_000_000_000L);
+    LongSupplier nanoTime = () -> world.now() + clockOffset;
+    SleepClock sleeps = new SleepClock(
+        nanoTime, wallMillis, () -> hasBootClock ? world.now() / 1_000_000 : SleepClock.UNKNOWN);
     this.environment =
-        new RuntimeEnvironment(() -> world.now() + offset, wallMillis, world.generator());
+        new RuntimeEnvironment(nanoTime, wallMillis, world.generator(), sleeps::sleptNanos);
     this.bus = cluster.join(this);
   }
 
@@ -86,6 +90,11 @@ final class SimJvm {
 
   Set<Actor> actors() {
     return contexts.keySet();
+  }
+
+  void sleep(long nanos) {
+    clockOffset -= nanos;
+    actors().forEach(actor -> actor.sleep(nanos));
   }
 
   void kill() {

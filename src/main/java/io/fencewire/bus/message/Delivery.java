@@ -32,20 +32,22 @@ public record Delivery(
    * which the node retries. An empty part says that the replay has caught up.
    *
    * @param publishedAt when the batch was published, by its age, on the monotonic clock of gossip
+   * @param sleptNanos how long the machine of gossip had slept when it computed that
    */
   public record Part(
       @Nullable Batch batch,
       @Nullable Gap gap,
       @Nullable String error,
       @Nullable CursorEvent event,
-      @Nullable Long publishedAt) {
+      @Nullable Long publishedAt,
+      @Nullable Long sleptNanos) {
 
     public Part(
         @Nullable Batch batch,
         @Nullable Gap gap,
         @Nullable String error,
         @Nullable CursorEvent event) {
-      this(batch, gap, error, event, null);
+      this(batch, gap, error, event, null, null);
     }
 
     /** The replay has caught up. */
@@ -71,10 +73,6 @@ public record Delivery(
 
     public static Part ofBatch(Batch batch, @Nullable CursorEvent event) {
       return new Part(batch, null, null, event);
-    }
-
-    public static Part ofBatch(Batch batch, @Nullable CursorEvent event, long publishedAt) {
-      return new Part(batch, null, null, event, publishedAt);
     }
 
     public static Part ofGap(Gap gap) {

@@ -141,7 +141,7 @@ final class ReaderCommands {
       if (next == null && store.withLetters(letters -> letters.nextRetry(Long.MAX_VALUE) != null)) {
         return new Done(0);
       }
-      return new LetterList(next == null ? List.of() : List.of(next.shifted(-monotonicMillis())));
+      return new LetterList(next == null ? List.of() : List.of(next.shifted(-elapsedMillis())));
     }
     ReaderMessage reply;
     if (command instanceof AddLetter letter) {
@@ -150,7 +150,7 @@ final class ReaderCommands {
       reply = new Done(store.add(late));
     } else if (command instanceof EndRetry end) {
       reply = store.withLetters(letters -> {
-        letters.endRetry(end.id(), end.key(), end.failure(), monotonicMillis() + end.delayMillis());
+        letters.endRetry(end.id(), end.key(), end.failure(), elapsedMillis() + end.delayMillis());
         return new Done(1);
       });
     } else {
@@ -164,7 +164,7 @@ final class ReaderCommands {
 
   private @Nullable Letter nextRetry(ReaderStore store, Set<AuthorTopic> busyAuthors) {
     return store.<@Nullable Letter>withLetters(
-        letters -> letters.nextRetry(monotonicMillis(), busyAuthors));
+        letters -> letters.nextRetry(elapsedMillis(), busyAuthors));
   }
 
   private Committed commit(ReaderStore store, Commit commit) {
@@ -257,7 +257,7 @@ final class ReaderCommands {
         new IllegalStateException(failure + ": " + problem.getMessage(), problem)));
   }
 
-  private long monotonicMillis() {
-    return Math.floorDiv(environment.nanoTime().getAsLong(), 1_000_000);
+  private long elapsedMillis() {
+    return Math.floorDiv(environment.elapsedNanos(), 1_000_000);
   }
 }

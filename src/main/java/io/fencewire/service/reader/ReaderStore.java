@@ -185,12 +185,12 @@ final class ReaderStore {
     return file != null && letterFile != null && letterFile.needsRepair();
   }
 
-  private long monotonicMillis() {
-    return Math.floorDiv(clocks.nanoTime().getAsLong(), 1_000_000);
+  private long elapsedMillis() {
+    return Math.floorDiv(clocks.elapsedNanos(), 1_000_000);
   }
 
   private long wallOffsetMillis() {
-    return clocks.wallMillis().getAsLong() - monotonicMillis();
+    return clocks.wallMillis().getAsLong() - elapsedMillis();
   }
 
   ReaderName reader() {
@@ -350,7 +350,7 @@ final class ReaderStore {
         letter.time(),
         letter.body(),
         letter.status(),
-        expires ? monotonicMillis() - letter.ageMillis() : null,
+        expires ? elapsedMillis() - letter.ageMillis() : null,
         letter.proof());
     if (isAdded) {
       hold(letter.id().log());
@@ -433,7 +433,7 @@ final class ReaderStore {
 
   private void mergeLetters(Letter.Changes other) {
     letters
-        .merge(other.shifted(monotonicMillis()))
+        .merge(other.shifted(elapsedMillis()))
         .forEach(letter -> hold(letter.id().log()));
   }
 
@@ -448,7 +448,7 @@ final class ReaderStore {
   }
 
   synchronized ReaderProgress progress(long wallMillis) {
-    return state.progress(topic, name, null, letters.all().shifted(-monotonicMillis()), wallMillis);
+    return state.progress(topic, name, null, letters.all().shifted(-elapsedMillis()), wallMillis);
   }
 
   /** Whether another JVM could differ in a way that further offsets would not repair. */
@@ -458,7 +458,7 @@ final class ReaderStore {
 
   /** What this JVM has changed since the last call; null if nothing, unless it is forced. */
   synchronized @Nullable ReaderChanges takeChanges(String jvm, boolean isForced, long wallMillis) {
-    Letter.Changes unsent = letters.takeUnsent().shifted(-monotonicMillis());
+    Letter.Changes unsent = letters.takeUnsent().shifted(-elapsedMillis());
     if (!isForced && isAnnounced && changedLogs.isEmpty() && unsent.isEmpty()) {
       return null;
     }

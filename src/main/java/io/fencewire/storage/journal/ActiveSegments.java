@@ -43,7 +43,7 @@ final class ActiveSegments {
       SegmentIndex entries,
       SegmentWriter segment,
       long sizeMax,
-      long begun,
+      long clockOffset,
       long begunUptime,
       List<QueuedRecord> unsynced) {
     private void put(QueuedRecord item) throws IOException {
@@ -78,7 +78,11 @@ final class ActiveSegments {
     }
     rollOld();
     for (QueuedRecord item : group) {
-      Open file = open(item.kind);
+      Open file = open(
+          item.kind,
+          item.batch == null
+              ? store.retention.clockOffset()
+              : item.queuedMillis - item.queuedUptimeMillis);
       file.put(item);
       if (file.segment.size() >= file.sizeMax) {
         roll(file);
@@ -96,7 +100,7 @@ final class ActiveSegments {
 
   private void rollOld() throws IOException {
     for (Open file : List.copyOf(open.values())) {
-      if (store.retention.isToRoll(file.info, file.begun, file.begunUptime)) {
+      if (store.retention.isToRoll(file.info, file.clockOffset, file.begunUptime)) {
         roll(file);
       }
     }
@@ -107,7 +111,7 @@ final class ActiveSegments {
     rollOld();
     store.tidy();
     if (store.metadataBlocksExpiry()) {
-      roll(open(SegmentKind.WANTED));
+      roll(open(SegmentKind.WANTED, store.retention.clockOffset()));
     }
     if (options.keepMillisMin() != Long.MAX_VALUE) {
       store
@@ -117,11 +121,14 @@ final class ActiveSegments {
     }
   }
 
-  /** The open segment of a kind. A new one begins with all metadata records. */
-  private Open open(SegmentKind kind) throws IOException {
+  /** The open segment of a kind, for records whose timestamps have this clock offset. A new one begins with all metadata records. */
+  private Open open(SegmentKind kind, long clockOffset) throws IOException {
     Open known = open.get(kind);
     if (known != null) {
-      return known;
+      if (!SegmentExpiryTracker.isStep(clockOffset - known.clockOffset)) {
+        return known;
+      }
+      roll(known);
     }
     SegmentInfo info = new SegmentInfo(store.nextNumber(), kind);
     SegmentIndex entries = new SegmentIndex();
@@ -137,7 +144,7 @@ final class ActiveSegments {
         entries,
         segment,
         options.segmentBytes(kind.retentionClass()),
-        now,
+        clockOffset,
         store.retention.uptimeMillis(),
         new ArrayList<>());
     open.put(kind, file);
@@ -160,7 +167,7 @@ final class ActiveSegments {
       if (file.info.bytes > 0) {
         empty.remove(file.info);
       }
-      store.retention.written(file.info);
+      store.retention.written(file.info, file.clockOffset);
       file.unsynced.forEach(item -> store.index.written(file.info, file.entries, item));
       file.entries.summary.bytes = file.segment.size();
       store.index.update(file.info, file.entries.summary);

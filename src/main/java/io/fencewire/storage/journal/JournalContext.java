@@ -18,7 +18,20 @@ public record JournalContext(
     long queueBytes,
     LongSupplier wallMillis,
     LongSupplier nanoTime,
-    RandomGenerator random) {
+    RandomGenerator random,
+    LongSupplier sleptNanos) {
+
+  /** On a machine that never sleeps. */
+  public JournalContext(
+      NetworkBatchFilter network,
+      @Nullable PeerId self,
+      long queueBytes,
+      LongSupplier wallMillis,
+      LongSupplier nanoTime,
+      RandomGenerator random) {
+    this(network, self, queueBytes, wallMillis, nanoTime, random, () -> 0);
+  }
+
   /** For a journal outside a node, with the batches of any network. */
   public static JournalContext standalone(long queueBytes, LongSupplier wallMillis) {
     return new JournalContext(

@@ -27,16 +27,24 @@ final class SegmentExpiryTracker {
   private final JournalOptions options;
   private final LongSupplier wallMillis;
   private final LongSupplier nanoTime;
+  private final LongSupplier sleptNanos;
+  private final long sleptAtStart;
   private final long startNanos;
   private final long startMillis;
 
   // For each retention class, the time of this start, as far as the stored timestamps confirm it.
   private final Map<RetentionClass, Long> confirmedMillis = new HashMap<>();
 
-  SegmentExpiryTracker(JournalOptions options, LongSupplier wallMillis, LongSupplier nanoTime) {
+  SegmentExpiryTracker(
+      JournalOptions options,
+      LongSupplier wallMillis,
+      LongSupplier nanoTime,
+      LongSupplier sleptNanos) {
     this.options = options;
     this.wallMillis = wallMillis;
     this.nanoTime = nanoTime;
+    this.sleptNanos = sleptNanos;
+    this.sleptAtStart = sleptNanos.getAsLong();
     this.startNanos = nanoTime.getAsLong();
     this.startMillis = wallMillis.getAsLong();
   }
@@ -97,17 +105,27 @@ final class SegmentExpiryTracker {
     return wall - steady > JUMP_MILLIS ? steady : wall;
   }
 
-  /** Whether a segment begun at these times must be closed: it is old, or the clock has stepped. */
-  boolean isToRoll(SegmentInfo segment, long begunMillis, long begunUptimeMillis) {
-    long age = uptimeMillis() - begunUptimeMillis;
-    return age > keepMillis(segment) / 10
-        || Math.abs(wallMillis.getAsLong() - begunMillis - age) > STEP_MILLIS;
+  /** How far the wall clock is ahead of the uptime. */
+  long clockOffset() {
+    return wallMillis.getAsLong() - uptimeMillis();
   }
 
-  /** Records a write to a segment. */
-  void written(SegmentInfo segment) {
+  static boolean isStep(long millis) {
+    return Math.abs(millis) > STEP_MILLIS;
+  }
+
+  /** Whether a segment must be closed: it is old, or the clock has stepped. */
+  boolean isToRoll(SegmentInfo segment, long clockOffset, long begunUptimeMillis) {
+    long age = uptimeMillis() - begunUptimeMillis;
+    return age > keepMillis(segment) / 10 || isStep(clockOffset() - clockOffset);
+  }
+
+  /** Records a write to a segment. The clock may have stepped while its records waited for the disk. */
+  void written(SegmentInfo segment, long clockOffset) {
     segment.writtenUptimeMillis = uptimeMillis();
-    segment.writtenMillis = wallMillis.getAsLong();
+    segment.writtenMillis = isStep(clockOffset() - clockOffset)
+        ? segment.writtenUptimeMillis + clockOffset
+        : wallMillis.getAsLong();
     segment.isBackdated |= startMillis + uptimeMillis() - wallMillis.getAsLong() > JUMP_MILLIS;
   }
 
@@ -115,7 +133,7 @@ final class SegmentExpiryTracker {
     return options.keepMillis(segment.kind.retentionClass());
   }
 
-  /** The time since a record's timestamp, without the jumps of the clock that are known. */
+  /** The time since a record's timestamp, without sleep and the known jumps of the clock. */
   long age(SegmentInfo segment, long time) {
     long sinceWrite = uptimeMillis() - segment.writtenUptimeMillis;
     Long written = segment.writtenMillis;
@@ -124,9 +142,10 @@ final class SegmentExpiryTracker {
     }
     long now = now(startMillis);
     long steady = startMillis + uptimeMillis();
+    long awake = now - (sleptNanos.getAsLong() - sleptAtStart) / 1_000_000;
     // A jump back corrects a start with a wrong clock. A smaller step must not make a message
     // younger.
-    long age = (steady - now > JUMP_MILLIS ? now : Math.max(now, steady)) - time;
+    long age = (steady - now > JUMP_MILLIS ? now : Math.max(awake, steady)) - time;
     return segment.isBackdated && age > keepMillis(segment)
         ? sinceWrite
         : Math.max(sinceWrite, age);

@@ -88,7 +88,8 @@ final class SegmentStore {
     this.disk = disk;
     this.options = options;
     this.context = context;
-    retention = new SegmentExpiryTracker(options, context.wallMillis(), context.nanoTime());
+    retention = new SegmentExpiryTracker(
+        options, context.wallMillis(), context.nanoTime(), context.sleptNanos());
     failures = new FailureLog(disk.toString(), context.nanoTime());
     metadata = new BoundedMap<>(
         (int) Math.min(

@@ -1,7 +1,6 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.AuthorTopic;
-import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
@@ -125,7 +124,7 @@ final class GapRecoveryCursor extends StoreCursor {
     Batch batch = stored.batch();
     missing.remove(LogRange.of(batch));
     if (!node.gossip().isRepeat(batch)) {
-      send(Delivery.Part.ofBatch(batch, null, buffer.publishedAt(stored)));
+      send(node.store().sleeps().part(batch, null, buffer.publishedAt(stored)));
     }
   }
 }

@@ -63,6 +63,7 @@ public final class LocalStore {
   private final VerdictIndex verdicts;
   private final BacklogRegistry backlogs;
   private final ResumeFile resumes;
+  private final SleepLedger sleeps;
   private final FinishedLogSweeper sweeper;
   private final Map<String, TopicIndex> topics = new LinkedHashMap<>();
 
@@ -108,6 +109,12 @@ public final class LocalStore {
     this.backlogs = new BacklogRegistry(self, clock, this, port);
     this.sweeper = new FinishedLogSweeper(clock, this);
     this.resumes = new ResumeFile(clock, this, gossip, port);
+    this.sleeps = new SleepLedger(signed, port::sleptNanos);
+  }
+
+  /** The machine's sleep since each batch arrived. */
+  public SleepLedger sleeps() {
+    return sleeps;
   }
 
   /** Takes over what the directory holds. */
@@ -468,6 +475,7 @@ public final class LocalStore {
   public long addLive(Batch batch, RetentionClass retentionClass, boolean isExposed) {
     applyRemovals();
     LogIndex log = prove(batch);
+    sleeps.arrived(batch);
     if (log == null || batch.verdicts().hasFailed()) {
       return 0;
     }
@@ -609,6 +617,7 @@ public final class LocalStore {
       addUnjudged(batch, fetched.age(), true);
       return AddResult.STORED; // the replica and the disk are not at fault
     }
+    sleeps.arrived(batch);
     boolean wasEvicted = batch.number() <= floor(log); // then it is no new arrival
     long order = wasEvicted
         ? publishOrder(fetched.age())
@@ -644,6 +653,7 @@ public final class LocalStore {
     if (log == null || log.stored.has(batch.number())) {
       return;
     }
+    sleeps.arrived(batch);
     if (isFinal) {
       deferValidation(log, batch.number());
       StoredBatch offered =

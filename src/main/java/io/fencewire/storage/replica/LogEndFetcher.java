@@ -160,6 +160,7 @@ final class LogEndFetcher {
       } else if (gossip.authorizer().judge(batch) == Authorizer.Verdict.VALID) {
         hasProof = true;
         store.proveEnd(batch, end.age());
+        store.sleeps().arrived(batch);
         BatchStore disk = store.disk();
         if (disk != null && hasGatewayEnd(log)) {
           disk.keepEnd(batch, end.age());

@@ -39,6 +39,9 @@ final class LogIndex {
   /** Most logs have none, and share the empty map. */
   NavigableMap<Long, RefusedBatch> refused = Collections.emptyNavigableMap();
 
+  /** The batches that arrived after the machine had slept for so long in all. See {@link SleepLedger}. */
+  NavigableMap<Long, RangeSet> arrivalsBySleep = Collections.emptyNavigableMap();
+
   /** The stored batches with refused messages, which no other node gets. Null for none. */
   @Nullable
   RangeSet mixed;

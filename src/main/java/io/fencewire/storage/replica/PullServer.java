@@ -111,7 +111,8 @@ final class PullServer {
     for (int i = 0; i < all.batches().size(); i++) {
       Batch batch = store.verdicts().apply(all.batches().get(i).batch());
       if (pull.from.isOwnJvm() || batch.verdicts().isEmpty()) {
-        batches.add(new AgedBatch(batch, all.batches().get(i).age()));
+        batches.add(new AgedBatch(
+            batch, store.sleeps().ageToSend(batch, all.batches().get(i).age())));
         masks.add(compaction == null ? Bytes.EMPTY : compaction.masks().get(i));
       } else {
         withheld.add(LogRange.of(batch));

@@ -56,6 +56,7 @@ final class PullTransfer {
   private @Nullable TableCursor table;
   private String topic = "";
   private long sentAt;
+  private long sleptAtSend;
   private long millis;
   private long bytes;
   private int answers;
@@ -214,6 +215,7 @@ final class PullTransfer {
 
   private void request(int bytesMax, Runnable done) {
     sentAt = clock.now();
+    sleptAtSend = store.sleeps().sleptNanos();
     requests++;
     answers = 0;
     bytes = 0;
@@ -498,6 +500,7 @@ final class PullTransfer {
 
   /** A batch has aged while its reply waited for earlier pulls and for the validator. */
   private AgedBatch withWait(AgedBatch one) {
-    return new AgedBatch(one.batch(), one.age() + clock.now() - (sentAt + millis));
+    long age = one.age() + clock.now() - (sentAt + millis);
+    return new AgedBatch(one.batch(), store.sleeps().addSleep(one.batch(), age, sleptAtSend));
   }
 }

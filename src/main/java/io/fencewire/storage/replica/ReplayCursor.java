@@ -33,6 +33,8 @@ final class ReplayCursor extends StoreCursor {
   private final Map<LogId, LogOffset> forgotten = new BoundedMap<>(FORGOTTEN_MAX);
 
   /** In a log that has not begun, what was published before this time is skipped. */
+  private final long sleptAtStart = node.store().sleeps().sleptNanos();
+
   private long since = TaskScheduler.NEVER;
 
   private final OffsetArchive archive;
@@ -211,9 +213,10 @@ final class ReplayCursor extends StoreCursor {
   private boolean skipIfOld(LogOffset offset, StoredBatch stored) {
     Batch batch = stored.batch();
     long next = batch.first() + batch.count();
+    long age = stored.age()
+        - node.store().sleeps().ageTolerance(batch, stored.age(), sleptAtStart) / 1_000_000;
     boolean isOld = !offset.hasBegun
-        && (next <= offset.message
-            || isBeforeStart(node.clock().now() - stored.age(), batch.time()));
+        && (next <= offset.message || isBeforeStart(node.clock().now() - age, batch.time()));
     if (isOld) {
       moveStart(new Position(batch.log(), batch.number() + 1, Math.max(next, offset.message)));
     }
@@ -408,10 +411,12 @@ final class ReplayCursor extends StoreCursor {
       highestOrder = Math.max(highestOrder, stored.order());
       reportGap(track.log, offset, batch.number(), batch.first());
       if (!node.gossip().isRepeat(batch)) {
-        send(Delivery.Part.ofBatch(
-            batch,
-            asked.newest() > 0 ? new PublishTime(publishedAt) : null,
-            buffer.publishedAt(stored)));
+        send(node.store()
+            .sleeps()
+            .part(
+                batch,
+                asked.newest() > 0 ? new PublishTime(publishedAt) : null,
+                buffer.publishedAt(stored)));
       }
       offset.hasBegun = true;
       if (!isCaughtUp()) {

@@ -65,4 +65,7 @@ public interface ReplicationPort {
 
   /** The wall clock, in milliseconds since 1970. */
   long wallMillis();
+
+  /** How long the machine has slept, in all. */
+  long sleptNanos();
 }

@@ -323,4 +323,16 @@ class BatchStoreTest {
         .as("with an index that it can read, release 3 delivers the refused messages")
         .isNotEqualTo((byte) 2);
   }
+
+  @Test
+  void aClockStepWhileABatchWaitsForTheDiskChangesNoAge() throws IOException {
+    StoreFixture stepped = new StoreFixture(64 << 20);
+    stepped.journal.addLive(StoreFixture.batch(1, 1, 10), 1, RetentionClass.WANTED, false);
+    stepped.clockStep = 400_000;
+    stepped.live(1, 2, 2, RetentionClass.WANTED);
+    stepped.pass(5_000);
+    stepped.live(1, 3, 3, RetentionClass.WANTED);
+
+    assertThat(stepped.read(1)).extracting(one -> one.age() / 1_000).containsExactly(5L, 5L, 0L);
+  }
 }

@@ -21,6 +21,7 @@ final class StoreFixture {
   private JournalOptions options;
   private final long queueBytes;
   private long millis;
+  long clockStep;
   ForgetfulDisk disk = new ForgetfulDisk();
   DiskJournal journal;
 
@@ -80,7 +81,7 @@ final class StoreFixture {
   }
 
   long now() {
-    return 1_800_000_000_000L + millis;
+    return 1_800_000_000_000L + millis + clockStep;
   }
 
   void pass(long time) {
