@@ -32,7 +32,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -53,6 +52,7 @@ final class GroupInstance<T> implements Subscription {
   private final Context context;
   private final GroupClient client;
   private final Codec<T> codec;
+  private final MessageTracer.Receiver receiver;
   private final boolean isBatched;
   private final int concurrency;
   private final Function<List<Message<T>>, Future<Void>> handler;
@@ -102,16 +102,18 @@ final class GroupInstance<T> implements Subscription {
       Function<List<Message<T>>, Future<Void>> handler) {
     this.vertx = network.vertx();
     this.bus = network.bus();
-    LongSupplier nanoTime = RuntimeEnvironment.of(vertx).nanoTime();
+    // Sleep counts: the hub has ended the lease meanwhile, and a waiting call may have expired.
+    RuntimeEnvironment clocks = RuntimeEnvironment.of(vertx);
     this.context = bus.loops().newInternalContext();
     // The caller's API may have its state on a worker's context.
     PeerNetwork own = VertxInternals.callAs(
         context, () -> PeerNetwork.of(vertx, bus.addresses().node()));
     this.client =
-        new GroupClient(own, options.hubs(), join, () -> nanoTime.getAsLong() / 1_000_000);
+        new GroupClient(own, options.hubs(), join, () -> clocks.elapsedNanos() / 1_000_000);
     this.application = vertx.getOrCreateContext();
 
     this.codec = codec;
+    this.receiver = MessageTracer.Receiver.group(join.selector(), join.group());
     this.isBatched = isBatched;
     this.concurrency = options.concurrency();
     this.handler = handler;
@@ -314,9 +316,10 @@ final class GroupInstance<T> implements Subscription {
       call.since = now();
       Message<Buffer> first = call.content.messages().get(0);
       Future<Void> done = isBatched
-          ? MessageTracer.processBatch(application, () -> handle(call))
+          ? MessageTracer.processBatch(
+              application, receiver, call.content.messages(), () -> handle(call))
           : MessageTracer.process(
-              application, first.topic(), first.id(), first.body(), () -> handle(call));
+              application, receiver, first.topic(), first.id(), first.body(), () -> handle(call));
       done.onComplete(end -> {
         CallResult result =
             end.succeeded() ? call.result(CallEnd.HANDLED, "") : failure(call, end.cause());

@@ -175,7 +175,8 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
         : null;
     this.feed =
         new SubscriptionClient(bus, context, id, this::subscribeCommand, this::take, nanoTime);
-    this.expiry = new ExpiryReporter(bus.addresses().node(), nanoTime, feed::countExpired);
+    this.expiry = new ExpiryReporter(
+        bus.addresses().node(), RuntimeEnvironment.of(vertx)::elapsedNanos, feed::countExpired);
     this.nextTask = task -> bus.run(context, task);
     // A slow handler must not keep the node from its sockets. A reader checks before each call
     // itself.
@@ -613,7 +614,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     demand -= demand == Long.MAX_VALUE ? 0 : 1;
     // If the handler throws, that is logged, and delivery continues.
     Message<T> message = new Message<>(next.name, next.topic, next.time, body);
-    MessageTracer.deliver(context, message, bytes, taker);
+    MessageTracer.deliver(context, topic, message, bytes, taker);
   }
 
   private void report(String gapTopic, Gap gap, BiConsumer<String, Gap> taker) {

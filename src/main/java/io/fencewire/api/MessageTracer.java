@@ -4,6 +4,7 @@ import io.fencewire.bus.VertxInternals;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Handler;
@@ -27,6 +28,8 @@ import org.jspecify.annotations.Nullable;
 final class MessageTracer {
 
   private static final String MESSAGE_ID = "messaging.message.id";
+  private static final String TRACE_PARENT = "traceparent";
+  private static final boolean HAS_OPEN_TELEMETRY = hasOpenTelemetry();
 
   private static final TagExtractor<List<Map.Entry<String, String>>> TAGS = new TagExtractor<>() {
     @Override
@@ -45,10 +48,43 @@ final class MessageTracer {
     }
   };
 
+  /** A consumer of a topic or pattern, and the tag that names it, if it has a name. */
+  record Receiver(String selector, Map.@Nullable Entry<String, String> name) {
+    static Receiver unnamed(String selector) {
+      return new Receiver(selector, null);
+    }
+
+    static Receiver reader(String selector, String name) {
+      return new Receiver(selector, Map.entry("messaging.destination.subscription.name", name));
+    }
+
+    static Receiver group(String selector, String name) {
+      return new Receiver(selector, Map.entry("messaging.consumer.group.name", name));
+    }
+  }
+
   private MessageTracer() {}
 
+  private static boolean hasOpenTelemetry() {
+    try {
+      for (String name : List.of(
+          "io.vertx.tracing.opentelemetry.Operation",
+          "io.opentelemetry.api.trace.Span",
+          "io.opentelemetry.context.Context")) {
+        // As a module, this library does not read what is on the class path.
+        MessageTracer.class
+            .getModule()
+            .addReads(
+                Class.forName(name, false, MessageTracer.class.getClassLoader()).getModule());
+      }
+      return true;
+    } catch (ClassNotFoundException | LinkageError absent) {
+      return false;
+    }
+  }
+
   /**
-   * Sends an encoded body within a span of the current context.
+   * Sends an encoded body within a span of the current context or thread. A trace that the body has is kept.
    *
    * @param hasHeaders whether the body may carry the trace
    */
@@ -58,26 +94,32 @@ final class MessageTracer {
       Buffer body,
       boolean hasHeaders,
       Function<Buffer, Future<R>> sender) {
-    Context context = Vertx.currentContext();
-    VertxTracer<Object, Object> tracer = context == null ? null : VertxInternals.tracer(context);
+    Context current = Vertx.currentContext();
+    VertxTracer<Object, Object> tracer = current == null ? null : VertxInternals.tracer(current);
     if (tracer == null || topic == null || TopicMessage.isInternal(topic)) {
       return sender.apply(body);
     }
+    // Plain threads share a context, so the trace of one needs a duplicate.
+    boolean isPlainThread = HAS_OPEN_TELEMETRY && OpenTelemetryAdapter.hasThreadSpan();
+    Context context = isPlainThread ? VertxInternals.duplicate(current) : current;
     List<Map.Entry<String, String>> trace = new ArrayList<>();
-    Object span = startSpan(
+    Supplier<Object> start = () -> tracer.sendRequest(
         context,
-        () -> tracer.sendRequest(
-            context,
-            kind,
-            TracingPolicy.PROPAGATE,
-            tags("send", topic),
-            "send " + topic,
-            (name, value) -> trace.add(Map.entry(name, value)),
-            TAGS));
-    return attempt(
-            () -> sender.apply(hasHeaders && !trace.isEmpty() ? withTrace(body, trace) : body))
+        kind,
+        TracingPolicy.PROPAGATE,
+        tags("send", List.of(topic)),
+        "send " + topic,
+        (name, value) -> trace.add(Map.entry(name, value)),
+        TAGS);
+    EnvelopeFormat.Head head = EnvelopeCodec.head(body);
+    Object span = startSpan(
+        context, List.of(head), isPlainThread ? OpenTelemetryAdapter.inThreadTrace(start) : start);
+    boolean addsTrace = hasHeaders && !trace.isEmpty() && !hasTrace(head);
+    return attempt(() -> sender.apply(addsTrace ? withTrace(body, trace) : body))
         .onComplete(end -> endSpan(
             context,
+            span,
+            end.failed(),
             () -> tracer.receiveResponse(
                 context,
                 end.result() instanceof MessageId id
@@ -88,11 +130,16 @@ final class MessageTracer {
                 TAGS)));
   }
 
-  /** Replaces the trace of a forwarded envelope. A header that does not fit is left out. */
+  private static boolean hasTrace(EnvelopeFormat.Head head) {
+    return head.headers().stream()
+        .anyMatch(header -> header.getKey().equalsIgnoreCase(TRACE_PARENT));
+  }
+
+  /** A header that does not fit is left out. */
   private static Buffer withTrace(Buffer body, List<Map.Entry<String, String>> trace) {
     EnvelopeFormat.Head head = EnvelopeCodec.head(body);
     List<Map.Entry<String, String>> headers = new ArrayList<>(head.headers());
-    if (trace.stream().anyMatch(header -> header.getKey().equals("traceparent"))) {
+    if (trace.stream().anyMatch(header -> header.getKey().equals(TRACE_PARENT))) {
       headers.removeIf(old -> old.getKey().equalsIgnoreCase("tracestate"));
     }
     for (Map.Entry<String, String> header : trace) {
@@ -107,12 +154,16 @@ final class MessageTracer {
 
   /** Calls a subscriber. Its span ends when it returns. What it throws is reported. */
   static <T> void deliver(
-      Context context, Message<T> message, Buffer body, Handler<Message<T>> handler) {
+      Context context,
+      String selector,
+      Message<T> message,
+      Buffer body,
+      Handler<Message<T>> handler) {
     if (VertxInternals.tracer(context) == null) {
       VertxInternals.dispatch(VertxInternals.duplicate(context), message, handler);
       return;
     }
-    process(context, message.topic(), message.id(), body, () -> {
+    process(context, Receiver.unnamed(selector), message.topic(), message.id(), body, () -> {
           handler.handle(message);
           return Future.succeededFuture();
         })
@@ -126,6 +177,7 @@ final class MessageTracer {
    */
   static <R> Future<R> process(
       Context context,
+      Receiver receiver,
       String topic,
       @Nullable MessageId id,
       Buffer body,
@@ -135,46 +187,101 @@ final class MessageTracer {
     if (tracer == null || TopicMessage.isInternal(topic)) {
       return VertxInternals.callAs(own, () -> attempt(handler));
     }
-    List<Map.Entry<String, String>> tags = tags("process", topic);
+    List<Map.Entry<String, String>> tags = tags("process", List.of(topic));
     if (id != null) {
       tags.add(Map.entry(MESSAGE_ID, id.toString()));
     }
+    return inSpan(own, tracer, receiver, tags, List.of(EnvelopeCodec.head(body)), handler);
+  }
+
+  /** Calls a batch handler. Its span continues the first of the batch's traces, and links to all. It throws nothing. */
+  static <R> Future<R> processBatch(
+      Context context,
+      Receiver receiver,
+      List<Message<Buffer>> batch,
+      Supplier<Future<R>> handler) {
+
+    VertxTracer<Object, Object> tracer = VertxInternals.tracer(context);
+    if (tracer == null) {
+      return untraced(context, handler);
+    }
+    List<Map.Entry<String, String>> tags =
+        tags("process", batch.stream().map(Message::topic).distinct().toList());
+    tags.add(Map.entry("messaging.batch.message_count", Integer.toString(batch.size())));
+    return inSpan(
+        VertxInternals.duplicate(context),
+        tracer,
+        receiver,
+        tags,
+        batch.stream().map(message -> EnvelopeCodec.head(message.body())).toList(),
+        handler);
+  }
+
+  /** Calls a handler without a span. It throws nothing. */
+  static <R> Future<R> untraced(Context context, Supplier<Future<R>> handler) {
+    return VertxInternals.callAs(VertxInternals.duplicate(context), () -> attempt(handler));
+  }
+
+  private static <R> Future<R> inSpan(
+      Context own,
+      VertxTracer<Object, Object> tracer,
+      Receiver receiver,
+      List<Map.Entry<String, String>> tags,
+      List<EnvelopeFormat.Head> messages,
+      Supplier<Future<R>> handler) {
+    String destination = TopicSelector.text(receiver.selector);
+    if (TopicSelector.isPattern(receiver.selector)) {
+      tags.add(Map.entry("messaging.destination.template", destination));
+    }
+    if (receiver.name != null) {
+      tags.add(receiver.name);
+    }
+    EnvelopeFormat.Head parent =
+        messages.stream().filter(MessageTracer::hasTrace).findFirst().orElse(messages.get(0));
     // A tracer may read the current context, which must not be that of an earlier message.
-    Context traced = VertxInternals.duplicate(context);
+    Context traced = VertxInternals.duplicate(own);
     Object span = startSpan(
         traced,
+        messages,
         () -> tracer.receiveRequest(
             traced,
-            id == null ? SpanKind.RPC : SpanKind.MESSAGING,
+            SpanKind.MESSAGING,
             TracingPolicy.PROPAGATE,
             tags,
-            "process " + topic,
-            EnvelopeCodec.head(body).headers(),
+            "process " + destination,
+            parent.headers(),
             TAGS));
     // The end of a span clears its context. With a copy, later callbacks stay in the trace.
     VertxInternals.copyLocals(traced, own);
     Future<R> result = VertxInternals.callAs(own, () -> attempt(handler));
     result.onComplete(end -> endSpan(
-        traced, () -> tracer.sendResponse(traced, tags(end.cause()), span, end.cause(), TAGS)));
+        traced,
+        span,
+        end.failed(),
+        () -> tracer.sendResponse(traced, tags(end.cause()), span, end.cause(), TAGS)));
     return result;
   }
 
-  /** Calls a batch handler. It gets no span, because Vert.x can't link one to several traces. It throws nothing. */
-  static <R> Future<R> processBatch(Context context, Supplier<Future<R>> handler) {
-    return VertxInternals.callAs(VertxInternals.duplicate(context), () -> attempt(handler));
-  }
-
   /** A tracer's failure is reported, and costs only its span. */
-  private static @Nullable Object startSpan(Context context, Supplier<Object> start) {
+  private static @Nullable Object startSpan(
+      Context context, List<EnvelopeFormat.Head> links, Supplier<Object> start) {
     try {
-      return VertxInternals.callAs(context, start);
+      Object span = VertxInternals.callAs(context, start);
+      if (HAS_OPEN_TELEMETRY && span != null) {
+        links.forEach(head -> OpenTelemetryAdapter.link(span, head));
+      }
+      return span;
     } catch (Throwable problem) {
       VertxInternals.reportException(context, problem);
       return null;
     }
   }
 
-  private static void endSpan(Context context, Runnable end) {
+  private static void endSpan(
+      Context context, @Nullable Object span, boolean hasFailed, Runnable end) {
+    if (HAS_OPEN_TELEMETRY && hasFailed) {
+      OpenTelemetryAdapter.setFailed(span);
+    }
     VertxInternals.dispatch(context, end, Runnable::run);
   }
 
@@ -186,12 +293,15 @@ final class MessageTracer {
     }
   }
 
-  private static List<Map.Entry<String, String>> tags(String operation, String topic) {
-    return new ArrayList<>(List.of(
+  private static List<Map.Entry<String, String>> tags(String operation, List<String> topics) {
+    List<Map.Entry<String, String>> tags = new ArrayList<>(List.of(
         Map.entry("messaging.system", "fencewire"),
         Map.entry("messaging.operation.name", operation),
-        Map.entry("messaging.operation.type", operation),
-        Map.entry("messaging.destination.name", topic)));
+        Map.entry("messaging.operation.type", operation)));
+    if (topics.size() == 1) {
+      tags.add(Map.entry("messaging.destination.name", topics.get(0)));
+    }
+    return tags;
   }
 
   private static List<Map.Entry<String, String>> tags(@Nullable Throwable problem) {

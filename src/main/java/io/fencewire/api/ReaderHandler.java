@@ -87,9 +87,13 @@ record ReaderHandler<T>(
           ? done
           : withTimeout(context, done, first.id(), messages.size());
     };
+    if (dispatch.target().isRemote()) { // the group's instance has the span
+      return MessageTracer.untraced(context, call);
+    }
+    MessageTracer.Receiver receiver = MessageTracer.Receiver.reader(topic, name);
     return dispatch.isBatched()
-        ? MessageTracer.processBatch(context, call)
-        : MessageTracer.process(context, first.topic(), first.id(), first.body(), call);
+        ? MessageTracer.processBatch(context, receiver, messages, call)
+        : MessageTracer.process(context, receiver, first.topic(), first.id(), first.body(), call);
   }
 
   private static String describe(MessageId first, int count) {

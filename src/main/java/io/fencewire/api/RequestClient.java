@@ -277,7 +277,12 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
     Buffer body = Buffer.buffer(asked.body().toArray());
     PeerRequest request = new PeerRequest(asked.peer(), asked.topic(), asked.call(), body);
     return MessageTracer.process(
-        vertx.getOrCreateContext(), asked.topic(), null, body, () -> answer(request, handler));
+        vertx.getOrCreateContext(),
+        MessageTracer.Receiver.unnamed(asked.topic()),
+        asked.topic(),
+        null,
+        body,
+        () -> answer(request, handler));
   }
 
   private Future<Handled> answer(

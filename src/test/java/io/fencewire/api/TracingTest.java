@@ -192,7 +192,7 @@ class TracingTest {
               SpanKind.PRODUCER,
               SpanKind.CONSUMER,
               SpanKind.CLIENT,
-              SpanKind.SERVER);
+              SpanKind.CONSUMER);
       for (int i = 1; i < chain.size(); i++) {
         assertThat(chain.get(i).getParentSpanId()).isEqualTo(chain.get(i - 1).getSpanId());
         assertThat(tag(chain.get(i), "messaging.system")).isEqualTo("fencewire");
@@ -267,8 +267,8 @@ class TracingTest {
 
     assertThat(awaitSpans(4))
         .filteredOn(span -> span.getName().equals("process orders"))
-        .extracting(span -> tag(span, "error.type"))
-        .containsExactly("java.io.IOException", null);
+        .extracting(span -> tag(span, "error.type") + " " + span.getStatus().getStatusCode())
+        .containsExactly("java.io.IOException ERROR", "null UNSET");
   }
 
   @Test
@@ -329,17 +329,22 @@ class TracingTest {
   }
 
   @Test
-  void aForwardedEnvelopeLosesTheStateOfItsOldTrace() {
+  void anEnvelopeFromAnOutboxKeepsItsTrace() {
     PeerNetwork network = start("port").network();
     Queue<String> seen = new ConcurrentLinkedQueue<>();
     await(network.handleWithHeaders("seats", (request, headers) -> {
-      seen.addAll(headers.names());
+      seen.addAll(List.of(traceId(), headers.get("tracestate")));
       return Future.succeededFuture(Envelope.of(request.body()));
     }));
 
     overHttp(1, () -> network.requestWithHeaders("seats", tracedByHand()));
 
-    assertThat(seen).containsExactlyInAnyOrder("traceparent", "baggage");
+    assertThat(seen).containsExactly("a".repeat(32), "vendor=old");
+    assertThat(awaitSpans(3))
+        .filteredOn(span -> span.getName().equals("send seats"))
+        .flatMap(SpanData::getLinks)
+        .extracting(link -> link.getSpanContext().getSpanId())
+        .containsExactly("b".repeat(16));
   }
 
   @ParameterizedTest
@@ -413,5 +418,35 @@ class TracingTest {
             .publish(Envelope.of(Buffer.buffer(traceId()))));
     assertThat(awaitSpans(60)).hasSize(60);
     assertThat(isOwnTrace).hasSize(20).containsOnly(true);
+  }
+
+  @Test
+  void aBatchOfAPatternLinksToTheTracesOfPlainThreads() {
+    PeerNetwork network = start("shop").network();
+    List<String> traces = new ArrayList<>();
+    for (String topic : List.of("orders/a", "orders/b")) {
+      Span caller = sdk.getTracer("test").spanBuilder("caller").startSpan();
+      traces.add(caller.getSpanContext().getTraceId());
+      await(io.opentelemetry.context.Context.root()
+          .with(caller)
+          .wrapSupplier(
+              () -> network.topic(topic).withHeaders().publish(Envelope.of(Buffer.buffer())))
+          .get());
+    }
+    await(network
+        .topics(TopicPattern.of("orders/*"))
+        .readBatch(
+            "billing",
+            new ReaderOptions().setMaxBatchSize(2).setMaxBatchWait(Duration.ofSeconds(20)),
+            batch -> Future.succeededFuture()));
+
+    SpanData batch = awaitSpans(3).get(2);
+    assertThat(batch.getName()).isEqualTo("process orders/*");
+    assertThat(Stream.of("template", "subscription.name", "name")
+            .map(name -> tag(batch, "messaging.destination." + name)))
+        .containsExactly("orders/*", "billing", null);
+    assertThat(batch.getLinks())
+        .extracting(link -> link.getSpanContext().getTraceId())
+        .containsExactlyInAnyOrderElementsOf(traces);
   }
 }

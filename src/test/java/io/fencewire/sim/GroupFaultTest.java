@@ -334,4 +334,18 @@ class GroupFaultTest {
           .contains("'thumbs'", "'scans'", "'photos'");
     }
   }
+
+  @Test
+  void anInstanceThatWakesRunsNoCallFromBeforeItsSleep() {
+    consume(one);
+    net.run(5);
+    one.sleep(30 * ReplicaNetwork.SECOND);
+    publish(1, 0, photo -> photo.setTimeToLive(Duration.ofSeconds(5)));
+    net.run(60);
+    assertThat(calls).isZero();
+
+    publish(1, 0);
+    net.run(10);
+    assertThat(calls).isOne();
+  }
 }
