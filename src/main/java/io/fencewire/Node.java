@@ -1,6 +1,7 @@
 package io.fencewire;
 
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.monitor.DegradationProbe;
@@ -33,7 +34,8 @@ public final class Node {
   /** The time for a close besides its drain and linger. */
   private static final long CLOSE_SECONDS = 30;
 
-  private static final String SPRING_BEANS = "org.springframework.beans.";
+  private static final String SPRING_DESTROYER =
+      "org.springframework.beans.factory.support.DisposableBeanAdapter";
 
   private final Vertx vertx;
   private final String name;
@@ -121,15 +123,13 @@ public final class Node {
   /**
    * Drains, disconnects from the peers gracefully, and releases the port, name and key. Idempotent.
    *
-   * <p>Spring calls this to destroy a bean, and can't wait for a Vert.x future. So for Spring, and for no other
-   * caller, it blocks like {@link #closeAndWait}.
+   * <p>Spring can't wait for a Vert.x future. So while it destroys a bean, and at no other time,
+   * this blocks like {@link #closeAndWait}.
    */
   public Future<Void> close() {
     boolean isSpring = StackWalker.getInstance()
-        .walk(frames -> frames
-            .skip(1)
-            .limit(1)
-            .anyMatch(caller -> caller.getClassName().startsWith(SPRING_BEANS)));
+        .walk(frames -> frames.anyMatch(caller -> caller.getClassName().equals(SPRING_DESTROYER)));
+
     Future<Void> result = beginClose();
     if (isSpring && !Context.isOnVertxThread()) {
       awaitClose(result);
@@ -148,6 +148,18 @@ public final class Node {
       throw new IllegalStateException("closeAndWait would block a Vert.x thread; use close");
     }
     awaitClose(beginClose());
+  }
+
+  /** Takes no more jobs, and waits for the running ones. It ends in time even if a handler blocks an event loop. */
+  Future<Void> drain() {
+    JobRegistry jobs =
+        isClosed() || VertxInternals.isClosed(vertx) ? null : JobRegistry.find(vertx, name);
+    return jobs == null
+        ? Future.succeededFuture()
+        : Future.fromCompletionStage(jobs.drain()
+            .toCompletionStage()
+            .toCompletableFuture()
+            .orTimeout(verticle.closeWait().toSeconds() + BLOCKED_SECONDS, TimeUnit.SECONDS));
   }
 
   private void awaitClose(Future<Void> result) {

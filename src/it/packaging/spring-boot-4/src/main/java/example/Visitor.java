@@ -27,6 +27,8 @@ import org.springframework.context.annotation.Bean;
  */
 @SpringBootApplication
 public class Visitor {
+  private static volatile boolean isPoolClosed;
+
   /** Starts it. */
   public static void main(String[] args) throws IOException {
     ConfigurableApplicationContext context = SpringApplication.run(Visitor.class, args);
@@ -45,7 +47,9 @@ public class Visitor {
     node.network()
         .handle("job", job -> {
           System.out.println("job has begun");
-          return vertx.timer(3_000).map(job.body());
+          return vertx
+              .timer(3_000)
+              .map(due -> isPoolClosed ? Buffer.buffer("the pool is closed") : job.body());
         })
         .await();
     node.network().request("hire", Buffer.buffer(name)).await();
@@ -59,6 +63,16 @@ public class Visitor {
   @Bean
   Node node(Vertx vertx) {
     return Fencewire.start(vertx, new FencewireOptions().setName("shop")).await();
+  }
+
+  /** Spring destroys it before the node, which can still publish then. */
+  @Bean
+  AutoCloseable pool(Node node) {
+    return () -> {
+      isPoolClosed = true;
+      System.out.println(
+          "last message " + node.network().publish("goodbye", Buffer.buffer()).await());
+    };
   }
 
   @Bean
