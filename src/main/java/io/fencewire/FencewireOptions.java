@@ -1,13 +1,13 @@
 package io.fencewire;
 
 import io.fencewire.api.Discovery;
-import io.fencewire.common.EnumNames;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.server.net.HandshakeWarmUp;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.ProxyOptions;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.concurrent.ThreadLocalRandom;
@@ -94,16 +94,14 @@ public final class FencewireOptions {
     return set("peers.bootstrap", new JsonArray(Arrays.asList(given(addresses, "addresses"))));
   }
 
-  /** Sets the proxy through which the node dials. By default, local IP addresses bypass it: see {@code proxy.bypass}. */
+  /**
+   * Sets the proxy through which the node dials. By default, local IP addresses bypass it: see {@code proxy.bypass}. A
+   * connect timeout other than the default becomes {@code server.connectTimeout}.
+   */
   public FencewireOptions setProxy(ProxyOptions proxy) {
-    String host = given(proxy, "proxy").getHost();
-    String url = EnumNames.of(proxy.getType()) + "://"
-        + (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":"
-        + proxy.getPort();
-    return set(
-        "proxy",
-        JsonObject.of(
-            "url", url, "username", proxy.getUsername(), "password", proxy.getPassword()));
+    set("proxy", ProxyOptionsConverter.keys(given(proxy, "proxy")));
+    Duration timeout = ProxyOptionsConverter.connectTimeout(proxy);
+    return timeout == null ? this : set("server.connectTimeout", timeout.toMillis() + "ms");
   }
 
   /** Sets a source of peer addresses that are looked up at run time. */

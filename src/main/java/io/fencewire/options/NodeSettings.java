@@ -397,8 +397,7 @@ public final class NodeSettings {
   }
 
   private Object shown(OptionKey<?> key, Names names) {
-    return (isInvitation(key) || key.name().equals(ProxyKeys.PASSWORD.name()))
-            && !"".equals(get(key))
+    return (isInvitation(key) || ProxyKeys.isSecret(key)) && !"".equals(get(key))
         ? InvitationMasker.MASK
         : written(key, names);
   }

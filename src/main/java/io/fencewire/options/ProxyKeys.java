@@ -2,6 +2,7 @@ package io.fencewire.options;
 
 import io.fencewire.server.ProxySettings;
 import io.fencewire.server.net.ProxyRules;
+import io.vertx.core.net.ProxyType;
 import java.net.URL;
 import java.util.List;
 import java.util.Locale;
@@ -33,6 +34,18 @@ final class ProxyKeys {
       "none",
       "the password at the proxy; it is a secret");
 
+  static final OptionKey<String> AUTHORIZATION = new OptionKey<>(
+      "proxy.authorization",
+      OptionType.text("one line of ASCII text, such as 'Bearer TOKEN'", "(?!\\*{3}$)[ -~]*"),
+      all -> "",
+      "none",
+      "the Proxy-Authorization header for an HTTP proxy, in place of a user name; it is a secret");
+  static final OptionKey<String> CA_FILE = new OptionKey<>(
+      "proxy.caFile",
+      OptionType.fileOrNone(),
+      all -> "",
+      "none",
+      "the PEM certificates that an https proxy is checked against, in place of the JVM's");
   static final OptionKey<List<String>> BYPASS = OptionKey.of(
       "proxy.bypass",
       OptionType.list(
@@ -46,23 +59,42 @@ final class ProxyKeys {
   private ProxyKeys() {}
 
   static List<OptionKey<?>> all() {
-    return List.of(URL, USERNAME, PASSWORD, BYPASS);
+    return List.of(URL, USERNAME, PASSWORD, AUTHORIZATION, CA_FILE, BYPASS);
+  }
+
+  static boolean isSecret(OptionKey<?> key) {
+    return List.of(PASSWORD.name(), AUTHORIZATION.name()).contains(key.name());
   }
 
   static @Nullable ProxySettings settings(NodeSettings all) {
     if (!all.get(PASSWORD).isEmpty() && all.get(USERNAME).isEmpty()) {
       throw all.wrong(PASSWORD, "it needs proxy.username");
     }
-    return all.get(URL).isEmpty()
-        ? null
-        : new ProxySettings(all.get(URL), all.get(USERNAME), all.get(PASSWORD), all.get(BYPASS));
+    String url = all.get(URL);
+    if (url.isEmpty()) {
+      return null;
+    }
+    if (!all.get(AUTHORIZATION).isEmpty() && ProxyRules.parseUrl(url).getType() != ProxyType.HTTP) {
+      throw all.wrong(AUTHORIZATION, "a SOCKS proxy takes proxy.username and proxy.password");
+    }
+    if (!all.get(CA_FILE).isEmpty() && !ProxyRules.hasTls(url)) {
+      throw all.wrong(CA_FILE, "it needs a proxy.url with https://");
+    }
+    return new ProxySettings(
+        url,
+        all.get(USERNAME),
+        all.get(PASSWORD),
+        all.get(AUTHORIZATION),
+        all.get(CA_FILE),
+        all.get(BYPASS));
   }
 
   /** Whether an error must not quote this value. The key or variable may be misspelled. */
   static boolean maySpillPassword(String name, String value) {
     String key = name.toLowerCase(Locale.ROOT);
     return (key + value).contains("password")
+        || (key + value).contains("authorization")
         || (key.contains("proxy")
-            && (ProxyRules.hasCredentials(value) || !key.matches(".*(url|bypass|username)")));
+            && (ProxyRules.hasCredentials(value) || !key.matches(".*(url|bypass|username|file)")));
   }
 }

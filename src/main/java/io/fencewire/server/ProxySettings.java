@@ -2,8 +2,14 @@ package io.fencewire.server;
 
 import java.util.List;
 
-/** The values of the {@code proxy} keys. Without credentials, the user name is empty. */
-public record ProxySettings(String url, String username, String password, List<String> bypass) {
+/** The values of the {@code proxy} keys. What is not set is empty. */
+public record ProxySettings(
+    String url,
+    String username,
+    String password,
+    String authorization,
+    String caFile,
+    List<String> bypass) {
   /** Leaves out the credentials. */
   @Override
   public String toString() {

@@ -66,7 +66,13 @@ final class TcpSocketProvider implements SocketProvider {
     ProxySettings given = options.run().proxy();
     this.proxy = given == null
         ? null
-        : new ProxyRules(given.url(), given.username(), given.password(), given.bypass());
+        : new ProxyRules(
+            given.url(),
+            given.username(),
+            given.password(),
+            given.authorization(),
+            given.caFile(),
+            given.bypass());
   }
 
   @Override
@@ -83,7 +89,9 @@ final class TcpSocketProvider implements SocketProvider {
     dialer = new SocketDialer(vertx, options.times().dial(), options.listen());
     worker = vertx.createSharedWorkerExecutor("fencewire-addresses", 1);
     return pollAddresses()
-        .transform(polled -> TlsLayer.prepare(
+        .transform(polled ->
+            proxy == null ? Future.succeededFuture() : proxy.prepare(vertx).mapEmpty())
+        .compose(ready -> TlsLayer.prepare(
             options.listen(), options.transport(), options.times().flush(), identity, loop))
         .compose(tlsFactory -> {
           tls = tlsFactory;

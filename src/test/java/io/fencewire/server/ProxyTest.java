@@ -8,6 +8,7 @@ import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.house.TestCertificate;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.peer.DialTarget;
@@ -22,17 +23,26 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.ClientSSLOptions;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetServerOptions;
 import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.PemKeyCertOptions;
+import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.ProxyOptions;
 import io.vertx.core.net.ProxyType;
 import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -75,8 +85,8 @@ class ProxyTest {
         .createHttpServer()
         .requestHandler(request -> {
           requests.add(request.uri());
-          if ("Basic dGlsbDpzZXNhbWU="
-              .equals(request.getHeader("Proxy-Authorization"))) { // till:sesame
+          if ("Basic dGlsbDpzZXNhbWXigqw="
+              .equals(request.getHeader("Proxy-Authorization"))) { // till:sesame€
             request.toNetSocket().onSuccess(socket -> tunnel(socket, hub));
           } else {
             request.response().setStatusCode(407).end();
@@ -92,7 +102,7 @@ class ProxyTest {
         .connectHandler(socket -> socket.handler(bytes -> {
           if (bytes.getByte(0) == 1) { // credentials
             socket.write(Buffer.buffer(
-                new byte[] {1, (byte) (bytes.toString().endsWith("till\6sesame") ? 0 : 1)}));
+                new byte[] {1, (byte) (bytes.toString().endsWith("till\11sesame€") ? 0 : 1)}));
           } else if (bytes.length() < 6) { // methods
             socket.write(Buffer.buffer(new byte[] {5, 2}));
           } else {
@@ -121,7 +131,7 @@ class ProxyTest {
   @CsvSource({"HTTP", "SOCKS5"})
   void theProxyGetsTheNameAndTlsSendsIt(ProxyType type) {
     Node hub = start(new FencewireOptions());
-    PeerNetwork till = start(behind(type, hub, "sesame")).network();
+    PeerNetwork till = start(behind(type, hub, "sesame€")).network();
     PeerConnection connection = await(till.connect(TARGET));
 
     assertThat(connection.peer()).isEqualTo(hub.identity());
@@ -158,7 +168,7 @@ class ProxyTest {
     ".shop.test, workshop.test:1, true"
   })
   void bypassEntriesMatch(String entry, String target, boolean isProxied) {
-    assertThat(new ProxyRules("proxy.test:3128", "", "", List.of(entry))
+    assertThat(new ProxyRules("proxy.test:3128", "", "", "", "", List.of(entry))
             .covers(DialTarget.parse(target)))
         .isEqualTo(isProxied);
   }
@@ -180,7 +190,7 @@ class ProxyTest {
 
   @Test
   void theAddressesOfABypassedNameAreDialledDirectly() {
-    ProxyRules rules = new ProxyRules("proxy.test:3128", "", "", List.of("shop.test"));
+    ProxyRules rules = new ProxyRules("proxy.test:3128", "", "", "", "", List.of("shop.test"));
     HostResolver resolver = new HostResolver(
         vertx, name -> new InetAddress[] {InetAddress.getLoopbackAddress()}, rules);
     assertThat(await(resolver.resolve(new HostAddress("a.shop.test", 1))))
@@ -197,7 +207,8 @@ class ProxyTest {
     "proxy.bypass, 192.168.*, no CIDR block",
     "proxy.bypass, 10.0.0.0/255.0.0.0, no CIDR block",
     "proxy.pass, sesame, no such key",
-    "proxy.url, https://proxy.test:1, the scheme is",
+    "proxy.url, ftp://proxy.test:1, the scheme is",
+    "proxy.authorization, Bearer sesame€, ASCII",
     "proxy.url, http://proxy.test, has no port",
     "proxy.bypass, 10.0.0.0/40, subnet prefix"
   })
@@ -210,9 +221,72 @@ class ProxyTest {
   @Test
   void theConfigurationMasksThePassword() {
     NodeSettings settings = NodeSettings.read(JsonObject.of(
-        "proxy", JsonObject.of("url", "proxy.test:1", "username", "till", "password", "sesame")));
+        "proxy",
+        JsonObject.of(
+            "url",
+            "proxy.test:1",
+            "username",
+            "till",
+            "password",
+            "sesame",
+            "authorization",
+            "Bearer sesame")));
     assertThat(settings.toJson() + settings.explain("proxy.password") + NodeOptions.of(settings))
         .contains("***")
         .doesNotContain("sesame");
+  }
+
+  @Test
+  @Tag("slow")
+  void anHttpsProxyIsVerifiedGetsTheHeaderAndMayAnswerAny2xx(@TempDir Path folder)
+      throws Exception {
+    Node hub = start(new FencewireOptions());
+    TestCertificate pem = TestCertificate.create(folder, "-1d");
+    NetServer proxy = await(vertx
+        .createNetServer(new NetServerOptions()
+            .setSsl(true)
+            .setKeyCertOptions(new PemKeyCertOptions()
+                .setCertPath(pem.certificate().toString())
+                .setKeyPath(pem.key().toString())))
+        .connectHandler(socket -> socket.handler(request -> {
+          requests.add(request.toString());
+          socket.write("HTTP/1.1 100 Continue\r\n\r\nHTTP/1.0 204 No Content\r\n\r\n");
+          tunnel(socket, hub);
+        }))
+        .listen(0, "127.0.0.1"));
+    ProxyOptions options = new ProxyOptions()
+        .setType(ProxyType.HTTPS)
+        .setHost("127.0.0.1")
+        .setPort(proxy.actualPort())
+        .setProxyAuthorization("Bearer sesame");
+    Supplier<PeerConnection> dial =
+        () -> await(start(new FencewireOptions().setProxy(options)).network().connect(TARGET));
+
+    assertThatThrownBy(dial::get).hasMessageContaining("proxy.caFile");
+    options.setSslOptions(new ClientSSLOptions().setTrustAll(true));
+    assertThatThrownBy(dial::get).hasMessageContaining("may only have");
+    options.setSslOptions(new ClientSSLOptions()
+        .setTrustOptions(new PemTrustOptions().addCertPath(pem.key().toString())));
+    assertThatThrownBy(() -> start(new FencewireOptions().setProxy(options)))
+        .hasMessageContaining("no PEM certificate");
+    options.setSslOptions(new ClientSSLOptions()
+        .setTrustOptions(new PemTrustOptions().addCertPath(pem.certificate().toString())));
+    assertThat(dial.get().peer()).isEqualTo(hub.identity());
+    options.setHost("localhost");
+    assertThatThrownBy(dial::get).hasMessageContaining("No name matching");
+    assertThat(requests)
+        .singleElement()
+        .asString()
+        .contains("Proxy-Authorization: Bearer sesame\r\n");
+  }
+
+  @Test
+  void theConnectTimeoutIsKept() {
+    FencewireOptions options = new FencewireOptions()
+        .setProxy(new ProxyOptions().setConnectTimeout(Duration.ofSeconds(25)));
+
+    assertThat(
+            NodeOptions.of(NodeSettings.read(options.toJson())).server().times().dial())
+        .hasSeconds(25);
   }
 }

@@ -7,7 +7,8 @@ import java.util.regex.Pattern;
 final class SecretMasker {
   private static final String MASK = "***";
   private static final Pattern SECRET = Pattern.compile(
-      ".*(password|secret|token|passphrase|credential|invitation).*", Pattern.CASE_INSENSITIVE);
+      ".*(password|secret|token|passphrase|credential|authorization|invitation).*",
+      Pattern.CASE_INSENSITIVE);
 
   private SecretMasker() {}
 

@@ -1,17 +1,28 @@
 package io.fencewire.server.net;
 
 import io.fencewire.common.BoundedMap;
+import io.fencewire.common.TextFileDecoder;
 import io.fencewire.peer.AddressKind;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
 import io.netty.handler.ipfilter.IpFilterRuleType;
 import io.netty.handler.ipfilter.IpSubnetFilterRule;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.ClientSSLOptions;
+import io.vertx.core.net.ConnectOptions;
+import io.vertx.core.net.PemTrustOptions;
 import io.vertx.core.net.ProxyOptions;
 import io.vertx.core.net.ProxyType;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URL;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
@@ -21,6 +32,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /** A proxy for dials, and the targets that are dialled without it. Confined to one server. */
 public final class ProxyRules {
@@ -34,18 +46,43 @@ public final class ProxyRules {
 
   private final String url;
   private final ProxyOptions options;
+  private final String authorization;
+  private final String caFile;
   private final List<Predicate<DialTarget>> bypass;
 
   private final Map<DialTarget, Boolean> resolved = new BoundedMap<>(RESOLVED_MAX, true);
+  private @Nullable PemTrustOptions trust;
 
-  /** Without credentials, the user name is empty. */
-  public ProxyRules(String url, String username, String password, List<String> bypass) {
+  /** What is not set is empty. */
+  public ProxyRules(
+      String url,
+      String username,
+      String password,
+      String authorization,
+      String caFile,
+      List<String> bypass) {
     this.url = url;
     this.options = parseUrl(url);
     this.bypass = bypass.stream().map(ProxyRules::parseBypass).toList();
+    this.caFile = caFile;
+    this.authorization = authorization.isEmpty() && !username.isEmpty()
+        ? "Basic "
+            + Base64.getEncoder()
+                .encodeToString((username + ":" + password).getBytes(StandardCharsets.UTF_8))
+        : authorization;
     if (!username.isEmpty()) {
-      options.setUsername(username).setPassword(password);
+      options.setUsername(asUtf8(username)).setPassword(asUtf8(password));
     }
+  }
+
+  /** Netty writes each character of SOCKS credentials as one byte. */
+  private static String asUtf8(String text) {
+    return new String(text.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+  }
+
+  /** Whether the connection to the proxy at this URL has TLS. */
+  public static boolean hasTls(String url) {
+    return url.strip().toLowerCase(Locale.ROOT).startsWith("https:");
   }
 
   /** Parses a URL such as {@code socks5://host:1080}. Without a scheme it means HTTP. */
@@ -56,18 +93,22 @@ public final class ProxyRules {
     } else if (!parts.matches()) {
       throw new IllegalArgumentException("it needs a host and a port, and has no path");
     }
-    ProxyType type =
-        switch (Objects.requireNonNullElse(parts.group(1), "http").toLowerCase(Locale.ROOT)) {
-          case "http" -> ProxyType.HTTP;
-          case "socks", "socks5", "socks5h" -> ProxyType.SOCKS5;
-          case "socks4", "socks4a" -> ProxyType.SOCKS4;
-          default -> throw new IllegalArgumentException("the scheme is http, socks5 or socks4");
-        };
+    ProxyType type = switch (Objects.requireNonNullElse(parts.group(1), "http")
+        .toLowerCase(Locale.ROOT)) {
+      case "http", "https" -> ProxyType.HTTP;
+      case "socks", "socks5", "socks5h" -> ProxyType.SOCKS5;
+      case "socks4", "socks4a" -> ProxyType.SOCKS4;
+      default -> throw new IllegalArgumentException("the scheme is http, https, socks5 or socks4");
+    };
     DialTarget proxy = DialTarget.parse(parts.group(2));
+    String host = proxy instanceof HostAddress named ? named.name() : ((ListenAddress) proxy).ip();
+    // That name is parsed as an IP address, but a certificate is checked against the name.
+    boolean isLocalhost =
+        hasTls(url) && parts.group(2).toLowerCase(Locale.ROOT).startsWith("localhost:");
     return new ProxyOptions()
         .setType(type)
         .setPort(proxy.port())
-        .setHost(proxy instanceof HostAddress host ? host.name() : ((ListenAddress) proxy).ip());
+        .setHost(isLocalhost ? "localhost" : host);
   }
 
   /** Whether it looks like {@code user:password@host} or {@code host:port:user:password}. */
@@ -111,6 +152,43 @@ public final class ProxyRules {
 
   ProxyOptions options() {
     return new ProxyOptions(options);
+  }
+
+  /** The value of {@code Proxy-Authorization}; empty for none. */
+  String authorization() {
+    return authorization;
+  }
+
+  /** Reads the certificates for the proxy's TLS, so that a wrong file fails the start. */
+  public Future<?> prepare(Vertx vertx) {
+    return caFile.isEmpty()
+        ? Future.succeededFuture()
+        : vertx
+            .executeBlocking(() -> {
+              PemTrustOptions read = new PemTrustOptions()
+                  .addCertValue(
+                      Buffer.buffer(TextFileDecoder.loosely(Files.readAllBytes(Path.of(caFile)))));
+              read.loadKeyStore(vertx);
+              return read;
+            })
+            .andThen(read -> trust = read.result())
+            .recover(problem -> Future.failedFuture(new IllegalArgumentException(
+                "proxy.caFile = " + caFile + " is wrong: no PEM certificate can be read from it: "
+                    + problem,
+                problem)));
+  }
+
+  /** How to reach an HTTP proxy itself. */
+  ConnectOptions endpoint() {
+    ConnectOptions endpoint =
+        new ConnectOptions().setHost(options.getHost()).setPort(options.getPort());
+    return hasTls(url)
+        ? endpoint
+            .setSsl(true)
+            .setSslOptions(new ClientSSLOptions()
+                .setHostnameVerificationAlgorithm("HTTPS")
+                .setTrustOptions(trust))
+        : endpoint;
   }
 
   /** The URL, which has no credentials. */

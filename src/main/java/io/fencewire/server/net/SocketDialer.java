@@ -8,6 +8,8 @@ import io.vertx.core.net.ConnectOptions;
 import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.ProxyOptions;
+import io.vertx.core.net.ProxyType;
 import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -18,12 +20,19 @@ import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
+import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
 /** Opens sockets to listener addresses. */
 public final class SocketDialer {
+  /** The least wait for a proxy's answer. The server may end the dial earlier. */
+  private static final Duration TUNNEL_TIMEOUT = Duration.ofSeconds(10);
+
+  private final Vertx vertx;
+  private final Duration tunnelTimeout;
   private final NetClient client;
 
   // Others look for a node at the address from which it dials. The system dials an address of the
@@ -39,6 +48,8 @@ public final class SocketDialer {
         .setTcpKeepAlive(true)
         .setReconnectAttempts(0);
     this.listen = listen;
+    this.vertx = vertx;
+    this.tunnelTimeout = Collections.max(List.of(timeout, TUNNEL_TIMEOUT));
     this.client = vertx.createNetClient(options);
     this.near = listen.inetAddress().isAnyLocalAddress()
         ? null
@@ -65,13 +76,38 @@ public final class SocketDialer {
   public Future<NetSocket> dial(ListenAddress address, ProxyRules proxy) {
     String host =
         Objects.requireNonNullElse(address.proxiedHost(), address.withoutZone().ip());
-    return client
-        .connect(new ConnectOptions()
-            .setHost(host)
-            .setPort(address.port())
-            .setProxyOptions(proxy.options()))
+    return lookUp(proxy.options().getHost())
+        .compose(known -> tunnel(host, address.port(), proxy))
         .recover(problem -> Future.failedFuture(new IOException(
-            "the proxy " + proxy + " opened no tunnel: " + problem.getMessage(), problem)));
+            "the proxy " + proxy + " opened no tunnel: "
+                + (problem instanceof SSLException && problem.getCause() != null
+                    ? problem.getCause().getMessage() + " (TLS; see proxy.caFile)"
+                    : problem.getMessage()),
+            problem)));
+  }
+
+  /** Without Netty's resolver, Vert.x asks the JDK's on the event loop. This fills its cache first. */
+  private Future<?> lookUp(String name) {
+    return Boolean.getBoolean("vertx.disableDnsResolver")
+        ? vertx.executeBlocking(() -> InetAddress.getAllByName(name), false)
+        : Future.succeededFuture();
+  }
+
+  private Future<NetSocket> tunnel(String host, int port, ProxyRules proxy) {
+    ProxyOptions options = proxy.options();
+    if (options.getType() == ProxyType.HTTP) {
+      return client
+          .connect(proxy.endpoint())
+          .compose(socket ->
+              HttpTunnelRequest.send(socket, host, port, proxy.authorization(), tunnelTimeout));
+    }
+    try {
+      options.setConnectTimeout(tunnelTimeout);
+    } catch (NoSuchMethodError olderVertx) {
+      // it waits for 10 s
+    }
+    return client.connect(
+        new ConnectOptions().setHost(host).setPort(port).setProxyOptions(options));
   }
 
   /** Whether our own address is the problem: it is gone, leads nowhere, or has no port left. */

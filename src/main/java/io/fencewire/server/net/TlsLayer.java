@@ -54,7 +54,7 @@ public final class TlsLayer {
   }
 
   /**
-   * Adds TLS at the front of a pipeline.
+   * Adds TLS at the front of a pipeline, or behind the TLS to a proxy.
    *
    * @param steps runs key agreement and signature checks, which must stay off the event loop
    * @param end is called if the handshake fails or the peer exceeds a limit
@@ -70,9 +70,14 @@ public final class TlsLayer {
         end.accept(problem);
       }
     });
-    pipeline.addFirst("records", handler.plaintextObserver());
-    pipeline.addFirst("tls", handler);
-    pipeline.addFirst("first byte", new TransportDetector(end));
+    ChannelHandlerContext proxyTls = pipeline.context(SslHandler.class);
+    if (proxyTls == null) {
+      pipeline.addFirst("tls", handler);
+    } else {
+      pipeline.addAfter(proxyTls.name(), "tls", handler);
+    }
+    pipeline.addAfter("tls", "records", handler.plaintextObserver());
+    pipeline.addBefore("tls", "first byte", new TransportDetector(end));
     return layer;
   }
 
@@ -295,7 +300,7 @@ public final class TlsLayer {
    */
   public static void cut(NetSocket socket) {
     ChannelHandlerContext top = NettyChannels.context(socket);
-    SslHandler tls = top.pipeline().get(SslHandler.class);
+    SslHandler tls = top.pipeline().get(Handler.class);
     boolean halfOpen = tls != null && !tls.handshakeFuture().isDone();
     var unused = (halfOpen ? top.pipeline().context(tls) : top).close();
   }
