@@ -22,6 +22,8 @@ public final class HealthRegistry {
     DAMAGE,
     /** A file can't be written, which degrades the node. */
     WRITE,
+    /** The admin port's certificate is not valid, or can't be renewed, which degrades the node. */
+    CERTIFICATE,
     /** Strangers can join. The operator may want that, so it does not degrade the node. */
     EXPOSURE
   }

@@ -48,6 +48,8 @@ public final class DegradationProbe {
         "disk",
         findings(bus, HealthRegistry.Subject.WRITE)
             .compose(files -> withFiles(disk(gossip, history, member), files)),
+        "certificate",
+        findings(bus, HealthRegistry.Subject.CERTIFICATE),
         "damage",
         findings(bus, HealthRegistry.Subject.DAMAGE),
         "membership",

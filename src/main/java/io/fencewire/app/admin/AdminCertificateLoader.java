@@ -15,8 +15,11 @@ import java.security.KeyStore;
 import java.security.PrivateKey;
 import java.security.Signature;
 import java.security.cert.Certificate;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.X509KeyManager;
+import org.jspecify.annotations.Nullable;
 
 /** Reads and checks the PEM files of the admin port, so that a wrong one fails the start. It blocks. */
 final class AdminCertificateLoader {
@@ -24,9 +27,13 @@ final class AdminCertificateLoader {
   private static final String CERTIFICATE = "admin.certificateFile";
   private static final String KEY = "admin.keyFile";
 
+  /** A checked key and chain, and the validity of its first certificate. */
+  record Loaded(PemKeyCertOptions pem, Instant notBefore, Instant notAfter) {}
+
   private AdminCertificateLoader() {}
 
-  static PemKeyCertOptions load(Vertx vertx, AdminOptions options) {
+  /** Returns the current one if the files have not changed. */
+  static Loaded load(Vertx vertx, AdminOptions options, @Nullable Loaded current) {
     String chain = read(CERTIFICATE, options.certificateFile(), "CERTIFICATE");
     String key = read(KEY, options.keyFile(), "PRIVATE KEY");
     if (key.contains("BEGIN ENCRYPTED") || key.contains(",ENCRYPTED")) {
@@ -37,10 +44,19 @@ final class AdminCertificateLoader {
     }
     PemKeyCertOptions pem =
         new PemKeyCertOptions().setCertValue(Buffer.buffer(chain)).setKeyValue(Buffer.buffer(key));
+    if (current != null
+        && current.pem.getCertValue().equals(pem.getCertValue())
+        && current.pem.getKeyValue().equals(pem.getKeyValue())) {
+      return current;
+    }
     String cause = "";
     try {
-      if (isPair(pem.loadKeyStore(vertx), pem.getKeyManagerFactory(vertx))) {
-        return pem;
+      KeyStore store = pem.loadKeyStore(vertx);
+      if (isPair(store, pem.getKeyManagerFactory(vertx))) {
+        X509Certificate first =
+            (X509Certificate) store.getCertificate(store.aliases().nextElement());
+        return new Loaded(
+            pem, first.getNotBefore().toInstant(), first.getNotAfter().toInstant());
       }
     } catch (Exception problem) {
       cause = ", or one of them is damaged (" + problem.getMessage() + ")";

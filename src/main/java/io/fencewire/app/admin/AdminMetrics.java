@@ -2,6 +2,7 @@ package io.fencewire.app.admin;
 
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** The admin port's own metrics: the use of each limit, and its refusals. */
 record AdminMetrics(
@@ -9,11 +10,14 @@ record AdminMetrics(
     SseClientRegistry streams,
     WebSocketBridge bridge,
     RestRoutes rest,
-    EventHistory history) {
+    EventHistory history,
+    @Nullable AdminCertificateMonitor certificate) {
   /** The current values, in the same form as a role's. */
   RoleStats read() {
     return new RoleStats(
         Map.of(
+            "certificate_expiry_seconds",
+            certificate == null ? 0 : certificate.expirySeconds(),
             "connections",
             (long) connections.size() + bridge.size(),
             "websockets",

@@ -10,6 +10,7 @@ import io.vertx.ext.web.Router;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /** Assembles all routes of the admin port. Use it from one context. */
@@ -37,7 +38,8 @@ final class AdminRouter {
       List<String> nodes,
       JsonObject configuration,
       Duration timeout,
-      BridgeMemory memory) {
+      BridgeMemory memory,
+      @Nullable AdminCertificateMonitor certificate) {
     this.vertx = vertx;
     this.connections = new AdminConnectionLimiter(timeout.toNanos());
     this.csrfGuard = new CsrfGuard(Set.copyOf(options.names()));
@@ -48,7 +50,7 @@ final class AdminRouter {
     this.rest = new RestRoutes(
         views, new ConnectionHistoryReport(history), configuration, VersionInfo.json());
     this.bus = new WebSocketBridge(vertx, nodes, connections, timeout.toNanos(), memory);
-    this.own = new AdminMetrics(connections, clients, bus, rest, history);
+    this.own = new AdminMetrics(connections, clients, bus, rest, history, certificate);
     this.health = new HealthEndpoints(vertx, views, options.exposure());
     this.metrics = new MetricsEndpoint(views, own);
   }

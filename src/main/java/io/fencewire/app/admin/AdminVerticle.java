@@ -1,5 +1,6 @@
 package io.fencewire.app.admin;
 
+import io.fencewire.bus.HealthRegistry;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.options.ConfigurationException;
 import io.vertx.core.Future;
@@ -10,6 +11,7 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,8 @@ public final class AdminVerticle extends VerticleBase {
   private final long heapBytes;
   private @Nullable HttpServer server;
   private @Nullable AdminRouter routes;
+  private volatile @Nullable AdminCertificateMonitor certificate;
+  private final List<Runnable> checkRemovers = new ArrayList<>();
 
   /**
    * Serves these nodes; the first is the default.
@@ -83,12 +87,23 @@ public final class AdminVerticle extends VerticleBase {
   }
 
   private HttpServerOptions transport() {
-    return options.certificateFile().isEmpty()
-        ? new HttpServerOptions()
-        : new HttpServerOptions()
-            .setSsl(true)
-            .setSslEngineOptions(new AdminHandshakeLimiter())
-            .setKeyCertOptions(AdminCertificateLoader.load(vertx, options));
+    if (options.certificateFile().isEmpty()) {
+      return new HttpServerOptions();
+    }
+    AdminCertificateMonitor loaded = new AdminCertificateMonitor(vertx, options);
+    certificate = loaded;
+    return loaded.transport();
+  }
+
+  private void watchCertificate(HttpServer listening) {
+    AdminCertificateMonitor monitor = certificate;
+    if (monitor != null) {
+      monitor.watch(listening);
+      nodes.forEach(node -> checkRemovers.add(new HealthRegistry(vertx, node)
+          .add(
+              HealthRegistry.Subject.CERTIFICATE,
+              () -> Future.succeededFuture(monitor.finding()))));
+    }
   }
 
   private TokenGuard tokenGuard() {
@@ -111,7 +126,13 @@ public final class AdminVerticle extends VerticleBase {
 
   private Future<?> listen(HttpServerOptions transport, TokenGuard tokenGuard) {
     AdminRouter built = new AdminRouter(
-        vertx, options, nodes, configuration, timeout, BridgeMemory.forHeap(heapBytes));
+        vertx,
+        options,
+        nodes,
+        configuration,
+        timeout,
+        BridgeMemory.forHeap(heapBytes),
+        certificate);
     routes = built;
     return vertx
         .createHttpServer(transport
@@ -129,12 +150,14 @@ public final class AdminVerticle extends VerticleBase {
         .onSuccess(listening -> {
           server = listening;
           built.begin();
+          watchCertificate(listening);
           LOG.info("admin port of {} at {}:{}", nodes, options.listen().ip(), port());
         });
   }
 
   @Override
   public Future<?> stop() {
+    checkRemovers.forEach(Runnable::run);
     Future<?> ended = routes == null ? Future.succeededFuture() : routes.close();
     return ended.eventually(() -> server == null ? Future.succeededFuture() : server.close());
   }

@@ -93,9 +93,10 @@ class MetricsEndpointTest {
     help.keySet()
         .removeIf(name -> name.toString().startsWith("gossip_backlog_")); // see RefusingRuleTest
 
-    assertThat(all("# TYPE fencewire_(\\w+?)(?:_total|(?<!_age)_seconds)? \\w+\n", text))
+    assertThat(all("# TYPE fencewire_(\\w+?)(?:_total|(?<!_age|_expiry)_seconds)? \\w+\n", text))
         .containsExactlyInAnyOrderElementsOf(help.stringPropertyNames());
-    assertThat(all("# HELP fencewire_(\\w+?)(?:_total|(?<!_age)_seconds)? [A-Z].*\\.\n", text))
+    assertThat(
+            all("# HELP fencewire_(\\w+?)(?:_total|(?<!_age|_expiry)_seconds)? [A-Z].*\\.\n", text))
         .containsExactlyInAnyOrderElementsOf(help.stringPropertyNames());
   }
 

@@ -96,7 +96,8 @@ class OpenApiTest {
             List.of("alpha"),
             new JsonObject(),
             Duration.ofSeconds(1),
-            BridgeMemory.forHeap(0))
+            BridgeMemory.forHeap(0),
+            null)
         .router(new TokenGuard(null, null));
     Set<String> routes = new TreeSet<>();
     router.getRoutes().stream()

@@ -5,8 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.app.admin.AdminVerticle;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.house.TestCertificate;
+import io.fencewire.monitor.DegradationProbe;
 import io.fencewire.options.NodeSettings;
+import io.fencewire.storm.Patience;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpClient;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.HttpClientResponse;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketClientOptions;
 import io.vertx.core.http.WebSocketConnectOptions;
@@ -18,12 +27,12 @@ import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.KeyPairGenerator;
-import java.security.KeyStore;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -42,17 +51,7 @@ class AdminTlsTest {
 
   @BeforeAll
   static void makeCertificate() throws Exception {
-    List<String> command = new ArrayList<>(List.of(
-        Path.of(System.getProperty("java.home"), "bin", "keytool").toString(),
-        "-keystore",
-        path("store")));
-    command.addAll(List.of(
-        "-genkeypair -alias a -keyalg EC -storepass secret -dname CN=a -ext san=ip:127.0.0.1"
-            .split(" ")));
-    assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
-    KeyStore store = KeyStore.getInstance(folder.resolve("store").toFile(), "secret".toCharArray());
-    writePem("certificate", "CERTIFICATE", store.getCertificate("a").getEncoded());
-    writePem("key", "PRIVATE KEY", store.getKey("a", "secret".toCharArray()).getEncoded());
+    TestCertificate.create(folder, "-1d");
     writePem(
         "other",
         "PRIVATE KEY",
@@ -62,12 +61,7 @@ class AdminTlsTest {
   }
 
   private static void writePem(String name, String label, byte[] content) throws IOException {
-    Files.write(
-        folder.resolve(name),
-        List.of(
-            "-----BEGIN " + label + "-----",
-            Base64.getMimeEncoder().encodeToString(content),
-            "-----END " + label + "-----"));
+    TestCertificate.writePem(folder.resolve(name), label, content);
   }
 
   private static String path(String name) {
@@ -181,5 +175,35 @@ class AdminTlsTest {
         one.close();
       }
     }
+  }
+
+  @Test
+  void anExpiredCertificateShowsInHealthUntilBothFilesAreRenewed() throws Exception {
+    TestCertificate used = TestCertificate.create(folder.resolve("old"), "-20d");
+    int port = open("old/certificate", "old/key");
+    Supplier<String> cause = () ->
+        await(DegradationProbe.causes(new NodeBus(vertx, "node"))).getOrDefault("certificate", "");
+    assertThat(cause.get()).contains("expired at");
+
+    Files.write(used.key(), Files.readAllBytes(folder.resolve("key")));
+    Patience.until(() -> cause.get().contains("keeps its last certificate"), cause);
+    Files.write(used.certificate(), Files.readAllBytes(folder.resolve("certificate")));
+    Patience.until(() -> cause.get().isEmpty(), cause);
+
+    HttpClient client = vertx.createHttpClient(new HttpClientOptions()
+        .setSsl(true)
+        .setTrustOptions(new PemTrustOptions().addCertPath(path("certificate"))));
+    Buffer metrics = await(client
+        .request(HttpMethod.GET, port, "127.0.0.1", "/metrics")
+        .compose(request -> request.send().compose(HttpClientResponse::body)));
+    assertThat(metrics
+            .toString()
+            .lines()
+            .filter(line -> line.startsWith("fencewire_admin_certificate_expiry_seconds"))
+            .map(line ->
+                Double.valueOf(line.replaceAll(".* ", "")) - Instant.now().getEpochSecond()))
+        .singleElement()
+        .matches(left -> Math.round(left / 86_400) == 9);
+    await(client.close());
   }
 }
