@@ -53,7 +53,8 @@ public final class FileDrop {
         .compose(stream -> VERTX
             .fileSystem()
             .open(file.toString(), new OpenOptions().setWrite(false))
-            .compose(source -> source.pipe().endOnFailure(false).to(stream))
+            .compose(
+                source -> source.pipe().endOnFailure(false).to(stream).eventually(source::close))
             .onFailure(problem -> stream.reset(1))) // else a part would pass for the whole
         .onSuccess(done -> System.out.println("sent " + file))
         .onFailure(problem -> System.out.println("not sent: " + problem.getMessage()))

@@ -288,7 +288,8 @@ class GuideTest {
         .compose(stream -> vertx
             .fileSystem()
             .open(file, new OpenOptions().setWrite(false))
-            .compose(source -> source.pipe().endOnFailure(false).to(stream))
+            .compose(
+                source -> source.pipe().endOnFailure(false).to(stream).eventually(source::close))
             .onFailure(problem -> stream.reset(1))) // else the peer would take a part for the whole
         .onSuccess(done -> System.out.println("the peer has taken all of it"));
   }
