@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.house.Platform;
 import io.fencewire.peer.PeerEvent;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -67,6 +68,7 @@ class FencewireTest {
       }
     });
 
+    Platform.assumeLoopbackAliases();
     Node beta =
         start(new FencewireOptions().setListen("127.0.0.2", 0).setBootstrap(alpha.address()));
 

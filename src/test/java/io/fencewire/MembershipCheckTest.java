@@ -4,13 +4,13 @@ import static io.fencewire.PrivateNetworkFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fencewire.house.Platform;
 import io.fencewire.protocol.identity.MemberMarker;
 import io.fencewire.protocol.identity.StartCounter;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -64,7 +64,7 @@ class MembershipCheckTest {
         .replace(MemberMarker.LINE, "")
         .strip();
     Path key = Files.writeString(folder.resolve("old.key"), text, StandardCharsets.UTF_16);
-    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString(mode));
+    Platform.setMode(key, mode);
     await(net.hub.close());
     await(net.start(net.options("old").setInvitation(net.firstInvitation)).close());
 

@@ -171,7 +171,8 @@ class PeerStreamTest {
         .vertx
         .fileSystem()
         .open(file.toString(), new OpenOptions())
-        .compose(opened -> opened.setReadBufferSize(64 * 1024).pipeTo(ours)));
+        .compose(
+            opened -> opened.setReadBufferSize(64 * 1024).pipeTo(ours).eventually(opened::close)));
 
     assertThat(await(arrived)).isEqualTo(much);
   }

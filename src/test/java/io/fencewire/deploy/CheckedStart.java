@@ -8,6 +8,7 @@ import io.fencewire.app.launcher.LaunchCheck.Launch;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.eventbus.EventBusOptions;
+import java.io.File;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -57,7 +58,8 @@ record CheckedStart(Launch launch) {
 
   /** Fails if its admin port would open without a token, or could not create the file. */
   void assertAdminToken() {
-    assertThat(launch.admin().tokenFile()).matches("(/var/lib/fencewire/)?[\\w-]+\\.token");
+    assertThat(launch.admin().tokenFile().replace(File.separatorChar, '/'))
+        .matches("(/var/lib/fencewire/)?[\\w-]+\\.token");
   }
 
   /** Fails if it could start as an open node, or could not write its membership. */

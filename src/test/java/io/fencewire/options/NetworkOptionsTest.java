@@ -79,7 +79,8 @@ class NetworkOptionsTest {
     String lines = (block + "00".repeat(5000)).replaceAll("(.{60})", "$1\r\n");
     Files.writeString(digits, "\ufeff" + lines, StandardCharsets.UTF_16LE);
     for (String genesis : new String[] {block, "0x" + block, file.toString(), digits.toString()}) {
-      NetworkParameters profile = options("{'profile':'aleo-devnet','genesis':'" + genesis + "'}")
+      NetworkParameters profile = options(
+              "{'profile':'aleo-devnet','genesis':'" + genesis.replace("\\", "\\\\") + "'}")
           .server()
           .profile();
       assertThat(profile.genesis()).isEqualTo(AleoNetwork.TESTNET.genesis());

@@ -11,6 +11,7 @@ import io.fencewire.server.AccessRules;
 import io.fencewire.server.flight.FlightOptions;
 import io.fencewire.service.reach.ReachOptions;
 import io.vertx.core.json.JsonObject;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -195,7 +196,9 @@ class NodeOptionsTest {
   /** Somebody may have called it that. */
   @Test
   void aFileWithAnOddNameIsTheRightOneIfItIsThere(@TempDir Path folder) throws IOException {
-    Path key = Files.createFile(folder.resolve("old key "));
+    // Windows allows no name that ends with a plain space.
+    Path key =
+        Files.createFile(folder.resolve(File.separatorChar == '/' ? "old key " : "old key\u00a0"));
     assertThat(NodeOptions.fromJson(new JsonObject().put("key", key.toString())).key())
         .isEqualTo(key);
   }

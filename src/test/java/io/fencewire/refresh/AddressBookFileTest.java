@@ -6,12 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.bus.message.KnownAddress;
 import io.fencewire.house.OddDrive;
+import io.fencewire.house.Platform;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.refresh.AddressBookFile.Loaded;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -127,10 +127,9 @@ class AddressBookFileTest {
   @Test
   void onlyItsOwnerMayReadIt() throws IOException {
     Files.writeString(path, "{}");
-    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-rw-rw-"));
+    Platform.setMode(path, "rw-rw-rw-");
     file.save(ENTRIES);
-    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
-        .isEqualTo("rw-------");
+    Platform.assertPrivate(path);
   }
 
   @Test

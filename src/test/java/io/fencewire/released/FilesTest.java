@@ -2,6 +2,7 @@ package io.fencewire.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.house.Platform;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.KeyFile;
@@ -17,7 +18,6 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -58,7 +58,7 @@ class FilesTest {
   /** As its owner has it: others may not read it. */
   private SigningIdentity load(String name, KeyFormat form) throws IOException {
     Path key = Files.copy(FOLDER.resolve(name), folder.resolve(name));
-    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+    Platform.setMode(key, "rw-------");
     return KeyFile.loadOrCreate(key, form, new SecureRandom());
   }
 

@@ -25,6 +25,7 @@ import io.fencewire.api.ReaderAdmin;
 import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.TopicPattern;
 import io.fencewire.api.Topics;
+import io.fencewire.house.Platform;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MessageId;
 import io.vertx.core.Future;
@@ -35,7 +36,6 @@ import io.vertx.core.json.JsonArray;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,7 +70,7 @@ class FourthFolderTest {
     try (Stream<Path> files = Files.walk(SOURCE)) {
       for (Path file : files.skip(1).toList()) {
         Path copy = Files.copy(file, folder.resolve(SOURCE.relativize(file)));
-        Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString("rwx------"));
+        Platform.setMode(copy, "rwx------");
       }
     }
   }

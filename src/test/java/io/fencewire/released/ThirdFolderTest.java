@@ -18,6 +18,7 @@ import io.fencewire.api.NetworkReport;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.ReaderAdmin;
+import io.fencewire.house.Platform;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
@@ -29,7 +30,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -68,7 +68,7 @@ class ThirdFolderTest {
       for (Path file : files.skip(1).toList()) {
         if (!file.toString().matches(".*[.](" + endings + ")")) {
           Path copy = Files.copy(file, folder.resolve(SOURCE.relativize(file)));
-          Files.setPosixFilePermissions(copy, PosixFilePermissions.fromString("rwx------"));
+          Platform.setMode(copy, "rwx------");
         }
       }
     }

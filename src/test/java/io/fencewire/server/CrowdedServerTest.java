@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.Ear;
 import io.fencewire.RawPeer;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.house.Platform;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerEvent;
@@ -20,12 +21,10 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledOnOs;
-import org.junit.jupiter.api.condition.OS;
 
 /** One stranger against everybody else, over real sockets. Linux has all of 127.0.0.0/8. */
-@EnabledOnOs(OS.LINUX)
 class CrowdedServerTest {
   private static final int HONEST = 20;
 
@@ -96,5 +95,10 @@ class CrowdedServerTest {
     RawPeer peer = RawPeer.over(new Socket(node.ip(), node.port(), from, 0), RawPeer.identity(key));
     peers.add(peer);
     return peer;
+  }
+
+  @BeforeAll
+  static void needsManyAddresses() {
+    Platform.assumeLoopbackAliases();
   }
 }

@@ -4,6 +4,7 @@ import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.fencewire.house.Platform;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.server.net.SocketDialer;
 import io.vertx.core.Vertx;
@@ -22,6 +23,7 @@ class DialerTest {
   /** Whoever is dialled looks for the node where it has dialled from. */
   @Test
   void anAddressOfThisMachineIsDialledFromWhereTheNodeListens() throws IOException {
+    Platform.assumeLoopbackAliases();
     assertThat(dialledFrom("127.0.0.5")).isEqualTo("127.0.0.5");
     assertThat(dialledFrom("0.0.0.0")).isEqualTo("127.0.0.1");
     assertThat(dialledFrom("::1")).isEqualTo("127.0.0.1");

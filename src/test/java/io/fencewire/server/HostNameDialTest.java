@@ -7,6 +7,7 @@ import io.fencewire.PortAllocator;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.bus.message.ServerCommand;
+import io.fencewire.house.Platform;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
@@ -97,6 +98,7 @@ class HostNameDialTest {
 
   @Test
   void ourOwnAddressIsPassedOver() {
+    Platform.assumeLoopbackAliases();
     zone.put("nodes.example.org", new String[] {"127.0.0.1", "127.0.0.2"});
     PeerServerVerticle beside = new PeerServerVerticle(
         "beside",

@@ -7,6 +7,7 @@ import io.fencewire.RawPeer;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.bus.message.ServerCommand;
+import io.fencewire.house.Platform;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.HostAddress;
@@ -68,6 +69,7 @@ class TrustedNameTest {
 
   @Test
   void theOneWhoIsMeantIsFoundBehindAnother() {
+    Platform.assumeLoopbackAliases();
     await(vertx.deployVerticle(server("meant", 3, "127.0.0.2", name().port())));
     found = new String[] {"127.0.0.1", "127.0.0.2"};
 

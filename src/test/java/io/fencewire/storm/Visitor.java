@@ -2,6 +2,7 @@ package io.fencewire.storm;
 
 import io.fencewire.RawPeer;
 import io.fencewire.RawTls;
+import io.fencewire.house.Platform;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.identity.Certificates;
@@ -70,7 +71,9 @@ final class Visitor implements AutoCloseable {
     socket.setReuseAddress(true);
     socket.setTcpNoDelay(true);
     socket.setSoLinger(true, 0);
-    socket.bind(new InetSocketAddress(InetAddress.getByAddress(from), 0));
+    if (Platform.HAS_LOOPBACK_ALIASES) {
+      socket.bind(new InetSocketAddress(InetAddress.getByAddress(from), 0));
+    }
     socket.connect(new InetSocketAddress(node.ip(), node.port()), PATIENCE_MILLIS);
     return socket;
   }

@@ -13,8 +13,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 /** What the documentation prints for curl works as it stands there. */
+@DisabledOnOs(value = OS.WINDOWS, disabledReason = "the lines are for sh")
 class CurlLinesTest {
   private static final String PRINTED_PORT = ":4180";
 

@@ -29,6 +29,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What asks the admin port of the release gets the same answers from this one. */
@@ -108,6 +109,9 @@ class ReleasedAnswersTest {
     port.connect();
     listMetrics(http.get("/metrics").text());
 
+    if (OS.WINDOWS.isCurrentOs()) {
+      now.add("system_load_average_1m is a gauge"); // Windows has no load average
+    }
     new Released("metrics.txt").mustBeAmong(now);
   }
 

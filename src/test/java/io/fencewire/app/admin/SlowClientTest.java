@@ -3,6 +3,7 @@ package io.fencewire.app.admin;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.house.Platform;
 import io.fencewire.storm.Patience;
 import io.vertx.core.json.JsonObject;
 import java.io.BufferedReader;
@@ -56,6 +57,7 @@ class SlowClientTest {
 
   @Test
   void oneTooManyIsRefusedWithAProblem() throws IOException {
+    Platform.assumeLoopbackAliases();
     List<Socket> sockets = new ArrayList<>();
     try {
       for (int client = 0; client < SseClientRegistry.CLIENTS_MAX; client++) {

@@ -3,6 +3,7 @@ package io.fencewire.app.admin;
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.house.Platform;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.storm.Patience;
 import io.vertx.core.json.JsonObject;
@@ -68,6 +69,7 @@ class SlowRequestsTest {
 
   @Test
   void theAddressThatHasTheMostConnectionsMakesRoom() throws IOException {
+    Platform.assumeLoopbackAliases();
     Socket operator = connect("127.0.0.2", port.http.port());
     for (int client = 0; client < 2 * AdminConnectionLimiter.MAX; client++) {
       connect("127.0.0.1", port.http.port());

@@ -2,6 +2,7 @@ package io.fencewire.app.cli;
 
 import io.fencewire.NodeVerticle;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
+import io.fencewire.house.Platform;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -27,6 +28,6 @@ record CommandRun(int code, String out, String err) {
         .setErr(new PrintWriter(err))
         .setOut(new PrintWriter(out))
         .execute(args);
-    return new CommandRun(code, out.toString(), err.toString());
+    return new CommandRun(code, Platform.withLf(out), Platform.withLf(err));
   }
 }

@@ -8,6 +8,7 @@ import io.fencewire.app.launcher.LaunchCheck.Surroundings;
 import io.fencewire.bus.DiskExecutor;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.storm.Patience;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -129,10 +130,10 @@ class RunCommandTest {
   void workOnADiskThreadIsProgress() {
     Vertx vertx = Vertx.vertx();
     try {
-      assertThat(new DiskExecutor(vertx)
-              .executeBlocking(StartWatchdog::diskCpuNanos)
-              .await())
-          .isPositive();
+      // Windows counts CPU time in steps of 16 ms.
+      DiskExecutor disk = new DiskExecutor(vertx);
+      Patience.until(
+          () -> disk.executeBlocking(StartWatchdog::diskCpuNanos).await() > 0, () -> "no CPU time");
     } finally {
       vertx.close().await();
     }

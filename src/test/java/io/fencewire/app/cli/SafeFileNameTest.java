@@ -2,6 +2,7 @@ package io.fencewire.app.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.house.Platform;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,12 +46,18 @@ class SafeFileNameTest {
   void aNameThatIsTakenGetsANumber() throws IOException {
     Files.writeString(folder.resolve("a.tar"), "old");
     Files.createDirectory(folder.resolve("a (2).tar"));
-    Files.createSymbolicLink(folder.resolve("a (3).tar"), Path.of("nowhere"));
 
-    assertThat(moveToFreeName("a.tar")).isEqualTo(folder.resolve("a (4).tar")).hasContent("new");
+    assertThat(moveToFreeName("a.tar")).isEqualTo(folder.resolve("a (3).tar")).hasContent("new");
     assertThat(folder.resolve("a.tar")).hasContent("old");
     assertThat(moveToFreeName("plain")).isEqualTo(folder.resolve("plain"));
     assertThat(moveToFreeName("plain")).isEqualTo(folder.resolve("plain (2)"));
+  }
+
+  @Test
+  void aLinkToNothingTakesAName() throws IOException {
+    Platform.linkOrSkip(folder.resolve("a.tar"), Path.of("nowhere"));
+
+    assertThat(moveToFreeName("a.tar")).isEqualTo(folder.resolve("a (2).tar"));
     assertThat(folder.resolve("nowhere")).doesNotExist();
   }
 

@@ -10,6 +10,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxy;
 import ch.qos.logback.core.ConsoleAppender;
+import io.fencewire.house.Platform;
 import io.vertx.core.json.JsonObject;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -116,7 +117,7 @@ class LogbackConfiguratorTest {
   }
 
   private static String encoded(ConsoleAppender<ILoggingEvent> appender, LoggingEvent event) {
-    return new String(appender.getEncoder().encode(event), StandardCharsets.UTF_8);
+    return Platform.withLf(new String(appender.getEncoder().encode(event), StandardCharsets.UTF_8));
   }
 
   private ConsoleAppender<ILoggingEvent> configure(Map<String, String> properties) {

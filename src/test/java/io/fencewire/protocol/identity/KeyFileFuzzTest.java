@@ -1,12 +1,12 @@
 package io.fencewire.protocol.identity;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
+import io.fencewire.common.PrivateFiles;
 import io.fencewire.fuzz.Allocation;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -41,8 +41,7 @@ class KeyFileFuzzTest {
   void keyFile(byte[] input) throws Exception {
     Path path = directory.resolve("fuzzed.key");
     if (!Files.exists(path)) {
-      Files.createFile(
-          path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+      PrivateFiles.createFile(path);
     }
     Files.write(path, input);
     Ed25519Identity identity = Allocation.held(CONSTANT + TIMES * input.length, () -> load(path));

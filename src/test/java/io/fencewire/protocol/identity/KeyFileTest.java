@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
+import io.fencewire.common.PrivateFiles;
 import io.fencewire.house.OddDrive;
+import io.fencewire.house.Platform;
 import io.fencewire.peer.PeerId;
 import java.io.IOException;
 import java.nio.charset.Charset;
@@ -23,6 +25,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,8 +49,16 @@ class KeyFileTest {
 
   private Path path = Path.of("");
 
+  private final String home = System.getProperty("user.home");
+
+  @AfterEach
+  void restoreHome() {
+    System.setProperty("user.home", home);
+  }
+
   @BeforeEach
-  void name() {
+  void name(@TempDir Path ownHome) {
+    System.setProperty("user.home", ownHome.toString());
     path = directory.resolve("node.key");
   }
 
@@ -92,7 +103,7 @@ class KeyFileTest {
   @Test
   void aNewKeyIsForItsOwnerAloneAndStandsAlone() throws IOException {
     load(path);
-    assertThat(permissions()).isEqualTo("rw-------");
+    Platform.assertPrivate(directory.resolve("node.key"));
     assertThat(listing()).containsExactly(path);
   }
 
@@ -177,8 +188,9 @@ class KeyFileTest {
   @ParameterizedTest
   @ValueSource(strings = {"rw-r-----", "rw----r--", "rw--w----", "rw-----w-", "rw-rw-rw-"})
   void aFileThatOthersCanUseIsRefused(String permissions) throws IOException {
+    Platform.assumePosix(path);
     write(LINE);
-    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
+    Platform.setMode(path, permissions);
     refusedWith("is accessible to other users (" + permissions + "): make it private with"
         + " 'chmod 600 " + path + "'");
     assertThat(permissions()).isEqualTo(permissions);
@@ -187,7 +199,7 @@ class KeyFileTest {
   @Test
   void aFileItsOwnerCanOnlyReadWillDo() throws IOException {
     write(LINE);
-    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("r--------"));
+    Platform.setMode(path, "r--------");
     assertThat(load(path).peerId()).isEqualTo(IDENTITY);
   }
 
@@ -206,7 +218,7 @@ class KeyFileTest {
   @Test
   void aLinkToAKeyIsFollowedAndOneToNothingIsRefused() throws IOException {
     write(LINE);
-    Path link = Files.createSymbolicLink(directory.resolve("link.key"), path);
+    Path link = Platform.linkOrSkip(directory.resolve("link.key"), path);
     assertThat(load(link).peerId()).isEqualTo(IDENTITY);
     Files.delete(path);
     path = link;
@@ -220,12 +232,13 @@ class KeyFileTest {
     path = OddDrive.at(directory, oddity, OddDrive.Oddity.NO_LINKS).resolve("node.key");
     SigningIdentity made = load(path);
     assertThat(load(path).peerId()).isEqualTo(made.peerId());
-    assertThat(permissions()).isEqualTo("rw-------");
+    Platform.assertPrivate(directory.resolve("node.key"));
     assertThat(listing()).containsExactly(directory.resolve("node.key"));
   }
 
   @Test
   void whereEveryFileIsEverybodysNoKeyIsMadeAndAnotherPlaceIsNamed() throws IOException {
+    Platform.assumePosix(path);
     path = OddDrive.at(directory, OddDrive.Oddity.ALL_MAY_ALL).resolve("node.key");
     refusedWith("can't be created: other users can access every file in " + directory
         + ", and chmod can't change that; name a file elsewhere with 'key', such as "
@@ -235,6 +248,7 @@ class KeyFileTest {
 
   @Test
   void whereChmodHasNoEffectItIsNotAdvised() throws IOException {
+    Platform.assumePosix(path);
     write(LINE);
     path = OddDrive.at(directory, OddDrive.Oddity.ALL_MAY_ALL).resolve("node.key");
     refusedWith("is accessible to other users (rwxrwxrwx): chmod can't change that here, so"
@@ -253,6 +267,7 @@ class KeyFileTest {
   /** Root may write everywhere but here. */
   @Test
   void aFolderWhereNothingCanBeMadeIsNamedAndAnotherPlace() {
+    Platform.assumePosix(path);
     path = Path.of("/proc/self/node.key");
     assumeThat(path.getParent()).exists();
     refusedWith("can't be created in /proc/self (NoSuchFileException): name a file elsewhere");
@@ -299,8 +314,7 @@ class KeyFileTest {
   }
 
   private void write(String content) throws IOException {
-    Files.createFile(
-        path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+    PrivateFiles.createFile(path);
     Files.writeString(path, content);
   }
 

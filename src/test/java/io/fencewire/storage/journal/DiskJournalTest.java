@@ -3,6 +3,8 @@ package io.fencewire.storage.journal;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fencewire.common.PrivateFiles;
+import io.fencewire.house.Platform;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
@@ -14,7 +16,6 @@ import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -425,7 +426,7 @@ class DiskJournalTest {
       assertThatThrownBy(() -> DiskJournal.open(OPTIONS.in(path), MEMORY, () -> wall))
           .isInstanceOf(IOException.class)
           .hasMessageContaining("another node");
-      assertThat(Files.getPosixFilePermissions(path)).hasSize(3);
+      Platform.assertPrivate(path);
       add(journal, next("prices", 1, 10), RetentionClass.WANTED);
     }
     try (DiskJournal journal = DiskJournal.open(OPTIONS.in(path), MEMORY, () -> wall)) {
@@ -506,14 +507,14 @@ class DiskJournalTest {
 
   @Test
   void anExistingFolderKeepsItsModeAndItsFilesArePrivate(@TempDir Path path) throws Exception {
-    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxrwx---"));
+    Platform.setMode(path, "rwxrwx---");
     try (DiskJournal journal = DiskJournal.open(OPTIONS.in(path), MEMORY, () -> wall)) {
       add(journal, next("prices", 1, 10), RetentionClass.WANTED);
     }
-    assertThat(Files.getPosixFilePermissions(path)).hasSize(6);
-    assertThat(Files.getPosixFilePermissions(
-            path.resolve(new SegmentInfo(1, SegmentKind.WANTED).name())))
-        .hasSize(2);
+    Platform.assertPrivate(path.resolve(new SegmentInfo(1, SegmentKind.WANTED).name()));
+    if (PrivateFiles.isPosix(path)) {
+      assertThat(Files.getPosixFilePermissions(path)).hasSize(6);
+    }
   }
 
   @Test

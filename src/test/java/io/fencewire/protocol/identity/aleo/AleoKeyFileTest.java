@@ -3,13 +3,13 @@ package io.fencewire.protocol.identity.aleo;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.fencewire.house.Platform;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.KeyFile;
 import io.fencewire.protocol.identity.SigningIdentity;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.security.SecureRandom;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -40,8 +40,7 @@ class AleoKeyFileTest {
     assertThat(Files.readAllBytes(path)).isEqualTo(content);
     assertThat(made.verify(loaded.peerId(), new byte[] {1}, loaded.sign(new byte[] {1})))
         .isTrue();
-    assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
-        .isEqualTo("rw-------");
+    Platform.assertPrivate(path);
   }
 
   @Test
@@ -72,7 +71,13 @@ class AleoKeyFileTest {
     Files.writeString(path, broken);
     refusedWith("is invalid in line 3: it should be 'APrivateKey1…' or a # comment");
     assertThat(Files.readString(path)).isEqualTo(broken);
-    Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r-----"));
+  }
+
+  @Test
+  void aKeyThatOthersCanReadIsRefused() throws IOException {
+    Platform.assumePosix(path);
+    load();
+    Platform.setMode(path, "rw-r-----");
     refusedWith("is accessible to other users");
   }
 
