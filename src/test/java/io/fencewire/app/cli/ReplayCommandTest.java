@@ -99,7 +99,7 @@ class ReplayCommandTest {
     assertThat(run.code()).isEqualTo(1);
     assertThat(run.out())
         .contains("!! OTHER_TOKEN: a command for 1@9f3a01c2 was executed on 2@9f3a01c2")
-        .endsWith("Broken invariants: 1, marked !!." + System.lineSeparator());
+        .endsWith("Broken invariants: 1, marked !!.\n");
     assertThat(replay("--peer", PEER).code()).as("all of it is checked").isEqualTo(1);
   }
 

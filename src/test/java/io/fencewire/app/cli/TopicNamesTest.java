@@ -35,7 +35,7 @@ class TopicNamesTest {
               task -> new Thread(task).start()));
     }
 
-    replays.forEach((topic, replay) -> assertThat(replay.join())
-        .isEqualTo(new CommandRun(0, "to " + topic + System.lineSeparator(), "")));
+    replays.forEach((topic, replay) ->
+        assertThat(replay.join()).isEqualTo(new CommandRun(0, "to " + topic + "\n", "")));
   }
 }
