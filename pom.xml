@@ -1321,7 +1321,7 @@
         <dependency>
           <groupId>io.vertx</groupId>
           <artifactId>vertx-core</artifactId>
-          <version>${vertx.version}</version>
+          <version>${vertx.core.version}</version>
           <type>test-jar</type>
           <scope>test</scope>
         </dependency>
