@@ -17,7 +17,7 @@ LAUNCHER = ["wine", "cmd", "/c", r"fencewire\bin\fencewire.cmd"]
 def run(line: str, text: str = "") -> bytes:
     Path("input").write_bytes(text.encode())
     with open("input", "rb") as source:  # Wine can't peek into a pipe of Linux
-        done = subprocess.run(LAUNCHER + line.split(), stdin=source, capture_output=True)
+        done = subprocess.run(LAUNCHER + line.split(), stdin=source, capture_output=True, check=False)
     print(f"fencewire {line}: {done.returncode} {done.stderr!r}", flush=True)
     assert done.returncode == 0, done.stdout
     return done.stdout
