@@ -71,8 +71,8 @@ public final class PrivateFiles {
   }
 
   /**
-   * Warns if a file's ACL lets others read it. Whoever can read the user's home does not count: that is the system and
-   * the administrators, whose names depend on the language.
+   * Warns if a file's ACL lets others read it. It ignores accounts that can read the user's home directory. These
+   * are usually the system and the administrators, whose names depend on the language.
    */
   public static void checkAcl(Path file, Consumer<String> warnings) {
     try {

@@ -83,7 +83,7 @@ public final class SleepLedger {
     return sleptAtStart;
   }
 
-  /** A delivery of a batch that its age dates at this time of the monotonic clock. */
+  /** Builds a batch's delivery. It moves the publish time back by the sleep since the batch arrived. */
   public Delivery.Part part(Batch batch, @Nullable CursorEvent event, long publishedAt) {
     return new Delivery.Part(
         batch, null, null, event, publishedAt - (slept - sleptAtArrival(batch)), slept);
@@ -107,8 +107,10 @@ public final class SleepLedger {
   }
 
   /**
-   * By how many nanoseconds a batch may look too old beside the start of a subscription, which had this {@link #sleptNanos}.
-   * A peer may have added a sleep to its age that the monotonic clock here has missed too.
+   * The nanoseconds by which a batch's age may be too high for a comparison with the start of a subscription. The
+   * sender may have added its sleep to the age, but that start does not count this machine's sleep.
+   *
+   * @param sleptBefore {@link #sleptNanos} at the start of the subscription
    */
   public long ageTolerance(Batch batch, long ageMillis, long sleptBefore) {
     return slept != sleptBefore && longestExpired(batch, ageMillis) > 0
