@@ -39,9 +39,9 @@ final class GroupRoster {
 
   private static final int CHUNK_BYTES_MIN = 4 << 10;
 
-  private static final Comparator<Seat> PREFERENCE = Comparator.<Seat>comparingLong(
-          member -> member.failures)
-      .thenComparing(member -> !member.isFetching)
+  /** Failures don't count here. Else a suspect would get no call with which to clear itself, unless the others are full. */
+  private static final Comparator<Seat> PREFERENCE = Comparator.<Seat, Boolean>comparing(
+          member -> !member.isFetching)
       .thenComparingInt(Seat::inFlight)
       .thenComparingLong(member -> member.lastCall);
 
