@@ -82,10 +82,10 @@ final class AttemptLedger {
     return call.version <= savedVersion;
   }
 
-  /** Whether a message has neither failed nor crashed. */
-  boolean mayShareCall(MessageId id) {
+  /** Whether a message has neither crashed, nor failed more often than its reader knows. */
+  boolean mayShareCall(MessageId id, int failures) {
     Count count = counts.isEmpty() ? null : counts.get(id);
-    return count == null || (count.failures() == 0 && count.phase() != Phase.SUSPECT);
+    return count == null || (count.failures() <= failures && count.phase() != Phase.SUSPECT);
   }
 
   private boolean takeTurn(Object caller, @Nullable Count count, long now) {

@@ -86,9 +86,9 @@ final class AttemptRunner {
     return false;
   }
 
-  /** Whether a message may be part of a batch. */
-  boolean mayShareCall(MessageId id) {
-    return ledger.mayShareCall(id);
+  /** Whether a message may be part of a batch, after so many known failures. */
+  boolean mayShareCall(MessageId id, int failures) {
+    return ledger.mayShareCall(id, failures);
   }
 
   /** Makes an admitted attempt, or reports that the message has expired. */

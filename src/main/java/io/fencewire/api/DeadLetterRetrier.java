@@ -5,7 +5,7 @@ import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.RuntimeEnvironment;
-import io.fencewire.bus.message.AuthorTopic;
+import io.fencewire.bus.message.AuthorKey;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderCommand.EndRetry;
 import io.fencewire.bus.message.ReaderCommand.NextRetry;
@@ -22,11 +22,12 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Gives a running reader the dead letters that are marked for a retry, one of each author at a time. Each is fetched
+ * Gives a running reader the dead letters that are marked for a retry, one of each key at a time. Each is fetched
  * just before its attempt, so a discard stops all attempts that have not begun.
  */
 final class DeadLetterRetrier {
@@ -38,13 +39,15 @@ final class DeadLetterRetrier {
   private final Bookmark bookmark;
   private final ReaderHandler<?> handler;
   private final AttemptRunner runner;
-  private final Predicate<AuthorTopic> isInHandler;
-  private final Consumer<AuthorTopic> onChange;
-  private final Set<AuthorTopic> reserved = new LinkedHashSet<>();
+  private final Predicate<AuthorKey> isInHandler;
+  private final BooleanSupplier hasSlot;
+  private final Consumer<AuthorKey> onChange;
+  private final Set<AuthorKey> reserved = new LinkedHashSet<>();
   // Those of them whose retry runs, or waits for its turn.
-  private final Set<AuthorTopic> retrying = new HashSet<>();
+  private final Set<AuthorKey> retrying = new HashSet<>();
   // When each running attempt began.
   private final Map<MessageId, Long> calledAt = new LinkedHashMap<>();
+  private boolean wasLastCall;
   private boolean isPolling;
   private boolean isPolledAgain;
   private boolean isPollQueued;
@@ -54,8 +57,9 @@ final class DeadLetterRetrier {
   /**
    * A retrier that is idle until it is polled.
    *
-   * @param isInHandler whether the handler has another message of an author, or no free slot. Poll when that ends
-   * @param onChange gets an author whose retry has begun, or that is no longer reserved
+   * @param isInHandler whether the handler has another message of a key. Poll when that ends
+   * @param hasSlot whether a retry may begin. Poll when it may again
+   * @param onChange gets a key whose retry has begun or ended, or that is no longer reserved
    */
   DeadLetterRetrier(
       Context context,
@@ -63,19 +67,21 @@ final class DeadLetterRetrier {
       Bookmark bookmark,
       ReaderHandler<?> handler,
       AttemptRunner runner,
-      Predicate<AuthorTopic> isInHandler,
-      Consumer<AuthorTopic> onChange) {
+      Predicate<AuthorKey> isInHandler,
+      BooleanSupplier hasSlot,
+      Consumer<AuthorKey> onChange) {
     this.context = context;
     this.bus = bus;
     this.bookmark = bookmark;
     this.handler = handler;
     this.runner = runner;
     this.isInHandler = isInHandler;
+    this.hasSlot = hasSlot;
     this.onChange = onChange;
   }
 
-  /** The authors whose other messages wait for a retry. */
-  Set<AuthorTopic> reserved() {
+  /** The keys whose other messages wait for a retry. */
+  Set<AuthorKey> reserved() {
     return reserved;
   }
 
@@ -83,10 +89,23 @@ final class DeadLetterRetrier {
     return retrying.size();
   }
 
-  /** Whether such an author is reserved, and has no retry running. */
-  boolean hasWaiting(Predicate<AuthorTopic> kind) {
-    return reserved.size() > retrying.size()
-        && reserved.stream().anyMatch(author -> !retrying.contains(author) && kind.test(author));
+  /** Whether a retry waits only for a slot. */
+  boolean hasWaiting() {
+    return reserved.size() > retrying.size() && !reserved.stream().allMatch(this::isBusy);
+  }
+
+  private boolean isBusy(AuthorKey key) {
+    return retrying.contains(key) || isInHandler.test(key);
+  }
+
+  /** Whether a retry gets the next slot, beside so many other calls. Both kinds get half, so neither starves the other. */
+  boolean hasTurn(int otherCalls) {
+    return retrying.size() < otherCalls || (retrying.size() == otherCalls && !wasLastCall);
+  }
+
+  /** The reader begins a call that is no retry. */
+  void otherCallBegins() {
+    wasLastCall = false;
   }
 
   /** Retries what is due. If the node does not answer, the bookmark restarts the reader. */
@@ -94,9 +113,9 @@ final class DeadLetterRetrier {
     isPolledAgain = isPolling;
     if (!isPolling && !isStopped) {
       isPolling = true;
-      List<AuthorTopic> busy =
-          reserved.stream().filter(isInHandler.or(retrying::contains)).toList();
-      then(bookmark.call(new NextRetry(busy)), reply -> {
+      List<AuthorKey> busy = reserved.stream().filter(this::isBusy).toList();
+      List<AuthorKey> idle = reserved.stream().filter(key -> !isBusy(key)).toList();
+      then(bookmark.call(new NextRetry(handler.dispatch().isKeyed(), busy, idle)), reply -> {
         isPolling = false;
         Letter due =
             reply.result() instanceof LetterList list && !list.letters().isEmpty()
@@ -108,14 +127,13 @@ final class DeadLetterRetrier {
         if (reply.result() instanceof Done || isVoid) {
           schedulePoll();
         }
-        if (due != null && !isVoid) {
+        if (isPolledAgain) {
           pollSoon();
-          reserve(due);
+        }
+        if (due == null || isVoid) {
+          release(idle);
         } else {
-          if (isPolledAgain) {
-            pollSoon();
-          }
-          releaseAllBut(Set.copyOf(busy));
+          reserve(due, idle);
         }
       });
     }
@@ -132,31 +150,37 @@ final class DeadLetterRetrier {
     }
   }
 
-  private void reserve(Letter letter) {
-    AuthorTopic author = letter.source();
-    reserved.add(author);
-    if (!isStopped && !isInHandler.test(author)) {
-      retrying.add(author);
-      context.runOnContext(turn -> onChange.accept(author));
+  /** The node prefers the letters of idle keys. So if this one has another key, those have none that is due. */
+  private void reserve(Letter letter, List<AuthorKey> idle) {
+    AuthorKey key = letter.authorKey(handler.dispatch().isKeyed());
+    if (reserved.add(key)) {
+      release(idle);
+    }
+    if (isInHandler.test(key)) {
+      pollSoon();
+    } else if (!isStopped && hasSlot.getAsBoolean()) {
+      pollSoon();
+      retrying.add(key);
+      context.runOnContext(turn -> onChange.accept(key));
       if (runner.admit(
-          author, author, List.of(letter.id()), letter.status().attempts(), () -> ended(author))) {
-        attempt(letter);
+          key, key.author(), List.of(letter.id()), letter.status().attempts(), () -> ended(key))) {
+        attempt(letter, key);
       }
     }
   }
 
-  private void ended(AuthorTopic author) {
-    retrying.remove(author);
+  /** The reader may use the slot first. */
+  private void ended(AuthorKey key) {
+    retrying.remove(key);
+    context.runOnContext(turn -> onChange.accept(key));
     pollSoon();
   }
 
-  private void releaseAllBut(Set<AuthorTopic> busy) {
-    for (AuthorTopic author : List.copyOf(reserved)) {
-      if (!busy.contains(author)) {
-        reserved.remove(author);
-        runner.release(author);
-        context.runOnContext(turn -> onChange.accept(author));
-      }
+  private void release(List<AuthorKey> idle) {
+    for (AuthorKey key : idle) {
+      reserved.remove(key);
+      runner.release(key);
+      context.runOnContext(turn -> onChange.accept(key));
     }
   }
 
@@ -174,7 +198,7 @@ final class DeadLetterRetrier {
     }
   }
 
-  /** Why a retry holds up its author; empty if none does. */
+  /** Why a retry holds up its key; empty if none does. */
   String stallCause(long callNanos, long now) {
     return calledAt.entrySet().stream()
         .filter(call -> now - call.getValue() >= callNanos)
@@ -183,7 +207,8 @@ final class DeadLetterRetrier {
         .orElse("");
   }
 
-  private void attempt(Letter letter) {
+  private void attempt(Letter letter, AuthorKey key) {
+    wasLastCall = true;
     calledAt.put(letter.id(), RuntimeEnvironment.of(context.owner()).nanoTime().getAsLong());
     handler
         .voidDelegate()
@@ -198,22 +223,21 @@ final class DeadLetterRetrier {
             return; // it stays marked, for the next reader
           }
           if (end.cause() instanceof ReaderTarget.NotDeliveredException) {
-            runner.release(letter.source());
-            ended(letter.source());
+            runner.release(key);
+            ended(key);
             return;
           }
           Letter.Status failure = end.succeeded()
               ? null
-              : runner.failed(
-                  letter.source(), letter.id(), letter.status().attempts(), end.cause());
+              : runner.failed(key, letter.id(), letter.status().attempts(), end.cause());
           long backoff = failure == null ? 0 : handler.policy().backoffMillis(failure.attempts());
           then(bookmark.call(new EndRetry(letter.id(), letter.key(), failure, backoff)), reply -> {
             if (failure == null || !failure.isRetrying()) {
-              runner.finished(letter.source(), List.of(letter.id()));
+              runner.finished(key, List.of(letter.id()));
             } else if (!isStopped) {
               context.owner().setTimer(backoff + 1, due -> context.runOnContext(turn -> poll()));
             }
-            ended(letter.source());
+            ended(key);
           });
           if (failure != null && failure.reason() == Letter.Reason.FAILED) {
             handler.reportAttempt(context, letter.id(), 1, end.cause());

@@ -8,6 +8,7 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.SingleTimer;
+import io.fencewire.bus.message.AuthorKey;
 import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
@@ -25,6 +26,7 @@ import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -32,15 +34,18 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A durable consumer: reads a topic, calls the handler in the order of its {@link ReaderQueue}, and stores the offsets.
  * A failed batch is retried in halves. A failed message is retried after a backoff, or becomes a dead letter.
+ * If all calls fail, its {@link ReaderCircuitBreaker} allows only probes.
  *
  * <p>Under a pattern, an author counts as a separate one in each topic.
  *
- * <p>No handler call begins while an offset is being written, so a crash repeats only each author's window.
+ * <p>No handler call begins while an offset is being written, so a crash repeats only what follows each author's oldest
+ * unfinished message.
  */
 final class DurableReader<T> {
   /** The minimum interval between rewinds for dropped messages. */
@@ -50,7 +55,7 @@ final class DurableReader<T> {
   private static final int AHEAD_CHECK = 128;
 
   private final Context context;
-  private final NodeBus bus;
+
   private final MessageStream<Buffer> stream;
   private final ReaderHandler<T> handler;
   private final DispatchPolicy policy;
@@ -59,6 +64,8 @@ final class DurableReader<T> {
   private final DeadLetterRetrier retrier;
   private final LateMessageWatcher late;
   private final ReaderQueue<BodySlice> queue;
+  private final ReaderCircuitBreaker breaker = new ReaderCircuitBreaker();
+  private final DeadLetterFilter filter;
   private final LongSupplier nanoTime;
   private final SingleTimer batchTimer;
   private final SingleTimer limitTimer;
@@ -84,9 +91,10 @@ final class DurableReader<T> {
       BooleanSupplier hasClaim) {
     ReaderPosition position = bookmark.position();
     this.context = context;
-    this.bus = bus;
+
     this.nanoTime = RuntimeEnvironment.of(context.owner()).nanoTime();
     this.stream = stream;
+    this.filter = new DeadLetterFilter(bus.policy());
     this.bookmark = bookmark;
     this.handler = handler;
     this.policy = handler.dispatch();
@@ -94,11 +102,18 @@ final class DurableReader<T> {
     this.batchTimer = new SingleTimer(context.owner());
     this.runner = new AttemptRunner(
         context, bookmark, position.attempts(), handler, stream.expiry(), hasClaim);
-    this.retrier =
-        new DeadLetterRetrier(context, bus, bookmark, handler, runner, this::isBusy, this::resume);
+    this.retrier = new DeadLetterRetrier(
+        context,
+        bus,
+        bookmark,
+        handler,
+        runner,
+        this::isRunning,
+        this::hasSlotForRetry,
+        this::resume);
     this.queue = new ReaderQueue<>(
-        policy.window(),
-        retrier.reserved()::contains,
+        policy.readAhead(),
+        retrier.reserved(),
         () -> handler.reportFailure(context, handler.overloaded()));
     this.late = new LateMessageWatcher(
         context, bus, bookmark, position.generation(), handler, retrier::poll);
@@ -116,13 +131,11 @@ final class DurableReader<T> {
           message,
           message.body().length(),
           stream.batch());
-      if (policy.isLimited()) {
-        EnvelopeFormat.Head head = message.body().head();
-        item.key =
-            policy.isKeyed() ? Objects.requireNonNullElse(head.get(EnvelopeFormat.KEY), "") : "";
-        item.timeToLiveMillis =
-            EnvelopeFormat.timeToLiveMillis(head.get(EnvelopeFormat.TIME_TO_LIVE));
-      }
+      EnvelopeFormat.Head head = message.body().head();
+      item.key =
+          policy.isKeyed() ? Objects.requireNonNullElse(head.get(EnvelopeFormat.KEY), "") : "";
+      item.timeToLiveMillis =
+          EnvelopeFormat.timeToLiveMillis(head.get(EnvelopeFormat.TIME_TO_LIVE));
       item.source = stream.source();
       item.publishedAt = stream.publishedAt();
       if (stream.archive().isBehindHorizon(message.id().log(), message.time().toEpochMilli())
@@ -155,9 +168,15 @@ final class DurableReader<T> {
             .anyMatch(item -> now - item.queuedNanos >= ReaderStallPolicy.STUCK_NANOS)) {
       return "no instance of its group takes messages";
     }
-    return queue
-        .windows()
-        .map(item -> ReaderStallPolicy.cause(item, callNanos, now))
+    if (breaker.outageNanos(now) >= ReaderStallPolicy.STUCK_NANOS && queue.peek() != null) {
+      return "all its calls have failed for " + breaker.outageNanos(now) / 1_000_000_000 + " s";
+    }
+    return Stream.concat(
+            queue.windows().map(item -> ReaderStallPolicy.cause(item, callNanos, now)),
+            queue
+                .overflowing(now)
+                .filter(item -> policy.isKeyed())
+                .map(item -> ReaderStallPolicy.overflow(item, now)))
         .filter(cause -> !cause.isEmpty())
         .findFirst()
         .orElseGet(() -> retrier.stallCause(callNanos, now));
@@ -208,7 +227,7 @@ final class DurableReader<T> {
       }
       begin(call);
     }
-    if (isRetryNext() && nextLimit() != null) {
+    if (policy.isLimited() && retrier.hasWaiting() && hasSlotForRetry()) {
       retrier.pollSoon();
     }
     if (queue.needsRewind()) {
@@ -220,9 +239,9 @@ final class DurableReader<T> {
     }
   }
 
-  /** Reading on would only take memory. */
+  /** Reading on would only take memory. In an outage it may find a key that works. */
   private boolean isAhead() {
-    if (!policy.isLimited() || !queue.isAhead()) {
+    if (!policy.isLimited() || !queue.isAhead() || breaker.isOpen()) {
       return false;
     }
     BatchLimit limit = nextLimit();
@@ -242,7 +261,7 @@ final class DurableReader<T> {
 
   /** A dead letter's retry gets the next free slot. */
   private boolean isRetryNext() {
-    return policy.isLimited() && retrier.hasWaiting(author -> !queue.isRunning(author));
+    return policy.isLimited() && retrier.hasTurn(calls) && retrier.hasWaiting();
   }
 
   /** Empty if it must wait. */
@@ -251,6 +270,9 @@ final class DurableReader<T> {
     BatchLimit limit = first.needsAttempt() ? nextLimit() : BatchLimit.SINGLE;
     if (limit == null || isRetryNext()) {
       return List.of();
+    }
+    if (breaker.isOpen() && needsHandler(first)) {
+      return takeProbe();
     }
     if (limit.size() > 1 && !mayShareCall(first)) {
       limit = BatchLimit.SINGLE;
@@ -262,23 +284,49 @@ final class DurableReader<T> {
       batchTimer.arm(waitMillis, wake);
       return List.of();
     }
-    calls++;
+    countCall();
     return queue.take(limit, this::mayShareCall, now);
   }
 
+  private List<ReaderItem<BodySlice>> takeProbe() {
+    long now = nanoTime.getAsLong();
+    long waitNanos = breaker.nanosUntilProbe(now);
+    if (waitNanos > 0) {
+      batchTimer.arm(waitNanos / 1_000_000 + 1, wake);
+      return List.of();
+    }
+    countCall();
+    return queue.takeProbe(breaker.probe(queue.runnable(), now), now);
+  }
+
+  private void countCall() {
+    calls++;
+    retrier.otherCallBegins();
+  }
+
   private boolean mayShareCall(ReaderItem<BodySlice> item) {
-    return item.needsAttempt()
-        && item.attempts == 0
-        && !stream.isVoid(item.source)
-        && runner.mayShareCall(item.id())
-        && (item.timeToLiveMillis == 0
-            || stream.expiry().ageMillis(item.publishedAt) < item.timeToLiveMillis);
+    return needsHandler(item) && runner.mayShareCall(item.id(), item.attempts);
+  }
+
+  private boolean needsHandler(ReaderItem<BodySlice> item) {
+    return item.needsAttempt() && !isVoid(item) && !isExpired(item);
+  }
+
+  private boolean isExpired(ReaderItem<BodySlice> item) {
+    return item.timeToLiveMillis > 0
+        && stream.expiry().ageMillis(item.publishedAt) >= item.timeToLiveMillis;
+  }
+
+  private boolean isVoid(ReaderItem<BodySlice> item) {
+    return item.proof == null
+        ? stream.isVoid(item.source)
+        : filter.isVoid(item.author, item.proof, handler.topic());
   }
 
   /** Towards the runner, a call goes by its first item. */
   private void begin(List<ReaderItem<BodySlice>> call) {
     ReaderItem<BodySlice> first = call.get(0);
-    if (call.size() == 1 && stream.isVoid(first.source)) {
+    if (call.size() == 1 && isVoid(first)) {
       calls--;
       runner.release(first);
       queue.dropVoid(first);
@@ -287,7 +335,8 @@ final class DurableReader<T> {
     }
     Runnable again = () -> wakeCall(call);
     if (first.needsAttempt()
-        ? !runner.admit(first, first.author, ids(call), first.attempts, again)
+        ? !runner.admit(
+            first, first.author, ids(call), call.size() == 1 ? first.attempts : 0, again)
         : !runner.admit(first, again)) {
       return;
     }
@@ -339,11 +388,16 @@ final class DurableReader<T> {
           item.deadLetter,
           stream.expiry().ageMillis(item.publishedAt),
           item.author.topic(),
-          new DeadLetterFilter(bus.policy()).proofOf(item.source)));
+          item.proof != null ? item.proof : filter.proofOf(item.source)));
     }
 
     Batch source = item.source;
-    handler.voidDelegate().accept(() -> stream.isVoid(source));
+    Letter.Proof proof = item.proof;
+    handler
+        .voidDelegate()
+        .accept(() -> proof == null
+            ? stream.isVoid(source)
+            : filter.isVoid(item.author, proof, handler.topic()));
     return item.gap != null
         ? handler.report(item.author, item.gap, bookmark)
         : runner.attempt(copyOf(item), item.publishedAt);
@@ -360,6 +414,9 @@ final class DurableReader<T> {
   private void stepped(List<ReaderItem<BodySlice>> call, AsyncResult<?> step) {
     ReaderItem<BodySlice> first = call.get(0);
     calls--;
+    if (first.needsAttempt()) {
+      tellBreaker(first, step.cause());
+    }
     if (first.deadLetter != null) {
       added(first, step);
     } else if (step.succeeded()) {
@@ -374,9 +431,25 @@ final class DurableReader<T> {
     pollIfReserved(call);
   }
 
+  /** Only what the handler itself has answered says whether it works. */
+  private void tellBreaker(ReaderItem<BodySlice> first, @Nullable Throwable problem) {
+    if (problem == null ? isExpired(first) : ReaderHandler.isUndecodable(problem)) {
+      if (first.isProbe) {
+        breaker.skipped(nanoTime.getAsLong());
+      }
+    } else if (problem == null) {
+      if (breaker.succeeded()) {
+        queue.windows().forEach(item -> item.batchMax = Integer.MAX_VALUE);
+      }
+    } else if (!(problem instanceof NotDeliveredException
+        || problem instanceof HandlerCrashException)) {
+      breaker.failed(first, nanoTime.getAsLong());
+    }
+  }
+
   private void pollIfReserved(List<ReaderItem<BodySlice>> call) {
     if (!retrier.reserved().isEmpty()
-        && call.stream().anyMatch(item -> retrier.reserved().contains(item.author))) {
+        && call.stream().anyMatch(item -> retrier.reserved().contains(item.authorKey()))) {
       retrier.poll();
     }
   }
@@ -402,6 +475,7 @@ final class DurableReader<T> {
       item.firstFailedNanos = nanoTime.getAsLong();
     }
     item.attempts = status.attempts();
+    item.batchMax = 1;
     if (item.gap != null || status.isRetrying()) {
       backOff(item, backoffMillis(item));
     } else {
@@ -475,6 +549,7 @@ final class DurableReader<T> {
       }
     }
     runner.finished(first, ids(call));
+    compact();
   }
 
   private void offsetWritten(AsyncResult<?> write) {
@@ -487,12 +562,17 @@ final class DurableReader<T> {
 
   // Retries of dead letters.
 
-  private boolean isBusy(AuthorTopic author) {
-    return queue.isRunning(author) || nextLimit() == null;
+  private boolean isRunning(AuthorKey key) {
+    return queue.isRunning(key);
   }
 
-  private void resume(AuthorTopic author) {
-    queue.resume(author);
+  /** Out of its turn, a retry gets only a slot that the queue has left free. */
+  private boolean hasSlotForRetry() {
+    return nextLimit() != null && (!policy.isLimited() || writes == 0 || retrier.hasTurn(calls));
+  }
+
+  private void resume(AuthorKey key) {
+    queue.resume(key);
     dispatch();
   }
 
@@ -503,10 +583,27 @@ final class DurableReader<T> {
 
   // Memory.
 
+  /** A message that others have overtaken keeps only its own body, and the proof of its batch. */
+  private void compact() {
+    if (queue.needsCompaction()) {
+      IdentityHashMap<Batch, Letter.@Nullable Proof> proofs = new IdentityHashMap<>();
+      queue.compact(item -> {
+        if (item.message != null) {
+          item.message.body().detach();
+        }
+        if (item.source != null) {
+          item.proof = proofs.computeIfAbsent(item.source, filter::proofOf);
+          item.source = null;
+        }
+      });
+    }
+  }
+
   /** Drops the backlog of blocked authors, if others could run. Otherwise it pauses the stream. */
   private void enforceLimit() {
+    compact();
     if (queue.isFull() && nextLimit() != null) {
-      queue.makeRoom(nanoTime.getAsLong());
+      queue.makeRoom(breaker::holdsBack, nanoTime.getAsLong());
     }
     if (queue.isFull() && !isPaused) {
       isPaused = true;

@@ -65,7 +65,8 @@ final class GroupDispatcher implements ReaderTarget {
   private final JobRegistry.Handler jobs;
   private final Map<PeerId, Integer> heldByNode;
   private final Map<Seat, HeldFetch> held = new LinkedHashMap<>();
-  private final Map<MessageId, Integer> losses = new BoundedMap<>(4 * DispatchPolicy.WINDOW_MAX);
+  private final Map<MessageId, Integer> losses =
+      new BoundedMap<>(4 * DispatchPolicy.READ_AHEAD_MAX);
   private GroupRoster roster;
   private Authorizer applied = Authorizer.OPEN;
   private @Nullable Runnable wake;
@@ -106,7 +107,7 @@ final class GroupDispatcher implements ReaderTarget {
             (author, problem) -> {},
             options,
             new DispatchPolicy(
-                this, true, DispatchPolicy.WINDOW_MAX, true, DispatchPolicy.WINDOW_MAX),
+                this, true, DispatchPolicy.READ_AHEAD_MAX, true, DispatchPolicy.READ_AHEAD_MAX),
             this::call);
   }
 

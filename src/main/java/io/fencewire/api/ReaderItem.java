@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.bus.message.AuthorKey;
 import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
@@ -36,18 +37,24 @@ final class ReaderItem<B> {
   @Nullable
   Batch source;
 
+  /** It replaces the source, once the message may wait for long. */
+  Letter.@Nullable Proof proof;
+
   long publishedAt;
-  /** For forming batches; 0 if it has none. */
+  /** It is 0 if it has none. */
   long timeToLiveMillis;
 
   int attempts;
   long firstFailedNanos;
-  /** The largest call that it may be part of. A failed call lowers it. */
+  /** The largest call that it may be part of. A failed call lowers it, and the end of an outage lifts it. */
   int batchMax = Integer.MAX_VALUE;
   /** Set from the last attempt until the node has taken the dead letter. */
   Letter.@Nullable Status deadLetter;
 
   boolean hasWaitedForSpace;
+
+  /** Whether its last call began while the reader's circuit breaker was open. */
+  boolean isProbe;
 
   // These are the queue's.
   State state = State.WAITING;
@@ -56,6 +63,10 @@ final class ReaderItem<B> {
   long takenNanos;
 
   boolean isCountedAsFailed;
+  // Its size before it was done. An unfinished message of the same batch keeps those bytes in
+  // memory.
+  int doneBytes;
+  private @Nullable Position mergedEnd;
 
   enum State {
     /** It waits for its turn. */
@@ -98,7 +109,16 @@ final class ReaderItem<B> {
 
   /** The offset after it. */
   Position next() {
-    return new Position(id.log(), batch, last + 1);
+    return mergedEnd != null ? mergedEnd : new Position(id.log(), batch, last + 1);
+  }
+
+  /** This finished item now also stands for a later one of its log. */
+  void merge(ReaderItem<B> later) {
+    mergedEnd = later.next();
+  }
+
+  AuthorKey authorKey() {
+    return new AuthorKey(author, key);
   }
 
   /** Whether its next step is an attempt, and not its gap or its dead letter. */
@@ -111,5 +131,6 @@ final class ReaderItem<B> {
     size = OVERHEAD;
     message = null;
     source = null;
+    proof = null;
   }
 }

@@ -159,9 +159,10 @@ public sealed class ReaderOptions permits Reading {
         ? new BatchLimit(maxBatchSize, ReaderQueue.WINDOW_BYTES, maxBatchWaitMillis)
         : BatchLimit.SINGLE;
     int calls = Math.max(1, concurrency);
-    int window = Math.max(
-        DispatchPolicy.WINDOW_MIN, Math.min(DispatchPolicy.WINDOW_MAX, calls * limit.size()));
-    return new DispatchPolicy(() -> limit, isBatched, calls, concurrency > 0, window);
+    int readAhead = Math.max(
+        DispatchPolicy.READ_AHEAD_MIN,
+        Math.min(DispatchPolicy.READ_AHEAD_MAX, calls * limit.size()));
+    return new DispatchPolicy(() -> limit, isBatched, calls, concurrency > 0, readAhead);
   }
 
   static long millis(Duration duration, String what) {

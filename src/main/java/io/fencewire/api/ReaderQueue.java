@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.ReaderItem.State;
+import io.fencewire.bus.message.AuthorKey;
 import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.peer.LogId;
@@ -17,6 +18,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,11 +27,12 @@ import org.jspecify.annotations.Nullable;
  * The unfinished items of a durable reader. It decides which may run, and which offsets may be saved.
  *
  * <p>An author's oldest items form its window. There, the items of each key run in order. The offset is the window's
- * start, so it never passes an unfinished item. A gap has the window to itself. If too much queues up behind a blocked
- * item, that is dropped and read again later.
+ * start, so it never passes an unfinished item. Only unfinished items fill a window, so other keys can run any distance
+ * ahead of a blocked one. A gap has the window to itself. If too much queues up behind a blocked window, that is dropped
+ * and read again later.
  */
 final class ReaderQueue<B> {
-  /** The limit of one author's window, and of one call. */
+  /** The limit of the unfinished items in one author's window, and of one call. */
   static final int WINDOW_BYTES = 4 << 20;
 
   /** Failed and hung messages have their own budget, so that they hold up no other author. */
@@ -40,16 +43,17 @@ final class ReaderQueue<B> {
   /** A call that takes this long no longer blocks other authors. */
   static final long SLOW_NANOS = 5_000_000_000L;
 
-  private final int windowMax;
+  private final int readAhead;
   private final long heldMax;
-  private final Predicate<AuthorTopic> isReserved;
+  private final Set<AuthorKey> reserved;
   private final Runnable onBudgetSpent;
   private final Map<AuthorTopic, AuthorQueue<B>> authors = new LinkedHashMap<>();
-  // The waiting items that are first of their key, by arrival.
+  // The waiting items that are first of their key, by rank.
   private final NavigableMap<Long, ReaderItem<B>> ready = new TreeMap<>();
   private final Set<AuthorTopic> rewindable = new LinkedHashSet<>();
   private long arrivals;
   private long held;
+  private long doneBytes;
   private int unfinished;
   private long failedBytes;
   private int failedCount;
@@ -63,27 +67,21 @@ final class ReaderQueue<B> {
     // The offsets to rewind to, if later items were dropped.
     private final Map<LogId, Position> missed = new LinkedHashMap<>(2);
     private long windowBytes;
+    // Dropped items are read again when the window has shrunk to this size.
+    private long rewindBytes;
     private int running;
     private boolean hasVoidItem;
 
     private ArrayDeque<ReaderItem<B>> ofKey(ReaderItem<B> item) {
       return Objects.requireNonNull(keys.get(item.key));
     }
-
-    /** Whether its newest item can be read again without a loss of state. */
-    private boolean canDrop() {
-      return !backlog.isEmpty()
-          || (window.size() > 1
-              && window.getLast().state == State.WAITING
-              && window.getLast().attempts == 0);
-    }
   }
 
-  /** An author that {@code isReserved} begins nothing until it is resumed. */
-  ReaderQueue(int windowMax, Predicate<AuthorTopic> isReserved, Runnable onBudgetSpent) {
-    this.windowMax = windowMax;
-    this.heldMax = windowMax == 1 ? 1 << 20 : 4L * WINDOW_BYTES;
-    this.isReserved = isReserved;
+  /** A key in {@code reserved} begins nothing until it is resumed. See {@link DispatchPolicy#readAhead}. */
+  ReaderQueue(int readAhead, Set<AuthorKey> reserved, Runnable onBudgetSpent) {
+    this.readAhead = readAhead;
+    this.heldMax = readAhead == 1 ? 1 << 20 : 4L * WINDOW_BYTES;
+    this.reserved = reserved;
     this.onBudgetSpent = onBudgetSpent;
   }
 
@@ -116,7 +114,7 @@ final class ReaderQueue<B> {
   }
 
   private boolean hasRoom(AuthorQueue<B> author) {
-    return author.window.size() < windowMax
+    return readAhead > 1
         && author.windowBytes < WINDOW_BYTES
         && author.window.getLast().gap == null
         && author.backlog.element().gap == null;
@@ -125,8 +123,13 @@ final class ReaderQueue<B> {
   private void offer(ArrayDeque<ReaderItem<B>> ofKey) {
     ReaderItem<B> first = ofKey.peek();
     if (first != null && first.state == State.WAITING) {
-      ready.put(first.arrival, first);
+      ready.put(rank(first), first);
     }
+  }
+
+  /** Gaps and dead letters come first. They need no call, so they must not wait for one. */
+  private static long rank(ReaderItem<?> item) {
+    return item.needsAttempt() ? item.arrival : Long.MIN_VALUE + item.arrival;
   }
 
   private AuthorQueue<B> authorOf(ReaderItem<B> item) {
@@ -140,11 +143,24 @@ final class ReaderQueue<B> {
   ReaderItem<B> peek() {
     for (; !ready.isEmpty(); ready.pollFirstEntry()) {
       ReaderItem<B> first = ready.firstEntry().getValue();
-      if (!isReserved.test(first.author) && !authorOf(first).hasVoidItem) {
+      if (mayRun(first)) {
         return first;
       }
     }
     return null;
+  }
+
+  /** All items that may run, oldest first. */
+  List<ReaderItem<B>> runnable() {
+    return ready.values().stream().filter(this::mayRun).toList();
+  }
+
+  private boolean mayRun(ReaderItem<B> item) {
+    return !isReserved(item) && !authorOf(item).hasVoidItem;
+  }
+
+  private boolean isReserved(ReaderItem<B> item) {
+    return !reserved.isEmpty() && reserved.contains(item.authorKey());
   }
 
   /** Whether waiting can't give a call more. */
@@ -184,19 +200,32 @@ final class ReaderQueue<B> {
         }
         taken.add(item);
         bytes += weight(item);
-        item.state = State.RUNNING;
-        item.takenNanos = now;
-        author.running++;
+        markRunning(item, author, now);
       }
       if (first.state == State.WAITING) {
         break;
       }
-      ready.remove(first.arrival);
+      ready.remove(rank(first));
     }
     if (taken.size() > 1) {
       taken.sort(Comparator.comparingLong(item -> item.arrival));
     }
     return taken;
+  }
+
+  /** Takes one of the {@link #runnable} items as a probe. */
+  List<ReaderItem<B>> takeProbe(ReaderItem<B> item, long now) {
+    ready.remove(rank(item));
+    markRunning(item, authorOf(item), now);
+    item.isProbe = true;
+    return List.of(item);
+  }
+
+  private void markRunning(ReaderItem<B> item, AuthorQueue<B> author, long now) {
+    item.state = State.RUNNING;
+    item.takenNanos = now;
+    item.isProbe = false;
+    author.running++;
   }
 
   /** A call has succeeded. Returns the offsets to save, one for each log. */
@@ -237,6 +266,8 @@ final class ReaderQueue<B> {
     author.running--;
     author.windowBytes -= item.size;
     release(item);
+    item.doneBytes = item.size;
+    doneBytes += item.size;
     item.finish();
     held += item.size;
   }
@@ -260,13 +291,15 @@ final class ReaderQueue<B> {
   void endBackoff(ReaderItem<B> item) {
     if (item.state == State.BACKING_OFF) {
       item.state = State.WAITING;
-      ready.put(item.arrival, item);
+      ready.put(rank(item), item);
     }
   }
 
   /** The only item of a call is void. No offset passes it, so what is or becomes valid comes again. */
   void dropVoid(ReaderItem<B> item) {
     authorOf(item).hasVoidItem = true;
+    authorOf(item).rewindBytes = 0;
+    rewindable.remove(item.author);
     requeue(List.of(item));
   }
 
@@ -282,22 +315,35 @@ final class ReaderQueue<B> {
     fillWindow(author);
     if (author.window.isEmpty() && author.missed.isEmpty()) {
       authors.remove(key);
-    } else if (author.window.isEmpty()) {
+    } else if (!author.missed.isEmpty() && author.windowBytes <= author.rewindBytes) {
       rewindable.add(key);
     }
   }
 
-  /** An author may no longer be reserved. */
-  void resume(AuthorTopic key) {
-    AuthorQueue<B> author = authors.get(key);
-    if (author != null) {
-      author.keys.values().forEach(this::offer);
+  /** A key may no longer be reserved. */
+  void resume(AuthorKey key) {
+    ArrayDeque<ReaderItem<B>> items = unfinishedOf(key);
+    if (items != null) {
+      offer(items);
     }
   }
 
-  boolean isRunning(AuthorTopic key) {
-    AuthorQueue<B> author = authors.get(key);
-    return author != null && author.running > 0;
+  boolean isRunning(AuthorKey key) {
+    ArrayDeque<ReaderItem<B>> items = unfinishedOf(key);
+    return items != null && items.element().state == State.RUNNING;
+  }
+
+  private @Nullable ArrayDeque<ReaderItem<B>> unfinishedOf(AuthorKey key) {
+    AuthorQueue<B> author = authors.get(key.author());
+    return author == null ? null : author.keys.get(key.key());
+  }
+
+  /** The first item of each blocked window that has no room for its author's later items. */
+  Stream<ReaderItem<B>> overflowing(long now) {
+    return authors.values().stream()
+        .filter(author ->
+            !(author.backlog.isEmpty() && author.missed.isEmpty()) && isBlocked(author, now))
+        .map(author -> author.window.element());
   }
 
   /** The items in all windows. */
@@ -309,7 +355,7 @@ final class ReaderQueue<B> {
 
   /** Whether it has the items for the running calls, and for the next two of each. */
   boolean isAhead() {
-    return unfinished >= 3 * windowMax;
+    return unfinished >= 3 * readAhead;
   }
 
   boolean isFull() {
@@ -320,14 +366,50 @@ final class ReaderQueue<B> {
     return held < heldMax / 2;
   }
 
-  /** Drops what waits behind blocked items, the longest queue first, until it is not full. */
-  void makeRoom(long now) {
+  boolean needsCompaction() {
+    return doneBytes > WINDOW_BYTES / (isFull() ? 16 : 1);
+  }
+
+  /** Merges the finished items between unfinished ones. Those of such windows must let go of their batches. */
+  void compact(Consumer<ReaderItem<B>> detach) {
+    for (AuthorQueue<B> author : authors.values()) {
+      if (author.window.stream().anyMatch(item -> item.doneBytes > 0)) {
+        compact(author.window, detach);
+      }
+    }
+    doneBytes = 0;
+  }
+
+  private void compact(ArrayDeque<ReaderItem<B>> window, Consumer<ReaderItem<B>> detach) {
+    Map<LogId, ReaderItem<B>> adjacent = new TreeMap<>();
+    for (int left = window.size(); left > 0; left--) {
+      ReaderItem<B> item = window.remove();
+      item.doneBytes = 0;
+      ReaderItem<B> earlier = null;
+      if (isDone(item)) {
+        earlier = adjacent.putIfAbsent(item.id().log(), item);
+      } else {
+        adjacent.clear();
+        detach.accept(item);
+      }
+      if (earlier == null) {
+        window.add(item);
+      } else {
+        earlier.merge(item);
+        release(item);
+      }
+    }
+  }
+
+  /** Drops what waits behind blocked windows and those of {@code isHeldBack}, the longest queue first, until it is not full. */
+  void makeRoom(Predicate<AuthorTopic> isHeldBack, long now) {
     List<AuthorQueue<B>> blocked = authors.values().stream()
-        .filter(author -> isBlocked(author, now))
+        .filter(author -> isBlocked(author, now)
+            || (!author.window.isEmpty() && isHeldBack.test(author.window.element().author)))
         .sorted(Comparator.comparingInt(author -> -author.window.size() - author.backlog.size()))
         .toList();
     for (AuthorQueue<B> author : blocked) {
-      while (author.canDrop()) {
+      while (!author.backlog.isEmpty()) {
         dropLast(author);
       }
       if (!isFull()) {
@@ -343,14 +425,14 @@ final class ReaderQueue<B> {
     }
   }
 
-  /** Blocked windows may keep a quarter of the memory. Beyond that, what has run ahead is dropped, and runs again. */
+  /** Blocked windows may keep half of the memory. Beyond that, what has run ahead is dropped, and runs again. */
   private void shrinkWindows(List<AuthorQueue<B>> blocked) {
     long kept = blocked.stream()
         .flatMap(author -> author.window.stream())
         .filter(item -> !item.isCountedAsFailed && item.state != State.RUNNING)
         .mapToLong(item -> item.size)
         .sum();
-    long target = held - kept + heldMax / 4;
+    long target = held - kept + heldMax / 2;
     for (AuthorQueue<B> author : blocked) {
       while (held > target
           && author.window.size() > 1
@@ -360,12 +442,15 @@ final class ReaderQueue<B> {
     }
   }
 
+  /** Whether each key of a window fails, hangs or is reserved. */
   private boolean isBlocked(AuthorQueue<B> author, long now) {
-    ReaderItem<B> first = author.window.peek();
-    return first != null
-        && (first.state == State.RUNNING
-            ? now - first.takenNanos >= SLOW_NANOS
-            : first.state == State.BACKING_OFF || isReserved.test(first.author));
+    return !author.window.isEmpty()
+        && author.keys.values().stream()
+            .map(ArrayDeque::element)
+            .allMatch(first -> first.attempts > 0
+                || (first.state == State.RUNNING
+                    ? now - first.takenNanos >= SLOW_NANOS
+                    : first.state == State.BACKING_OFF || isReserved(first)));
   }
 
   private void dropLast(AuthorQueue<B> author) {
@@ -373,9 +458,14 @@ final class ReaderQueue<B> {
     ReaderItem<B> item = (isInWindow ? author.window : author.backlog).removeLast();
     if (isInWindow && item.state != State.DONE) {
       author.ofKey(item).removeLast();
+      if (author.ofKey(item).isEmpty()) {
+        author.keys.remove(item.key);
+      }
       author.windowBytes -= item.size;
-      ready.remove(item.arrival);
+      ready.remove(rank(item));
     }
+    author.rewindBytes = author.hasVoidItem ? 0 : author.windowBytes * 7 / 8;
+    rewindable.remove(item.author);
     unfinished -= item.state == State.DONE ? 0 : 1;
     author.missed.put(item.id().log(), item.first());
     release(item);
@@ -386,15 +476,23 @@ final class ReaderQueue<B> {
     return !rewindable.isEmpty();
   }
 
-  /** Where to read again, for the authors that have nothing left but dropped items. They take items again. */
+  /** Where to read again, for the authors that have room for their dropped items. They take items again. */
   Map<AuthorTopic, Map<LogId, Position>> takeRewinds() {
     Map<AuthorTopic, Map<LogId, Position>> rewinds = new LinkedHashMap<>();
-    rewindable.forEach(key -> rewinds.put(key, Objects.requireNonNull(authors.remove(key)).missed));
+    for (AuthorTopic key : rewindable) {
+      AuthorQueue<B> author = Objects.requireNonNull(authors.get(key));
+      rewinds.put(key, new LinkedHashMap<>(author.missed));
+      author.missed.clear();
+      if (author.window.isEmpty()) {
+        authors.remove(key);
+      }
+    }
     rewindable.clear();
     return rewinds;
   }
 
   private void release(ReaderItem<B> item) {
+    doneBytes -= item.doneBytes;
     if (item.isCountedAsFailed) {
       item.isCountedAsFailed = false;
       failedBytes -= item.size;

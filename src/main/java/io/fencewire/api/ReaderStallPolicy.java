@@ -31,6 +31,14 @@ final class ReaderStallPolicy {
         : "";
   }
 
+  /** The same for the first item of a blocked window that is full. */
+  static String overflow(ReaderItem<?> first, long now) {
+    return first.attempts > 0 && now - first.queuedNanos >= STUCK_NANOS
+        ? "too many messages wait behind the failed message " + first.id()
+            + ", so its author's other keys wait too"
+        : "";
+  }
+
   static String unfinished(MessageId id, long callNanos) {
     return "its handler has not finished message " + id + " in " + callNanos / 1_000_000_000 + " s";
   }

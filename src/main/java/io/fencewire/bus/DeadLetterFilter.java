@@ -1,5 +1,6 @@
 package io.fencewire.bus;
 
+import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.common.Sha256;
 import io.fencewire.peer.MemberState;
@@ -49,6 +50,18 @@ public final class DeadLetterFilter {
             || current.member(claim.origin().author(), claim.origin().issuer()).state()
                 != MemberState.UNKNOWN)
         && claim.isVoid(current);
+  }
+
+  /** The same for a queued message that has kept only the proof of its batch. */
+  public boolean isVoid(AuthorTopic source, Letter.Proof proof, String readerTopic) {
+    return policy != null
+        && policy
+            .current()
+            .isVoid(
+                source.author(),
+                proof.issuer(),
+                source.topic().isEmpty() ? readerTopic : source.topic(),
+                proof.digest());
   }
 
   /** If an earlier release has stored no digest, a hash of the message stands in. */

@@ -13,6 +13,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -36,7 +37,7 @@ class ReaderQueueTest {
   @Test
   void aFewAuthorsWithOneBadMessageEachLeaveRoomForTheOthers() {
     ReaderQueue<String> queue =
-        new ReaderQueue<>(DispatchPolicy.WINDOW_MAX, author -> false, () -> {});
+        new ReaderQueue<>(DispatchPolicy.READ_AHEAD_MAX, Set.of(), () -> {});
     for (int index = 0; index < 20; index++) {
       LogId log = new LogId(PeerId.of(new byte[32]), index);
       for (int number = 1; number <= 10_000; number++) {
@@ -53,8 +54,11 @@ class ReaderQueueTest {
         } else {
           assertThat(queue.finish(call)).isEmpty();
         }
+        if (queue.needsCompaction()) {
+          queue.compact(waiting -> {});
+        }
         if (queue.isFull()) {
-          queue.makeRoom(0);
+          queue.makeRoom(author -> false, 0);
           assertThat(queue.isFull()).as("full at author %d", index).isFalse();
         }
       }
@@ -74,7 +78,7 @@ class ReaderQueueTest {
 
     private Run(int seed, int window) {
       random = new SplittableRandom(seed);
-      queue = new ReaderQueue<>(window, author -> false, () -> {});
+      queue = new ReaderQueue<>(window, Set.of(), () -> {});
     }
 
     private void toEnd() {
@@ -85,7 +89,8 @@ class ReaderQueueTest {
           case 2, 3 -> take();
           case 4, 5, 6 -> end();
           default -> {
-            queue.makeRoom(now);
+            queue.compact(item -> {});
+            queue.makeRoom(author -> false, now);
             failed.forEach(queue::endBackoff);
             failed.clear();
             queue

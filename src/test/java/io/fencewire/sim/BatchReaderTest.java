@@ -154,7 +154,7 @@ class BatchReaderTest {
     net.run(60);
     assertThat(mostRunning).isEqualTo(4);
     assertThat(booked)
-        .containsExactlyInAnyOrderElementsOf(range(0, 13 + 1_024).stream()
+        .containsExactlyInAnyOrderElementsOf(range(0, 2_000).stream()
             .filter(number -> number < 13 || number % 10 != 3)
             .toList());
 

@@ -12,6 +12,8 @@ import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.monitor.DegradationProbe;
+import io.fencewire.monitor.HealthProbe;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.MessageId;
@@ -35,6 +37,9 @@ import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.service.history.RawSyncClient;
 import io.fencewire.service.members.MembershipFolder;
 import io.fencewire.service.members.MembershipStore;
+import io.fencewire.storage.journal.Backpressure;
+import io.fencewire.storage.journal.RetentionRule;
+import io.fencewire.storage.journal.StorageRules;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -53,6 +58,7 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Members with a role and an invitation each, in policy format 2. It checks RR1 on every frame that is written. */
 final class CustomerNetwork {
@@ -169,6 +175,33 @@ final class CustomerNetwork {
 
   private static boolean matches(List<String> patterns, String topic) {
     return patterns.stream().anyMatch(one -> topic.matches(one.replace("*", ".*")));
+  }
+
+  /** From its next start on, a node has one refusing rule. A reader is a name, or {@code name@node}. */
+  void refuse(ReplicaHost host, String topics, long keepBytes, String... readers) {
+    List<Backpressure.AwaitedReader> awaited = Stream.of(readers)
+        .map(one -> (one + "@").split("@", -1))
+        .map(parts -> new Backpressure.AwaitedReader(parts[0], parts[1]))
+        .toList();
+    RetentionRule rule = new RetentionRule(
+        topics, keepBytes, null, new Backpressure(awaited, Backpressure.NO_SHARE));
+    host.configure(replicas.journalOptions(true).with(new StorageRules(List.of(rule), List.of())));
+  }
+
+  /** Why a node is degraded. */
+  Map<String, String> causes(ReplicaHost host) {
+    return get(
+        host, peers -> DegradationProbe.causes(new NodeBus(app(host).vertx(), host.node.name())));
+  }
+
+  /** The health data of a node's gossip, and why the node is degraded. */
+  String health(ReplicaHost host) {
+    return get(
+            host,
+            peers -> HealthProbe.checks(app(host).vertx(), host.node.name())
+                .get("gossip")
+                .get())
+        + " " + causes(host);
   }
 
   void start() {

@@ -3,6 +3,7 @@ package io.fencewire.bus.message;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.EnvelopeFormat;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -110,8 +111,10 @@ public record Letter(
     return publishedMillis == null ? this : publishedAt(publishedMillis + millis);
   }
 
-  /** Whose other messages wait during its retry. */
-  public AuthorTopic source() {
-    return new AuthorTopic(id.log().author(), topic);
+  /** Which messages wait during its retry, at a reader that orders by key or only by author. */
+  public AuthorKey authorKey(boolean isKeyed) {
+    String ofMessage = isKeyed ? EnvelopeFormat.read(body.unwrap()).get(EnvelopeFormat.KEY) : null;
+    return new AuthorKey(
+        new AuthorTopic(id.log().author(), topic), ofMessage == null ? "" : ofMessage);
   }
 }

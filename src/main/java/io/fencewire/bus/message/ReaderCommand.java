@@ -76,9 +76,15 @@ public sealed interface ReaderCommand {
 
   /**
    * Asks for the next dead letter whose retry is due. The reply is a {@code LetterList} of one or none,
-   * or {@code Done} if all marked letters are in their backoff or of busy authors.
+   * or {@code Done} if all marked letters are in their backoff or of busy keys.
+   *
+   * @param preferred the keys whose letters come first
    */
-  record NextRetry(List<AuthorTopic> busyAuthors) implements ReaderCommand {}
+  record NextRetry(boolean isKeyed, List<AuthorKey> busy, List<AuthorKey> preferred)
+      implements ReaderCommand {
+    /** Asks for a letter of any key. */
+    public static final NextRetry ANY = new NextRetry(false, List.of(), List.of());
+  }
 
   /**
    * Ends one attempt of a retry.

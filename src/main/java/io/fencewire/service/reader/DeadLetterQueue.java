@@ -1,11 +1,12 @@
 package io.fencewire.service.reader;
 
-import io.fencewire.bus.message.AuthorTopic;
+import io.fencewire.bus.message.AuthorKey;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.Letter.Changes;
 import io.fencewire.bus.message.Letter.KeyRange;
 import io.fencewire.bus.message.Letter.Status;
+import io.fencewire.bus.message.ReaderCommand.NextRetry;
 import io.fencewire.common.RangeMap;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Bytes;
@@ -56,7 +57,7 @@ final class DeadLetterQueue {
   private long digest;
 
   /** A letter, and when its retry is due on the caller's clock. */
-  private record Entry(Letter letter, long dueMillis, long sequence) {}
+  private record Entry(Letter letter, long dueMillis, long sequence, AuthorKey key) {}
 
   /** An empty queue. The origin is random. */
   DeadLetterQueue(long origin) {
@@ -162,21 +163,28 @@ final class DeadLetterQueue {
   /** The next letter whose retry is due, or null. */
   @Nullable
   Letter nextRetry(long nowMillis) {
-    return nextRetry(nowMillis, Set.of());
+    return nextRetry(nowMillis, NextRetry.ANY);
   }
 
-  /** The same among the letters of all other authors. */
+  /** The same among the keys that are not busy. */
   @Nullable
-  Letter nextRetry(long nowMillis, Set<AuthorTopic> busyAuthors) {
+  Letter nextRetry(long nowMillis, NextRetry wanted) {
+    Set<AuthorKey> busy = Set.copyOf(wanted.busy());
+    Set<AuthorKey> preferred = Set.copyOf(wanted.preferred());
+    Letter first = null;
     for (Entry entry : retries) {
-      if (entry.dueMillis > nowMillis) {
+      if (entry.dueMillis > nowMillis || (first != null && preferred.isEmpty())) {
         break;
       }
-      if (!busyAuthors.contains(entry.letter.source()) && !isVoid.test(entry.letter)) {
+      AuthorKey key = wanted.isKeyed() ? entry.key : entry.letter.authorKey(false);
+      if (preferred.contains(key) && !isVoid.test(entry.letter)) {
         return entry.letter;
       }
+      if (first == null && !busy.contains(key) && !isVoid.test(entry.letter)) {
+        first = entry.letter;
+      }
     }
-    return null;
+    return first;
   }
 
   /**
@@ -262,7 +270,7 @@ final class DeadLetterQueue {
   }
 
   private void put(Letter letter, long dueMillis) {
-    Entry entry = new Entry(letter, dueMillis, sequence++);
+    Entry entry = new Entry(letter, dueMillis, sequence++, letter.authorKey(true));
     uncount(entries.put(letter.id(), entry));
     bytes += letter.body().size();
     digest ^= hash(letter);

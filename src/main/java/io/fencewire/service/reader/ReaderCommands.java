@@ -3,7 +3,6 @@ package io.fencewire.service.reader;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.Attempts;
-import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderCommand;
@@ -42,7 +41,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -137,7 +135,7 @@ final class ReaderCommands {
       return store.query(ReaderState::gaps);
     }
     if (command instanceof NextRetry retry) {
-      Letter next = nextRetry(store, Set.copyOf(retry.busyAuthors()));
+      Letter next = nextRetry(store, retry);
       if (next == null && store.withLetters(letters -> letters.nextRetry(Long.MAX_VALUE) != null)) {
         return new Done(0);
       }
@@ -162,9 +160,9 @@ final class ReaderCommands {
     return reply;
   }
 
-  private @Nullable Letter nextRetry(ReaderStore store, Set<AuthorTopic> busyAuthors) {
+  private @Nullable Letter nextRetry(ReaderStore store, NextRetry wanted) {
     return store.<@Nullable Letter>withLetters(
-        letters -> letters.nextRetry(elapsedMillis(), busyAuthors));
+        letters -> letters.nextRetry(elapsedMillis(), wanted));
   }
 
   private Committed commit(ReaderStore store, Commit commit) {
@@ -174,7 +172,7 @@ final class ReaderCommands {
     commit.offsets().forEach(offset -> store.put(commit.generation(), offset));
     commit.skips().forEach(messages -> readers.logSkip(store, messages));
     return new Committed(
-        store.runningGeneration(), nextRetry(store, Set.of()) != null, readers.isNodeDown());
+        store.runningGeneration(), nextRetry(store, NextRetry.ANY) != null, readers.isNodeDown());
   }
 
   private Future<ReaderMessage> operate(ReaderStore store, ReaderCommand.Operation operation) {
