@@ -70,6 +70,22 @@ class RefusingRuleTest {
   }
 
   @Test
+  void aLoneNodeIsAWorkQueueIfItsRuleNeedsNoCopy() {
+    JsonObject rule = rule(JsonObject.of("name", "billing"));
+    Node lone = start("lone", rule);
+    read(lone, "orders");
+    fill(lone);
+    assertThat(failure(lone.network().publish("orders", ORDER)))
+        .hasMessageContaining("\"requireCopy\": false");
+    await(lone.close());
+    Node queue = start("lone", rule.put("requireCopy", false));
+    read(queue, "orders");
+    for (int job = 0; job < 60; job++) {
+      Patience.until(() -> offer(queue) != null, () -> health(queue).encode());
+    }
+  }
+
+  @Test
   void healthAndMetricsShowTheBacklogBeforeTheRuleIsFull() {
     Node hub = start("hub", rule(JsonObject.of("name", "billing")));
     copy(till(hub), hub, 35);

@@ -95,7 +95,27 @@ public final class GroupHub extends VerticleBase {
         .filter(one -> one.name().equals(access.name()))
         .map(KnownReader::topic)
         .toList();
-    if (!earlier.isEmpty() && !earlier.contains(access.selector())) {
+    return network
+        .readerClient()
+        .adoptAsGroup(access.selector(), access.name(), options.isFromNow())
+        .compose(hasMoved -> {
+          logChange(access, earlier, hasMoved);
+          return group.start(!bus.isClustered() && earlier.isEmpty());
+        })
+        .map(readers::add)
+        .recover(problem -> Future.failedFuture(new IllegalStateException(
+            "groups: group '" + access.name() + "' can't start: " + problem.getMessage(),
+            problem)));
+  }
+
+  private void logChange(GroupAccess access, List<String> earlier, boolean hasMoved) {
+    if (hasMoved) {
+      LOG.info(
+          "{}: group '{}' now reads {}, and keeps its offsets and dead letters for the topics that remain",
+          node,
+          access.name(),
+          GroupDispatcher.describe(access.selector()));
+    } else if (!earlier.isEmpty() && !earlier.contains(access.selector())) {
       LOG.warn(
           "{}: group '{}' starts on {} with new offsets; the reader of that name on {} keeps its own offsets and dead letters",
           node,
@@ -103,12 +123,6 @@ public final class GroupHub extends VerticleBase {
           GroupDispatcher.describe(access.selector()),
           GroupDispatcher.describe(earlier.get(0)));
     }
-    return group
-        .start(!bus.isClustered() && earlier.isEmpty())
-        .map(readers::add)
-        .recover(problem -> Future.failedFuture(new IllegalStateException(
-            "groups: group '" + access.name() + "' can't start: " + problem.getMessage(),
-            problem)));
   }
 
   @Override

@@ -35,7 +35,7 @@ public final class JsonCommands {
   private static final long TIMEOUT_SECONDS_MAX = Duration.ofHours(1).toSeconds();
   private static final long TIMEOUT_SECONDS = 5;
   private static final String COMMANDS =
-      "publish, flush, subscribe, unsubscribe, continue, cancel, readers, deadLetters, retry, discard, seek,"
+      "publish, flush, subscribe, unsubscribe, continue, cancel, readers, deadLetters, retry, discard, seek, deleteReader,"
           + " consume, leave, groups, read, latest, forget, request, handle, drain, peers, presence,"
           + " connect, disconnect or ban";
 
@@ -74,6 +74,7 @@ public final class JsonCommands {
         case "forget" -> forget(request);
         case "readers" -> readers(request);
         case "groups" -> JsonGroupCommands.list(network, request);
+        case "deleteReader" -> new JsonReaderCommands(network).delete(request);
         case "deadLetters", "retry", "discard", "seek" ->
           new JsonReaderCommands(network).execute(command, request);
         case "request" -> request(request);

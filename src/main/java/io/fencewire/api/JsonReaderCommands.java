@@ -63,6 +63,18 @@ final class JsonReaderCommands {
     });
   }
 
+  /** Unlike {@code forget}, it can't purge a topic, and fails if there is no such reader. */
+  Future<JsonObject> delete(JsonCommandParser request) {
+    String selector = request.selector();
+    String name = request.text("as");
+    request.end();
+    return network
+        .reader(selector, name)
+        .deadLetters()
+        .compose(letters ->
+            network.deleteReader(selector, name).map(JsonObject.of("deadLetters", letters.size())));
+  }
+
   private Future<ReaderAdmin> find(JsonCommandParser request) {
     return request.has("group")
         ? JsonGroupCommands.find(network, request.text("group"), "")

@@ -109,6 +109,12 @@ final class ReaderClient {
     return call(topic, name, ReaderCommand.Delete::new).mapEmpty();
   }
 
+  /** Completes with whether the group has taken over the offsets of its earlier topic or pattern. */
+  Future<Boolean> adoptAsGroup(String topic, String name, boolean isFromNow) {
+    return call(topic, name, () -> new ReaderCommand.AdoptAsGroup(isFromNow))
+        .map(reply -> ((ReaderMessage.Done) reply).count() > 0);
+  }
+
   ReaderAdmin admin(String topic, String name) {
     check(topic, name);
     return new ReaderAdmin(topic, command -> call(topic, name, command));

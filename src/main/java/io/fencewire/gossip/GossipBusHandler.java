@@ -16,6 +16,7 @@ import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.RoleMessage;
 import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.RoleQuestion.AskServers;
+import io.fencewire.bus.message.StoreMessage;
 import io.fencewire.bus.message.StoreMessage.ListTopics;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AskStatus;
@@ -124,6 +125,11 @@ final class GossipBusHandler {
 
     // Queries.
     on(ListTopics.class, this::listTopics);
+    onQuery(
+        StoreMessage.ListWaits.class,
+        () -> new StoreMessage.WaitList(
+            gossip.replication().store().backlogs().statuses(),
+            gossip.replication().waits()));
     onQuery(
         AskStatus.class, () -> new NodeStatus(bus.jvm(), gossip.replication().status()));
     onQuery(AskServers.class, () -> new RoleAnswer.ServersAnswer(servers.servers()));

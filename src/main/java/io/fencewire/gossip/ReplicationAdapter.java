@@ -25,6 +25,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.PolicyState;
+import io.fencewire.policy.ReadScope;
 import io.fencewire.storage.file.FailureLog;
 import io.fencewire.storage.file.SnapshotFile;
 import io.fencewire.storage.journal.DiskJournal;
@@ -122,6 +123,14 @@ final class ReplicationAdapter implements ReplicationPort {
             })
             .map(MemberNode::identity)
             .toList();
+  }
+
+  @Override
+  public ReadScope scopeOf(PeerId node) {
+    PolicyState policy = bus.policy();
+    ReadScope scope =
+        policy == null ? ReadScope.ALL : policy.current().readScope(node, policy.issuerOf(node));
+    return scope.equals(ReadScope.NONE) ? ReadScope.ALL : scope;
   }
 
   /** A gossip verticle may be deployed without a history verticle. Then no replica is reachable. */

@@ -1,5 +1,6 @@
 package io.fencewire.monitor;
 
+import io.fencewire.bus.message.RuleStatus;
 import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -11,9 +12,6 @@ import org.jspecify.annotations.Nullable;
  */
 record BacklogGauge(String measure, String rule, String reader) {
   static final String PREFIX = "backlog_";
-
-  /** From this level on a rule is a problem, as in the alert. */
-  private static final int WARNING_PERCENT = 60;
 
   /** Null for the name of any other gauge. */
   static @Nullable BacklogGauge parse(String name) {
@@ -40,7 +38,7 @@ record BacklogGauge(String measure, String rule, String reader) {
         lags.computeIfAbsent(gauge.rule, none -> new TreeMap<>()).put(gauge.reader, value);
       } else if (gauge.measure.equals("percent")) {
         data.put("percent", value);
-        if (value >= WARNING_PERCENT) {
+        if (value >= RuleStatus.WARNING_PERCENT) {
           data.put("problem", "it is filling up, and refuses new messages when it is full");
         }
       }

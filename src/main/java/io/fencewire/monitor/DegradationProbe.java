@@ -5,8 +5,10 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.RoleQuestion;
+import io.fencewire.bus.message.RuleStatus;
 import io.fencewire.bus.message.ServerAnswer;
 import io.fencewire.bus.message.ServerCommand;
+import io.fencewire.bus.message.StoreMessage;
 import io.fencewire.common.EnumNames;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.Role;
@@ -48,6 +50,8 @@ public final class DegradationProbe {
         "disk",
         findings(bus, HealthRegistry.Subject.WRITE)
             .compose(files -> withFiles(disk(gossip, history, member), files)),
+        "backlog",
+        stuckRules(bus),
         "certificate",
         findings(bus, HealthRegistry.Subject.CERTIFICATE),
         "damage",
@@ -56,6 +60,20 @@ public final class DegradationProbe {
         member.compose(gauges -> membership(bus, gauges)),
         "reader",
         findings(bus, HealthRegistry.Subject.READER));
+  }
+
+  private static Future<String> stuckRules(NodeBus bus) {
+    return bus.askHere(
+            bus.addresses().role(Role.GOSSIP),
+            new StoreMessage.ListWaits(),
+            PartClient.ANSWER_MILLIS,
+            StoreMessage.WaitList.class)
+        .map(waits -> HealthRegistry.summary(waits.rules().stream()
+            .filter(RuleStatus::isStuck)
+            .map(RuleStatus::summary)
+            .toList()))
+        .recover(problem ->
+            NodeBus.isAbsence(problem) ? Future.succeededFuture("") : Future.failedFuture(problem));
   }
 
   private static Future<String> findings(NodeBus bus, HealthRegistry.Subject subject) {

@@ -5,8 +5,10 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
+import io.fencewire.bus.message.RuleStatus;
 import io.fencewire.bus.message.ServerAnswer.ServerStats;
 import io.fencewire.bus.message.ServerCommand.AskStats;
+import io.fencewire.bus.message.StoreMessage;
 import io.fencewire.common.EnumNames;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.Role;
@@ -18,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** The health checks of a node. A part is up if it replies, even without peers. */
@@ -112,20 +115,37 @@ public final class HealthProbe {
 
   /** A node whose disk fails keeps running, so it is still up. */
   private static Future<PartHealth> role(PartClient parts, Role role) {
+    Future<StoreMessage.WaitList> waits = role == Role.GOSSIP
+        ? parts.ask(role, new StoreMessage.ListWaits(), StoreMessage.WaitList.class)
+        : Future.succeededFuture(new StoreMessage.WaitList(List.of(), List.of()));
     return parts
         .role(role)
-        .map(part -> new PartHealth(true, data(part.stats().gauges())))
+        .compose(part ->
+            waits.map(list -> new PartHealth(true, data(part.stats().gauges(), list))))
         .otherwise(problem -> PartHealth.down(String.valueOf(problem.getMessage())));
   }
 
-  private static Map<String, Object> data(Map<String, Long> gauges) {
+  private static Map<String, Object> data(Map<String, Long> gauges, StoreMessage.WaitList waits) {
     Map<String, Object> data = new LinkedHashMap<>();
     if (gauges.getOrDefault("disk_failing", 0L) > 0) {
       data.put("disk", "messages are kept in memory only; see the log for the cause");
     }
     Map<String, Map<String, Object>> backlogs = BacklogGauge.health(gauges);
+    waits.rules().stream()
+        .filter(rule -> !rule.waits().isEmpty())
+        .forEach(rule -> backlogs
+            .computeIfAbsent(rule.rule(), none -> new TreeMap<>())
+            .put("summary", rule.summary()));
     if (!backlogs.isEmpty()) {
       data.put("backlog", backlogs);
+    }
+    List<String> stalls = waits.cursors().stream()
+        .filter(wait -> wait.millis() >= RuleStatus.STALL_MILLIS)
+        .map(wait -> "reading '" + wait.topic() + "' has waited " + wait.millis() / 1_000
+            + " s for " + wait.reason().text())
+        .toList();
+    if (!stalls.isEmpty()) {
+      data.put("waits", HealthRegistry.summary(stalls));
     }
     return data;
   }

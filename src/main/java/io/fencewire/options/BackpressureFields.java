@@ -38,18 +38,25 @@ final class BackpressureFields {
   /** Null for a rule that evicts. */
   static @Nullable Backpressure read(RuleList.Entry entry, long keepBytes) {
     Long share = entry.optional("keepPerAuthor", OptionType.largeSize(SHARE_MIN));
+    Boolean requiresCopy = entry.optional("requireCopy", OptionType.flag());
     if (entry.optional("whenFull", OptionType.choice(WhenFull.class)) != WhenFull.REFUSE) {
       if (share != null || entry.optional("readers", READERS) != null) {
         throw entry.wrong("readers and keepPerAuthor need \"whenFull\": \"refuse\"");
+      }
+      if (requiresCopy != null) {
+        throw entry.wrong("requireCopy needs \"whenFull\": \"refuse\"");
       }
       return null;
     }
     if (share != null && share > keepBytes) {
       throw entry.wrong("keepPerAuthor is more than keep");
     }
-    return new Backpressure(
-        entry.required("readers", READERS).stream().distinct().toList(),
-        share == null ? Backpressure.NO_SHARE : share);
+    List<Backpressure.AwaitedReader> readers =
+        entry.required("readers", READERS).stream().distinct().toList();
+    if (readers.isEmpty() && Boolean.FALSE.equals(requiresCopy)) {
+      throw entry.wrong("\"requireCopy\": false needs readers, or the rule would wait for nothing");
+    }
+    return new Backpressure(readers, share == null ? Backpressure.NO_SHARE : share, requiresCopy);
   }
 
   private static Backpressure.AwaitedReader readReader(RuleList.Entry entry) {
@@ -63,6 +70,9 @@ final class BackpressureFields {
   static void write(@Nullable Backpressure backpressure, JsonObject rule) {
     if (backpressure != null) {
       rule.put("whenFull", "refuse").put("readers", READERS.write().apply(backpressure.readers()));
+      if (backpressure.requiresCopy() != null) {
+        rule.put("requireCopy", backpressure.requiresCopy());
+      }
       if (backpressure.authorBytes() != Backpressure.NO_SHARE) {
         rule.put("keepPerAuthor", QuantityFormatter.text(backpressure.authorBytes()));
       }

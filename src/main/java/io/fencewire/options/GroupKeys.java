@@ -61,10 +61,11 @@ final class GroupKeys {
     return groups;
   }
 
-  /** A refusing rule that names a group of this node is a work queue. */
+  /** A refusing rule that names a group of this node is a work queue, unless it says otherwise. */
   static RetentionRule markWorkQueue(RetentionRule rule, NodeSettings all) {
     Backpressure given = rule.backpressure();
     if (given == null
+        || given.requiresCopy() != null
         || all.get(GROUPS).stream()
             .noneMatch(group ->
                 given.readers().contains(new Backpressure.AwaitedReader(group.name(), "")))) {
@@ -74,7 +75,7 @@ final class GroupKeys {
         rule.topic(),
         rule.keepBytes(),
         rule.keepFor(),
-        new Backpressure(given.readers(), given.authorBytes(), true));
+        new Backpressure(given.readers(), given.authorBytes(), false));
   }
 
   private static GroupSpec read(RuleList.Entry entry, List<GroupSpec> earlier) {

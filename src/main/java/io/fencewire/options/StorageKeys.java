@@ -36,7 +36,8 @@ final class StorageKeys {
       RuleList.kind(
           "a list such as [{\"topic\": \"orders.*\", \"keep\": \"500MiB\", \"keepFor\": \"30d\"}]",
           RULES_MAX,
-          List.of("topic", "keep", "keepFor", "whenFull", "readers", "keepPerAuthor"),
+          List.of(
+              "topic", "keep", "keepFor", "whenFull", "readers", "keepPerAuthor", "requireCopy"),
           StorageKeys::readRetention,
           StorageKeys::write,
           StorageKeys::warning),

@@ -30,6 +30,7 @@ public enum Right {
           "hubs",
           "kept.groups",
           "kept.sync",
+          "kept.extensions",
           "kept.issuer",
           "kept.replica",
           "kept.members")

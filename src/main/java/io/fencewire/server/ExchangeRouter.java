@@ -104,6 +104,13 @@ final class ExchangeRouter {
       asker.accept(new Answer(null, issuer == null ? Bytes.EMPTY : Bytes.wrap(issuer.toBytes())));
       return;
     }
+    if (ask.topic().equals(DirectMessage.EXTENSIONS_TOPIC)
+        && connection != null
+        && connection.is(ConnectionState.LIVE)) {
+      asker.accept(new Answer(
+          null, Bytes.wrap(new byte[] {(byte) connection.facts().traits().extensions()})));
+      return;
+    }
     Failure refusal = now - ask.deadline() >= 0 ? Failure.TIMEOUT : refusal(connection);
     if (refusal != null || connection == null) {
       asker.accept(Answer.failed(refusal == null ? Failure.NOT_CONNECTED : refusal, ""));

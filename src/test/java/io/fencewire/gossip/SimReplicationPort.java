@@ -16,6 +16,7 @@ import io.fencewire.bus.message.SyncMessage.TopicUse;
 import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
+import io.fencewire.policy.ReadScope;
 import io.fencewire.storage.replica.ReplicationEngine;
 import io.fencewire.storage.replica.ReplicationPort;
 import java.util.ArrayList;
@@ -188,6 +189,11 @@ final class SimReplicationPort implements ReplicationPort {
   @Override
   public void readOffsets(OffsetRequest request, Consumer<SyncReply> reply) {
     throw new AssertionError("no rule of these nodes waits for a reader");
+  }
+
+  @Override
+  public ReadScope scopeOf(PeerId node) {
+    return ReadScope.ALL;
   }
 
   @Override

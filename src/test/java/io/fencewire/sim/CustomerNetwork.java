@@ -177,6 +177,15 @@ final class CustomerNetwork {
     return patterns.stream().anyMatch(one -> topic.matches(one.replace("*", ".*")));
   }
 
+  /** Adds an edge node with the invitation of an earlier one. Its frames are not checked. */
+  ReplicaHost addDevice(ReplicaHost first, ReplicaHost... dialled) {
+    ReplicaHost host =
+        add(first.node.name() + replicas.hosts.size(), Kind.EDGE, "none", "none", dialled);
+    host.member = new Member(host, ((Member) first.member).key);
+    host.onFrame = (connection, frame) -> {};
+    return host;
+  }
+
   /** From its next start on, a node has one refusing rule. A reader is a name, or {@code name@node}. */
   void refuse(ReplicaHost host, String topics, long keepBytes, String... readers) {
     List<Backpressure.AwaitedReader> awaited = Stream.of(readers)

@@ -111,9 +111,11 @@ final class RestRoutes {
     command(router, "/readers/seek", "seek");
     command(router, "/readers/retry", "retry");
     command(router, "/readers/discard", "discard");
+    command(router, "/readers/delete", "deleteReader");
     ofNode(
         router.get(ROOT + "/groups"),
         (node, routing) -> node.command("groups", parameters(routing, "group")));
+    ofNode(router.get(ROOT + "/rules"), (node, routing) -> store(node, routing).rules());
     ofNode(router.get(ROOT + "/tables"), (node, routing) -> store(node, routing).tables());
   }
 

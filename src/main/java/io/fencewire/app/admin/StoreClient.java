@@ -1,6 +1,8 @@
 package io.fencewire.app.admin;
 
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.RuleStatus;
+import io.fencewire.bus.message.StoreMessage;
 import io.fencewire.bus.message.StoreMessage.ListTables;
 import io.fencewire.bus.message.StoreMessage.ListTopics;
 import io.fencewire.bus.message.StoreMessage.TableList;
@@ -22,7 +24,7 @@ import io.vertx.core.json.JsonObject;
 import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
-/** Queries the topics and tables of a node, as JSON. In a cluster it prefers this JVM's store. */
+/** Queries the topics, rules and tables of a node, as JSON. In a cluster it prefers this JVM's store. */
 final class StoreClient {
   /** The first query after a start reads index files, or table files. */
   private static final long TIMEOUT_MILLIS = 10_000;
@@ -49,6 +51,15 @@ final class StoreClient {
                 "waits",
                 new JsonArray(page.waits().stream().map(StoreClient::json).toList()))
             .put("isAll", page.isAll()));
+  }
+
+  /** The refusing rules, and what each waits for. */
+  Future<JsonObject> rules() {
+    return bus.askNear(
+            gossip, new StoreMessage.ListWaits(), TIMEOUT_MILLIS, StoreMessage.WaitList.class)
+        .recover(problem -> unavailable("gossip", problem))
+        .map(list -> JsonObject.of(
+            "rules", new JsonArray(list.rules().stream().map(StoreClient::json).toList())));
   }
 
   /** The open, configured and stored tables. */
@@ -126,5 +137,26 @@ final class StoreClient {
         .put("replica", wait.replica() == null ? null : wait.replica().toString())
         .put("seconds", wait.millis() / 1_000)
         .put("timeoutSeconds", seconds(wait.timeoutMillis()));
+  }
+
+  private static JsonObject json(RuleStatus rule) {
+    return new JsonObject()
+        .put("rule", rule.rule())
+        .put("percent", rule.percent())
+        .put("bytes", rule.bytes())
+        .put("isStuck", rule.isStuck())
+        .put("summary", rule.summary())
+        .put("waits", new JsonArray(rule.waits().stream().map(StoreClient::json).toList()))
+        .put("others", rule.others());
+  }
+
+  private static JsonObject json(RuleStatus.RuleWait wait) {
+    return new JsonObject()
+        .put("reason", EnumNames.of(wait.reason()))
+        .put("topic", wait.topic())
+        .put("reader", wait.reader())
+        .put("messages", wait.messages())
+        .put("seconds", wait.millis() / 1_000)
+        .put("text", wait.text());
   }
 }

@@ -20,6 +20,7 @@ final class CommandHelp {
         request     Sends a request, and prints the reply
       Operate a running node:
         topics, readers, groups, tables     Stored data and its consumers
+        rules                               What the refusing retention rules wait for
         peers, connect, disconnect, ban     Connections
         log, record, replay                 Log levels and flight records
       Own a private network:

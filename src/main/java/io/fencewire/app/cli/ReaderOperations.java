@@ -65,6 +65,12 @@ final class ReaderOperations {
     change("/readers/discard", id, all, "discarded");
   }
 
+  void delete() throws IOException {
+    admin.print(
+        admin.client().post("/readers/delete", fields),
+        done -> "deleted " + label + ", with " + done.getLong("deadLetters") + " dead letters");
+  }
+
   private void change(String path, @Nullable String id, boolean all, String outcome)
       throws IOException {
     if (all == (id != null)) {

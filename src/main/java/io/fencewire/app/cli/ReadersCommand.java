@@ -12,11 +12,11 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code fencewire readers}: lists and moves durable readers, and handles their dead letters. */
+/** {@code fencewire readers}: lists, moves and deletes durable readers, and handles their dead letters. */
 @Command(
     name = "readers",
     description =
-        "Lists and moves durable readers, and handles their dead letters. Without a COMMAND it lists the readers of a running node, with their lag.",
+        "Lists, moves and deletes durable readers, and handles their dead letters. Without a COMMAND it lists the readers of a running node, with their lag.",
     mixinStandardHelpOptions = true)
 public final class ReadersCommand implements Callable<Integer> {
   private static final List<String> HEAD =
@@ -110,6 +110,14 @@ public final class ReadersCommand implements Callable<Integer> {
   @Command(name = "discard", description = "Deletes dead letters.", mixinStandardHelpOptions = true)
   void discard(@Mixin LetterArguments letters) throws IOException {
     letters.at(admin).discard(letters.id, letters.all);
+  }
+
+  @Command(
+      name = "delete",
+      description = "Deletes a reader that is not running, with its offsets and dead letters.",
+      mixinStandardHelpOptions = true)
+  void delete(@Mixin ReaderArguments reader) throws IOException {
+    reader.at(admin).delete();
   }
 
   private static List<String> row(JsonObject reader) {

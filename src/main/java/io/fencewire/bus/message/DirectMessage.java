@@ -16,6 +16,9 @@ public sealed interface DirectMessage extends BusRecord {
   /** A request on this topic is never sent. Our server answers with the issuer of the peer's certificate. */
   String ISSUER_TOPIC = TopicMessage.OF_KEEPERS + "issuer";
 
+  /** The same for the connection's extension version, which is one byte. */
+  String EXTENSIONS_TOPIC = TopicMessage.OF_KEEPERS + "extensions";
+
   /**
    * A peer asks the handler of a topic; answered with {@link Handled}, or with a failure.
    *

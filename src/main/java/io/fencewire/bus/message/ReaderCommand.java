@@ -49,6 +49,9 @@ public sealed interface ReaderCommand {
   /** Deletes the reader in all JVMs. */
   record Delete() implements ReaderCommand {}
 
+  /** Says that the reader is a consumer group's, before it opens. Counts the earlier readers whose offsets it takes over. */
+  record AdoptAsGroup(boolean isFromNow) implements ReaderCommand {}
+
   // From the reader that runs.
 
   /**

@@ -10,6 +10,12 @@ public sealed interface StoreMessage extends BusRecord {
   /** To gossip: lists the topics after this name. Answered with {@link TopicPage}. */
   record ListTopics(String after, int most) implements StoreMessage {}
 
+  /** Asks gossip what waits. The reply is a {@link WaitList}. */
+  record ListWaits() implements StoreMessage {}
+
+  /** The refusing rules, and the replays, readers and tables that wait. */
+  record WaitList(List<RuleStatus> rules, List<WaitSummary> cursors) implements StoreMessage {}
+
   /**
    * Topics, sorted by name.
    *

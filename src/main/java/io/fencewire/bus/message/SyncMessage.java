@@ -315,10 +315,20 @@ public sealed interface SyncMessage extends BusRecord {
    * A node whose retention rule waits for a reader asks for that reader's offsets.
    *
    * @param rule the rule's topic or prefix
+   * @param wantsSelectors whether the reply is to say what the reader reads
    */
-  record OffsetRequest(String rule, String reader, List<OffsetQuery> logs) implements SyncRequest {
+  record OffsetRequest(String rule, String reader, List<OffsetQuery> logs, boolean wantsSelectors)
+      implements SyncRequest {
     /** The most logs in one request. */
     public static final int LOGS_MAX = 96;
+
+    /** The first extension version that may be asked for selectors. */
+    public static final int SELECTORS_SINCE = 6;
+
+    /** A request for offsets alone. */
+    public OffsetRequest(String rule, String reader, List<OffsetQuery> logs) {
+      this(rule, reader, logs, false);
+    }
   }
 
   /**
@@ -332,8 +342,24 @@ public sealed interface SyncMessage extends BusRecord {
    * The answers to an {@link OffsetRequest}, in the order of its logs.
    *
    * @param deadLetters of the readers of that name, in all topics of the rule
+   * @param selectors their topics and patterns; empty if none has started, null if the node does not say
    */
-  record OffsetReply(List<OffsetReport> logs, long deadLetters) implements SyncReply {}
+  record OffsetReply(
+      List<OffsetReport> logs, long deadLetters, @Nullable List<String> selectors)
+      implements SyncReply {
+    /** A node with more does not say, so it counts as reading every topic. */
+    public static final int SELECTORS_MAX = 256;
+
+    /** A reply without selectors. */
+    public OffsetReply(List<OffsetReport> logs, long deadLetters) {
+      this(logs, deadLetters, null);
+    }
+
+    /** The same with other answers. */
+    public OffsetReply with(List<OffsetReport> others) {
+      return new OffsetReply(others, deadLetters, selectors);
+    }
+  }
 
   /**
    * A reader's durable offset in one log.

@@ -117,6 +117,17 @@ public final class TopicSelector {
         : new TopicFilter(List.of(), List.of(prefix()));
   }
 
+  /** Whether some topic matches both. Between two patterns' first and last texts, the wildcards can take anything. */
+  public boolean overlaps(TopicSelector other) {
+    if (literals.size() == 1 || other.literals.size() == 1) {
+      return literals.size() == 1 ? other.matches(prefix()) : matches(other.prefix());
+    }
+    String end = literals.get(literals.size() - 1);
+    String otherEnd = other.literals.get(other.literals.size() - 1);
+    return (prefix().startsWith(other.prefix()) || other.prefix().startsWith(prefix()))
+        && (end.endsWith(otherEnd) || otherEnd.endsWith(end));
+  }
+
   /** No pattern matches an internal topic. */
   public boolean matches(String topic) {
     if (!topic.startsWith(prefix()) || (TopicMessage.isInternal(topic) && isPattern(name))) {

@@ -3,6 +3,7 @@ package io.fencewire.service.history;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
 import io.fencewire.bus.FutureLoops;
+import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AckRequest;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
@@ -25,10 +26,12 @@ import io.fencewire.service.history.SyncCodec.Fragment;
 import io.fencewire.service.history.SyncCodec.FragmentCall;
 import io.fencewire.service.history.SyncCodec.StoreCall;
 import io.fencewire.service.history.legacy.LegacyClient;
+import io.fencewire.service.history.store.LocalStoreClient;
 import io.fencewire.service.history.store.SyncException;
 import io.fencewire.storage.replica.FilteredRequest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +77,28 @@ final class SyncClient {
   }
 
   Future<SyncReply> send(SendRequest command) {
+    if (!(command.request() instanceof OffsetRequest ask) || !ask.wantsSelectors()) {
+      return sendAccepted(command);
+    }
+    return peers
+        .request(
+            command.to().peer(),
+            DirectMessage.EXTENSIONS_TOPIC,
+            Buffer.buffer(),
+            Duration.ofMillis(LocalStoreClient.TIMEOUT_MILLIS))
+        .compose(version -> sendAccepted(
+            version.getUnsignedByte(0) >= OffsetRequest.SELECTORS_SINCE
+                ? command
+                : new SendRequest(
+                    command.to(),
+                    command.store(),
+                    new OffsetRequest(ask.rule(), ask.reader(), ask.logs()),
+                    List.of(),
+                    List.of())));
+  }
+
+  /** Sends a request whose fields the peer's version accepts. */
+  private Future<SyncReply> sendAccepted(SendRequest command) {
     return rights.hasReadRights()
         ? rights.find(command.to().peer()).compose(peer -> sendFiltered(command, peer.scope()))
         : sendWhole(command).map(SyncRequestFilter::withoutDenial);

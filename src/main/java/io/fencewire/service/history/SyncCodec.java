@@ -117,7 +117,7 @@ final class SyncCodec {
           .text(ask.reader())
           .number(ask.logs().size());
       ask.logs().forEach(one -> out.topic(one.topic()).log(one.log()).ranges(one.gone()));
-      return out.finish();
+      return (ask.wantsSelectors() ? out.flag(true) : out).finish();
     }
     if (to.request instanceof AckRequest ack) {
       Encoder out = new Encoder(ACK).fixed(to.store);
@@ -183,7 +183,8 @@ final class SyncCodec {
       LogId log = in.log();
       logs.add(new OffsetQuery(topic, log, in.ranges(log, AckRequest.RANGES_MAX)));
     }
-    return new OffsetRequest(rule, reader, logs);
+    return new OffsetRequest(
+        rule, reader, logs, in.bytes.remaining() > 0 && in.bytes.flag("selectors"));
   }
 
   private static OffsetReply offsetReply(Decoder in, OffsetRequest request) throws WireException {
@@ -195,7 +196,15 @@ final class SyncCodec {
           in.ranges(log, AckRequest.RANGES_MAX),
           in.ranges(log, AckRequest.RANGES_MAX)));
     }
-    return new OffsetReply(logs, in.number("dead letters", NUMBER_MAX));
+    long deadLetters = in.number("dead letters", NUMBER_MAX);
+    if (!request.wantsSelectors() || in.bytes.remaining() == 0) {
+      return new OffsetReply(logs, deadLetters);
+    }
+    List<String> selectors = new ArrayList<>();
+    for (int left = in.count("selectors", OffsetReply.SELECTORS_MAX); left > 0; left--) {
+      selectors.add(TopicMessage.decode(in.bytes));
+    }
+    return new OffsetReply(logs, deadLetters, selectors);
   }
 
   private static HolderReply holderReply(Decoder in) throws WireException {
@@ -263,7 +272,13 @@ final class SyncCodec {
             .ranges(one.missed());
         out.ranges(one.gaps());
       }
-      return out.number(offsets.deadLetters()).finish();
+      out.number(offsets.deadLetters());
+      List<String> selectors = offsets.selectors();
+      if (selectors != null) {
+        out.number(selectors.size());
+        selectors.forEach(out::topic);
+      }
+      return out.finish();
     }
     if (reply instanceof CatalogPage page) {
       Encoder out = new Encoder(CATALOG).fixed(page.store()).fixed(page.epoch());

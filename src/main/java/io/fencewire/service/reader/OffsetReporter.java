@@ -16,39 +16,70 @@ import io.vertx.core.Future;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Tells a node whose retention rule waits for a reader how far that reader is. */
 public final class OffsetReporter {
   private OffsetReporter() {}
 
-  /** The offsets are fsynced first: the other node deletes what is before them. */
+  /**
+   * The offsets are fsynced first: the other node deletes what is before them. If that fails, as on a full volume, what is
+   * handled is still reported. Freeing it may be the only way to get space.
+   */
   public static Future<OffsetReply> report(ReaderRegistry readers, OffsetRequest request) {
-    Set<ReaderStore> asked = new LinkedHashSet<>();
-    List<OffsetReport> offsets = new ArrayList<>();
-    List<ReaderStore> named = readers.stores().stream()
-        .filter(one -> one.name().equals(request.reader()))
-        .toList();
+    List<ReaderStore> named = readers.named(request.reader());
     List<ReaderStore> patterns =
         named.stream().filter(one -> TopicSelector.isPattern(one.topic())).toList();
+    Map<String, ReaderStore> byTopic =
+        named.stream().collect(Collectors.toMap(ReaderStore::topic, one -> one));
+    Set<ReaderStore> asked = new LinkedHashSet<>();
+    List<OffsetReport> offsets = new ArrayList<>();
+    List<OffsetReport> handled = new ArrayList<>();
     for (OffsetQuery query : request.logs()) {
+      LogId log = query.log();
       List<ReaderStore> stores = Stream.concat(
-              Stream.ofNullable(readers.find(query.topic(), request.reader())),
+              Stream.ofNullable(byTopic.get(query.topic())),
               patterns.stream().filter(one -> one.reads(query.topic())))
           .toList();
-      offsets.add(stores.stream()
-          .map(store -> store.query(state -> report(state, query.log())))
+      OffsetReport report = stores.stream()
+          .map(store -> store.query(state -> report(state, log)))
           .reduce(OffsetReporter::slowest)
-          .orElse(OffsetReport.none(query.log())));
+          .orElse(OffsetReport.none(log));
+      offsets.add(report);
+      handled.add(stores.stream()
+          .flatMap(store -> Stream.ofNullable(store.offsetBeforeUnsaved(log)))
+          .map(offset -> new OffsetReport(offset, List.of(), List.of()))
+          .reduce(report, OffsetReporter::slowest));
       asked.addAll(stores);
     }
     long deadLetters = named.stream()
         .flatMap(one -> one.withLetters(DeadLetterQueue::letters).stream().map(one::topicOf))
         .filter(topic -> RetentionRule.matches(request.rule(), topic))
         .count();
+    List<String> selectors = named.stream()
+        .filter(one -> readers.isGroup(one) || mayOverlap(one, request.rule()))
+        .map(ReaderStore::topic)
+        .toList();
+    OffsetReply reply = new OffsetReply(
+        offsets,
+        deadLetters,
+        request.wantsSelectors() && selectors.size() <= OffsetReply.SELECTORS_MAX
+            ? selectors
+            : null);
+    // The registry logs a failed save, and retries it.
     return Future.all(asked.stream().map(readers::flush).toList())
-        .map(new OffsetReply(offsets, deadLetters));
+        .map(reply)
+        .otherwise(reply.with(handled));
+  }
+
+  /** A reader of other topics may only share the name of one that has yet to start. */
+  private static boolean mayOverlap(ReaderStore reader, String rule) {
+    String prefix = TopicSelector.of(reader.topic()).prefix();
+    return RetentionRule.matches(rule, prefix)
+        || (TopicSelector.isPattern(reader.topic()) && rule.startsWith(prefix));
   }
 
   private static OffsetReport report(ReaderState state, LogId log) {

@@ -89,6 +89,11 @@ final class ReaderCommands {
               sync.delete(call.topic(), call.name()), "another JVM has not deleted the reader"))
           .map(new Done(1));
     }
+    if (command instanceof ReaderCommand.AdoptAsGroup group) {
+      return new GroupMigrator(readers, sync, ends, steadyMillis)
+          .adopt(call.topic(), call.name(), group.isFromNow())
+          .map(Done::new);
+    }
     if (command instanceof Open open) {
       return readers.findOrCreate(call.topic(), call.name(), open.isFromNow()).map(store -> {
         readers.setRunsRemotely(store, true);

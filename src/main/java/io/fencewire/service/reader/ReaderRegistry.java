@@ -96,6 +96,8 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
   private final AttemptWriter attempts;
   private final ReaderCommands commands;
   private final Map<Key, Long> remoteUntil = new ConcurrentHashMap<>();
+  // The topic or pattern of each consumer group.
+  private final Map<String, String> groups = new ConcurrentHashMap<>();
   private final LocalMap<Key, Lease> running; // shared with the next start of the node
   private volatile boolean isClosed;
   private volatile long seconds;
@@ -194,7 +196,7 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
     }
   }
 
-  private long newOrigin() {
+  long newOrigin() {
     return RuntimeEnvironment.of(vertx).random().nextLong();
   }
 
@@ -269,6 +271,22 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
 
   Collection<ReaderStore> stores() {
     return all.values();
+  }
+
+  /** The readers that a rule means by this name. What an earlier configuration of a group has left is none of them. */
+  List<ReaderStore> named(String name) {
+    return stores().stream()
+        .filter(one -> one.name().equals(name))
+        .filter(one -> !groups.containsKey(name) || isGroup(one) || isRunning(one))
+        .toList();
+  }
+
+  void markGroup(String selector, String name) {
+    groups.put(name, selector);
+  }
+
+  boolean isGroup(ReaderStore store) {
+    return store.topic().equals(groups.get(store.name()));
   }
 
   /** Takes in the whole state of a reader. */
@@ -495,6 +513,10 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
     remoteUntil.compute(
         new Key(store.topic(), store.name()),
         (key, before) -> isRunning ? seconds + REMOTE_LEASE_SECONDS : null);
+  }
+
+  boolean isRunning(ReaderStore store) {
+    return isRunning(new Key(store.topic(), store.name()));
   }
 
   private boolean isRunning(Key key) {

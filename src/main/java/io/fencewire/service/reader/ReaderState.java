@@ -239,6 +239,10 @@ final class ReaderState {
     return offset != null ? offset : starts.get(log);
   }
 
+  boolean hasStart(ReaderStart start) {
+    return startId == start.id();
+  }
+
   private boolean isFromNow() {
     return startId != FROM_BEGINNING;
   }

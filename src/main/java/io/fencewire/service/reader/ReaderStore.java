@@ -58,8 +58,8 @@ final class ReaderStore {
   // Held during an fsync, which must not block put.
   private final Object saveLock = new Object();
   private final Set<LogId> changedLogs = new LinkedHashSet<>();
-  // The logs with a gap or a dead letter that is not durable, and the version that has it.
-  private final Map<LogId, Long> heldLogs = new HashMap<>();
+  // The logs with a gap or a dead letter that is not durable.
+  private final Map<LogId, OffsetHold> heldLogs = new HashMap<>();
   private final Map<LogId, Position> deferred = new LinkedHashMap<>();
   // Where the logs ended at a purge. A reader that ran then may have their messages in memory.
   private final Map<LogId, Long> purgedEnds = new HashMap<>();
@@ -72,6 +72,9 @@ final class ReaderStore {
   private boolean isStateUnsaved;
   private boolean isAnnounced = true;
   private boolean isClosed;
+
+  /** The version that has a log's gap or dead letter, and the offset before it. */
+  private record OffsetHold(long version, Position before) {}
 
   private ReaderStore(
       String topic,
@@ -277,8 +280,18 @@ final class ReaderStore {
   /** Holds the offset of a log back until what has changed now is durable. */
   private void hold(LogId log) {
     if (disk != null) {
-      heldLogs.put(log, ++version);
+      OffsetHold earlier = heldLogs.get(log);
+      Position before = earlier != null
+          ? earlier.before
+          : Objects.requireNonNullElse(state.offsetOrStart(log), new Position(log, 1, 1));
+      heldLogs.put(log, new OffsetHold(++version, before));
     }
+  }
+
+  /** The offset before a log's unsaved gaps and dead letters; null if it has none. */
+  synchronized @Nullable Position offsetBeforeUnsaved(LogId log) {
+    OffsetHold hold = heldLogs.get(log);
+    return hold == null ? null : hold.before;
   }
 
   /** Saves gaps, and returns those that are new. */
@@ -667,7 +680,7 @@ final class ReaderStore {
 
   /** Queues the offsets that have waited for this version. */
   private synchronized void release(long savedVersion, ReaderState saved, List<Position> offsets) {
-    heldLogs.values().removeIf(heldVersion -> heldVersion <= savedVersion);
+    heldLogs.values().removeIf(hold -> hold.version <= savedVersion);
     if (saved.generation() == state.generation()) {
       offsets.stream().filter(one -> heldLogs.containsKey(one.log())).forEach(this::queue);
     }

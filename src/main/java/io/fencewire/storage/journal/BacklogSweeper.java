@@ -21,6 +21,8 @@ import java.util.Set;
  */
 final class BacklogSweeper {
 
+  private static final int SPARE_SEGMENTS = 4;
+
   private final SegmentStore store;
   private final BatchIndex index;
 
@@ -68,7 +70,7 @@ final class BacklogSweeper {
     for (Map.Entry<SegmentInfo, SegmentBacklog> one : emptiestFirst) {
       SegmentInfo segment = one.getKey();
       SegmentBacklog backlog = one.getValue();
-      if (journal.usedBytes(retentionClass) <= targetBytes) {
+      if (journal.usedBytes(retentionClass) <= targetBytes && !isVolumeShort()) {
         break;
       }
       if (!backlog.hasBatches) {
@@ -80,6 +82,13 @@ final class BacklogSweeper {
     }
     unfinished.removeIf(segment -> !index.isListed(segment));
     return authors;
+  }
+
+  /** The volume may fill before the rule does. Freeing begins early, because a compaction needs space too. */
+  private boolean isVolumeShort() {
+    return store.disk.freeBytes()
+        < SPARE_SEGMENTS * store.options.segmentBytes(retentionClass)
+            + index.queuedBytes(retentionClass);
   }
 
   /** A small gain is worth a rewrite only when even awaited batches have no space. */

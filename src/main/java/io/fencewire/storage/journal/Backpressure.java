@@ -1,21 +1,28 @@
 package io.fencewire.storage.journal;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a retention rule that refuses new messages when it is full.
  *
  * @param readers the durable readers that it waits for, in each of its topics
  * @param authorBytes the limit of one author's backlog; {@link #NO_SHARE} for none
- * @param isWorkQueue whether a reader is a consumer group of this node. Handled own messages then need no copy
+ * @param requiresCopy whether handled own messages need a copy before they are freed; null for the default
  */
-public record Backpressure(List<AwaitedReader> readers, long authorBytes, boolean isWorkQueue) {
+public record Backpressure(
+    List<AwaitedReader> readers, long authorBytes, @Nullable Boolean requiresCopy) {
   /** One author may fill the rule. */
   public static final long NO_SHARE = Long.MAX_VALUE;
 
-  /** That of a rule without a consumer group. */
+  /** That of a rule with the default for copies. */
   public Backpressure(List<AwaitedReader> readers, long authorBytes) {
-    this(readers, authorBytes, false);
+    this(readers, authorBytes, null);
+  }
+
+  /** Whether its readers alone free own messages. */
+  public boolean isWorkQueue() {
+    return Boolean.FALSE.equals(requiresCopy);
   }
 
   /**

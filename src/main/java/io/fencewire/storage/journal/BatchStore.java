@@ -174,6 +174,9 @@ public interface BatchStore {
   /** The size of a class's segments, and of its batches that wait for the disk. */
   long usedBytes(RetentionClass retentionClass);
 
+  /** Whether the last write has failed, or the running one hangs. */
+  boolean isFailing();
+
   /**
    * Shrinks a refusing class towards a size, and keeps its backlog.
    *

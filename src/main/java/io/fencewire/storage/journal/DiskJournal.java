@@ -475,7 +475,7 @@ public final class DiskJournal implements BatchStore, Closeable {
     return writer.trouble();
   }
 
-  /** Whether the last write has failed, or the running one hangs. */
+  @Override
   public boolean isFailing() {
     return writer.isFailing();
   }

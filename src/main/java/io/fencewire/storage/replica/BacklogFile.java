@@ -15,17 +15,23 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * The file with what a node knows of other nodes' readers and rules. docs/internals/formats.md describes it.
  *
  * @param rules see {@link OffsetServer#rules}
  * @param readers the last reports of each awaited reader
+ * @param coverage what the nodes of each awaited reader have said that they read
  */
 record BacklogFile(
     Map<String, Long> rules,
-    Map<Backpressure.AwaitedReader, List<OffsetClient.NodeReport>> readers) {
+    Map<Backpressure.AwaitedReader, List<OffsetClient.NodeReport>> readers,
+    Map<RuleReader, List<ReaderCoverage.NodeAnswer>> coverage) {
   private static final String HEAD = "fwbacklg";
+
+  /** One reader of one rule. */
+  record RuleReader(String rule, Backpressure.AwaitedReader reader) {}
 
   byte[] encode() {
     ByteWriter out = StateFileCodec.begin(HEAD).u32(rules.size());
@@ -43,6 +49,16 @@ record BacklogFile(
         }
       }
     });
+    coverage.forEach((key, answers) -> {
+      Stream.of(key.rule, key.reader.name(), key.reader.node()).forEach(text -> write(text, out));
+      out.u32(answers.size());
+      for (ReaderCoverage.NodeAnswer one : answers) {
+        out.bytes(one.node().toBytes())
+            .u64(one.seenMillis())
+            .u16(one.selectors().size());
+        one.selectors().forEach(selector -> write(selector, out));
+      }
+    });
     return StateFileCodec.finish(out);
   }
 
@@ -53,7 +69,8 @@ record BacklogFile(
 
   static BacklogFile decode(byte[] content) throws WireException {
     ByteReader in = StateFileCodec.open(content, HEAD);
-    BacklogFile file = new BacklogFile(new LinkedHashMap<>(), new LinkedHashMap<>());
+    BacklogFile file =
+        new BacklogFile(new LinkedHashMap<>(), new LinkedHashMap<>(), new LinkedHashMap<>());
     for (long left = in.u32("rules"); left > 0; left--) {
       file.rules.put(text(in), in.u64("time"));
     }
@@ -67,7 +84,25 @@ record BacklogFile(
             node, new OffsetReport(offset, ranges(offset.log(), in), ranges(offset.log(), in))));
       }
     }
+    while (in.remaining() > 0) {
+      file.coverage.put(
+          new RuleReader(text(in), new Backpressure.AwaitedReader(text(in), text(in))),
+          answers(in));
+    }
     return file;
+  }
+
+  private static List<ReaderCoverage.NodeAnswer> answers(ByteReader in) throws WireException {
+    List<ReaderCoverage.NodeAnswer> answers = new ArrayList<>();
+    for (long nodes = in.u32("nodes"); nodes > 0; nodes--) {
+      List<String> selectors = new ArrayList<>();
+      answers.add(new ReaderCoverage.NodeAnswer(
+          PeerId.of(in.array(PeerId.SIZE, "node")), selectors, in.u64("time")));
+      for (int left = in.u16("selectors"); left > 0; left--) {
+        selectors.add(text(in));
+      }
+    }
+    return answers;
   }
 
   private static String text(ByteReader in) throws WireException {

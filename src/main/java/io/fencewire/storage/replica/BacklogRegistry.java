@@ -1,5 +1,6 @@
 package io.fencewire.storage.replica;
 
+import io.fencewire.bus.message.RuleStatus;
 import io.fencewire.bus.message.SyncMessage.AckQuery;
 import io.fencewire.bus.message.SyncMessage.LogAck;
 import io.fencewire.bus.message.SyncMessage.OffsetRequest;
@@ -77,6 +78,10 @@ public final class BacklogRegistry {
             .getOrDefault(client.reader, List.of())
             .forEach(one -> client.reports.put(one.report().offset().log(), one));
       }
+      remoteCoverage()
+          .forEach((key, coverage) -> file.coverage()
+              .getOrDefault(key, List.of())
+              .forEach(one -> coverage.answered(one.node(), one.selectors(), one.seenMillis())));
     } catch (WireException damaged) {
       port.report("read " + FILE, damaged.getMessage() + "; the readers are asked again");
     }
@@ -84,6 +89,18 @@ public final class BacklogRegistry {
 
   private List<OffsetClient> clients() {
     return backlogs.values().stream().flatMap(one -> one.readers.stream()).toList();
+  }
+
+  /** That of this node's readers is not saved, because a restart is when it changes. */
+  private Map<BacklogFile.RuleReader, ReaderCoverage> remoteCoverage() {
+    Map<BacklogFile.RuleReader, ReaderCoverage> all = new LinkedHashMap<>();
+    backlogs
+        .values()
+        .forEach(rule -> rule.readers.stream()
+            .filter(one -> !one.reader.node().isEmpty())
+            .forEach(one ->
+                all.put(new BacklogFile.RuleReader(rule.pattern(), one.reader), one.coverage)));
+    return all;
   }
 
   private @Nullable RuleBacklog of(String topic) {
@@ -213,7 +230,9 @@ public final class BacklogRegistry {
           .forEach(client -> readers
               .computeIfAbsent(client.reader, none -> new ArrayList<>())
               .addAll(client.reports.values()));
-      byte[] content = new BacklogFile(server.rules(), readers).encode();
+      Map<BacklogFile.RuleReader, List<ReaderCoverage.NodeAnswer>> answers = new LinkedHashMap<>();
+      remoteCoverage().forEach((key, coverage) -> answers.put(key, coverage.answers()));
+      byte[] content = new BacklogFile(server.rules(), readers, answers).encode();
       saveAt = clock.now() + SAVE_MILLIS + content.length / 100;
       port.saveFile(FILE, content);
     }
@@ -222,5 +241,10 @@ public final class BacklogRegistry {
   /** Adds the gauges of each rule and reader. */
   public void addGauges(Map<String, Long> gauges) {
     backlogs.values().forEach(backlog -> backlog.addGauges(gauges));
+  }
+
+  /** What each rule waits for. */
+  public List<RuleStatus> statuses() {
+    return backlogs.values().stream().map(RuleBacklog::status).toList();
   }
 }

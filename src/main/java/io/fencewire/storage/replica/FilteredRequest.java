@@ -46,11 +46,10 @@ public record FilteredRequest(SyncRequest request, UnaryOperator<SyncReply> toRe
       List<OffsetQuery> kept =
           ask.logs().stream().filter(one -> isKept.test(one.log(), one.topic())).toList();
       return new FilteredRequest(
-          new OffsetRequest(ask.rule(), ask.reader(), kept),
+          new OffsetRequest(ask.rule(), ask.reader(), kept, ask.wantsSelectors()),
           reply -> reply instanceof OffsetReply offsets
-              ? new OffsetReply(
-                  merge(ask.logs(), kept, offsets.logs(), query -> OffsetReport.none(query.log())),
-                  offsets.deadLetters())
+              ? offsets.with(
+                  merge(ask.logs(), kept, offsets.logs(), query -> OffsetReport.none(query.log())))
               : reply);
     }
     return of(request);

@@ -8,13 +8,19 @@ import io.fencewire.bus.message.SyncMessage.OffsetRequest;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.ReadScope;
 import io.fencewire.storage.journal.Backpressure;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Polls the offsets of one reader that a refusing rule waits for. */
@@ -29,8 +35,11 @@ final class OffsetClient {
 
   private static final long BACKOFF_MAX = 30_000;
 
-  /** Of a member's nodes, the latest so many are asked. */
-  private static final int NODES_MAX = 4;
+  /** A member's latest nodes are always asked. The others are asked when the rule has a log for them. */
+  private static final int LATEST_NODES = 4;
+
+  /** Each further node lengthens the intervals by this, which limits the requests to about 100 a second. */
+  private static final long NODE_MILLIS = 10;
 
   /** A report, and the node that it came from. */
   record NodeReport(PeerId node, OffsetReport report) {}
@@ -43,6 +52,7 @@ final class OffsetClient {
   final Backpressure.AwaitedReader reader;
   final Map<LogId, NodeReport> reports = new LinkedHashMap<>();
 
+  final ReaderCoverage coverage;
   private final CursorContext node;
   private final RuleBacklog rule;
   private final OffsetPort port;
@@ -50,6 +60,9 @@ final class OffsetClient {
   private final TaskScheduler.Task task;
   private final Map<PeerId, NodePoll> polls = new HashMap<>();
   private long answeredAt;
+  private long prunedAt = TaskScheduler.NEVER;
+  private long polledAt;
+  private int furtherNodes;
 
   private static final class NodePoll {
     private long dueAt;
@@ -57,6 +70,8 @@ final class OffsetClient {
     private int failures;
     private long deadLetters;
     private boolean hasAdvanced;
+    private long seenBatches;
+    private ReadScope scope = ReadScope.ALL;
   }
 
   OffsetClient(
@@ -72,14 +87,15 @@ final class OffsetClient {
     this.identity = reader.node().isEmpty()
         ? self
         : reader.node().matches("\\p{XDigit}{64}") ? PeerId.parse(reader.node()) : null;
+    this.coverage = new ReaderCoverage(identity == null);
     this.task = node.clock().task(this::poll);
     task.soon();
   }
 
   /** A peer has connected. If it has the reader, it is asked immediately, about all logs. */
   void connected(PeerId peer) {
-    polls.remove(peer);
-    task.after(1);
+    polls.computeIfPresent(peer, (same, earlier) -> new NodePoll());
+    pollAt(node.clock().now() + 1);
   }
 
   /** The last report of a log. */
@@ -105,40 +121,100 @@ final class OffsetClient {
     return node.clock().now() - answeredAt;
   }
 
+  /** A poll visits every node, so many nodes share one. */
+  private void pollAt(long time) {
+    task.at(Math.max(time, polledAt + furtherNodes));
+  }
+
   private void poll() {
-    List<PeerId> all = identity == null ? node.port().nodesOf(reader.node()) : List.of(identity);
-    List<PeerId> latest = all.subList(Math.max(0, all.size() - NODES_MAX), all.size());
-    polls.keySet().retainAll(latest);
+    List<PeerId> nodes = identity == null ? node.port().nodesOf(reader.node()) : List.of(identity);
+    polls.keySet().retainAll(Set.copyOf(nodes));
     long now = node.clock().now();
-    for (PeerId peer : latest) {
-      NodePoll poll = polls.computeIfAbsent(peer, none -> new NodePoll());
+    polledAt = now;
+    furtherNodes = Math.max(0, nodes.size() - LATEST_NODES);
+    if (now - prunedAt >= ALL_MILLIS) {
+      prunedAt = now;
+      reports.keySet().removeIf(log -> !rule.knows(log));
+    }
+    Map<Boolean, NavigableMap<String, List<OffsetQuery>>> queries = new HashMap<>();
+    for (int index = 0; index < nodes.size(); index++) {
+      PeerId peer = nodes.get(index);
+      NodePoll poll = polls.get(peer);
+      if (poll == null) {
+        poll = new NodePoll();
+        poll.dueAt = now + NODE_MILLIS * Math.max(0, furtherNodes - index);
+        polls.put(peer, poll);
+      }
       if (now < poll.dueAt) {
-        task.at(poll.dueAt);
-        continue;
-      }
-      boolean isAll = now >= poll.allDueAt;
-      List<OffsetQuery> queries =
-          rule.queries(log -> isAll || lag(log) > 0 || !reports.containsKey(log.id));
-      if (isAll) {
-        poll.allDueAt = now + ALL_MILLIS + queries.size();
-        reports
-            .keySet()
-            .retainAll(queries.stream().map(OffsetQuery::log).collect(Collectors.toSet()));
-      }
-      if (isAll || !queries.isEmpty()) {
-        poll.dueAt = Long.MAX_VALUE;
-        poll.hasAdvanced = false;
-        ask(peer, poll, queries, 0);
+        pollAt(poll.dueAt);
+      } else {
+        poll(
+            peer,
+            poll,
+            index >= furtherNodes,
+            isAll -> queries.computeIfAbsent(isAll, this::queriesByTopic));
       }
     }
     task.after(POLL_MILLIS);
+  }
+
+  private void poll(
+      PeerId peer,
+      NodePoll poll,
+      boolean isLatest,
+      Function<Boolean, NavigableMap<String, List<OffsetQuery>>> byTopic) {
+    long now = node.clock().now();
+    boolean isAllDue = now >= poll.allDueAt;
+    if (isAllDue && identity == null) {
+      poll.scope = node.port().scopeOf(peer);
+    }
+    // A device that is off, and for which nothing waits, is left alone.
+    List<OffsetQuery> queries =
+        select(peer, poll.scope, byTopic.apply(isAllDue && (isLatest || poll.failures == 0)));
+    if (isAllDue) {
+      poll.allDueAt = now + ALL_MILLIS + queries.size() + 10 * NODE_MILLIS * furtherNodes;
+    }
+    // Another reader may free new batches, so this one must say soon if it reads them too by now.
+    boolean mayBeBypassed = rule.readers.size() > 1 && poll.seenBatches != rule.addedBatches();
+    if (!queries.isEmpty() || (isLatest && (isAllDue || mayBeBypassed))) {
+      poll.dueAt = Long.MAX_VALUE;
+      poll.hasAdvanced = false;
+      poll.seenBatches = rule.addedBatches();
+      ask(peer, poll, queries, 0);
+    }
+  }
+
+  /** The questions about all logs, or about those in which the rule waits for this reader. */
+  private NavigableMap<String, List<OffsetQuery>> queriesByTopic(boolean isAll) {
+    return rule
+        .queries(log ->
+            isAll || ((lag(log) > 0 || !reports.containsKey(log.id)) && rule.awaits(this, log)))
+        .stream()
+        .collect(Collectors.groupingBy(OffsetQuery::topic, TreeMap::new, Collectors.toList()));
+  }
+
+  /** A node is asked about the topics that it may read, unless only other nodes read them. */
+  private List<OffsetQuery> select(
+      PeerId peer, ReadScope scope, NavigableMap<String, List<OffsetQuery>> byTopic) {
+    return Stream.concat(
+            scope.topics().topics().stream().filter(byTopic::containsKey),
+            scope.topics().prefixes().stream()
+                .flatMap(prefix -> byTopic.tailMap(prefix).keySet().stream()
+                    .takeWhile(topic -> topic.startsWith(prefix))))
+        .distinct()
+        .filter(topic -> identity != null
+            || !coverage.selectors(peer, topic).isEmpty()
+            || !coverage.isRead(topic))
+        .flatMap(topic -> byTopic.getOrDefault(topic, List.of()).stream())
+        .toList();
   }
 
   private void ask(PeerId peer, NodePoll poll, List<OffsetQuery> queries, int from) {
     int to = Math.min(queries.size(), from + OffsetRequest.LOGS_MAX);
     port.send(
         peer,
-        new OffsetRequest(rule.pattern(), reader.name(), List.copyOf(queries.subList(from, to))),
+        new OffsetRequest(
+            rule.pattern(), reader.name(), List.copyOf(queries.subList(from, to)), from == 0),
         answer -> {
           long now = node.clock().now();
           if (!poll.equals(polls.get(peer))) {
@@ -148,6 +224,10 @@ final class OffsetClient {
             answeredAt = now;
             poll.failures = 0;
             poll.deadLetters = reply.deadLetters();
+            if (from == 0
+                && coverage.answered(peer, reply.selectors(), node.port().wallMillis())) {
+              rule.offsetChanged();
+            }
             reply.logs().forEach(report -> poll.hasAdvanced |= take(new NodeReport(peer, report)));
             if (to < queries.size()) {
               ask(peer, poll, queries, to);
@@ -155,12 +235,16 @@ final class OffsetClient {
             }
             poll.dueAt = now
                 + queries.size()
-                + (poll.hasAdvanced && rule.isHalfFull() ? URGENT_MILLIS : POLL_MILLIS);
+                + (poll.hasAdvanced && rule.isHalfFull()
+                    ? URGENT_MILLIS
+                    : POLL_MILLIS + NODE_MILLIS * furtherNodes);
           } else {
             poll.allDueAt = now;
-            poll.dueAt = now + Math.min(BACKOFF_MAX, POLL_MILLIS << Math.min(poll.failures++, 8));
+            poll.dueAt = now
+                + Math.min(BACKOFF_MAX, POLL_MILLIS << Math.min(poll.failures++, 8))
+                + 10 * NODE_MILLIS * furtherNodes;
           }
-          task.at(poll.dueAt);
+          pollAt(poll.dueAt);
         });
   }
 

@@ -56,10 +56,9 @@ final class OffsetServer {
         request,
         answer -> reply.accept(
             answer instanceof OffsetReply offsets
-                ? new OffsetReply(
-                    offsets.logs().stream().map(this::passRefused).toList(), offsets.deadLetters())
+                ? offsets.with(offsets.logs().stream().map(this::passRefused).toList())
                 : new SyncFailure(
-                    FailureKind.TEMPORARY, "the reader's offsets could not be saved")));
+                    FailureKind.TEMPORARY, "the reader's offsets could not be read")));
     Long askedAt = rules.get(request.rule());
     boolean isNews = askedAt == null || Math.abs(port.wallMillis() - askedAt) > DAY_MILLIS;
     if (isNews) {

@@ -11,6 +11,7 @@ import io.fencewire.bus.message.SyncMessage.TopicUse;
 import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
+import io.fencewire.policy.ReadScope;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
@@ -32,6 +33,9 @@ public interface ReplicationPort {
 
   /** The nodes of a member that this node has met, the latest last. None in an open network. */
   List<PeerId> nodesOf(String member);
+
+  /** What a node may read. It is everything unless the node is known as an active member. */
+  ReadScope scopeOf(PeerId node);
 
   /** Runs a task that reads files. A failure is also logged. */
   <T> void readDisk(Callable<T> task, Consumer<T> result, Consumer<String> failure);

@@ -1,8 +1,7 @@
 package io.fencewire.storage.replica;
 
-import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.RuleStatus;
 import io.fencewire.bus.message.SyncMessage.OffsetQuery;
-import io.fencewire.bus.message.SyncMessage.OffsetReport;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
@@ -25,8 +24,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The backlog of one refusing rule: what its readers have not passed, and own messages without a
- * copy. It admits batches while there is space, and has all but the backlog freed.
+ * The space of one refusing rule. It admits batches while there is space, and has all but the backlog freed. Its
+ * {@link RuleWaitResolver} says what the backlog is.
  */
 final class RuleBacklog {
   private static final long SWEEP_MILLIS = 1_000;
@@ -46,7 +45,8 @@ final class RuleBacklog {
   private final RetentionClass retentionClass;
   private final RetentionRule rule;
   private final RuleQuota quota;
-  private final boolean isWorkQueue;
+  private final RuleWaitResolver waits;
+  private final RuleWaitReporter reporter;
   private final Runnable onOffset;
   private final TaskScheduler.Task sweep;
   // The logs of which a batch has found no space, and its size.
@@ -56,6 +56,8 @@ final class RuleBacklog {
   private boolean isSweeping;
   private boolean isUrgent;
   private boolean isOutdated = true;
+  private long addedBatches;
+  private long observedAt = TaskScheduler.NEVER;
   // The number of own batches so far, and of those that the last finished sweep has seen.
   private long ownBatches;
   private long sweptOwnBatches;
@@ -80,12 +82,14 @@ final class RuleBacklog {
     this.onOffset = onOffset;
     this.rule = Objects.requireNonNull(retentionClass.rule());
     Backpressure backpressure = Objects.requireNonNull(rule.backpressure());
-    this.isWorkQueue = backpressure.isWorkQueue();
+
     this.quota = new RuleQuota(rule.keepBytes(), segmentBytes, backpressure.authorBytes());
     this.sweep = node.clock().task(this::sweep);
     this.readers = backpressure.readers().stream()
         .map(reader -> new OffsetClient(self, node, this, reader, port))
         .toList();
+    this.waits = new RuleWaitResolver(node, copies, readers, backpressure.isWorkQueue());
+    this.reporter = new RuleWaitReporter(node, waits);
     sweep.soon();
   }
 
@@ -138,8 +142,9 @@ final class RuleBacklog {
     if (readers.isEmpty()) { // others' batches must not take the space of a publish
       return used + bytes <= quota.limitBytes() - quota.marginBytes();
     }
-    return quota.fits(used, log.id.author(), bytes)
-        || (quota.fitsReserve(used, log.id.author()) && isAwaited(log, number));
+    return (quota.fits(used, log.id.author(), bytes)
+            || (quota.fitsReserve(used, log.id.author()) && isAwaited(log, number)))
+        && (quota.fitsBehindHole(bytes) || !waits.isBehindHole(log, number));
   }
 
   /** The first batch that the disk lacks, and that memory or a reachable replica has. */
@@ -172,29 +177,13 @@ final class RuleBacklog {
         hasLater |= LogRunNumber.isEarlier(log.id, other.id) && !other.onDisk.isEmpty();
       }
     }
-    return hasLater && number <= firstUnwritten(log) && !hasHoleBefore(log, number);
-  }
-
-  /** Whether a reader waits at an earlier batch. It may be listed only later, and then needs the reserve. */
-  private boolean hasHoleBefore(LogIndex log, long number) {
-    long from = readers.stream()
-        .mapToLong(one -> one.report(log.id).offset().batch())
-        .min()
-        .orElse(number);
-    for (LogIndex.Listing listing : log.listings) {
-      from = Math.max(from, listing.tooOld() + 1);
-    }
-    RangeSet settled = gone(log);
-    settled.addAll(log.stored);
-    if (log.unjudged != null) {
-      settled.addAll(log.unjudged);
-    }
-    return settled.nextAbsent(Math.max(1, from)) < number;
+    return hasLater && number <= firstUnwritten(log) && !waits.lacksBefore(log, number);
   }
 
   /** A batch is being stored. */
   void add(Batch batch) {
     quota.add(batch.log().author(), batch.size() + BatchStore.BATCH_OVERHEAD);
+    addedBatches++;
     ownBatches += batch.log().author().equals(self) ? 1 : 0;
     isOutdated = true;
     if (usedBytes() > quota.limitBytes() - quota.marginBytes()) {
@@ -213,43 +202,21 @@ final class RuleBacklog {
       sweepSoon();
       return null;
     }
-    List<LogIndex> logs = logs();
-    List<String> causes = new ArrayList<>();
-    for (OffsetClient one : readers) {
-      long lag = logs.stream().mapToLong(one::lag).sum();
-      if (lag > 0) {
-        causes.add("reader '" + one.reader + "' is " + lag + " messages behind");
-      }
-    }
-    long uncopied = logs.stream().mapToLong(log -> uncopied(log).count()).sum();
-    if (uncopied > 0) {
-      causes.add(uncopied + " own messages have no copy");
-    }
+    List<String> causes = reporter.causes(logs());
     return (quota.fitsShare(self, bytes)
             ? "retention rule '" + pattern() + "' is full (keep is " + rule.keepBytes() + " bytes)"
             : "this node has used its keepPerAuthor of retention rule '" + pattern() + "'")
         + (causes.isEmpty() ? "" : ": " + String.join("; ", causes));
   }
 
-  /** Whether it is an own log that only the readers keep. */
-  private boolean needsNoCopy(LogIndex log) {
-    return isWorkQueue && store.isOwn(log) && !copies.wantsCopies(log.id);
-  }
-
   private void untrackFreed() {
     for (LogIndex log : logs()) {
       RangeSet freed =
-          needsNoCopy(log) && disk.floor(log.id) > 0 ? handled(log.topic.name, log.id) : null;
+          waits.needsNoCopy(log) && disk.floor(log.id) > 0 ? handled(log.topic.name, log.id) : null;
       if (freed != null) {
         copies.untrack(log.id, freed);
       }
     }
-  }
-
-  private RangeSet uncopied(LogIndex log) {
-    return store.isOwn(log) && !needsNoCopy(log)
-        ? copies.withoutCopy(log.id, disk.storedMessages(log.id))
-        : new RangeSet();
   }
 
   // Freeing.
@@ -272,7 +239,11 @@ final class RuleBacklog {
 
   private void sweep() {
     isUrgent = false;
-    if (!isOutdated && usedBytes() == sweptBytes) {
+    if (node.clock().now() - observedAt >= SWEEP_MILLIS) {
+      observedAt = node.clock().now();
+      reporter.observe(waitingLogs());
+    }
+    if (!isOutdated && usedBytes() == sweptBytes && !disk.isFailing()) {
       resume();
       return;
     }
@@ -283,7 +254,12 @@ final class RuleBacklog {
     Map<LogId, LogBacklog> backlogs = new HashMap<>();
     for (LogIndex log : logs()) {
       if (!log.onDisk.isEmpty()) {
-        backlogs.put(log.id, backlog(log));
+        LogBacklog backlog = waits.backlog(log);
+        backlogs.put(log.id, backlog);
+        if (!backlog.uncopied().isEmpty()) {
+          isOutdated = true;
+          copies.askAgain(log.id);
+        }
       }
     }
     long begunAt = node.clock().now();
@@ -304,29 +280,12 @@ final class RuleBacklog {
             });
   }
 
-  private LogBacklog backlog(LogIndex log) {
-    List<Position> offsets =
-        new ArrayList<>(List.of(log.end())); // what comes during the sweep stays
-    RangeSet missed = new RangeSet();
-    for (OffsetClient reader : readers) {
-      OffsetReport report = reader.report(log.id);
-      offsets.add(report.offset());
-      missed.addAll(MessageRanges.toSet(report.missed()));
-    }
-    RangeSet uncopied = uncopied(log);
-    if (!uncopied.isEmpty()) {
-      isOutdated = true;
-      copies.askAgain(log.id);
-    }
-    return new LogBacklog(offsets, missed, uncopied);
-  }
-
   private void swept(long pause) {
     isSweeping = false;
     sweptAt = node.clock().now();
     sweptBytes = usedBytes();
     pauseMillis = pause;
-    if (isWorkQueue) {
+    if (waits.isWorkQueue) {
       untrackFreed();
     }
     store.applyRemovals();
@@ -361,71 +320,51 @@ final class RuleBacklog {
         topic, id, List.of(new LogRange(id, 1, Math.max(1, disk.floor(id)))))));
     for (LogIndex log : logs()) {
       if (!forgotten.containsKey(log.id) && filter.test(log)) {
-        queries.add(
-            new OffsetQuery(log.topic.name, log.id, MessageRanges.toList(log.id, gone(log), 1)));
+        queries.add(new OffsetQuery(
+            log.topic.name, log.id, MessageRanges.toList(log.id, waits.gone(log), 1)));
       }
     }
     return queries;
   }
 
-  /** The batches that were freed or refused here, or that their author no longer has. */
-  private RangeSet gone(LogIndex log) {
-    PeerId author = log.id.author();
-    long last =
-        store.isOwn(log) || node.gossip().isExpelled(author) ? log.highest : store.floor(log);
-    RangeSet expected = log.stored.copy();
-    for (LogIndex.Listing listing : log.listings) {
-      if (listing.table() == null && listing.replica().peer().equals(author)) {
-        last = Math.max(last, listing.ranges().last());
-        expected.addAll(listing.ranges());
-      }
-    }
-    expected.removeAll(upTo(store.floor(log)).minus(log.stored));
-    RangeSet gone = upTo(last).minus(expected);
-    if (log.lastKnown() > last && hasEnded(log)) { // a crash has cut off what the author had sent
-      gone.addAll(upTo(log.lastKnown()).minus(expected).minus(log.listed()));
-    }
-    log.refused.keySet().forEach(gone::add);
-    gone.addAll(log.stored.minus(log.served(false)));
-    return gone;
-  }
-
-  /** Whether its end was evicted somewhere, and its author lists a later run. */
-  private static boolean hasEnded(LogIndex log) {
-    PeerId author = log.id.author();
-    return (log.endPublishedAt != Long.MAX_VALUE
-            || log.listings.stream().anyMatch(one -> LogEndFetcher.TABLE.equals(one.table())))
-        && log.topic.logs.values().stream()
-            .filter(other ->
-                other.id.author().equals(author) && LogRunNumber.isEarlier(log.id, other.id))
-            .flatMap(other -> other.listings.stream())
-            .anyMatch(one -> one.replica().peer().equals(author));
-  }
-
-  private static RangeSet upTo(long last) {
-    RangeSet numbers = new RangeSet();
-    if (last > 0) {
-      numbers.add(1, last);
-    }
-    return numbers;
-  }
-
   /** The freed messages of a log that all readers have handled. Null until each has reported. */
   @Nullable
   RangeSet handled(String topic, LogId log) {
-    RangeSet handled = upTo(disk.floorOf(log).message());
-    for (OffsetClient reader : readers) {
-      if (!reader.reports.containsKey(log)) {
-        forgotten.put(log, topic);
-        return null;
-      }
-      OffsetReport report = reader.report(log);
-      handled = handled
-          .intersect(upTo(report.offset().message() - 1))
-          .minus(MessageRanges.toSet(report.gaps()));
+    RangeSet handled = waits.handled(topic, log);
+    if (handled == null) {
+      forgotten.put(log, topic);
+    } else {
+      forgotten.remove(log);
     }
-    forgotten.remove(log);
     return handled;
+  }
+
+  /** Whether it waits for this reader in a log's topic. */
+  boolean awaits(OffsetClient reader, LogIndex log) {
+    return waits.readersOf(log.topic.name).contains(reader);
+  }
+
+  /** Whether a report about this log is still of use. */
+  boolean knows(LogId id) {
+    LogIndex log = store.signedLog(id);
+    return forgotten.containsKey(id) || (log != null && rule.matches(log.topic.name));
+  }
+
+  long addedBatches() {
+    return addedBatches;
+  }
+
+  // Status.
+
+  /** The logs that take space, or wait for it. */
+  private List<LogIndex> waitingLogs() {
+    return logs().stream()
+        .filter(log -> !log.onDisk.isEmpty() || isDeferred(log))
+        .toList();
+  }
+
+  RuleStatus status() {
+    return reporter.status(pattern(), quota, !deferred.isEmpty(), waitingLogs());
   }
 
   /** Adds its gauges. After the dot come the rule, and after a line feed the reader. */
@@ -437,7 +376,11 @@ final class RuleBacklog {
     for (OffsetClient one : readers) {
       String labels = pattern() + "\n" + one.reader;
       gauges.put(
-          "backlog_reader_lag." + labels, logs.stream().mapToLong(one::lag).sum());
+          "backlog_reader_lag." + labels,
+          logs.stream()
+              .filter(log -> one.lag(log) > 0 && awaits(one, log))
+              .mapToLong(one::lag)
+              .sum());
       gauges.put("backlog_reader_dead_letters." + labels, one.deadLetters());
       gauges.put("backlog_reader_report_age_seconds." + labels, one.silentMillis() / 1_000);
     }

@@ -61,6 +61,11 @@ final class RuleQuota {
     return usedBytes < keepBytes && authors.getOrDefault(author, 0L) - segmentBytes < authorBytes;
   }
 
+  /** Batches that no reader can reach yet leave half of the space to those that it can. */
+  boolean fitsBehindHole(long bytes) {
+    return isMeasured && backlogBytes + bytes <= limitBytes() / 2;
+  }
+
   void add(PeerId author, long bytes) {
     authors.merge(author, bytes, Long::sum);
     added.merge(author, bytes, Long::sum);

@@ -21,6 +21,7 @@ import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicSelector;
+import java.util.List;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 
@@ -134,10 +135,17 @@ final class SyncReadGuard {
             .allMatch(one -> scope.allows(one.batch().log(), one.batch().topic()))) {
       return DENIED;
     }
-    if (reply instanceof OffsetReply offsets
-        && asked.request() instanceof OffsetRequest ask
-        && !mayUse(ask.rule())) {
-      return new OffsetReply(offsets.logs(), 0); // the count includes other members' topics
+    if (reply instanceof OffsetReply offsets && asked.request() instanceof OffsetRequest ask) {
+      // The count and the selectors may be about other members' topics.
+      List<String> selectors = offsets.selectors();
+      return new OffsetReply(
+          offsets.logs(),
+          mayUse(ask.rule()) ? offsets.deadLetters() : 0,
+          selectors != null
+                  && mayUse(ask.rule())
+                  && selectors.stream().map(TopicSelector::text).allMatch(this::mayUse)
+              ? selectors
+              : null);
     }
     return reply;
   }

@@ -11,6 +11,7 @@ import io.fencewire.sim.ExpirySchedule;
 import io.fencewire.sim.FleetSchedule;
 import io.fencewire.sim.GroupSchedule;
 import io.fencewire.sim.HubSchedule;
+import io.fencewire.sim.IsolationSchedule;
 import io.fencewire.sim.LinkSchedule;
 import io.fencewire.sim.LoopsSchedule;
 import io.fencewire.sim.MemberSchedule;
@@ -45,6 +46,7 @@ final class Schedules {
       Map.entry("operations", OperationsSchedule::new),
       Map.entry("expiry", ExpirySchedule::new),
       Map.entry("groups", GroupSchedule::new),
+      Map.entry("isolation", IsolationSchedule::new),
       Map.entry("gossip", GossipScheduleAdapter::new),
       Map.entry("drain", DrainSchedule::new),
       Map.entry("reader", ReaderSchedule::new),

@@ -44,7 +44,7 @@ public final class ForgetfulDisk implements StorageDirectory {
   }
 
   /** From now on its files have so many bytes at most. */
-  synchronized void resize(long bytes) {
+  public synchronized void resize(long bytes) {
     capacity = bytes;
   }
 

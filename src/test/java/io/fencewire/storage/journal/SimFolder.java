@@ -104,6 +104,11 @@ public final class SimFolder {
     Objects.requireNonNull(segments.get(record.file)).remove(record);
   }
 
+  /** From now on the volume has so many bytes. */
+  public void resize(long bytes) {
+    disk.resize(bytes);
+  }
+
   /** The disk for one run of the node. After a power cut, its writes change nothing. */
   public StorageDirectory mount() {
     ForgetfulDisk mounted = disk;

@@ -29,7 +29,8 @@ class BacklogFileTest {
         Map.of("orders*", 1_800_000_000_000L),
         Map.of(
             new Backpressure.AwaitedReader("billing", "office"),
-            List.of(new OffsetClient.NodeReport(node, report))));
+            List.of(new OffsetClient.NodeReport(node, report))),
+        Map.of());
     byte[] sample = Files.readAllBytes(Path.of("src/test/resources/released/files/backlog.state"));
 
     assertThat(BacklogFile.decode(sample)).isEqualTo(file);

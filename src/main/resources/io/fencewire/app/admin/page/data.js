@@ -1,10 +1,11 @@
-// The lists of topics, groups, readers, tables, members and online nodes, and the sync status.
+// The lists of topics, rules, groups, readers, tables, members and online nodes, and the sync status.
 import { call } from './api.js';
 import { badge, button, filter, name, row, rows, set, words } from './tables.js';
 import { visible } from './text.js';
 
 const find = id => document.getElementById(id);
 const TOPICS_PAGE = 50;
+const WAITS_SHOWN = 5;
 const PRESENCE_PAGE = 3000;
 const PRESENCE_TONES = { offline: 'warn', unknown: 'plain', online: 'good' }; // in the order of the list
 const SYNC = { in_sync: ['in sync', 'good'], syncing: ['syncing', 'warn'], alone: ['alone', 'plain'] };
@@ -52,7 +53,7 @@ export class Data {
     this.loading = new Map();
     find('topics-next').addEventListener('click', () => this.turn(() => this.starts.push(this.last)));
     find('topics-previous').addEventListener('click', () => this.turn(() => this.starts.pop()));
-    ['groups', 'readers', 'tables', 'members', 'presence']
+    ['rules', 'groups', 'readers', 'tables', 'members', 'presence']
       .forEach(list => find(`${list}-filter`).addEventListener('input', () => this.load(list)));
     find('presence-watch').addEventListener('click', () => { // a watcher causes traffic, so the user starts it
       find('presence-watch').hidden = true;
@@ -82,6 +83,7 @@ export class Data {
   refresh() {
     if (this.node !== undefined) {
       this.load('topics', { most: TOPICS_PAGE, after: this.starts.at(-1) });
+      this.load('rules');
       this.load('groups');
       this.load('readers');
       this.load('tables');
@@ -135,6 +137,21 @@ export class Data {
       age(cells[4], topic.newest, this.now);
       name(cells[5], retention(topic.retention));
       sync(cells[6], topic.sync);
+    }
+  }
+
+  /** Only a node with a refusing rule has the section. */
+  rules(all, { rules }) {
+    find('refusing-rules').hidden = rules?.length === 0;
+    const made = rows(find('rules'), all.map(one => one.rule), () => row(4));
+    for (const { rule, percent, bytes, isStuck, waits, others } of all) {
+      const { cells } = made.get(rule);
+      const rest = others + Math.max(0, waits.length - WAITS_SHOWN);
+      const lines = [...waits.slice(0, WAITS_SHOWN).map(wait => visible(wait.text)), ...(rest > 0 ? [`and ${count(rest)} more`] : [])];
+      name(cells[0], rule);
+      badge(cells[1], `${percent} %`, isStuck ? 'warn' : 'plain');
+      set(cells[2], words.bytes(bytes));
+      set(cells[3], lines.join('\n') || 'nothing');
     }
   }
 
