@@ -81,6 +81,23 @@ class ReadersCommandTest {
 
   @Test
   @Tag("slow")
+  void anOperatorFindsWhatARuleWaitsForAndDeletesThatReader() {
+    Node node = start();
+    var reader = await(node.network().read("jobs", READER, job -> Future.succeededFuture()));
+    assertThat(run("readers", "delete", "jobs", READER).err()).contains("is running");
+    await(reader.cancel());
+    assertThat(done("rules")).isEqualTo("'jobs' is 0 % full, and waits for nothing");
+    done("publish", "jobs", "one");
+    Patience.until(
+        () -> done("rules").endsWith("waits for the reader 'billing' (1 message on 'jobs')"),
+        () -> done("rules"));
+    assertThat(run("readers", "delete", "jobs", "biling").err()).contains("has no reader");
+    assertThat(done("readers", "delete", "jobs", READER)).startsWith("deleted reader billing");
+    assertThat(await(node.network().readers())).isEmpty();
+  }
+
+  @Test
+  @Tag("slow")
   void headersStayText() {
     Node node = start();
     done(
@@ -205,7 +222,20 @@ class ReadersCommandTest {
   }
 
   private Node start() {
-    return start(new FencewireOptions());
+    return start(new FencewireOptions()
+        .set(
+            "gossip.retention",
+            JsonArray.of(JsonObject.of(
+                "topic",
+                "jobs",
+                "keep",
+                "1MiB",
+                "whenFull",
+                "refuse",
+                "requireCopy",
+                false,
+                "readers",
+                JsonArray.of(JsonObject.of("name", READER))))));
   }
 
   private Node start(FencewireOptions options) {
