@@ -86,6 +86,7 @@ record FileFault(
           SEGMENT_LIST,
           COPIES,
           BACKLOG,
+          REVOKED,
           RESUME,
           CURSOR,
           TABLE,

@@ -5,6 +5,7 @@ import static io.fencewire.PrivateNetworkFixture.publish;
 import static io.fencewire.PrivateNetworkFixture.table;
 
 import io.fencewire.api.Latest;
+import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.ReaderOptions;
 import io.fencewire.app.check.TextFileKind;
@@ -39,15 +40,19 @@ record SampleFiles(Path root, PeerId hub, PolicyVersion policy, String invitatio
 
   static SampleFiles create(Path root) throws IOException {
     try (PrivateNetworkFixture shops = new PrivateNetworkFixture(root, 2)) {
-      Node thief = shops.join(new FencewireOptions().setName("thief"), "member");
-      await(thief
-          .network()
-          .publish(
-              "news",
-              Buffer.buffer("signed"),
-              new PublishOptions().setReplicas(shops.hub.identity())));
-      await(thief.close());
-      await(shops.owner.remove("thief"));
+      // A removal leaves a manifest, and a purge leaves revoked messages.
+      for (String name : List.of("leaver", "thief")) {
+        Node member = shops.join(new FencewireOptions().setName(name), "member");
+        await(member
+            .network()
+            .publish(
+                "news",
+                Buffer.buffer("signed"),
+                new PublishOptions().setReplicas(shops.hub.identity())));
+        await(member.close());
+        await(
+            shops.owner.with(new OwnerOptions().setPurge(name.equals("thief"))).remove(name));
+      }
       String invitation = await(shops.owner.invite("anna", "member"));
       SampleFiles sample = new SampleFiles(
           root, shops.hub.identity(), shops.policy(shops.hub).current().version(), invitation);

@@ -29,7 +29,7 @@ final class WriteFault {
 
   Node start(Vertx vertx, FencewireOptions options) throws IOException {
     boolean isWrittenAtStart = Set.<Enum<?>>of(
-            FileKind.VERSION, FileKind.MEMBER_MARKER, TextFileKind.START_NUMBER)
+            FileKind.VERSION, FileKind.MEMBER_MARKER, FileKind.REVOKED, TextFileKind.START_NUMBER)
         .contains(kind);
     // The owner then supplies the manifest. A table that opens with changes would write a snapshot.
     if (isWrittenAtStart || kind == FileKind.MANIFEST || kind == FileKind.TABLE_CHANGES) {

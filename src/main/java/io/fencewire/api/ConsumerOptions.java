@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.GroupMessage;
+import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.Handler;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,7 @@ public final class ConsumerOptions {
   private int maxBatchSize = 500;
   private long maxBatchWaitMillis;
   private Consumer<BooleanSupplier> endDelegate = check -> {};
+  private Consumer<List<LogRange>> revocationDelegate = messages -> {};
   private @Nullable Handler<Throwable> exceptionHandler;
 
   /** Creates the defaults. The hubs must be set. */
@@ -95,5 +97,14 @@ public final class ConsumerOptions {
 
   Consumer<BooleanSupplier> endDelegate() {
     return endDelegate;
+  }
+
+  /** The delegate gets the numbers of the group's revoked messages. */
+  void setRevocationDelegate(Consumer<List<LogRange>> delegate) {
+    revocationDelegate = delegate;
+  }
+
+  Consumer<List<LogRange>> revocationDelegate() {
+    return revocationDelegate;
   }
 }

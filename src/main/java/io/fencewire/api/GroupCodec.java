@@ -15,6 +15,7 @@ import io.fencewire.protocol.wire.GroupMessage.Joined;
 import io.fencewire.protocol.wire.GroupMessage.Poll;
 import io.fencewire.protocol.wire.GroupMessage.Rejected;
 import io.fencewire.protocol.wire.GroupMessage.Rejection;
+import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.buffer.Buffer;
@@ -22,10 +23,14 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 
 /** The bytes of a {@link GroupMessage}, and of the calls in a session's chunks. */
 final class GroupCodec {
   private static final int TEXT_CHARS = 320;
+
+  /** No call has this id. It marks the list of revoked messages. */
+  private static final long REVOKED = 0;
 
   private GroupCodec() {}
 
@@ -37,7 +42,7 @@ final class GroupCodec {
     if (message instanceof Join join) {
       TopicMessage.encode(join.group(), out.u8(1));
       TopicMessage.encode(join.selector(), out);
-      out.u16(join.batchSize()).u64(join.batchWaitMillis());
+      out.u16(join.batchSize()).u64(join.batchWaitMillis()).u8(join.takesRevocations() ? 1 : 0);
     } else if (message instanceof Poll poll) {
       TopicMessage.encode(poll.group(), out.u8(2));
       out.u64(poll.session())
@@ -68,7 +73,8 @@ final class GroupCodec {
             TopicMessage.decode(in),
             TopicMessage.decode(in),
             (int) within(in.u16("batch size"), 1, ReaderOptions.BATCH_SIZE_MAX, "batch size"),
-            within(in.u64("batch wait"), 0, 1L << 40, "batch wait"));
+            within(in.u64("batch wait"), 0, 1L << 40, "batch wait"),
+            in.remaining() > 0 && in.flag("revocations"));
       case 2 ->
         new Poll(
             TopicMessage.decode(in),
@@ -115,8 +121,16 @@ final class GroupCodec {
     return Bytes.wrap(out.u32At(0, out.size() - Integer.BYTES).toArray());
   }
 
-  /** Adds the complete calls in these bytes to a list, and returns the rest. */
-  static Bytes decodeCalls(Bytes rest, Bytes chunk, List<GroupCall> calls) throws WireException {
+  static Bytes encodeRevoked(List<LogRange> messages) {
+    ByteWriter out = new ByteWriter(128).u32(0).u64(REVOKED);
+    messages.forEach(range -> out.log(range.log()).u64(range.from()).u64(range.to()));
+    return Bytes.wrap(out.u32At(0, out.size() - Integer.BYTES).toArray());
+  }
+
+  /** Adds the complete calls in these bytes to a list, passes on each list of revoked messages, and returns the rest. */
+  static Bytes decodeCalls(
+      Bytes rest, Bytes chunk, List<GroupCall> calls, Consumer<List<LogRange>> revoked)
+      throws WireException {
     Bytes all = rest.size() == 0
         ? chunk
         : Bytes.wrap(
@@ -128,14 +142,30 @@ final class GroupCodec {
       if (length > in.remaining()) {
         break;
       }
-      calls.add(readCall(in.part(length, "call")));
+      ByteReader part = in.part(length, "call");
+      long id = part.u64("call");
+      if (id == REVOKED) {
+        revoked.accept(readRevoked(part));
+      } else {
+        calls.add(readCall(id, part));
+      }
       end = all.size() - in.remaining();
     }
     return end == 0 ? all : all.slice(end, all.size());
   }
 
-  private static GroupCall readCall(ByteReader in) throws WireException {
-    long id = in.u64("call");
+  private static List<LogRange> readRevoked(ByteReader in) throws WireException {
+    List<LogRange> messages = new ArrayList<>();
+    while (in.remaining() > 0) {
+      LogId log = in.log();
+      long from = within(in.u64("first"), 1, LogRange.NUMBER_MAX, "first");
+      messages.add(
+          new LogRange(log, from, within(in.u64("last"), from, LogRange.NUMBER_MAX, "last")));
+    }
+    return messages;
+  }
+
+  private static GroupCall readCall(long id, ByteReader in) throws WireException {
     List<Message<Buffer>> messages = new ArrayList<>();
     LogId log = null;
     String topic = "";

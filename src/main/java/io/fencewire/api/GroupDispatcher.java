@@ -67,6 +67,7 @@ final class GroupDispatcher implements ReaderTarget {
   private final Map<Seat, HeldFetch> held = new LinkedHashMap<>();
   private final Map<MessageId, Integer> losses =
       new BoundedMap<>(4 * DispatchPolicy.READ_AHEAD_MAX);
+  private final GroupRevocationSender revocations;
   private GroupRoster roster;
   private Authorizer applied = Authorizer.OPEN;
   private @Nullable Runnable wake;
@@ -92,6 +93,7 @@ final class GroupDispatcher implements ReaderTarget {
     this.options = options;
     this.jobs = jobs;
     this.heldByNode = heldByNode;
+    this.revocations = new GroupRevocationSender(bus, access.selector());
     this.roster = new GroupRoster(0, Long.MAX_VALUE, 0);
   }
 
@@ -142,7 +144,8 @@ final class GroupDispatcher implements ReaderTarget {
           bus,
           bus.addresses().group(access.name()),
           this::answer,
-          () -> Future.succeededFuture(members()))
+          () -> Future.succeededFuture(members())),
+      bus.listen(bus.addresses().membership(), change -> revocations.changed())
     };
   }
 
@@ -274,10 +277,11 @@ final class GroupDispatcher implements ReaderTarget {
     long session = environment.random().nextLong();
     // The reader does not count a single topic, which is sent with each change of the author.
     int bytes = GroupMessage.CALL_BYTES / (access.selector().length() > 64 ? 2 : 1);
-    return roster.join(
-            session,
-            new Seat(peer, issuer, new BatchLimit(join.batchSize(), bytes, join.batchWaitMillis())),
-            now())
+    Seat member =
+        new Seat(peer, issuer, new BatchLimit(join.batchSize(), bytes, join.batchWaitMillis()));
+    member.revoked = join.takesRevocations() ? List.of() : null;
+    revocations.changed();
+    return roster.join(session, member, now())
         ? new Joined(session, options.retryPolicy().timeoutMillis())
         : new Rejected(
             Rejection.UNAVAILABLE,
@@ -362,6 +366,7 @@ final class GroupDispatcher implements ReaderTarget {
           lost.peer.brief(),
           lost.inFlight());
     }
+    revocations.tick(roster);
     flush();
     if (wake != null && next() != null) {
       wake.run();

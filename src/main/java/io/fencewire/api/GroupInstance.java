@@ -15,6 +15,7 @@ import io.fencewire.protocol.wire.GroupMessage.Chunk;
 import io.fencewire.protocol.wire.GroupMessage.Intent;
 import io.fencewire.protocol.wire.GroupMessage.Join;
 import io.fencewire.protocol.wire.GroupMessage.Poll;
+import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
@@ -58,6 +59,7 @@ final class GroupInstance<T> implements Subscription {
   private final Function<List<Message<T>>, Future<Void>> handler;
   private final @Nullable Handler<Throwable> exceptionHandler;
   private final Consumer<BooleanSupplier> endDelegate;
+  private final GroupRevocationReceiver revocations;
   private final JobRegistry.Handler jobs;
   private final Promise<Subscription> started = Promise.promise();
   // With those of earlier sessions, which still take a slot.
@@ -118,6 +120,9 @@ final class GroupInstance<T> implements Subscription {
     this.concurrency = options.concurrency();
     this.handler = handler;
     this.endDelegate = options.endDelegate();
+    Consumer<List<LogRange>> delegate = options.revocationDelegate();
+    this.revocations = new GroupRevocationReceiver(
+        bus, ranges -> bus.run(application, () -> delegate.accept(ranges)));
     this.exceptionHandler = options.exceptionHandler();
     this.jobs = JobRegistry.register(
         vertx,
@@ -163,6 +168,8 @@ final class GroupInstance<T> implements Subscription {
                 "the handler has not finished within " + call.session.timeoutMillis + " ms"));
       }
     }
+    revocations.tick(
+        calls.stream().flatMap(call -> call.content.messages().stream()).map(Message::id));
     if (session != null && session.isLost(now)) {
       endSession();
     }
@@ -170,6 +177,7 @@ final class GroupInstance<T> implements Subscription {
       advance();
     } else if (isOver) {
       vertx.cancelTimer(timer);
+      revocations.close();
     } else if (now >= joinAt && (!isDraining || (jobs.isOpen() && isNodeUp()))) {
       join();
     }
@@ -246,7 +254,8 @@ final class GroupInstance<T> implements Subscription {
       try {
         open.accepted(poll, sentAt, chunk.bytes(), now());
         List<GroupCall> arrived = new ArrayList<>();
-        open.partial = GroupCodec.decodeCalls(open.partial, chunk.bytes(), arrived);
+        open.partial =
+            GroupCodec.decodeCalls(open.partial, chunk.bytes(), arrived, revocations::received);
         for (GroupCall content : arrived) {
           add(new HandlerCall(open, content, now()));
         }

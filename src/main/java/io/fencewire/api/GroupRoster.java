@@ -7,6 +7,7 @@ import io.fencewire.protocol.wire.GroupMessage.CallEnd;
 import io.fencewire.protocol.wire.GroupMessage.CallResult;
 import io.fencewire.protocol.wire.GroupMessage.Intent;
 import io.fencewire.protocol.wire.GroupMessage.Poll;
+import io.fencewire.protocol.wire.LogRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -63,6 +64,10 @@ final class GroupRoster {
     /** Whether the hub holds its fetch, so that a call leaves at once. */
     boolean isFetching;
 
+    /** The revoked messages that it was last sent; null if its release can't read them. */
+    @Nullable
+    List<LogRange> revoked;
+
     private final Map<Long, Assignment> calls = new LinkedHashMap<>();
     private final ArrayDeque<Bytes> outbox = new ArrayDeque<>();
     private long outboxStart;
@@ -101,6 +106,12 @@ final class GroupRoster {
 
     boolean hasChunk() {
       return !isEvicted && received < outboxEnd;
+    }
+
+    /** Appends to the session's bytes. */
+    void send(Bytes bytes) {
+      outbox.add(bytes);
+      outboxEnd += bytes.size();
     }
 
     /** The next bytes that it has not confirmed. */
@@ -273,9 +284,7 @@ final class GroupRoster {
       Consumer<CallResult> listener,
       long now) {
     member.lastCall = ++lastCall;
-    Bytes bytes = encoder.apply(lastCall);
-    member.outbox.add(bytes);
-    member.outboxEnd += bytes.size();
+    member.send(encoder.apply(lastCall));
     member.calls.put(lastCall, new Assignment(count, member.outboxEnd, now, listener));
   }
 

@@ -48,6 +48,7 @@ final class JsonGroupCommands {
     String group = request.text("group");
     List<PeerId> named = request.texts("hubs", PeerId::parse);
     boolean isBatched = request.has("maxBatchSize");
+    boolean wantsInvalidated = request.flag("invalidated");
     ConsumerOptions how = options(request, isBatched);
     long timeoutMillis = request.has("timeout")
         ? request.duration("timeout").toMillis()
@@ -62,6 +63,9 @@ final class JsonGroupCommands {
     JsonGroupInstance instance = new JsonGroupInstance(
         vertx, json, address, timeoutMillis, () -> release(address).onFailure(bus.reporter()));
     how.setEndDelegate(instance::setEndCheck);
+    if (wantsInvalidated) {
+      how.setRevocationDelegate(instance::sendInvalidated);
+    }
     how.setExceptionHandler(problem ->
         instance.report(JsonCommands.error(problem).put("group", group)).onFailure(bus.reporter()));
     Topic<Envelope<Buffer>> topic = network.topic(selector).withHeaders();

@@ -2,23 +2,33 @@ package io.fencewire.api;
 
 import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 
 /** One JSON client as an instance of a consumer group. It passes the hub's calls to the client's address. */
 final class JsonGroupInstance {
+  private static final int IDS_PER_NOTICE = 500;
+  private static final long RETRY_MILLIS = 1_000;
+
+  private final Vertx vertx;
+  private final ArrayDeque<LogRange> revoked = new ArrayDeque<>();
   private final JsonDelivery delivery;
   private final Runnable onGone;
+  private boolean isNotifying;
   private BooleanSupplier endCheck = () -> false;
 
   /** {@code onGone} runs when a call finds that the client has disconnected. */
   JsonGroupInstance(
       Vertx vertx, JsonBus json, String address, long timeoutMillis, Runnable onGone) {
+    this.vertx = vertx;
     this.onGone = onGone;
     this.delivery = new JsonDelivery(vertx, json, address, timeoutMillis, true);
     delivery.setNoticeSender(notice -> json.deliverNotice(address, notice, timeoutMillis));
@@ -89,6 +99,40 @@ final class JsonGroupInstance {
         .recover(problem -> isUndelivered(problem) || NodeBus.isTimeout(problem)
             ? Future.succeededFuture()
             : Future.failedFuture(problem));
+  }
+
+  /** Sends the ids of revoked messages, a page at a time. Each page is repeated until the client acknowledges it. */
+  void sendInvalidated(List<LogRange> messages) {
+    revoked.addAll(messages);
+    if (!isNotifying) {
+      sendNextNotice();
+    }
+  }
+
+  private void sendNextNotice() {
+    JsonArray ids = new JsonArray();
+    while (!revoked.isEmpty() && ids.size() < IDS_PER_NOTICE) {
+      LogRange next = revoked.remove();
+      ids.add(new MessageId(next.log(), next.from()).toString());
+      if (next.from() < next.to()) {
+        revoked.addFirst(new LogRange(next.log(), next.from() + 1, next.to()));
+      }
+    }
+    isNotifying = !ids.isEmpty();
+    if (isNotifying) {
+      sendNotice(JsonObject.of("invalidated", ids));
+    }
+  }
+
+  /** If the client is gone, its next instance gets the whole list. */
+  private void sendNotice(JsonObject notice) {
+    send(notice, true, () -> false).onComplete(reply -> {
+      if (reply.succeeded()) {
+        sendNextNotice();
+      } else if (!delivery.isStopped()) {
+        vertx.setTimer(RETRY_MILLIS, due -> sendNotice(notice));
+      }
+    });
   }
 
   /** Sends nothing more. */

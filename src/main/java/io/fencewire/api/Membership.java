@@ -89,6 +89,8 @@ public final class Membership {
    * Adds a listener for messages that this node had accepted, and that a new policy has made void.
    * It gets those that memory, the disk or an open table held at that moment. They may or may not
    * have been delivered. After a restart, only {@link #repeatInvalidated} repeats them.
+   *
+   * <p>If this node has an instance of a consumer group, it also gets those that the group's hub had.
    */
   public Subscription onInvalidated(Consumer<MessageId> listener) {
     return UndeployHook.listenUnlessUndeployed(bus, () -> {
@@ -108,7 +110,7 @@ public final class Membership {
 
   /**
    * Sends the {@link #onInvalidated} listeners the void messages that this JVM's directory and tables
-   * still have. Call it after each start, so that a crash loses no notice.
+   * still have, and those of the groups that this node consumes. Call it after each start, so that a crash loses no notice.
    *
    * @return fails if the node does not run in this JVM, or lacks its policy or a manifest
    */
@@ -121,6 +123,7 @@ public final class Membership {
         .compose(
             stored -> {
               bus.publish(bus.addresses().membership(), stored);
+              bus.publish(bus.addresses().membership(), new MemberMessage.AskInvalidated());
               return Future.succeededFuture();
             },
             problem -> Future.failedFuture(

@@ -12,6 +12,7 @@ import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.GossipCommand.Took;
 import io.fencewire.bus.message.GossipCommand.Unsubscribe;
 import io.fencewire.bus.message.HistoryMessage;
+import io.fencewire.bus.message.MemberMessage;
 import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.RoleMessage;
 import io.fencewire.bus.message.RoleQuestion;
@@ -27,6 +28,7 @@ import io.fencewire.peer.Budget;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.RoleInstance;
+import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.DiskJournal;
@@ -125,6 +127,7 @@ final class GossipBusHandler {
 
     // Queries.
     on(ListTopics.class, this::listTopics);
+    on(MemberMessage.AskRevoked.class, this::listRevoked);
     onQuery(
         StoreMessage.ListWaits.class,
         () -> new StoreMessage.WaitList(
@@ -276,6 +279,15 @@ final class GossipBusHandler {
   private void unsubscribe(Unsubscribe gone, Message<BusRecord> message, long now) {
     gossip.unsubscribe(gone.id());
     NodeBus.answer(message, new RoleAnswer.Taken());
+  }
+
+  private void listRevoked(MemberMessage.AskRevoked query, Message<BusRecord> message, long now) {
+    List<LogRange> revoked = gossip.replication().revoked(query.selector());
+    if (revoked == null) {
+      NodeBus.fail(message, NodeBus.BUSY, "the directory is applying a new policy");
+    } else {
+      NodeBus.answer(message, new MemberMessage.Invalidated(revoked));
+    }
   }
 
   private void listTopics(ListTopics query, Message<BusRecord> message, long now) {

@@ -315,7 +315,7 @@ final class GossipEngine {
     scheduler.turn(now);
     subscriptions.turn(cache.takeAdvanced(), now);
     replication.run();
-    policy.flush();
+    policy.flush(replication.store().revocations());
   }
 
   // Edge nodes.

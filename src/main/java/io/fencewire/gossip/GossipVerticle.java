@@ -19,6 +19,7 @@ import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.file.FailureLog;
 import io.fencewire.storage.file.NewerFormatException;
 import io.fencewire.storage.journal.BatchStore.Inventory;
+import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.RecoveredBatches;
@@ -27,6 +28,7 @@ import io.fencewire.storage.replica.BacklogRegistry;
 import io.fencewire.storage.replica.CopyFile;
 import io.fencewire.storage.replica.ReplicationEngine;
 import io.fencewire.storage.replica.ResumeFile;
+import io.fencewire.storage.replica.RevocationLedger;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.eventbus.MessageConsumer;
@@ -178,32 +180,39 @@ public final class GossipVerticle extends VerticleBase {
     policy = PolicyRegistry.ofNode(vertx, node);
     Authorizer first = policy == null ? Authorizer.OPEN : policy.current();
     return disk == null
-        ? begin(first, RecoveredBatches.NONE, null, Map.of())
+        ? begin(first, RecoveredBatches.NONE, null, Map.of(), List.of())
         : diskThreads
             .executeBlocking(() -> read(disk))
-            .compose(found -> begin(first, found.recovery, found.inventory, found.files));
+            .compose(
+                found -> begin(first, found.recovery, found.inventory, found.files, found.voided));
   }
 
   private FolderContent read(DiskJournal disk) throws IOException {
+    List<VoidRange> voided = List.of();
     if (policy != null) {
       disk.authorize(policy::current);
       disk.sweep(true);
-      if (disk.takeVoided().stream().anyMatch(range -> !TopicMessage.isInternal(range.topic()))) {
+      voided = disk.takeVoided();
+      if (voided.stream().anyMatch(range -> !TopicMessage.isInternal(range.topic()))) {
         LOG.warn(
             "{}: its directory has void messages, which may have been delivered; Membership.repeatInvalidated() names them",
             node);
       }
     }
     return new FolderContent(
-        disk.inventory(), disk.recover(options.journalBytes()), readStateFiles(disk));
+        disk.inventory(), disk.recover(options.journalBytes()), readStateFiles(disk), voided);
   }
 
   private record FolderContent(
-      Inventory inventory, RecoveredBatches recovery, Map<String, byte[]> files) {}
+      Inventory inventory,
+      RecoveredBatches recovery,
+      Map<String, byte[]> files,
+      List<VoidRange> voided) {}
 
   private Map<String, byte[]> readStateFiles(DiskJournal disk) throws NewerFormatException {
     Map<String, byte[]> files = new HashMap<>();
-    for (String name : List.of(CopyFile.NAME, BacklogRegistry.FILE, ResumeFile.NAME)) {
+    for (String name :
+        List.of(CopyFile.NAME, BacklogRegistry.FILE, ResumeFile.NAME, RevocationLedger.FILE)) {
       try {
         byte[] content = disk.guard().snapshot(name).readBytes();
         if (content != null) {
@@ -222,7 +231,8 @@ public final class GossipVerticle extends VerticleBase {
       Authorizer first,
       RecoveredBatches before,
       @Nullable Inventory inventory,
-      Map<String, byte[]> files) {
+      Map<String, byte[]> files,
+      List<VoidRange> voided) {
     bus = new NodeBus(vertx, node);
     servers = new ServerClient(bus, nanoTime);
     timer = new TimerSet<>(vertx, nanoTime);
@@ -271,6 +281,7 @@ public final class GossipVerticle extends VerticleBase {
       gossip.replication().copies().open(files.get(CopyFile.NAME));
       gossip.replication().openBacklogs(journal.options(), files.get(BacklogRegistry.FILE));
       gossip.replication().store().resumes().open(files.get(ResumeFile.NAME));
+      gossip.replication().store().revocations().open(files.get(RevocationLedger.FILE), voided);
       inventory.logs().forEach(log -> writer.observe(log.log()));
       journal.onRemoved(() -> inTurn(gossip.replication().store()::applyRemovals));
     }
@@ -343,6 +354,7 @@ public final class GossipVerticle extends VerticleBase {
       turn(gossip.replication().copies()::close, nanoTime.getAsLong());
       turn(gossip.replication().store().backlogs()::save, nanoTime.getAsLong());
       turn(gossip.replication().store().resumes()::close, nanoTime.getAsLong());
+      turn(gossip.replication().store().revocations()::save, nanoTime.getAsLong());
       ended = true;
       stopWatchingPolicy.run();
       timer.disarmAll();

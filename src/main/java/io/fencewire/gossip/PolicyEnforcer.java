@@ -13,6 +13,7 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
+import io.fencewire.storage.replica.RevocationLedger;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -147,9 +148,10 @@ final class PolicyEnforcer {
     }
   }
 
-  /** Ends the turn: tells the applications. */
-  void flush() {
+  /** Ends the turn: tells the ledger and the applications. */
+  void flush(RevocationLedger ledger) {
     if (!voided.isEmpty()) {
+      ledger.add(voided);
       port.invalidated(voided.stream().map(VoidRange::messages).toList());
       voided.clear();
     }

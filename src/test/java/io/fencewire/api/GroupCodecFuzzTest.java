@@ -19,6 +19,7 @@ import io.fencewire.protocol.wire.GroupMessage.Joined;
 import io.fencewire.protocol.wire.GroupMessage.Poll;
 import io.fencewire.protocol.wire.GroupMessage.Rejected;
 import io.fencewire.protocol.wire.GroupMessage.Rejection;
+import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.protocol.wire.WireLimits;
 import io.vertx.core.buffer.Buffer;
@@ -67,15 +68,20 @@ class GroupCodecFuzzTest {
       Random random = new Random(seed);
       List<GroupCall> sent = List.of(call(random), call(random), call(random));
       ByteWriter out = new ByteWriter(0);
-      sent.forEach(call -> out.bytes(GroupCodec.encodeCall(call)));
+      List<LogRange> revoked =
+          List.of(new LogRange(sent.get(0).messages().get(0).id().log(), 2, 2L + seed));
+      List<List<LogRange>> lists = new ArrayList<>();
+      sent.forEach(
+          call -> out.bytes(GroupCodec.encodeCall(call)).bytes(GroupCodec.encodeRevoked(revoked)));
       ByteReader in = ByteReader.of(Bytes.wrap(out.toArray()));
       List<GroupCall> received = new ArrayList<>();
       Bytes rest = Bytes.EMPTY;
       while (in.remaining() > 0) {
         rest = GroupCodec.decodeCalls(
-            rest, in.bytes(random.nextInt(in.remaining() + 1), "chunk"), received);
+            rest, in.bytes(random.nextInt(in.remaining() + 1), "chunk"), received, lists::add);
       }
       assertThat(received).as("seed %d", seed).isEqualTo(sent);
+      assertThat(lists).as("seed %d", seed).containsExactly(revoked, revoked, revoked);
     }
   }
 
@@ -89,7 +95,10 @@ class GroupCodecFuzzTest {
       try {
         GroupCodec.decode(damage(GroupCodec.encode(sample), random));
         GroupCodec.decodeCalls(
-            Bytes.EMPTY, damage(GroupCodec.encodeCall(call(random)), random), new ArrayList<>());
+            Bytes.EMPTY,
+            damage(GroupCodec.encodeCall(call(random)), random),
+            new ArrayList<>(),
+            revoked -> {});
       } catch (WireException expected) {
         refused++;
       } catch (RuntimeException problem) {

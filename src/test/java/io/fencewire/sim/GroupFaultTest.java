@@ -267,6 +267,59 @@ class GroupFaultTest {
     expect(0, 0, 0);
   }
 
+  private List<Long> listenForRevoked(ReplicaHost host) {
+    List<Long> told = new ArrayList<>();
+    net.get(
+        host,
+        peers ->
+            Future.succeededFuture(peers.membership().onInvalidated(id -> told.add(id.number()))));
+    return told;
+  }
+
+  private void setCameraRole(String role) {
+    assign(camera, role);
+    net.announce(hub);
+    net.run(3);
+  }
+
+  @Test
+  void anInstanceLearnsOfRevokedMessagesOnceTheirCallsHaveEnded() {
+    List<Long> told = listenForRevoked(one);
+    callMillis = 8_000;
+    how.setConcurrency(4);
+    consume(one);
+    publish(3, 0);
+    setCameraRole("one");
+    assertThat(told).isEmpty();
+    net.run(6);
+    assertThat(told).containsExactly(1L, 2L, 3L);
+    List<Long> later = listenForRevoked(one);
+    net.get(one, peers -> peers.membership().repeatInvalidated());
+    net.run(1);
+    assertThat(later).isEqualTo(told);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLaterInstanceLearnsOfThemAfterARestartUnlessTheyAreValidAgain(boolean isValidAgain) {
+    consume(one);
+    publish(3, 0);
+    one.crash(false);
+    camera.crash(false);
+    setCameraRole("one");
+    if (isValidAgain) {
+      setCameraRole("camera");
+    }
+    net.get(hub, peers -> peers.purge("photos"));
+    hub.crash(true);
+    hub.start();
+    List<Long> told = listenForRevoked(two);
+    consume(two);
+    net.run(60);
+    assertThat(hub.stored("photos")).isEmpty();
+    assertThat(told).hasSize(isValidAgain ? 0 : 3);
+  }
+
   @Test
   void aHubThatMayNotReadStartsAndWaitsForTheRight() {
     consume(one);

@@ -116,7 +116,8 @@ final class DirectoryCheck implements DamageHandler {
       case SEGMENT_LIST -> journal::checkList;
       case STORE_STATE -> journal::checkState;
       case LOG_ENDS -> journal::checkEnds;
-      case COPIES, BACKLOG, RESUME, NODES, PROFILES, HISTORY -> guard.snapshot(name)::readBytes;
+      case COPIES, BACKLOG, REVOKED, RESUME, NODES, PROFILES, HISTORY ->
+        guard.snapshot(name)::readBytes;
       case TABLE -> () -> checkTable(name, guard);
       case MEMBERSHIP ->
         () -> MembershipReader.check(

@@ -31,6 +31,9 @@ public sealed interface MemberMessage extends BusRecord {
   /** These ranges of message numbers were accepted, and are void now. */
   record Invalidated(List<LogRange> messages) implements MemberMessage {}
 
-  /** Asks a JVM for the {@link Invalidated} messages that it still stores. */
+  /** Asks a JVM for the {@link Invalidated} messages that it still stores. If it is published, the instances of groups repeat theirs. */
   record AskInvalidated() implements MemberMessage {}
+
+  /** Asks gossip for all {@link Invalidated} messages that it remembers of a topic or pattern. */
+  record AskRevoked(String selector) implements MemberMessage {}
 }

@@ -19,14 +19,22 @@ public sealed interface GroupMessage {
   int CHUNK_BYTES = WireLimits.PRIVATE_BODY_MAX - 16;
   int CALL_BYTES = 1 << 20;
 
+  /** A hub remembers so many ranges of revoked messages. They fit one call. */
+  int REVOKED_RANGES_MAX = 10_000;
+
   /** A request to the hub. */
   sealed interface ToHub extends GroupMessage {
     String group();
   }
 
-  /** Asks for a session. */
-  record Join(String group, String selector, int batchSize, long batchWaitMillis)
-      implements ToHub {}
+  /** Asks for a session. Before extension version 6, an instance can't read lists of revoked messages. */
+  record Join(
+      String group, String selector, int batchSize, long batchWaitMillis, boolean takesRevocations)
+      implements ToHub {
+    public Join(String group, String selector, int batchSize, long batchWaitMillis) {
+      this(group, selector, batchSize, batchWaitMillis, true);
+    }
+  }
 
   /**
    * Renews the lease, and reports results. It may be repeated.

@@ -51,6 +51,12 @@ public enum FileKind {
       "fwbacklg",
       Layout.SNAPSHOT,
       "nothing is freed until the readers report again"),
+  /** The ids of revoked messages. */
+  REVOKED(
+      "revoked\\.state",
+      "fwrevoke",
+      Layout.SNAPSHOT,
+      "consumer groups learn only of the revoked messages that are still stored"),
   /** Resume marks. */
   RESUME("resume\\.state", "fwresume", Layout.SNAPSHOT, "a resume by message id repeats messages"),
   /** A reader's offsets. */

@@ -63,6 +63,7 @@ public final class LocalStore {
   private final VerdictIndex verdicts;
   private final BacklogRegistry backlogs;
   private final ResumeFile resumes;
+  private final RevocationLedger revocations;
   private final SleepLedger sleeps;
   private final FinishedLogSweeper sweeper;
   private final Map<String, TopicIndex> topics = new LinkedHashMap<>();
@@ -108,6 +109,7 @@ public final class LocalStore {
     this.verdicts = new VerdictIndex(clock, this);
     this.backlogs = new BacklogRegistry(self, clock, this, port);
     this.sweeper = new FinishedLogSweeper(clock, this);
+    this.revocations = new RevocationLedger(clock, this, port);
     this.resumes = new ResumeFile(clock, this, gossip, port);
     this.sleeps = new SleepLedger(signed, port::sleptNanos);
   }
@@ -193,6 +195,7 @@ public final class LocalStore {
         summary.batches().intersect(Objects.requireNonNull(disk).storedBatches(summary.log()));
     if (!batches.isEmpty()) {
       addStored(summary, batches);
+      revocations.restored(summary.topic(), summary.log());
       gossip.stored(summary.log());
     }
   }
@@ -220,6 +223,10 @@ public final class LocalStore {
   /** What a resume by message id needs after a restart. */
   public ResumeFile resumes() {
     return resumes;
+  }
+
+  public RevocationLedger revocations() {
+    return revocations;
   }
 
   boolean isOwn(LogIndex log) {
@@ -541,6 +548,7 @@ public final class LocalStore {
   }
 
   private void add(LogIndex log, Batch batch) {
+    revocations.accepted(batch);
     if (!batch.verdicts().isEmpty()) {
       log.markMixed(batch.number());
     }

@@ -36,7 +36,9 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.BatchStore.Inventory;
 import io.fencewire.storage.journal.JournalOptions;
@@ -588,6 +590,11 @@ public final class ReplicationEngine {
   /** The number of cursors that wait for a replica. */
   public long waitingCursors() {
     return cursors.values().stream().filter(StoreCursor::isFetching).count();
+  }
+
+  /** The revoked messages of a topic or pattern; null while some may be about to become valid again. */
+  public @Nullable List<LogRange> revoked(String selector) {
+    return sweeper.isBehind() ? null : store.revocations().list(TopicSelector.of(selector));
   }
 
   /** What the cursors wait for. */

@@ -25,6 +25,11 @@ final class StoreSweeper {
     task.soon();
   }
 
+  /** Whether the disk has yet to apply the present policy. */
+  boolean isBehind() {
+    return store.hasFolder() && (isDue || isRunning);
+  }
+
   private void run() {
     BatchStore disk = store.disk();
     if (disk == null || isRunning || !isDue) {

@@ -1,0 +1,69 @@
+package io.fencewire.api;
+
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.MemberMessage;
+import io.fencewire.peer.Role;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.LogRange;
+import java.util.List;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Sends each instance of a group the hub's list of revoked messages: after it joins, and when the list changes. */
+final class GroupRevocationSender {
+  private static final Logger LOG = LoggerFactory.getLogger(GroupRevocationSender.class);
+  private static final long TIMEOUT_MILLIS = 10_000;
+
+  private final NodeBus bus;
+  private final String selector;
+  private boolean isDue;
+  private boolean isAsking;
+
+  GroupRevocationSender(NodeBus bus, String selector) {
+    this.bus = bus;
+    this.selector = selector;
+  }
+
+  /** The list or the instances may have changed. */
+  void changed() {
+    isDue = true;
+  }
+
+  /** It waits for all manifests, because until then a valid message may look revoked. */
+  void tick(GroupRoster roster) {
+    PolicyState policy = isDue && !isAsking ? bus.policy() : null;
+    if (policy == null || !policy.current().isComplete()) {
+      return;
+    }
+    isDue = false;
+    isAsking = true;
+    bus.askHere(
+            bus.addresses().role(Role.GOSSIP),
+            new MemberMessage.AskRevoked(selector),
+            TIMEOUT_MILLIS,
+            MemberMessage.Invalidated.class)
+        .onComplete(reply -> {
+          isAsking = false;
+          if (reply.succeeded()) {
+            send(reply.result().messages(), roster);
+          } else {
+            isDue = true;
+            LOG.debug(
+                "{}: the revoked messages are listed at the next tick",
+                bus.addresses().node(),
+                reply.cause());
+          }
+        });
+  }
+
+  private static void send(List<LogRange> revoked, GroupRoster roster) {
+    Bytes encoded = GroupCodec.encodeRevoked(revoked);
+    for (GroupRoster.Seat member : roster.members()) {
+      if (member.revoked != null && !member.revoked.equals(revoked)) {
+        member.revoked = revoked;
+        member.send(encoded);
+      }
+    }
+  }
+}
