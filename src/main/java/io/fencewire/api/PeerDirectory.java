@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.message.DirectMessage.BypassRelay;
@@ -13,6 +14,7 @@ import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.ServerId;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.OpenRequestLimiter;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class PeerDirectory {
   private static final long TTL_NANOS = 1_000_000_000L;
+  private static final long RETRY_MILLIS = 100;
 
   /** How long an application's stream waits for a route. Two satellite links need 7 s. */
   private static final long STREAM_ROUTE_NANOS = 30_000_000_000L;
@@ -48,6 +51,8 @@ final class PeerDirectory {
   private boolean oneIsSilent;
 
   private List<Lookup> lookups = new ArrayList<>();
+  // Counts the lookups that wait for the next round.
+  private OpenRequestLimiter limiter = new OpenRequestLimiter();
   private boolean isRefreshing;
 
   PeerDirectory(Vertx vertx, NodeBus bus, ServerDirectory servers, LongSupplier nanoTime) {
@@ -75,13 +80,24 @@ final class PeerDirectory {
   /** A pending lookup of a peer's server. */
   private record Lookup(PeerId peer, Promise<Void> learned) {}
 
-  /** Sends a request over an existing connection, or one that is made by {@code reachUntil}. */
+  /**
+   * Sends a request over an existing connection, or one that is made by {@code reachUntil}.
+   *
+   * @param queues whether it waits all that time for a free circuit; else time is left for another peer
+   */
   Future<Replied> ask(
-      PeerId peer, String topic, long call, Bytes body, long until, long reachUntil) {
+      PeerId peer,
+      String topic,
+      long call,
+      Bytes body,
+      long until,
+      long reachUntil,
+      boolean queues) {
     return servers.with(client -> orReach(
         peer,
         topic,
         reachUntil,
+        queues,
         Replied::failure,
         () -> sendViaServer(
             peer,
@@ -110,6 +126,7 @@ final class PeerDirectory {
           peer,
           topic,
           nanoTime.getAsLong() + routeNanos,
+          false,
           Opened::failure,
           () -> sendViaServer(
               peer,
@@ -134,6 +151,7 @@ final class PeerDirectory {
       PeerId peer,
       String topic,
       long until,
+      boolean queues,
       Function<T, @Nullable Failure> failure,
       Supplier<Future<T>> request) {
     return request.get().compose(answer -> {
@@ -141,12 +159,35 @@ final class PeerDirectory {
       return failure.apply(answer) != Failure.NOT_CONNECTED || isForPeers(topic) || millis < 1
           ? Future.succeededFuture(answer)
           : reach(new Reach(peer, millis, topic.startsWith(TopicMessage.OF_KEEPERS)))
+              .compose(reached ->
+                  queues ? retryAtLimit(peer, reached, until) : Future.succeededFuture(reached))
               .compose(reached -> reached.connected()
                   ? request.get()
                   : Future.failedFuture(new PeerException(
                       Failure.NOT_CONNECTED,
                       "there is no connection to " + peer.brief() + ": " + reached.why())));
     });
+  }
+
+  /** Repeats a lookup while a limit is in the way. At the deadline, that limit is the reason. */
+  private Future<Reached> retryAtLimit(PeerId peer, Reached last, long until) {
+    Promise<Reached> result = Promise.promise();
+    retryAtLimit(peer, last, until, result);
+    return result.future();
+  }
+
+  private void retryAtLimit(PeerId peer, Reached last, long until, Promise<Reached> result) {
+    long millis = (until - nanoTime.getAsLong()) / 1_000_000 - RETRY_MILLIS;
+    if (!last.isAtLimit() || millis < 1) {
+      result.complete(last);
+      return;
+    }
+    FutureLoops.delay(vertx, RETRY_MILLIS)
+        .compose(due -> reach(new Reach(peer, millis, false)))
+        .map(next -> next.connected() || until - nanoTime.getAsLong() > RETRY_MILLIS * 1_000_000
+            ? next
+            : last)
+        .onComplete(next -> retryAtLimit(peer, next, until, result), result::fail);
   }
 
   private static boolean isForPeers(String topic) {
@@ -173,7 +214,7 @@ final class PeerDirectory {
       if (location.path == Path.RELAYED && !topic.startsWith(TopicMessage.OF_NODES)) {
         bus.tell(bus.addresses().reach(), new BypassRelay(peer));
       } else if (location.path == Path.UNRESPONSIVE && !topic.startsWith(TopicMessage.OF_NODES)) {
-        return detour(peer, location, until).compose(send);
+        return detour(peer, topic, location, until).compose(send);
       }
       return send.apply(location);
     };
@@ -185,18 +226,18 @@ final class PeerDirectory {
         return Future.succeededFuture(answer);
       }
       locations.remove(peer, last);
-      return find(peer, until)
+      return find(peer, topic, until)
           .compose(location ->
               location == null ? Future.succeededFuture(nowhere) : request.apply(location));
     });
   }
 
   /** Looks for another route for half of the time. Without one, the link may still come back. */
-  private Future<Location> detour(PeerId peer, Location unresponsive, long until) {
+  private Future<Location> detour(PeerId peer, String topic, Location unresponsive, long until) {
     long millis = Math.max(1, (until - nanoTime.getAsLong()) / 2_000_000);
     return reach(new Reach(peer, millis, false))
         .compose(reached -> reached.connected()
-            ? find(peer, until).map(found -> found == null ? unresponsive : found)
+            ? find(peer, topic, until).map(found -> found == null ? unresponsive : found)
             : Future.succeededFuture(unresponsive));
   }
 
@@ -206,11 +247,11 @@ final class PeerDirectory {
   }
 
   /** Finds a peer's server; null if there is none. Fails if an unresponsive server may have it. */
-  private Future<@Nullable Location> find(PeerId peer, long until) {
-    if (lookups.size() >= ServerClient.IN_FLIGHT_MAX) {
+  private Future<@Nullable Location> find(PeerId peer, String topic, long until) {
+    if (!limiter.tryAcquire(peer, topic)) {
       return Future.failedFuture(new PeerException(
           Failure.BUSY,
-          "can't locate peer " + peer.brief() + ": the limit of " + ServerClient.IN_FLIGHT_MAX
+          "can't locate peer " + peer.brief() + ": the limit of " + OpenRequestLimiter.LONE_MAX
               + " pending lookups is reached; retry later"));
     }
     Lookup lookup = new Lookup(peer, Promise.promise());
@@ -245,6 +286,7 @@ final class PeerDirectory {
     isRefreshing = true;
     List<Lookup> waiting = lookups;
     lookups = new ArrayList<>();
+    limiter = new OpenRequestLimiter();
     long timer = vertx.setTimer(ServerDirectory.SILENT_MILLIS, silent -> refreshAgain());
     askAll(waiting).onComplete(end -> {
       for (Lookup lookup : waiting) {

@@ -48,7 +48,8 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
       long id,
       Duration timeout,
       long until,
-      long reachUntil) {}
+      long reachUntil,
+      boolean queues) {}
 
   static void check(String topic, Duration timeout) {
     TopicMessage.check(topic);
@@ -111,11 +112,21 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
     long id = RuntimeEnvironment.of(vertx).random().nextLong();
     return tooLarge != null
         ? Future.failedFuture(tooLarge)
-        : ask(peer, topic, Bytes.wrap(body.getBytes()), id, timeout, until, until);
+        : attempt(
+            new Call(
+                peer,
+                topic,
+                Bytes.wrap(body.getBytes()),
+                id,
+                timeout,
+                until,
+                until,
+                !TopicMessage.isInternal(topic)),
+            1);
   }
 
   /**
-   * Sends a request to a peer.
+   * Sends a request to one of the peers that could answer it.
    *
    * @param call the request id that the handler sees
    * @param timeout the caller's whole timeout, for the error text
@@ -129,7 +140,7 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
       Duration timeout,
       long until,
       long reachUntil) {
-    return attempt(new Call(peer, topic, body, call, timeout, until, reachUntil), 1);
+    return attempt(new Call(peer, topic, body, call, timeout, until, reachUntil, false), 1);
   }
 
   /** Sends a request to this node's own handler. */
@@ -150,7 +161,7 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
   /** Retries a request that was never sent: another connection may exist by then. */
   private Future<Buffer> attempt(Call call, int tries) {
     return peers
-        .ask(call.peer, call.topic, call.id, call.body, call.until, call.reachUntil)
+        .ask(call.peer, call.topic, call.id, call.body, call.until, call.reachUntil, call.queues)
         .compose(replied -> {
           Failure failure = replied.failure();
           if (failure == null) {

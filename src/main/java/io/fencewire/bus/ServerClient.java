@@ -22,6 +22,7 @@ import io.fencewire.peer.ServerClock;
 import io.fencewire.peer.ServerId;
 import io.fencewire.protocol.wire.AleoBlockLocators;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.OpenRequestLimiter;
 import io.fencewire.protocol.wire.WireMessage;
 import io.vertx.core.Future;
 import java.util.List;
@@ -38,7 +39,7 @@ public final class ServerClient {
   /** How long a command stays executable, by default. */
   public static final long DEADLINE_NANOS = 5_000_000_000L;
 
-  /** How many commands to one server may be unanswered, and as many requests to its peers. */
+  /** How many commands to one server may be unanswered. Requests to its peers have their own limits. */
   public static final int IN_FLIGHT_MAX = 1024;
 
   /** How many servers are known at a time; the oldest is evicted first. */
@@ -113,11 +114,20 @@ public final class ServerClient {
         Replied.class,
         Math.max(0, nanos) / 1_000_000 + ANSWER_MILLIS,
         (outcome, reading) -> new Replied(failure(outcome), Bytes.EMPTY, reading));
+    ServerState state = states.get(server);
+    if (state == null) {
+      return Future.succeededFuture(kind.substitute.of(Outcome.STALE, 0));
+    }
+    if (!state.requests.tryAcquire(peer, topic)) {
+      refused++;
+      return Future.succeededFuture(kind.substitute.of(Outcome.FULL, 0));
+    }
     return command(
-        server,
-        deadline ->
-            new ServerCommand.Ask(peer, topic, call, body, deadline - DEADLINE_NANOS + nanos),
-        kind);
+            server,
+            deadline ->
+                new ServerCommand.Ask(peer, topic, call, body, deadline - DEADLINE_NANOS + nanos),
+            kind)
+        .andThen(end -> state.requests.release(peer, topic));
   }
 
   /** Opens a stream to a peer, for the end with this number. */
@@ -249,7 +259,8 @@ public final class ServerClient {
     private NodeBus.RemoteListener listener;
     private final ServerClock clock = new ServerClock();
     private int inFlight;
-    private int requests; // each may last an hour, and holds up no command
+    // Each may last an hour, and holds up no command.
+    private final OpenRequestLimiter requests = new OpenRequestLimiter();
     private boolean hasSpoken;
     private long latest;
 
@@ -323,7 +334,7 @@ public final class ServerClient {
     }
 
     private boolean tryAcquire(boolean isRequest) {
-      if ((isRequest ? requests : inFlight) >= IN_FLIGHT_MAX) {
+      if (!isRequest && inFlight >= IN_FLIGHT_MAX) {
         refused++;
         return false;
       }
@@ -339,7 +350,6 @@ public final class ServerClient {
     }
 
     private void count(boolean isRequest, int change) {
-      requests += isRequest ? change : 0;
       inFlight += isRequest ? 0 : change;
     }
   }

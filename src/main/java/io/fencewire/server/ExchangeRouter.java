@@ -139,20 +139,14 @@ final class ExchangeRouter {
 
   /** Writes the requests that fit the limits here and at the peer. Small ones pass the others. */
   private void writeRequests(ServerConnection connection, long now) {
-    writeRequests(connection, Integer.MAX_VALUE, now);
-    writeRequests(connection, SendQueue.SMALL_BYTES, now);
-  }
-
-  private void writeRequests(ServerConnection connection, int bytesMax, long now) {
-    byte[] next = connection.requests().next(bytesMax, now);
-    while (next != null && sender.data(connection, next) == Outcome.WRITTEN) {
-      counters.count(ServerCounters.Event.EXCHANGE_REQUESTS_SENT);
-      connection.replies().asked(now);
-      next = connection.requests().next(bytesMax, now);
-    }
-    if (next != null) {
-      connection.requests().unsent();
-    }
+    connection.requests().writeRequests(SendQueue.SMALL_BYTES, now, frame -> {
+      boolean isWritten = sender.data(connection, frame) == Outcome.WRITTEN;
+      if (isWritten) {
+        counters.count(ServerCounters.Event.EXCHANGE_REQUESTS_SENT);
+        connection.replies().asked(now);
+      }
+      return isWritten;
+    });
   }
 
   /** Opens a stream to a peer. */
@@ -312,11 +306,10 @@ final class ExchangeRouter {
 
   /** Writes the replies that fit; the others wait for earlier writes. */
   private void writeReplies(ServerConnection connection) {
-    Reply next = connection.requests().nextReply();
-    while (next != null && (isWritten(connection, next) || connection.queue().bytes() == 0)) {
-      connection.requests().replied();
-      next = connection.requests().nextReply();
-    }
+    connection
+        .requests()
+        .writeReplies(
+            reply -> isWritten(connection, reply) || connection.queue().bytes() == 0);
   }
 
   private boolean isWritten(ServerConnection connection, Reply reply) {

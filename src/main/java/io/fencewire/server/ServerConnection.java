@@ -443,6 +443,7 @@ final class ServerConnection {
   long named(PeerConnection told, ProtocolSession spoken, long now) {
     facts = told;
     protocol = spoken;
+    requests.useVersion(told.traits().extensions());
     tokenAt = now;
     handshakeBytes = received.fed();
     window.measured(provenAt - openedAt);

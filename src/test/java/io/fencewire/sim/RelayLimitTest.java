@@ -5,6 +5,7 @@ import static io.fencewire.sim.ReplicaNetwork.MILLI;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.journal.JournalOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -19,6 +20,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class RelayLimitTest {
   private static final int DEVICES_MAX = 72;
+  private static final String INTERNAL = TopicMessage.OF_KEEPERS + "echo";
 
   private final World world = new World(new SeededChoices(1), Trace.silent());
   private final ReplicaNetwork network = new ReplicaNetwork(world, 2 + DEVICES_MAX, Set.of());
@@ -46,6 +48,45 @@ class RelayLimitTest {
     assertAnswered(DEVICES_MAX);
   }
 
+  @Test
+  void aRequestWaitsForACircuitUntilItsTimeout() {
+    List<ReplicaHost> devices = takeAllCircuits();
+    request(SECOND, network.hosts.get(1), devices.get(8), "quick", 12);
+    assertAnswered(9);
+  }
+
+  @Test
+  void aRequestThatGetsNoCircuitNamesTheLimit() {
+    List<ReplicaHost> devices = takeAllCircuits();
+    request(SECOND, network.hosts.get(1), devices.get(8), "quick", 5);
+    world.runUntil(world.now() + 5_700 * MILLI);
+    assertThat(replies.get(8).isComplete()).isFalse();
+
+    world.runUntil(world.now() + 400 * MILLI);
+    assertThat(replies.get(8).cause()).hasMessageContaining("relay.maxCircuits");
+  }
+
+  @Test
+  void anInternalRequestGetsAReservedCircuit() {
+    List<ReplicaHost> devices = takeAllCircuits();
+    request(SECOND, network.hosts.get(1), devices.get(8), INTERNAL);
+    world.runUntil(world.now() + 2 * SECOND);
+    assertThat(replies.get(8).succeeded()).isTrue();
+  }
+
+  @Test
+  void slowRequestsToAllDevicesTakeTurns() {
+    start(40).forEach(device -> request(0, network.hosts.get(1), device, "slow", 65));
+    world.runUntil(world.now() + 40 * SECOND);
+    assertAnswered(40);
+  }
+
+  private List<ReplicaHost> takeAllCircuits() {
+    List<ReplicaHost> devices = start(9);
+    devices.subList(0, 8).forEach(device -> request(0, network.hosts.get(1), device, "slow"));
+    return devices;
+  }
+
   private List<ReplicaHost> start(int devices) {
     network.net.hideFrom(1);
     network.inboundMax = 100;
@@ -54,6 +95,7 @@ class RelayLimitTest {
       host.plan = new ReplicaApp.Plan(List.of(), List.of(), List.of());
       host.onStart = app -> {
         var unused = Future.all(
+            app.peers().handle(INTERNAL, request -> Future.succeededFuture(request.body())),
             app.peers().handle("quick", request -> Future.succeededFuture(request.body())),
             app.peers().handle("slow", request -> app.vertx().timer(10_000).map(request.body())));
       };
@@ -64,6 +106,10 @@ class RelayLimitTest {
   }
 
   private void request(long delay, ReplicaHost from, ReplicaHost to, String topic) {
+    request(delay, from, to, topic, 15);
+  }
+
+  private void request(long delay, ReplicaHost from, ReplicaHost to, String topic, int seconds) {
     app(from)
         .after(
             delay,
@@ -73,7 +119,7 @@ class RelayLimitTest {
                     to.node.identity().peerId(),
                     topic,
                     Buffer.buffer("?"),
-                    Duration.ofSeconds(15))));
+                    Duration.ofSeconds(seconds))));
   }
 
   private void assertAnswered(int count) {

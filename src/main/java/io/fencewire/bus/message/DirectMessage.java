@@ -67,8 +67,17 @@ public sealed interface DirectMessage extends BusRecord {
   /** If this peer is reached through a relay, a direct connection is worth a try. Not answered. */
   record BypassRelay(PeerId peer) implements DirectMessage {}
 
-  /** There is a connection now, or the reason why there is none. */
-  record Reached(boolean connected, String why) implements DirectMessage {}
+  /**
+   * There is a connection now, or the reason why there is none.
+   *
+   * @param isAtLimit whether only a limit of circuits or lookups was in the way
+   */
+  record Reached(boolean connected, String why, boolean isAtLimit) implements DirectMessage {
+    /** A result that no limit has caused. */
+    public Reached(boolean connected, String why) {
+      this(connected, why, false);
+    }
+  }
 
   /**
    * Looks for nodes that provide a service. Each that is found is told with {@link Provides}; the

@@ -5,16 +5,15 @@ import io.fencewire.peer.Failure;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.DrainNotice;
 import io.fencewire.protocol.wire.Frame;
+import io.fencewire.protocol.wire.OpenRequestLimiter;
 import io.fencewire.protocol.wire.PresenceQuery;
 import io.fencewire.protocol.wire.Reply;
 import io.fencewire.protocol.wire.Request;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireMessage;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -31,25 +31,23 @@ import org.jspecify.annotations.Nullable;
  * or with a failure that says whether the peer may have seen it.
  */
 public final class ConnectionRequests {
-  /**
-   * Requests that we may have open with a peer, those included that wait until the peer has room.
-   */
-  public static final int ASKED_MAX = 1_024;
+  /** Requests of a peer on one topic that our applications may work on at a time. */
+  public static final int HANDLED_MAX = RequestSlots.SLOTS;
 
-  /** Requests of a peer that our applications may work on at a time. */
-  public static final int HANDLED_MAX = 64;
-
-  /** How many bytes those may have together. */
-  public static final int HANDLED_BYTES = 1024 * 1024;
+  /** How long a request keeps its slot after its timeout, if the peer's reply does not come. */
+  static final long LATE_REPLY_NANOS = 10_000_000_000L;
 
   // What our applications ask: it waits in line, and leaves when the peer has room for it.
-  private final ArrayDeque<Waiting> line = new ArrayDeque<>();
+  private final OpenRequestLimiter limiter = new OpenRequestLimiter();
+  private final RoundRobinQueue<Waiting> line = new RoundRobinQueue<>();
   private final Map<Long, Asked> asked = new LinkedHashMap<>();
-  private int askedBytes;
+  private final Map<Long, TimedOut> timedOut = new HashMap<>();
+  private RequestSlots askedSlots = new RequestSlots(0);
 
   private final Map<Long, Request> handled = new HashMap<>();
-  private final ArrayDeque<Reply> replies = new ArrayDeque<>();
-  private int handledBytes;
+  private final RoundRobinQueue<Reply> urgentReplies = new RoundRobinQueue<>();
+  private final RoundRobinQueue<Reply> longReplies = new RoundRobinQueue<>();
+  private RequestSlots handledSlots = new RequestSlots(0);
   private long last;
 
   private final ConnectionDrain drain = new ConnectionDrain();
@@ -85,6 +83,15 @@ public final class ConnectionRequests {
   @SuppressWarnings("ArrayRecordComponent") // it is known by its identity
   private record Asked(byte[] frame, Waiting what, long sentAt) {}
 
+  /** A request that has ended here, and still has a slot at the peer. */
+  private record TimedOut(String topic, int size, long until) {}
+
+  /** Sets the limits by the connection's extension version, before the first request. */
+  public void useVersion(int version) {
+    askedSlots = new RequestSlots(version);
+    handledSlots = new RequestSlots(version);
+  }
+
   // What we ask.
 
   /**
@@ -97,47 +104,55 @@ public final class ConnectionRequests {
       asker.accept(handedBack());
       return true;
     }
-    return asked.size() + line.size() < ASKED_MAX && line.add(new Waiting(ask, asker));
+    if (!limiter.tryAcquire(ask.peer(), ask.topic())) {
+      return false;
+    }
+    line.add(ask.topic(), new Waiting(ask, answer -> {
+      limiter.release(ask.peer(), ask.topic());
+      asker.accept(answer);
+    }));
+    return true;
   }
 
   /**
-   * Takes the next request whose body has at most so many bytes. Returns its frame, or null if there
-   * is none or the peer has no room.
+   * Writes the requests for which the peer has room.
+   *
+   * @param smallBytes a request up to this size passes longer ones that must wait
+   * @param write false if the send queue has no room for a frame
    */
-  public byte @Nullable [] next(int bytesMax, long now) {
-    if (asked.size() >= HANDLED_MAX) {
-      return null;
-    }
-    Iterator<Waiting> all = line.iterator();
-    Waiting next = null;
-    while (next == null && all.hasNext()) {
-      Waiting one = all.next();
-      next = one.size() <= bytesMax ? one : null;
-    }
-    if (next == null || askedBytes + next.size() > HANDLED_BYTES) {
-      return null;
-    }
-    all.remove();
-    last = (last + 1) & 0xffffffffL;
+  public void writeRequests(int smallBytes, long now, Predicate<byte[]> write) {
+    Predicate<Waiting> hasSlot = one -> askedSlots.maySend(one.ask.topic(), one.size());
+    Predicate<Waiting> isSent = one -> send(one, now, write);
+    line.drain(hasSlot, isSent);
+    line.overtake(
+        topic -> askedSlots.maySend(topic, 0),
+        one -> one.size() <= smallBytes,
+        hasSlot.and(isSent));
+  }
+
+  private boolean send(Waiting next, long now, Predicate<byte[]> write) {
+    long id = (last + 1) & 0xffffffffL;
     Ask ask = next.ask;
     long timeout = Math.max(1, (ask.deadline() - now) / 1_000_000);
-    byte[] frame = Frame.encode(new Request(last, ask.call(), timeout, ask.topic(), ask.body()));
-    asked.put(last, new Asked(frame, next, now));
-    askedBytes += next.size();
-    return frame;
-  }
-
-  /** The last request could not be written after all, and is the next one again. */
-  public void unsent() {
-    Asked one = over(last);
-    if (one != null) {
-      line.addFirst(one.what);
+    byte[] frame = Frame.encode(new Request(id, ask.call(), timeout, ask.topic(), ask.body()));
+    if (!write.test(frame)) {
+      return false;
     }
+    last = id;
+    asked.put(id, new Asked(frame, next, now));
+    askedSlots.acquire(ask.topic(), next.size());
+    return true;
   }
 
+  /** Frees the slot of a request. Returns the request, if its caller still waits. */
   private @Nullable Asked over(long id) {
     Asked one = asked.remove(id);
-    askedBytes -= one == null ? 0 : one.what.size();
+    TimedOut late = timedOut.remove(id);
+    if (one != null) {
+      askedSlots.release(one.what.ask.topic(), one.what.size());
+    } else if (late != null) {
+      askedSlots.release(late.topic, late.size);
+    }
     return one;
   }
 
@@ -183,8 +198,7 @@ public final class ConnectionRequests {
         notBegun.add(one.what);
       }
     });
-    line.stream().filter(Waiting::isOfApplication).forEach(notBegun::add);
-    line.removeIf(Waiting::isOfApplication);
+    notBegun.addAll(line.remove(Waiting::isOfApplication));
     notBegun.forEach(one -> one.asker.accept(handedBack()));
     return true;
   }
@@ -200,8 +214,7 @@ public final class ConnectionRequests {
    */
   public void revoke(Function<String, @Nullable String> denials, Predicate<byte[]> withdrawn) {
     Predicate<Waiting> isDenied = one -> denials.apply(one.ask.topic()) != null;
-    List<Waiting> denied = new ArrayList<>(line.stream().filter(isDenied).toList());
-    line.removeIf(isDenied);
+    List<Waiting> denied = line.remove(isDenied);
     new LinkedHashMap<>(asked).forEach((id, one) -> {
       if (isDenied.test(one.what) && withdrawn.test(one.frame)) {
         over(id);
@@ -214,25 +227,39 @@ public final class ConnectionRequests {
 
   /** When the next one has waited long enough. */
   public OptionalLong deadline() {
-    return Stream.concat(asked.values().stream().map(Asked::what), line.stream())
-        .mapToLong(one -> one.ask.deadline())
+    LongStream open = Stream.concat(asked.values().stream().map(Asked::what), line.stream())
+        .mapToLong(one -> one.ask.deadline());
+    return LongStream.concat(open, timedOut.values().stream().mapToLong(TimedOut::until))
         .reduce((one, other) -> one - other < 0 ? one : other);
   }
 
   /**
-   * Ends those that have waited long enough.
+   * Ends those that have waited long enough. One that has left keeps its slot until the peer replies, which it
+   * does soon after the timeout. A request in its place would be refused.
    *
-   * @param withdraw takes a frame back if it has not left yet, so that it uses no bandwidth
+   * @param withdrawn takes a frame back that has not left yet, and says whether that was so
    */
-  public void wake(long now, Consumer<byte[]> withdraw) {
-    List<Asked> unanswered =
-        asked.values().stream().filter(one -> one.what.isLate(now)).toList();
-    List<Waiting> unsent = line.stream().filter(one -> one.isLate(now)).toList();
-    asked.values().removeIf(one -> one.what.isLate(now));
-    line.removeIf(one -> one.isLate(now));
+  public void wake(long now, Predicate<byte[]> withdrawn) {
+    new HashMap<>(timedOut).forEach((id, one) -> {
+      if (now - one.until >= 0) {
+        over(id);
+      }
+    });
+    List<Asked> unanswered = new ArrayList<>();
+    new LinkedHashMap<>(asked).forEach((id, one) -> {
+      if (one.what.isLate(now)) {
+        unanswered.add(one);
+        if (withdrawn.test(one.frame)) {
+          over(id);
+        } else {
+          asked.remove(id);
+          timedOut.put(
+              id, new TimedOut(one.what.ask.topic(), one.what.size(), now + LATE_REPLY_NANOS));
+        }
+      }
+    });
+    List<Waiting> unsent = line.remove(one -> one.isLate(now));
     for (Asked one : unanswered) {
-      withdraw.accept(one.frame);
-      askedBytes -= one.what.size();
       one.what.asker.accept(
           Answer.failed(Failure.TIMEOUT, "the request timed out waiting for the peer's reply"));
     }
@@ -247,13 +274,11 @@ public final class ConnectionRequests {
   /** The peer asks something; answers whether there is room for it. */
   public boolean begin(Request request) {
     int size = request.body().size();
-    if (handled.size() >= HANDLED_MAX
-        || handledBytes + size > HANDLED_BYTES
-        || handled.containsKey(request.id())) {
+    if (!handledSlots.mayAccept(request.topic(), size) || handled.containsKey(request.id())) {
       return false;
     }
     handled.put(request.id(), request);
-    handledBytes += size;
+    handledSlots.acquire(request.topic(), size);
     return true;
   }
 
@@ -268,26 +293,31 @@ public final class ConnectionRequests {
    * @param isUrgent whether it overtakes the answers that wait
    */
   public void reply(Reply reply, boolean isUrgent) {
-    if (isUrgent) {
-      replies.addFirst(reply);
-    } else {
-      replies.add(reply);
-    }
     Request request = handled.get(reply.id());
-    if (request != null && reply.failure() == null) {
-      drain.answered(request);
+    if (request != null) {
+      (isUrgent ? urgentReplies : longReplies).add(request.topic(), reply);
+      if (reply.failure() == null) {
+        drain.answered(request);
+      }
     }
   }
 
-  /** The answer to be written next, or null. */
-  public @Nullable Reply nextReply() {
-    return replies.peek();
-  }
-
-  /** The next answer is written. */
-  public void replied() {
-    Request request = handled.remove(replies.remove().id());
-    handledBytes -= request == null ? 0 : request.body().size();
+  /**
+   * Writes the answers that wait, and frees their slots.
+   *
+   * @param write false if the send queue has no room for an answer
+   */
+  public void writeReplies(Predicate<Reply> write) {
+    Predicate<Reply> isSent = reply -> {
+      boolean isWritten = write.test(reply);
+      Request request = isWritten ? handled.remove(reply.id()) : null;
+      if (request != null) {
+        handledSlots.release(request.topic(), request.body().size());
+      }
+      return isWritten;
+    };
+    urgentReplies.drain(any -> true, isSent);
+    longReplies.drain(any -> true, isSent);
   }
 
   // The end.
@@ -340,13 +370,12 @@ public final class ConnectionRequests {
    */
   public void end(String why, Predicate<byte[]> withdrawn) {
     List<Asked> all = List.copyOf(asked.values());
-    List<Waiting> unsent = List.copyOf(line);
+    List<Waiting> unsent = line.remove(any -> true);
     asked.clear();
-    askedBytes = 0;
-    line.clear();
+    timedOut.clear();
     handled.clear();
-    replies.clear();
-    handledBytes = 0;
+    urgentReplies.remove(any -> true);
+    longReplies.remove(any -> true);
     for (Asked one : all) {
       Failure failure = withdrawn.test(one.frame) ? Failure.NOT_SENT : Failure.PEER_GONE;
       one.what.asker.accept(Answer.failed(failure, "the connection has ended: " + why));

@@ -141,10 +141,16 @@ final class NeighbourClient {
         .toList();
   }
 
+  /** Whether a peer is connected with this extension version, or a later one. */
+  Future<Boolean> hasVersion(PeerId peer, int version) {
+    return connectionsOf(peer)
+        .map(all -> all.stream().anyMatch(one -> one.traits().extensions() >= version));
+  }
+
   /** Asks a neighbour to close its idle circuit to a peer. Fails if its version does not know that. */
   Future<Boolean> release(PeerId neighbour, PeerId peer) {
-    return connectionsOf(neighbour)
-        .compose(all -> all.stream().anyMatch(one -> one.traits().extensions() >= SITES_VERSION)
+    return hasVersion(neighbour, SITES_VERSION)
+        .compose(isKnown -> isKnown
             ? ask(neighbour, ReachRequestCodec.RELEASE.of(peer))
                 .map(ReachRequestCodec::isYes)
                 .otherwise(false)

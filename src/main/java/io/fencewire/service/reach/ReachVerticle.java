@@ -56,6 +56,7 @@ public final class ReachVerticle extends VerticleBase {
 
   static final String RECORDS = TopicMessage.OF_NODES + "cards";
   static final String PASS = TopicMessage.OF_NODES + "pass";
+  static final String RESERVED_PASS = PASS + ".reserved";
   private static final String COME = TopicMessage.OF_NODES + "come";
 
   /** How many per-peer rate limits for published queries are kept. */
@@ -193,7 +194,8 @@ public final class ReachVerticle extends VerticleBase {
                 report -> update(report.body()))
             .completion(),
         network.handle(NeighbourClient.TOPIC, this::answer),
-        network.onStream(PASS, relay::open),
+        network.onStream(PASS, stream -> relay.open(stream, false)),
+        network.onStream(RESERVED_PASS, stream -> relay.open(stream, true)),
         network.onStream(COME, onDemand::accept),
         network.handle(GatewayAnnouncer.DEVICES, router::devicesAnnounced),
         network.handle(GatewayAnnouncer.HUBS, router::hubsAnnounced)));
@@ -236,12 +238,12 @@ public final class ReachVerticle extends VerticleBase {
 
   private final class RelayPort implements RelayService.Port {
     @Override
-    public Future<PeerStream> onward(PeerId caller, PeerId target) {
+    public Future<PeerStream> onward(PeerId caller, PeerId target, boolean isReserved) {
       return router
           .nextHop(caller, target)
           .compose(next -> next.equals(target)
               ? network.openStream(target, COME)
-              : routes.openCircuit(next, target));
+              : routes.openCircuit(next, target, isReserved));
     }
 
     @Override

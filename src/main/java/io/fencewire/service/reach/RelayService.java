@@ -33,6 +33,15 @@ final class RelayService {
   /** The same for one peer. */
   static final int STREAMS_PER_PEER_MAX = 8;
 
+  /** The circuits beyond those limits that are reserved for internal requests, at least. */
+  private static final int RESERVED_MIN = 8;
+
+  /** How many of them one peer may have. */
+  static final int RESERVED_PER_PEER = 2;
+
+  /** The first extension version with reserved circuits. */
+  static final int RESERVE_VERSION = 6;
+
   /** The reset code of a circuit that a limit has refused. */
   static final long FULL = 1;
 
@@ -56,6 +65,7 @@ final class RelayService {
   // Both have the least recently used first.
   private final Set<Circuit> circuits = new LinkedHashSet<>();
   private final Map<PeerId, Set<Circuit>> byCaller = new HashMap<>();
+  private int reserved;
   private long begun;
   private long refused;
   private long relayedBytes;
@@ -64,7 +74,7 @@ final class RelayService {
   /** The relay's access to its peers. */
   interface Port {
     /** Opens the next stream of a caller's circuit to a target. */
-    Future<PeerStream> onward(PeerId caller, PeerId target);
+    Future<PeerStream> onward(PeerId caller, PeerId target, boolean isReserved);
 
     /** See {@link NeighbourClient#release}. */
     Future<Boolean> release(PeerId neighbour, PeerId peer);
@@ -88,14 +98,16 @@ final class RelayService {
   }
 
   /** Opens a circuit for this stream, which begins with the target's peer id. */
-  void open(PeerStream from) {
+  void open(PeerStream from, boolean isReserved) {
     Set<Circuit> own = openedBy(from.peer());
-    boolean isAtOwnLimit = own.size() >= options.circuitsPerPeerMax();
+    Predicate<Circuit> isSameKind = one -> one.isReserved == isReserved;
+    boolean isAtOwnLimit = own.stream().filter(isSameKind).count()
+        >= (isReserved ? RESERVED_PER_PEER : options.circuitsPerPeerMax());
     if (options.passBytes() == 0) {
       refused++;
       from.reset(0);
-    } else if (isAtOwnLimit || circuits.size() >= options.circuitsMax()) {
-      Circuit idle = leastRecent(isAtOwnLimit ? own : circuits, any -> true);
+    } else if (isAtOwnLimit || isAtLimit(isReserved)) {
+      Circuit idle = leastRecent(isAtOwnLimit ? own : circuits, isSameKind);
       if (idle == null) {
         refuse(from);
       } else {
@@ -104,17 +116,24 @@ final class RelayService {
       }
     } else {
       begun++;
-      Circuit circuit = new Circuit(from);
+      Circuit circuit = new Circuit(from, isReserved);
+      reserved += isReserved ? 1 : 0;
       circuits.add(circuit);
       byCaller.computeIfAbsent(from.peer(), none -> new LinkedHashSet<>()).add(circuit);
       circuit.begin();
     }
   }
 
+  private boolean isAtLimit(boolean isReserved) {
+    return isReserved
+        ? reserved >= Math.max(RESERVED_MIN, options.circuitsMax() / 8)
+        : circuits.size() - reserved >= options.circuitsMax();
+  }
+
   private void refuse(PeerStream from) {
     refused++;
     from.reset(FULL);
-    if (circuits.size() >= options.circuitsMax()) {
+    if (isAtLimit(false)) {
       port.full();
     }
   }
@@ -174,6 +193,7 @@ final class RelayService {
   /** Two streams, spliced together. */
   private final class Circuit {
     private final PeerStream from;
+    private final boolean isReserved;
     private final Buffer header = Buffer.buffer();
     private final SingleTimer timer = new SingleTimer(vertx);
     private final List<Direction> directions = new ArrayList<>();
@@ -185,8 +205,9 @@ final class RelayService {
     /** The stream that waits for its slot. */
     private @Nullable PeerStream successor;
 
-    private Circuit(PeerStream from) {
+    private Circuit(PeerStream from, boolean isReserved) {
       this.from = from;
+      this.isReserved = isReserved;
     }
 
     private boolean leadsTo(PeerId next) {
@@ -238,12 +259,13 @@ final class RelayService {
         return false;
       }
       timer.disarm();
+      reserved -= isReserved ? 1 : 0;
       byCaller.computeIfPresent(
           from.peer(), (peer, own) -> own.remove(this) && own.isEmpty() ? null : own);
       PeerStream next = successor;
       successor = null;
       if (next != null) {
-        open(next);
+        open(next, isReserved);
       }
       return true;
     }
@@ -264,7 +286,9 @@ final class RelayService {
         if (header.length() >= PeerId.SIZE) {
           from.pause();
           timer.disarm();
-          port.onward(from.peer(), target()).onFailure(this::notOpened).onSuccess(this::join);
+          port.onward(from.peer(), target(), isReserved)
+              .onFailure(this::notOpened)
+              .onSuccess(this::join);
         }
       });
     }

@@ -69,6 +69,8 @@ final class RouteFinder {
   private final Map<PeerId, RunningLookup> lookups = new HashMap<>();
   private final Map<PeerId, Integer> relayFailures = new BoundedMap<>(LOOKUPS_MAX);
   private final Set<PeerId> relayed = Collections.newSetFromMap(new BoundedMap<>(4 * LOOKUPS_MAX));
+  private final Set<PeerId> reachedForSync =
+      Collections.newSetFromMap(new BoundedMap<>(LOOKUPS_MAX));
   private long failed;
   private long refused;
   private boolean isClosed;
@@ -147,6 +149,7 @@ final class RouteFinder {
     private final Promise<Reached> end = Promise.promise();
     private @Nullable RouteLookup lookup;
     private boolean wasRefused;
+    private boolean isInternal;
     private int retries;
     private long retryNanos = Long.MAX_VALUE;
     private long retryUntil = now();
@@ -156,7 +159,9 @@ final class RouteFinder {
       this.peer = peer;
     }
 
-    private Future<Reached> await(long retryMillis, long waitMillis) {
+    private Future<Reached> await(boolean isForSync, long waitMillis) {
+      isInternal |= isForSync;
+      long retryMillis = isForSync ? SYNC_RETRY_MILLIS : SLOT_POLL_MILLIS;
       retryNanos = Math.min(retryNanos, retryMillis * 1_000_000);
       retryUntil += Math.max(0, now() + waitMillis * 1_000_000 - retryUntil);
       return end.future();
@@ -282,7 +287,14 @@ final class RouteFinder {
       lookups.remove(peer, this);
       failed += connected ? 0 : 1;
       String hint = wasRefused && !connected ? "; a peer did not forward the lookup, so retry" : "";
-      end.tryComplete(new Reached(connected, why + hint)); // a route may have succeeded meanwhile
+      boolean isAtLimit = !connected && !isClosed && lookup != null && lookup.hasFullRelay();
+      if (connected && isInternal) {
+        reachedForSync.add(peer);
+      } else {
+        reachedForSync.remove(peer);
+      }
+      // A route may have succeeded meanwhile.
+      end.tryComplete(new Reached(connected, why + hint, isAtLimit));
     }
   }
 
@@ -294,11 +306,13 @@ final class RouteFinder {
 
   /**
    * Like {@link #reach}, but first waits up to {@code waitMillis} for a free circuit at the relays,
-   * and leaves one to applications. A full relay would make a replica look unreachable.
+   * and leaves one to applications. A full relay would make a replica look unreachable. It does not
+   * wait while the reserved circuits may be free.
    */
   Future<Reached> reachForSync(PeerId peer, long waitMillis) {
     return neighbours.peers().otherwise(List.of()).compose(all -> {
       Map<PeerId, Integer> streams = new HashMap<>();
+      long internal = lookups.values().stream().filter(one -> one.isInternal).count();
       for (PeerStatus one : all) {
         PeerConnection connection = one.connection();
         if (connection.peer().equals(peer) && one.state() == ConnectionState.LIVE) {
@@ -306,13 +320,15 @@ final class RouteFinder {
         }
         if (connection.address().isThrough() && connection.direction() == Direction.OUTBOUND) {
           streams.merge(Objects.requireNonNull(connection.address().relay()), 1, Integer::sum);
+          internal += reachedForSync.contains(connection.peer()) ? 1 : 0;
         }
       }
       int taken = lookups.size() + streams.values().stream().reduce(0, Math::max);
       if (taken < RelayService.STREAMS_PER_PEER_MAX - 1
+          || internal < RelayService.RESERVED_PER_PEER
           || waitMillis <= 0
           || lookups.containsKey(peer)) {
-        return reach(peer, SYNC_RETRY_MILLIS, waitMillis);
+        return reach(peer, true, waitMillis);
       }
       Promise<Reached> later = Promise.promise();
       context
@@ -326,26 +342,26 @@ final class RouteFinder {
 
   /** Finds a route to this peer and connects to it. It waits so long for a full relay. */
   Future<Reached> reach(PeerId peer, long waitMillis) {
-    return reach(peer, SLOT_POLL_MILLIS, waitMillis);
+    return reach(peer, false, waitMillis);
   }
 
-  private Future<Reached> reach(PeerId peer, long retryMillis, long waitMillis) {
+  private Future<Reached> reach(PeerId peer, boolean isForSync, long waitMillis) {
     if (isClosed) {
       return Future.succeededFuture(new Reached(false, STOPPING));
     }
     RunningLookup known = lookups.get(peer);
     if (known != null) {
-      return known.await(retryMillis, waitMillis);
+      return known.await(isForSync, waitMillis);
     }
-    if (ask == Ask.OFF || peer.equals(self) || lookups.size() >= LOOKUPS_MAX) {
+    if (ask == Ask.OFF || peer.equals(self)) {
+      refused++;
+      return Future.succeededFuture(
+          new Reached(false, ask == Ask.OFF ? "discovery.scope is off" : "it is this node"));
+    }
+    if (lookups.size() >= LOOKUPS_MAX + (isForSync ? RelayService.RESERVED_PER_PEER : 0)) {
       refused++;
       return Future.succeededFuture(new Reached(
-          false,
-          ask == Ask.OFF
-              ? "discovery.scope is off"
-              : peer.equals(self)
-                  ? "it is this node"
-                  : "the limit of " + LOOKUPS_MAX + " concurrent route lookups is reached"));
+          false, "the limit of " + LOOKUPS_MAX + " concurrent route lookups is reached", true));
     }
     RunningLookup running = new RunningLookup(peer);
     lookups.put(peer, running);
@@ -359,7 +375,7 @@ final class RouteFinder {
         })
         .onSuccess(running::begin)
         .onFailure(problem -> running.end(false, STOPPING));
-    return running.await(retryMillis, waitMillis);
+    return running.await(isForSync, waitMillis);
   }
 
   /** Counts a failed route through a neighbour that claimed to be connected to the peer. */
@@ -373,16 +389,32 @@ final class RouteFinder {
     return relayFailures.getOrDefault(neighbour, 0) >= RELAY_FAILURES_MAX;
   }
 
-  /** Opens a stream that a neighbour relays to a peer. */
-  Future<PeerStream> openCircuit(PeerId relay, PeerId peer) {
-    return network.openStream(relay, ReachVerticle.PASS).map(stream -> {
-      var unused = stream.write(Buffer.buffer(peer.toBytes())); // else reading fails, too
-      return stream;
+  /** Opens a stream that a neighbour relays to a peer. An older relay has no reserved circuits. */
+  Future<PeerStream> openCircuit(PeerId relay, PeerId peer, boolean isReserved) {
+    Future<Boolean> usesReserve = isReserved
+        ? neighbours.hasVersion(relay, RelayService.RESERVE_VERSION)
+        : Future.succeededFuture(false);
+    return usesReserve
+        .compose(uses ->
+            network.openStream(relay, uses ? ReachVerticle.RESERVED_PASS : ReachVerticle.PASS))
+        .map(stream -> {
+          var unused = stream.write(Buffer.buffer(peer.toBytes())); // else reading fails, too
+          return stream;
+        });
+  }
+
+  /** At a full relay, a lookup for an internal request tries a reserved circuit. */
+  private Future<ConnectAnswer> connectThrough(PeerId relay, PeerId peer) {
+    return connectThrough(relay, peer, false).recover(problem -> {
+      RunningLookup running = lookups.get(peer);
+      return RelayService.isFull(problem) && running != null && running.isInternal
+          ? connectThrough(relay, peer, true)
+          : Future.failedFuture(problem);
     });
   }
 
-  private Future<ConnectAnswer> connectThrough(PeerId relay, PeerId peer) {
-    return openCircuit(relay, peer)
+  private Future<ConnectAnswer> connectThrough(PeerId relay, PeerId peer, boolean isReserved) {
+    return openCircuit(relay, peer, isReserved)
         .compose(
             stream -> onDemand.connect(stream, peer).compose(answer -> orRelayFull(stream, answer)))
         .onSuccess(answer -> {

@@ -161,6 +161,11 @@ final class RouteLookup {
     routeFailed(route, now);
   }
 
+  /** Whether a route waits for a full relay. */
+  boolean hasFullRelay() {
+    return !full.isEmpty();
+  }
+
   /** The time of {@link #deadline} has come. */
   void wake(long now) {
     settle(now);

@@ -7,11 +7,14 @@ import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.DrainNotice;
+import io.fencewire.protocol.wire.GroupMessage;
+import io.fencewire.protocol.wire.OpenRequestLimiter;
 import io.fencewire.protocol.wire.Reply;
 import io.fencewire.protocol.wire.Request;
 import io.fencewire.server.exchange.ConnectionRequests.Answer;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The requests of one connection. */
@@ -21,9 +24,21 @@ class ConnectionRequestsTest {
   private final ConnectionRequests requests = new ConnectionRequests();
   private final List<Answer> answers = new ArrayList<>();
 
+  @BeforeEach
+  void useTheCurrentVersion() {
+    requests.useVersion(RequestSlots.RESERVE_VERSION);
+  }
+
+  /** Writes one request at most. */
+  private byte[] next(long now) {
+    List<byte[]> frames = new ArrayList<>();
+    requests.writeRequests(100, now, frame -> frames.isEmpty() && frames.add(frame));
+    return frames.isEmpty() ? null : frames.get(0);
+  }
+
   private byte[] ask(long until) {
     assertThat(ask(until, 0)).isTrue();
-    return requests.next(Integer.MAX_VALUE, 0);
+    return next(0);
   }
 
   private boolean ask(long until, int bytes) {
@@ -87,7 +102,7 @@ class ConnectionRequestsTest {
     requests.answered(reply);
     requests.answered(reply);
     ask(1_000);
-    requests.wake(1_000, frame -> {});
+    requests.wake(1_000, frame -> false);
     requests.answered(new Reply(2, null, Bytes.EMPTY));
 
     assertThat(answers).extracting(Answer::failure).containsExactly(null, Failure.TIMEOUT);
@@ -102,8 +117,8 @@ class ConnectionRequestsTest {
 
     requests.answered(new Reply(1, null, Bytes.EMPTY));
 
-    assertThat(requests.next(Integer.MAX_VALUE, 0)).isNotNull();
-    assertThat(requests.next(Integer.MAX_VALUE, 0)).isNull();
+    assertThat(next(0)).isNotNull();
+    assertThat(next(0)).isNull();
   }
 
   @Test
@@ -112,14 +127,14 @@ class ConnectionRequestsTest {
       ask(1_000, 128 * 1024);
     }
     for (int sent = 0; sent < 8; sent++) {
-      assertThat(requests.next(Integer.MAX_VALUE, 0)).isNotNull();
+      assertThat(next(0)).isNotNull();
     }
-    assertThat(requests.next(Integer.MAX_VALUE, 0)).isNull();
+    assertThat(next(0)).isNull();
 
     requests.answered(new Reply(1, null, Bytes.EMPTY));
 
-    assertThat(requests.next(Integer.MAX_VALUE, 0)).isNotNull();
-    assertThat(requests.next(Integer.MAX_VALUE, 0)).isNull();
+    assertThat(next(0)).isNotNull();
+    assertThat(next(0)).isNull();
   }
 
   @Test
@@ -130,7 +145,7 @@ class ConnectionRequestsTest {
     ask(1_000);
     ask(2_000);
 
-    requests.wake(1_000, frame -> {});
+    requests.wake(1_000, frame -> false);
     assertThat(answers).extracting(Answer::failure).containsExactly(Failure.BUSY);
     assertThat(requests.deadline()).hasValue(2_000);
     requests.end("SILENT", frame -> false);
@@ -139,9 +154,9 @@ class ConnectionRequestsTest {
 
   @Test
   void aThousandAndTwentyFourAreOpenWithAPeerAtMost() {
-    for (int asked = 0; asked < ConnectionRequests.ASKED_MAX; asked++) {
+    for (int asked = 0; asked < OpenRequestLimiter.LONE_MAX; asked++) {
       assertThat(ask(1_000, 0)).isTrue();
-      requests.next(Integer.MAX_VALUE, 0);
+      next(0);
     }
     assertThat(ask(1_000, 0)).isFalse();
   }
@@ -152,7 +167,7 @@ class ConnectionRequestsTest {
     ask(1_000);
     ask(2_000);
     assertThat(requests.deadline()).hasValue(1_000);
-    requests.wake(1_500, frame -> {});
+    requests.wake(1_500, frame -> false);
     assertThat(requests.deadline()).hasValue(2_000);
   }
 
@@ -176,7 +191,7 @@ class ConnectionRequestsTest {
 
   private void reply(long id) {
     requests.reply(new Reply(id, null, Bytes.EMPTY), false);
-    requests.replied();
+    requests.writeReplies(reply -> true);
   }
 
   private static Request request(long id, int bytes) {
@@ -187,7 +202,7 @@ class ConnectionRequestsTest {
   void anIdleCloseProvesOnlyThatThePeerHasNotSeenRecentRequests() {
     ask(1_000);
     ask(1_000, 0);
-    requests.next(Integer.MAX_VALUE, 500);
+    next(500);
 
     requests.endUnseen(400);
     requests.end("ROTATION", frame -> false);
@@ -195,5 +210,50 @@ class ConnectionRequestsTest {
     assertThat(answers)
         .extracting(Answer::failure)
         .containsExactly(Failure.NOT_CONNECTED, Failure.PEER_GONE);
+  }
+
+  @Test
+  void aTimedOutRequestKeepsItsSlotUntilThePeerRepliesOrHasHadTimeTo() {
+    for (int sent = 0; sent < ConnectionRequests.HANDLED_MAX; sent++) {
+      ask(1_000);
+    }
+    requests.wake(1_000, frame -> false);
+    assertThat(requests.open()).isZero();
+    assertThat(ask(2 * ConnectionRequests.LATE_REPLY_NANOS)).isNull();
+
+    requests.answered(new Reply(1, Failure.REFUSED, Bytes.EMPTY));
+    assertThat(next(0)).isNotNull();
+    assertThat(ask(2 * ConnectionRequests.LATE_REPLY_NANOS)).isNull();
+
+    assertThat(requests.deadline()).hasValue(1_000 + ConnectionRequests.LATE_REPLY_NANOS);
+    requests.wake(requests.deadline().orElseThrow(), frame -> false);
+    assertThat(next(0)).isNotNull();
+  }
+
+  @Test
+  void aSmallRequestPassesALongOneOfItsTopic() {
+    ask(1_000, 50_000);
+    ask(1_000, 10);
+    List<byte[]> frames = new ArrayList<>();
+
+    requests.writeRequests(100, 0, frame -> frame.length < 100 && frames.add(frame));
+
+    assertThat(frames).hasSize(1);
+    assertThat(next(0)).hasSizeGreaterThan(50_000);
+  }
+
+  @Test
+  void repliesTakeTurnsAndEveryOtherTurnIsInternal() {
+    List<String> topics = List.of("a", "a", "b", GroupMessage.TOPIC, GroupMessage.TOPIC);
+    for (int id = 0; id < topics.size(); id++) {
+      requests.begin(new Request(id, 0, 1, topics.get(id), Bytes.EMPTY));
+      requests.reply(new Reply(id, null, Bytes.EMPTY), false);
+    }
+    List<Long> ids = new ArrayList<>();
+
+    requests.writeReplies(reply -> false);
+    requests.writeReplies(reply -> ids.add(reply.id()));
+
+    assertThat(ids).containsExactly(3L, 0L, 4L, 2L, 1L);
   }
 }
