@@ -119,6 +119,15 @@ class SlowTopicTest {
   }
 
   @Test
+  void aRequestIsAnsweredBesideATopicThatNeverAnswers() {
+    start(1, false);
+    neverAnswer(hub, "report");
+    flood(hub, "report", 80, 10, 600_000);
+
+    stockNanos();
+  }
+
+  @Test
   void aSlowPeerDoesNotBlockItsTopicAtAnotherPeer() {
     start(1, true);
     neverAnswer(till, "stock");
