@@ -415,4 +415,29 @@ class DataBrowserTest {
     BROWSER.until("document.querySelector('" + selector
         + "')?.innerText.replace(/\\s*\\t\\s*/g, '\\t').includes('" + text + "')");
   }
+
+  @Test
+  void aRefusingRuleShowsWhatItWaitsFor() throws IOException {
+    await(hub.close());
+    hub = await(Fencewire.start(
+        vertx,
+        options("hub")
+            .set(
+                "gossip.retention",
+                JsonArray.of(JsonObject.of(
+                    "topic",
+                    "orders*",
+                    "keep",
+                    "1MiB",
+                    "whenFull",
+                    "refuse",
+                    "readers",
+                    JsonArray.of(JsonObject.of("name", "billing")))))));
+    publish(hub, "orders<b>", 3, DataBrowserTest::order);
+    BROWSER.open("http://127.0.0.1:" + openAdmin(AdminOptions.at(0)) + "/", 1280, 900);
+    awaitText("#rules tbody", "which has not started (3 messages on");
+    awaitText("#rules tbody", "orders<b>");
+    BROWSER.screenshot(Path.of("target/screenshots/rules.png"));
+    assertThat(BROWSER.complaints()).isEmpty();
+  }
 }
