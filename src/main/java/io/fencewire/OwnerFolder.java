@@ -252,12 +252,13 @@ final class OwnerFolder {
   /** Runs a command. */
   <T> Future<T> run(OwnerOptions options, BiFunction<OwnerStore, OwnerSession, Future<T>> command) {
     return exclusive(() -> locked(() -> load()
-        .compose(content -> withNode(
-            content.store.policy().network(),
-            content.ownerSeed,
-            node -> command.apply(
-                content.store,
-                new OwnerSession(vertx, node, content.store, key(content.ownerSeed), options))))));
+        .compose(content -> withNode(content.store.policy().network(), content.ownerSeed, node -> {
+          OwnerSession session =
+              new OwnerSession(vertx, node, content.store, key(content.ownerSeed), options);
+          return command
+              .apply(content.store, session)
+              .recover(problem -> Future.failedFuture(session.explain(problem)));
+        }))));
   }
 
   Future<Void> setAddresses(OwnerOptions options, Supplier<List<DialTarget>> typed) {

@@ -16,10 +16,13 @@ import io.fencewire.monitor.PartClient;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.Role;
+import io.fencewire.policy.Invitation;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.service.members.MembershipFolder;
 import io.fencewire.service.members.OwnerSession;
 import io.fencewire.service.members.OwnerStore;
+import io.fencewire.service.members.UnfinishedChangeException;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -30,6 +33,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -37,6 +44,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** An owner's command that could undo a removal, or lose messages, stops and names the cause. */
 class NetworkOwnerTest {
@@ -224,6 +233,57 @@ class NetworkOwnerTest {
 
   @Test
   void aPolicyThatCanNotBeStoredReachesNobody() throws IOException {
+    OwnerSession session =
+        sessionOnFullDisk(net.hub, new OwnerOptions().setOffline(true), "membership"::equals);
+
+    assertThatThrownBy(() ->
+            await(session.add(draft -> draft.add(net.hub.identity(), false, "ben", "member"))))
+        .hasMessageContaining("No space left");
+  }
+
+  @ParameterizedTest(name = "the disk takes {0} policies")
+  @ValueSource(ints = {0, 1})
+  @Tag("slow")
+  void aRemovalOnAFullDiskSaysWhetherTheMemberIsSuspended(int policies) throws IOException {
+    Node anna = net.join(net.options("anna"), "member");
+    AtomicInteger left = new AtomicInteger(policies);
+    Invitation key = Invitation.parse(
+        Files.readString(Path.of(net.ownerFolder(), "owner.key")), Invitation.Kind.OWNER_KEY);
+    Node desk =
+        net.start(net.options("desk").setInvitation(key.encode(Invitation.Kind.INVITATION)));
+    OwnerSession session = sessionOnFullDisk(
+        desk, new OwnerOptions(), name -> name.equals("membership") && left.getAndDecrement() <= 0);
+
+    Throwable problem = catchThrowable(() -> await(onOneContext(() -> session.remove("anna"))));
+
+    assertThat(problem).hasMessageContaining("No space left");
+    assertThat(problem.toString().contains("is suspended"))
+        .isEqualTo(policies > 0)
+        .isEqualTo(!net.hub.network().membership().status(anna.identity()).isActive());
+    assertThat(session.explain(new IOException("later")) instanceof UnfinishedChangeException)
+        .isEqualTo(policies > 0);
+  }
+
+  @Test
+  void aDiskThatFillsAfterTheChangeOnlyWarns() throws IOException {
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    AtomicBoolean isFull = new AtomicBoolean();
+    OwnerSession session = sessionOnFullDisk(
+        net.hub,
+        new OwnerOptions().setOffline(true).setWarningHandler(warnings::add),
+        name -> isFull.getAndSet(isFull.get() || name.equals("membership")));
+
+    await(session.add(draft -> draft.add(net.hub.identity(), false, "ben", "member")));
+
+    assertThat(warnings).singleElement().asString().contains("No space left");
+  }
+
+  private <T> Future<T> onOneContext(Supplier<Future<T>> call) {
+    return Future.future(done -> net.vertx.runOnContext(turn -> call.get().onComplete(done)));
+  }
+
+  private OwnerSession sessionOnFullDisk(Node node, OwnerOptions options, Predicate<String> isFull)
+      throws IOException {
     MembershipFolder disk = MembershipFolder.at(Path.of(net.ownerFolder()));
     MembershipFolder full = new MembershipFolder() {
       @Override
@@ -238,7 +298,7 @@ class NetworkOwnerTest {
 
       @Override
       public void replace(String name, byte[] content) throws IOException {
-        if (name.equals("membership")) {
+        if (isFull.test(name)) {
           throw new IOException("No space left on device");
         }
       }
@@ -248,12 +308,7 @@ class NetworkOwnerTest {
     };
     SigningIdentity key = net.ownerKey();
     OwnerStore store = Objects.requireNonNull(OwnerStore.open(full, key::verify));
-    OwnerSession session = new OwnerSession(
-        net.vertx, net.hub.name(), store, key, new OwnerOptions().setOffline(true));
-
-    assertThatThrownBy(() ->
-            await(session.add(draft -> draft.add(net.hub.identity(), false, "ben", "member"))))
-        .hasMessageContaining("No space left");
+    return new OwnerSession(net.vertx, node.name(), store, key, options);
   }
 
   @Test

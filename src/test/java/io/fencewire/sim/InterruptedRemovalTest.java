@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
+import io.fencewire.service.members.UnfinishedChangeException;
 import io.vertx.core.Future;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -54,6 +55,17 @@ class InterruptedRemovalTest {
     Future<OwnerReport> result = remove();
     assertThat(areVoid()).containsExactly(false, true);
     assertThat(result.cause()).hasMessageContaining("is removed, but 1 batches");
+  }
+
+  @Test
+  void aSuspensionThatNoMemberHasStoredIsNotClaimed() {
+    fleet.hub.state.freeze();
+
+    assertThat(remove().cause())
+        .hasMessageNotContaining("is suspended")
+        .isInstanceOfSatisfying(
+            UnfinishedChangeException.class,
+            change -> assertThat(change.hasTakenEffect()).isFalse());
   }
 
   @Test

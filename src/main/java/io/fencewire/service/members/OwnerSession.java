@@ -248,13 +248,7 @@ public final class OwnerSession {
                       ? null
                       : setState(member, MemberState.SUSPENDED).apply(writer.draft()),
                   member)
-              .recover(problem -> Future.failedFuture(
-                  states(member).contains(MemberState.SUSPENDED)
-                      ? new IllegalStateException(
-                          "'" + member + "' is suspended, but not removed: " + problem.getMessage()
-                              + ". Repeat the command",
-                          problem)
-                      : problem));
+              .recover(problem -> Future.failedFuture(explainRemoval(member, problem)));
         })
         .compose(done -> {
           MemberStatus fleet = store.policy().entry(node == null ? null : survey.issuerOf(node));
@@ -265,6 +259,25 @@ public final class OwnerSession {
           }
           return finishChange("'" + member + "' is removed");
         });
+  }
+
+  private Throwable explainRemoval(String member, Throwable problem) {
+    Policy inForce = writer.confirmed();
+    if (inForce == null || !states(member, inForce).contains(MemberState.SUSPENDED)) {
+      return problem;
+    }
+    String rest =
+        problem instanceof UnfinishedChangeException ? "its removal is unconfirmed" : "not removed";
+    return new UnfinishedChangeException(
+        "'" + member + "' is suspended, but " + rest + ": " + problem.getMessage()
+            + ". Repeat the command",
+        problem,
+        true);
+  }
+
+  /** Adds to a command's failure what it has changed before. */
+  public Throwable explain(Throwable problem) {
+    return writer.explain(problem);
   }
 
   /** Lists the void batches that replicas hold: of one member, or with null of all. */
@@ -317,7 +330,10 @@ public final class OwnerSession {
   }
 
   private Set<MemberState> states(String member) {
-    Policy policy = store.policy();
+    return states(member, store.policy());
+  }
+
+  private Set<MemberState> states(String member, Policy policy) {
     return select(writer.draft(), member).stream()
         .map(one -> policy
             .entry(policy.entry(one).equals(MemberStatus.UNKNOWN) ? survey.issuerOf(one) : one)
@@ -510,14 +526,22 @@ public final class OwnerSession {
     });
   }
 
+  /** The command has taken effect by now, so a failed write does not fail it. */
   private Future<?> remember() {
     List<MemberNode> nodes =
         Stream.concat(survey.nodes().stream(), state.nodes().stream()).toList();
-    return vertx.executeBlocking(() -> {
-      store.saveNodes(nodes);
-      store.saveHistory();
-      return nodes;
-    });
+    return vertx
+        .executeBlocking(() -> {
+          store.saveNodes(nodes);
+          store.saveHistory();
+          return nodes;
+        })
+        .otherwise(problem -> {
+          warn(
+              "the owner's folder can't save which nodes and batches this command has seen, so later commands may not know them: "
+                  + problem.getMessage());
+          return nodes;
+        });
   }
 
   private Future<OwnerReport> finish() {

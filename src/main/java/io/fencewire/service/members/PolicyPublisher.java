@@ -161,10 +161,11 @@ public final class PolicyPublisher {
           return first.compose(
               one -> FutureLoops.awaitAtMost(vertx, Future.join(each), OTHERS_MILLIS));
         })
-        .recover(problem -> Future.failedFuture(new IllegalStateException(
+        .recover(problem -> Future.failedFuture(new UnfinishedChangeException(
             "policy " + version + " is signed, but no member has confirmed it: "
                 + problem.getMessage() + ". The next command delivers it",
-            problem)));
+            problem,
+            false)));
   }
 
   /** Completes when a node has stored the policy. It fails soon if the node does not take it at all. */

@@ -1,6 +1,7 @@
 package io.fencewire.service.members;
 
 import io.fencewire.api.OwnerOptions;
+import io.fencewire.api.SilentReplicaException;
 import io.fencewire.policy.Manifest;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Drafts, signs, stores and delivers the policies of one owner's command. It stops at a fork. */
 final class PolicyWriter {
@@ -22,6 +24,8 @@ final class PolicyWriter {
   private final PolicyPublisher publisher;
   private final PolicyState state;
   private boolean isOnline;
+  private @Nullable Policy saved;
+  private @Nullable Policy confirmed;
 
   PolicyWriter(
       Vertx vertx,
@@ -45,6 +49,28 @@ final class PolicyWriter {
   /** A delivery has failed, and the command goes on without it. */
   void goOffline() {
     isOnline = false;
+  }
+
+  /** The last policy of this command that a member has stored; null if there is none. */
+  @Nullable
+  Policy confirmed() {
+    return confirmed;
+  }
+
+  /** Adds to a failure what the command has changed before it. */
+  Throwable explain(Throwable problem) {
+    if (saved == null
+        || problem instanceof SilentReplicaException
+        || problem instanceof UnfinishedChangeException) {
+      return problem;
+    }
+    String done = confirmed == null
+        ? saved.version() + " is signed, and the next command delivers it"
+        : confirmed.version() + " is in force";
+    return new UnfinishedChangeException(
+        "policy " + done + ", but this command has stopped: " + problem.getMessage(),
+        problem,
+        confirmed != null);
   }
 
   PolicyEditor draft() {
@@ -107,12 +133,14 @@ final class PolicyWriter {
             store.save(next, all);
             return next;
           })
-          .compose(saved -> {
+          .compose(done -> {
+            saved = next;
             state.adopt(next, all);
             return isOnline
                 ? publisher.confirm().andThen(end -> {
                   if (end.succeeded()) {
                     store.history().undelivered = 0;
+                    confirmed = next;
                   }
                 })
                 : Future.succeededFuture();

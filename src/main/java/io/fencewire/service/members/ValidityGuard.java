@@ -158,7 +158,8 @@ final class ValidityGuard {
         : FutureLoops.awaitAtMost(vertx, found, SURVEY_LEAD_MILLIS)
             .compose(any -> writer.publish(fence, List.of()))
             .compose(done -> FutureLoops.delay(vertx, SETTLE_MILLIS));
-    return Future.all(found, fenced)
+    // A failure waits for the fence, so that the command can say whether that is in force.
+    return Future.join(found, fenced)
         .compose(done -> poll.read(isCarrier, true, read))
         .map(done -> checkpoint == null
             ? collected.get()
