@@ -13,7 +13,6 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
@@ -227,7 +226,7 @@ final class AdminClient {
   private Answer ask(HttpURLConnection request, byte @Nullable [] body, int max)
       throws IOException {
     request.setReadTimeout((int) timeout.plus(CONNECT_MAX).toMillis()); // ends that thread
-    return withTimeout(() -> read(request, send(request, body), max, doubt(body)), body);
+    return withTimeout(() -> read(request, send(request, body), max, body), body);
   }
 
   /** On a thread of its own, so that the timeout covers the whole exchange. */
@@ -239,13 +238,13 @@ final class AdminClient {
     try {
       return asked.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw new IOException(
-          target + " did not answer within " + QuantityFormatter.text(timeout) + doubt(body), e);
+      throw unanswered(
+          target + " did not answer within " + QuantityFormatter.text(timeout), e, body);
     } catch (ExecutionException e) {
       throw e.getCause() instanceof IOException said ? said : noResponse(e, body);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("interrupted" + doubt(body));
+      throw unanswered("interrupted", e, body);
     }
   }
 
@@ -301,7 +300,7 @@ final class AdminClient {
         : Objects.requireNonNullElse(request.getErrorStream(), InputStream.nullInputStream());
   }
 
-  private Answer read(HttpURLConnection request, int status, int max, String doubt)
+  private Answer read(HttpURLConnection request, int status, int max, byte @Nullable [] sent)
       throws IOException {
     try (InputStream body = body(request, status)) {
       byte[] bytes = body.readNBytes(max + 1);
@@ -313,24 +312,28 @@ final class AdminClient {
       }
       return new Answer(status, new String(bytes, UTF_8));
     } catch (IOException e) {
-      throw new IOException("reading the response of " + target + " failed: " + why(e) + doubt, e);
+      throw unanswered("reading the response of " + target + " failed: " + why(e), e, sent);
     }
   }
 
   private IOException noResponse(Exception cause, byte @Nullable [] body) {
-    return new IOException(
+    return unanswered(
         target + " sent no HTTP response (" + why(cause)
             + "); --admin takes a node's admin.port, not the port for its peers"
-            + (address.isTls() ? "" : "; a port with TLS needs https://") + doubt(body),
-        cause);
+            + (address.isTls() ? "" : "; a port with TLS needs https://"),
+        cause,
+        body);
   }
 
   private static String why(Exception problem) {
     return TerminalFormat.line(String.valueOf(problem.getMessage()));
   }
 
-  private static String doubt(byte @Nullable [] body) {
-    return body == null ? "" : "; the command may or may not have been executed";
+  private static IOException unanswered(String message, Exception cause, byte @Nullable [] body) {
+    return body == null
+        ? new IOException(message, cause)
+        : UnfinishedCommandException.unconfirmed(
+            message + "; the command may or may not have been executed", cause);
   }
 
   private JsonObject result(Answer answer) throws IOException {
@@ -353,6 +356,9 @@ final class AdminClient {
     String said = TerminalFormat.line(detail);
     if (ASKED_WRONGLY.contains(answer.status) || "node".equals(json.getValue("key"))) {
       throw new IllegalArgumentException(said);
+    }
+    if (json.getValue("id") != null) { // the message is published, and lacks its fsync or copies
+      throw UnfinishedCommandException.incomplete(said, null);
     }
     throw new IOException(said);
   }

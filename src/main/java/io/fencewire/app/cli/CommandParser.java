@@ -357,10 +357,12 @@ public final class CommandParser implements Callable<Integer> {
     }
     String why =
         problem instanceof IOException ? String.valueOf(problem.getMessage()) : "" + problem;
+    String outcome =
+        problem instanceof UnfinishedCommandException unfinished ? unfinished.outcome() : "failed";
     command
         .getErr()
-        .println(
-            command.getCommandSpec().qualifiedName() + " failed: " + InvitationMasker.mask(why));
+        .println(command.getCommandSpec().qualifiedName() + " " + outcome + ": "
+            + InvitationMasker.mask(why));
     command.getErr().flush();
     return CommandLine.ExitCode.SOFTWARE;
   }

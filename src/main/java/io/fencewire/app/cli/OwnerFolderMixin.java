@@ -109,10 +109,12 @@ class OwnerFolderMixin {
     print(OwnerReportFormatter.change(done, report, members));
   }
 
-  /** Whether the folder knows a name only as removed. */
+  /** Whether the folder knows a name or a node only as removed. */
   boolean isRemoved(String who) throws IOException {
     return stored().members().stream()
-        .filter(member -> member.status().name().equals(who))
+        .filter(member -> member.status().name().equals(who)
+            || member.nodes().stream()
+                .anyMatch(node -> node.identity().toString().equalsIgnoreCase(who)))
         .map(member -> member.status().state())
         .distinct()
         .toList()

@@ -1,8 +1,10 @@
 package io.fencewire.app.cli;
 
 import io.fencewire.NetworkOwner;
+import io.fencewire.api.SilentReplicaException;
 import io.fencewire.app.launcher.VertxFileSettings;
 import io.fencewire.peer.DialTarget;
+import io.fencewire.service.members.UnfinishedChangeException;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -66,8 +68,14 @@ final class OwnerRunner {
       if (problem instanceof IllegalArgumentException) { // a usage error has one line
         throw new IllegalArgumentException(withHints(message, "; ", command), problem);
       }
-      throw new IOException(
-          withHints(message, System.lineSeparator() + "hint: ", command), problem);
+      String text = withHints(message, System.lineSeparator() + "hint: ", command);
+      if (problem instanceof UnfinishedChangeException change && !change.hasTakenEffect()) {
+        throw UnfinishedCommandException.unconfirmed(text, problem);
+      }
+      throw problem instanceof UnfinishedChangeException
+              || problem instanceof SilentReplicaException
+          ? UnfinishedCommandException.incomplete(text, problem)
+          : new IOException(text, problem);
     } finally {
       try {
         vertx.close().await(CLOSE_SECONDS, TimeUnit.SECONDS);

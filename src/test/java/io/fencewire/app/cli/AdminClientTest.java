@@ -56,7 +56,8 @@ class AdminClientTest {
       assertThat(failure(port, "subscribe", "--timeout", "200ms", "a"))
           .contains("did not answer within 200ms");
       assertThat(failure(port, "publish", "--timeout", "200ms", "a", "b"))
-          .contains("within 200ms; the command may or may not have been executed");
+          .contains(
+              " is unconfirmed: ", "within 200ms; the command may or may not have been executed");
     }
   }
 

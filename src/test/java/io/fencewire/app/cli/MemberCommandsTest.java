@@ -71,7 +71,10 @@ class MemberCommandsTest {
 
     CommandRun refused = run("member remove anna");
     assertThat(refused.code()).isEqualTo(1);
-    assertThat(refused.err()).contains("replica 'archive'", "fencewire member held");
+    assertThat(refused.err())
+        .contains("replica 'archive'", "fencewire member held")
+        .contains("member remove is incomplete: ")
+        .doesNotContain("failed");
     assertThat(refused.out().lines())
         .containsExactly(
             "anna is removed; policy 1.5",
@@ -86,6 +89,7 @@ class MemberCommandsTest {
 
     succeed("member remove archive");
     assertThat(run("member suspend archive").out()).startsWith("archive stays removed");
+    assertThat(run("member suspend " + archive.identity()).out()).contains("stays removed");
     assertThat(succeed("member held")).containsPattern("orders .* milk");
     succeed(
         "member approve " + new JsonObject(succeed("member held --json")).getString("fingerprint"));

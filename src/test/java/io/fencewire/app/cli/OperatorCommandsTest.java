@@ -173,7 +173,7 @@ class OperatorCommandsTest {
   @Test
   void aPublishWithTooFewCopiesFailsAndSaysHowManyExist() {
     assertThat(refused(1, "publish", "--copies", "1", "--timeout", "1s", "orders", "tea"))
-        .contains("is published, and has 0 of 1 copies");
+        .contains("publish is incomplete: ", "is published, and has 0 of 1 copies");
     assertThat(refused(2, "publish", "--copies", "17", "orders", "tea")).contains("0 to 16");
     assertThat(refused(2, "publish", "--replica", "hub", "orders", "tea")).contains("replicas");
     assertThat(done("publish", "--copies", "0", "orders", "tea")).endsWith(".2");
