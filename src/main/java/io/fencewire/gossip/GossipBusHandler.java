@@ -311,6 +311,6 @@ final class GossipBusHandler {
         .onComplete(over -> NodeBus.answer(
             message,
             new RoleAnswer.ReceiptAnswer(
-                gossip.replication().copies().isReceived(asked.log(), asked.number()))));
+                gossip.replication().copies().receipt(asked.log(), asked.number()))));
   }
 }

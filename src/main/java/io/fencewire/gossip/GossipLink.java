@@ -62,6 +62,7 @@ final class GossipLink {
   private ReadScope scope = ReadScope.ALL;
   private @Nullable TopicFilter requested;
   private @Nullable TopicFilter filter;
+  private boolean awaitsFilter;
   private boolean takesLookups = true;
   private @Nullable LinkScheduler scheduler;
 
@@ -212,6 +213,15 @@ final class GossipLink {
     if (scheduler != null) {
       scheduler.put(this);
     }
+  }
+
+  /** Whether the peer is an edge node whose first filter has not arrived. */
+  boolean awaitsFilter() {
+    return awaitsFilter;
+  }
+
+  void setAwaitsFilter(boolean value) {
+    awaitsFilter = value;
   }
 
   boolean wants(String topic) {

@@ -127,6 +127,7 @@ final class LinkRegistry {
     GossipLink link = wake(token);
     if (link != null && link.requested() == null) {
       link.setFilter(TopicFilter.NONE);
+      link.setAwaitsFilter(true);
     }
   }
 

@@ -172,6 +172,12 @@ final class LiveStateView implements GossipView {
   }
 
   @Override
+  public boolean awaitsFilter(PeerId peer) {
+    GossipLink link = engine.links().of(peer);
+    return link != null && link.awaitsFilter();
+  }
+
+  @Override
   public void validate(Batch batch, PeerId from, BiConsumer<Batch, Validity> result) {
     validator.validateFetched(batch, from, from.equals(writer.self()), (judged, validity) -> {
       if (validity != Validity.FORGED) {

@@ -152,6 +152,7 @@ final class TopicFilterExchange {
     RoleInstance instance = link.instance();
     TopicFilter before = Objects.requireNonNullElse(link.filter(), TopicFilter.ALL);
     boolean isFirst = filtered.add(link);
+    link.setAwaitsFilter(false);
     if (instance != null) {
       wanted.setSibling(instance, filter);
     } else if (!filter.equals(link.requested())) {

@@ -3,6 +3,8 @@ package io.fencewire.app.cli;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.fencewire.api.JsonCommands;
+import io.fencewire.api.NotReplicatedException;
+import io.fencewire.bus.message.Receipt;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.TopicMessage;
@@ -140,20 +142,45 @@ public final class PublishCommand implements Callable<Integer> {
         answer =
             node.await(network -> new JsonCommands(network).execute(item.put("do", "publish")));
       } catch (IOException problem) {
+        if (!(problem.getCause() instanceof NotReplicatedException)) {
+          throw problem;
+        }
         String end = "replication ends with this command"
             + (replicas == null
                 ? ". If the peer has a disk, --replica " + peer + " counts it for any topic"
                 : "");
-        throw new IOException(
+        throw UnfinishedCommandException.unconfirmed(
             String.valueOf(problem.getMessage()).replace("replication continues", end), problem);
       }
       MessageId id = MessageId.parse(answer.getString("id"));
-      if (!node.awaitReceipt(id, admin.timeout())) {
-        throw new IOException(
-            "no peer has confirmed message " + id
-                + ", so it may be lost. The peer has rejected it, does not carry the topic, has gone, or runs release 1 or 2");
+      Receipt receipt = node.awaitReceipt(id, admin.timeout());
+      boolean hasCopies = copies == null ? replicas != null : copies > 0;
+      if (!hasCopies) {
+        check(id, receipt);
       }
       return answer;
+    }
+  }
+
+  private void check(MessageId id, Receipt receipt) throws IOException {
+    switch (receipt) {
+      case CONFIRMED -> {}
+      case AT_GATEWAY ->
+        admin
+            .line()
+            .getErr()
+            .println(
+                "note: the gateway has the message, and no hub has answered. To require a hub's copy, add --replica IDENTITY");
+      case NOT_STORED ->
+        throw UnfinishedCommandException.unconfirmed(
+            "the hub or peer has not stored message " + id
+                + " in time, so it may be lost, or arrive later. Check whether a retention rule or the disk is full there",
+            null);
+      case NONE ->
+        throw UnfinishedCommandException.unconfirmed(
+            "no peer has confirmed message " + id
+                + ", so it may be lost. The peer or its hub has rejected it, does not carry the topic, has gone, or runs release 1 or 2",
+            null);
     }
   }
 

@@ -4,6 +4,7 @@ import io.fencewire.NodeVerticle;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.app.launcher.VertxFileSettings;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.Receipt;
 import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.gossip.GossipOptions;
@@ -42,12 +43,15 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A node that lives as long as one command. It dials only the addresses that the command names, and
  * stores no messages.
  */
 final class TemporaryNode implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(TemporaryNode.class);
   private static final String NAME = "command";
   /** The first handshake of a cold JVM is slow, and the peer may be cold too. */
   static final Duration HANDSHAKE_MAX = Duration.ofSeconds(15);
@@ -126,14 +130,14 @@ final class TemporaryNode implements AutoCloseable {
   }
 
   /** Waits until a peer has confirmed this own message, for {@code gossip.linger} at most. Only a close may follow. */
-  boolean awaitReceipt(MessageId id, Duration linger) throws IOException {
+  Receipt awaitReceipt(MessageId id, Duration linger) throws IOException {
     NodeBus bus = new NodeBus(vertx, NAME);
     return await(network -> bus.ask(
             bus.addresses().role(Role.GOSSIP),
             new RoleQuestion.AskReceipt(id.log(), id.number()),
             linger.plus(CLOSE_TIMEOUT).toMillis(),
             RoleAnswer.ReceiptAnswer.class))
-        .isReceived();
+        .receipt();
   }
 
   /** Its Vert.x, for files and timers. */
@@ -180,13 +184,13 @@ final class TemporaryNode implements AutoCloseable {
     }
   }
 
-  /** Closes the connections gracefully. */
+  /** Closes the connections gracefully. A slow stop does not change the command's result. */
   @Override
-  public void close() throws IOException {
+  public void close() {
     try {
       vertx.close().await(CLOSE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException late) {
-      throw new IOException("stopping the temporary node timed out", late);
+      LOG.warn("stopping the temporary node timed out");
     } finally {
       logsAsBefore.run();
     }

@@ -147,5 +147,5 @@ public sealed interface RoleAnswer extends BusRecord {
   record LingerAnswer(long remainingMillis) implements RoleAnswer {}
 
   /** Whether another node has confirmed a message. It may have it in memory only. */
-  record ReceiptAnswer(boolean isReceived) implements RoleAnswer {}
+  record ReceiptAnswer(Receipt receipt) implements RoleAnswer {}
 }

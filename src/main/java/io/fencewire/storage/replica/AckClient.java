@@ -51,6 +51,9 @@ final class AckClient {
   /** Further peers are asked if the primary ones have not helped by then. */
   private static final long SPARE_MILLIS = 1_500;
 
+  /** How often a closing node checks whether a new peer's filter has arrived. */
+  private static final long FILTER_MILLIS = 20;
+
   private static final long BACKOFF_MIN = 50;
   private static final long BACKOFF_MAX = 5_000;
   private static final int IN_FLIGHT_MAX = 4;
@@ -486,20 +489,46 @@ final class AckClient {
     if (logs == null) {
       return;
     }
-    logs.entrySet().removeIf(log -> log.getKey().unreceived().next(0) > log.getValue());
-    for (PeerState peer : connectedPeers()) {
-      Map<OwnLogCopies, RangeSet> wanted = new LinkedHashMap<>();
+    // A hub that can't be asked is like a lost uplink: then its gateway keeps the messages.
+    Set<PeerState> asked = replicas
+        .uplink()
+        .hubs()
+        .filter(this::isAwaitedHub)
+        .map(this::peer)
+        .filter(hub -> hub.failures == 0 || clock.now() > hub.retryAt + BACKOFF_MAX)
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+    boolean countsGateways = asked.isEmpty();
+    logs.entrySet()
+        .removeIf(log -> log.getKey().unreceived(countsGateways).next(0) > log.getValue());
+    asked.addAll(connectedPeers());
+    for (PeerState peer : asked) {
+      if (!logs.isEmpty() && gossip.awaitsFilter(peer.id)) {
+        isAwaitingReceipts = true;
+        task.after(FILTER_MILLIS);
+      }
+      Map<OwnLogCopies, RangeSet> toReceive = new LinkedHashMap<>();
+      Map<OwnLogCopies, RangeSet> toFsync = new LinkedHashMap<>();
       for (OwnLogCopies log : logs.keySet()) {
         if (!wants(peer.id, log)) {
           continue;
         }
         PeerCopy copy = log.copies.get(peer.id);
-        RangeSet some = copy == null ? log.unreceived() : log.unreceived().minus(copy.declined);
-        wanted.put(log, some);
+        RangeSet some = log.unreceived(countsGateways);
+        if (copy != null) {
+          some = some.minus(copy.declined).minus(copy.confirmed());
+          toFsync.put(log, some.intersect(copy.received));
+        }
+        toReceive.put(log, copy == null ? some : some.minus(copy.received));
         isAwaitingReceipts |= some.next(0) <= logs.getOrDefault(log, 0L);
       }
-      ask(peer, AckMode.RECEIVED, wanted);
+      ask(peer, AckMode.RECEIVED, toReceive);
+      ask(peer, AckMode.FSYNCED, toFsync);
     }
+  }
+
+  /** A gateway may evict what its hub defers, and a node without a directory can't send it again. */
+  private boolean isAwaitedHub(PeerId peer) {
+    return !store.hasFolder() && replicas.uplink().isHub(peer);
   }
 
   private void askInBackground(PeerState peer) {
@@ -621,6 +650,8 @@ final class AckClient {
       RangeSet asked = MessageRanges.toSet(request.logs().get(i).messages());
       PeerCopy copy = log.acknowledge(peer.id, reply.store(), ack);
       copy.isRetained &= !isOnlyCache(peer.id, log);
+      copy.isGateway = replicas.uplink().isGateway(peer.id);
+      copy.isAwaitedHub |= isAwaitedHub(peer.id);
       if (request.mode() == AckMode.FSYNCED_NAMED) {
         ledger.markNamed(log, copy);
       }

@@ -145,11 +145,11 @@ final class AckServer {
         catalog.store(),
         catalog.kind(),
         request.logs().stream()
-            .map(query -> store.backlogs().withFreed(query, answer(query)))
+            .map(query -> store.backlogs().withFreed(query, answer(query, request.mode())))
             .toList());
   }
 
-  private LogAck answer(AckQuery query) {
+  private LogAck answer(AckQuery query, AckMode mode) {
     BatchStore disk = store.disk();
     long first = query.messages().isEmpty() ? 1 : query.messages().get(0).from();
     RangeSet fsynced = disk == null ? new RangeSet() : disk.fsyncedMessages(query.log());
@@ -158,10 +158,14 @@ final class AckServer {
             .intersect(MessageRanges.toSet(query.messages()))
             .minus(fsynced)
             .isEmpty();
+    // An author of release 3 or 4 closes as soon as its messages are listed as received.
+    RangeSet received = disk != null && mode == AckMode.RECEIVED && isDeferred(query)
+        ? disk.storedMessages(query.log())
+        : received(query);
     return new LogAck(
         isRetained(query),
         isFinal(query) && !isWriting,
-        MessageRanges.toList(query.log(), served(query, received(query)), first),
+        MessageRanges.toList(query.log(), served(query, received), first),
         MessageRanges.toList(query.log(), served(query, fsynced), first),
         disk != null && query.isConfirmation() ? retainedFrom(disk.floorOf(query.log())) : 0);
   }
@@ -184,6 +188,11 @@ final class AckServer {
         && gossip.wants(topic)
         && !store.backlogs().isOutbox(topic)
         && gossip.retentionClass(topic) != RetentionClass.OTHERS;
+  }
+
+  private boolean isDeferred(AckQuery query) {
+    LogIndex log = store.signedLog(query.log());
+    return log != null && store.backlogs().isDeferred(log) && isRetained(query);
   }
 
   private RangeSet received(AckQuery query) {

@@ -1,5 +1,6 @@
 package io.fencewire.storage.replica;
 
+import io.fencewire.bus.message.Receipt;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.bus.message.SyncMessage.CopyResult;
 import io.fencewire.common.RangeSet;
@@ -197,11 +198,10 @@ public final class CopyTracker {
     return client.hasAcknowledgingPeer();
   }
 
-  /** Whether another node has confirmed this own message. */
-  public boolean isReceived(LogId id, long number) {
+  /** What other nodes have confirmed of this own message. */
+  public Receipt receipt(LogId id, long number) {
     OwnLogCopies log = ledger.find(id);
-    return log != null
-        && log.copies.values().stream().anyMatch(copy -> copy.received.next(number) == number);
+    return log == null ? Receipt.NONE : log.receipt(number);
   }
 
   /** For each log, the own messages that no other node has confirmed. */

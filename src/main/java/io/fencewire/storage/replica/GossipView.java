@@ -71,6 +71,9 @@ public interface GossipView {
   @Nullable
   TopicFilter filterOf(PeerId peer);
 
+  /** Whether that filter is empty only because the peer's own has not arrived. */
+  boolean awaitsFilter(PeerId peer);
+
   /** Whether this node is the gateway of a peer, and so takes all that it has. */
   default boolean isDevice(PeerId peer) {
     return false;

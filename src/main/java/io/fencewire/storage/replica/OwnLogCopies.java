@@ -1,5 +1,6 @@
 package io.fencewire.storage.replica;
 
+import io.fencewire.bus.message.Receipt;
 import io.fencewire.bus.message.SyncMessage.LogAck;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
@@ -62,6 +63,12 @@ final class OwnLogCopies {
     final RangeSet fsynced = new RangeSet();
     boolean isRetained;
 
+    /** Whether the peer is a gateway of this node. */
+    boolean isGateway;
+
+    /** Whether the peer is a gateway's hub whose receipt this node waits for. */
+    boolean isAwaitedHub;
+
     /** Whether it was asked as a named node. */
     boolean wasNamed;
 
@@ -82,6 +89,16 @@ final class OwnLogCopies {
 
     PeerCopy(long store) {
       this.store = store;
+    }
+
+    /**
+     * What its receipt covers. A full rule or disk leaves a message in memory, so a node that retains
+     * the topic must have fsynced it, or have evicted it in due course.
+     */
+    RangeSet confirmed() {
+      RangeSet confirmed = isRetained ? received.intersect(declined) : received.copy();
+      confirmed.addAll(fsynced);
+      return confirmed;
     }
 
     boolean isSuspended() {
@@ -257,11 +274,29 @@ final class OwnLogCopies {
         .anyMatch(copy -> !copy.declined.intersect(rest).isEmpty());
   }
 
-  /** The messages that no peer has confirmed. */
+  /** The messages that no peer has confirmed. A hub's answer overrides that of its gateway. */
   RangeSet unreceived() {
+    return unreceived(copies.values().stream().noneMatch(one -> one.isAwaitedHub));
+  }
+
+  RangeSet unreceived(boolean countsGateways) {
     RangeSet rest = tracked.copy();
-    copies.values().forEach(one -> rest.removeAll(one.received));
+    copies.values().stream()
+        .filter(one -> countsGateways || !one.isGateway)
+        .forEach(one -> rest.removeAll(one.confirmed()));
     return rest;
+  }
+
+  Receipt receipt(long number) {
+    if (tracked.has(number) && !unreceived().has(number)) {
+      return unreceived(false).has(number) ? Receipt.AT_GATEWAY : Receipt.CONFIRMED;
+    }
+    return copies.values().stream()
+            .anyMatch(one -> (one.isRetained || one.isAwaitedHub)
+                && !one.declined.has(number)
+                && !one.confirmed().has(number))
+        ? Receipt.NOT_STORED
+        : Receipt.NONE;
   }
 
   /** Some of its messages for a log line, with the ids that applications know. */

@@ -49,7 +49,9 @@ class CopyFileTest {
     byte[] file = Files.readAllBytes(SAMPLE);
     OwnLogCopies log = CopyFile.decode(file).get(0);
     assertThat(log.uncopied().all()).isEqualTo(Map.of(9L, 10L, 13L, 18L));
-    assertThat(log.unreceived().all()).isEqualTo(Map.of(16L, 20L));
+    RangeSet unreceived = log.tracked.copy();
+    log.copies.values().forEach(one -> unreceived.removeAll(one.received));
+    assertThat(unreceived.all()).isEqualTo(Map.of(16L, 20L));
     assertThat(CopyFile.encode(List.of(log)))
         .isEqualTo(file)
         .isEqualTo(CopyFile.encode(List.of(sample())));

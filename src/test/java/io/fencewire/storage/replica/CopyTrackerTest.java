@@ -3,6 +3,7 @@ package io.fencewire.storage.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.management.ThreadMXBean;
+import io.fencewire.bus.message.Receipt;
 import io.fencewire.bus.message.SyncMessage.AckReply;
 import io.fencewire.bus.message.SyncMessage.AckRequest;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
@@ -89,6 +90,28 @@ class CopyTrackerTest {
     answer(new LogAck(true, isFinal, held, held, retainedFrom));
     pass(20_000);
     assertThat(results).extracting(CopyResult::missing).containsExactly(lost);
+  }
+
+  @ParameterizedTest
+  @CsvSource(textBlock = """
+      # The peer retains the topic; has fsynced the message; has evicted it.
+      false, false, false, CONFIRMED
+      true,  false, false, NOT_STORED
+      true,  true,  false, CONFIRMED
+      true,  false, true,  CONFIRMED
+      """)
+  void memoryIsNoReceiptWhereTheTopicIsRetained(
+      boolean isRetained, boolean isFsynced, boolean isEvicted, Receipt expected) {
+    OwnLogCopies log = new OwnLogCopies(new LogId(SELF, 1), "orders");
+    log.tracked.add(1);
+    List<LogRange> one = List.of(new LogRange(log.id, 1, 1));
+    OwnLogCopies.PeerCopy copy = log.acknowledge(
+        HUB, 7, new LogAck(isRetained, isEvicted, one, isFsynced ? one : List.of()));
+    if (isEvicted) {
+      copy.declined.add(1);
+    }
+
+    assertThat(log.receipt(1)).isEqualTo(expected);
   }
 
   @Test
