@@ -1,5 +1,6 @@
 package io.fencewire.sim;
 
+import static io.fencewire.sim.FleetSchedule.app;
 import static io.fencewire.sim.SiteNetwork.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -157,6 +158,27 @@ class RuleWaitTest {
     net.run(40);
     assertThat(net.causes(hub).get("backlog"))
         .contains("% full, and waits for the reader 'audit', which has not started");
+  }
+
+  @Test
+  void aDeferredTopicDoesNotDelayTheCopiesOfAnother() {
+    ReplicaHost author = net.add("author", Kind.EDGE, "*", "none", hub);
+    start("audit");
+    assertThat(send(author, MANY, n -> "cmd/bolt")).isLessThan(MANY);
+    ReplicaApp app = app(author);
+    for (long n = 0; n < 400; n++) {
+      app.after(
+          n * 50 * ReplicaNetwork.MILLI,
+          () -> app.peers()
+              .publish(
+                  "cmd/bolt",
+                  net.newBody(author, "cmd/bolt"),
+                  new PublishOptions().setReplicas(id(hub))));
+    }
+    net.run(1);
+    long begin = net.world.now();
+    assertThat(send(author, 20, n -> "news")).isEqualTo(20);
+    assertThat(net.world.now() - begin).isLessThan(4 * ReplicaNetwork.SECOND);
   }
 
   @Test
