@@ -135,7 +135,7 @@ class ReaderFailureTest {
   }
 
   @Test
-  void anOutageWithManyKeysDoesNotFloodTheLog() {
+  void manyBadMessagesDoNotFloodTheLog() {
     await(Future.all(IntStream.range(0, 300)
         .mapToObj(number -> orders.withHeaders().publish(Envelope.of(number).setKey("k" + number)))
         .toList()));
@@ -143,7 +143,9 @@ class ReaderFailureTest {
     await(orders.read(
         "billing",
         new ReaderOptions().setConcurrency(4),
-        order -> calls.incrementAndGet() < 300 ? fail(Fault.FAILED_FUTURE) : handle(order)));
+        order -> calls.incrementAndGet() >= 300
+            ? handle(order)
+            : order.body() % 2 == 0 ? fail(Fault.FAILED_FUTURE) : Future.succeededFuture()));
 
     await(handled.future());
     assertThat(logged.stream()
