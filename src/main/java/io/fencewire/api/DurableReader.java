@@ -252,11 +252,12 @@ final class DurableReader<T> {
     return !woken.isEmpty() || queue.peek() != null;
   }
 
+  private int freeSlots() {
+    return Math.min(policy.concurrency(), policy.target().capacity()) - calls - retrier.running();
+  }
+
   private @Nullable BatchLimit nextLimit() {
-    return calls + retrier.running()
-            < Math.min(policy.concurrency(), policy.target().capacity())
-        ? policy.target().next()
-        : null;
+    return freeSlots() > 0 ? policy.target().next() : null;
   }
 
   /** A dead letter's retry gets the next free slot. */
@@ -603,7 +604,7 @@ final class DurableReader<T> {
   private void enforceLimit() {
     compact();
     if (queue.isFull() && nextLimit() != null) {
-      queue.makeRoom(breaker::holdsBack, nanoTime.getAsLong());
+      queue.makeRoom(breaker::holdsBack, freeSlots(), nanoTime.getAsLong());
     }
     if (queue.isFull() && !isPaused) {
       isPaused = true;

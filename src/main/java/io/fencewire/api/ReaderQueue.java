@@ -401,14 +401,15 @@ final class ReaderQueue<B> {
     }
   }
 
-  /** Drops what waits behind blocked windows and those of {@code isHeldBack}, the longest queue first, until it is not full. */
-  void makeRoom(Predicate<AuthorTopic> isHeldBack, long now) {
+  /** Drops what waits behind blocked or slow windows and those of {@code isHeldBack}, the longest queue first, until it is not full. */
+  void makeRoom(Predicate<AuthorTopic> isHeldBack, int freeSlots, long now) {
     List<AuthorQueue<B>> blocked = authors.values().stream()
         .filter(author -> isBlocked(author, now)
             || (!author.window.isEmpty() && isHeldBack.test(author.window.element().author)))
         .sorted(Comparator.comparingInt(author -> -author.window.size() - author.backlog.size()))
         .toList();
-    for (AuthorQueue<B> author : blocked) {
+    for (AuthorQueue<B> author :
+        Stream.concat(blocked.stream(), slow(freeSlots, now)).toList()) {
       while (!author.backlog.isEmpty()) {
         dropLast(author);
       }
@@ -423,6 +424,15 @@ final class ReaderQueue<B> {
           .filter(item -> item.state == State.RUNNING)
           .forEach(this::countAsFailed);
     }
+  }
+
+  /** While slots stay free, the authors that are a minute behind. Reading a faster one's backlog twice would cost too much. */
+  private Stream<AuthorQueue<B>> slow(int freeSlots, long now) {
+    return ready.size() >= freeSlots
+        ? Stream.empty()
+        : authors.values().stream()
+            .filter(author -> !author.backlog.isEmpty()
+                && now - author.window.element().queuedNanos >= ReaderStallPolicy.STUCK_NANOS);
   }
 
   /** Blocked windows may keep half of the memory. Beyond that, what has run ahead is dropped, and runs again. */

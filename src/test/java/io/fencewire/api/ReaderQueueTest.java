@@ -58,7 +58,7 @@ class ReaderQueueTest {
           queue.compact(waiting -> {});
         }
         if (queue.isFull()) {
-          queue.makeRoom(author -> false, 0);
+          queue.makeRoom(author -> false, 1, 0);
           assertThat(queue.isFull()).as("full at author %d", index).isFalse();
         }
       }
@@ -90,7 +90,7 @@ class ReaderQueueTest {
           case 4, 5, 6 -> end();
           default -> {
             queue.compact(item -> {});
-            queue.makeRoom(author -> false, now);
+            queue.makeRoom(author -> false, 1, now);
             failed.forEach(queue::endBackoff);
             failed.clear();
             queue

@@ -124,6 +124,25 @@ class ReaderIsolationTest {
   }
 
   @Test
+  void aSlowAuthorsBacklogDoesNotKeepAnotherWaiting() {
+    ReplicaHost depot = net.add("depot", Kind.EDGE, "parcels", "none", hub);
+    publish(400, 60_000, n -> "slow");
+    net.publish(depot, "parcels");
+    net.run(2);
+    options.setMaxBatchSize(1);
+    callMillis = 2_000;
+    read();
+    net.run(75);
+    assertThat(handled)
+        .filteredOn(number -> number == 1)
+        .as("the first of each author")
+        .hasSize(2);
+    callMillis = 1;
+    net.run(30);
+    assertThat(handled.size()).isEqualTo(401);
+  }
+
+  @Test
   void healthNamesAKeyThatHasFilledItsWindow() {
     publish(101, 50_000, n -> n < 100 ? "bad" : "good");
     fails = "bad"::equals;
