@@ -16,8 +16,10 @@ import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.RefusalCause;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -239,7 +241,7 @@ record AnycastClient(
           ? requests.askHere(
               new Asked(peer, service.topic(), call, body), millisLeft(), how.timeout())
           : requests.ask(peer, service.topic(), body, call, how.timeout(), until, reachUntil);
-      answer.onComplete(result -> {
+      Handler<AsyncResult<Buffer>> onAnswer = result -> {
         vertx.cancelTimer(timer);
         open.remove(peer);
         chosen
@@ -253,8 +255,12 @@ record AnycastClient(
         } else {
           retryOrFail(result.cause());
         }
-      });
-      caller.sent(peer, chosen.isHere()); // last, for it may throw
+      };
+      try {
+        caller.sent(peer, chosen.isHere()); // first, or an immediate retry is reported before it
+      } finally {
+        answer.onComplete(onAnswer);
+      }
     }
 
     private void retryOrFail(Throwable problem) {

@@ -2,10 +2,14 @@ package io.fencewire.api;
 
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
+import io.fencewire.peer.PeerId;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.shareddata.Lock;
+import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -41,7 +45,7 @@ final class BridgedAddress {
   }
 
   /** Two bridges of one address on one event bus would forward each other's deliveries for ever. */
-  Future<Void> start(Context context) {
+  Future<Void> start(Context context, Map<String, EventBusInterceptor> interceptors) {
     Vertx vertx = network.vertx();
     return vertx
         .sharedData()
@@ -52,7 +56,11 @@ final class BridgedAddress {
         .compose(held -> {
           lock = held;
           receiver = options.inbound.contains(name) ? new EventBusReceiver(this, context) : null;
-          sender = options.outbound.contains(name) ? new EventBusSender(this, receiver) : null;
+          if (options.outbound.contains(name)) {
+            EventBusInterceptor interceptor = new EventBusInterceptor(name, context, receiver);
+            interceptors.put(name, interceptor);
+            sender = new EventBusSender(this, context, interceptor, receiver);
+          }
           return Future.join(
                   receiver == null ? Future.succeededFuture() : receiver.start(),
                   sender == null ? Future.succeededFuture() : sender.started())
@@ -60,18 +68,25 @@ final class BridgedAddress {
         });
   }
 
-  Future<?> close() {
+  Future<?> close(Map<String, EventBusInterceptor> interceptors) {
     return Future.join(
             receiver == null ? Future.succeededFuture() : receiver.cancel(),
             sender == null ? Future.succeededFuture() : sender.close())
         .andThen(closed -> {
-          if (receiver != null) {
-            receiver.removeInterceptor();
+          EventBusInterceptor interceptor = interceptors.remove(name);
+          if (interceptor != null) {
+            interceptor.close();
           }
           if (lock != null) {
             lock.release();
           }
         });
+  }
+
+  /** Sends a batch or a poll from this context, so that it joins no message's trace. */
+  Future<Buffer> request(Context context, PeerId peer, Buffer body, Duration timeout) {
+    return VertxInternals.callAs(
+        context, () -> network.call(() -> network.requestEncoded(peer, topic, body, timeout)));
   }
 
   long nanoTime() {

@@ -3,15 +3,20 @@ package io.fencewire.api;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.eventbus.DeliveryContext;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /**
  * Carries listed addresses of the Vert.x event bus between nodes, on the topics {@code eventbus/ADDRESS}. A
  * {@code publish} reaches all nodes that list the address as inbound; a {@code send} or a {@code request} reaches one.
- * Delivery is at most once.
+ * Delivery is at most once, and in the order of each sender.
  */
 public final class EventBusBridge {
   private final Vertx vertx;
@@ -40,12 +45,11 @@ public final class EventBusBridge {
     }
     EventBusBridgeOptions copy = options.copy();
     return network.call(() -> {
-      Lifecycle lifecycle = new Lifecycle(
-          Stream.concat(copy.inbound.stream(), copy.outbound.stream())
+      Lifecycle lifecycle =
+          new Lifecycle(Stream.concat(copy.inbound.stream(), copy.outbound.stream())
               .distinct()
               .map(name -> new BridgedAddress(network, copy, name))
-              .toList(),
-          Promise.promise());
+              .toList());
       return network
           .vertx()
           .deployVerticle(lifecycle)
@@ -65,18 +69,53 @@ public final class EventBusBridge {
   }
 
   /** Gives the bridge an event-loop context of its own, whatever its caller runs on. */
-  private record Lifecycle(List<BridgedAddress> addresses, Promise<Void> stopped)
-      implements Deployable {
+  private static final class Lifecycle implements Deployable {
+    private final List<BridgedAddress> addresses;
+    private final Promise<Void> stopped = Promise.promise();
+    private final Map<String, EventBusInterceptor> interceptors = new ConcurrentHashMap<>();
+
+    // Each message of the event bus passes these, so all addresses share them.
+    private final Handler<DeliveryContext<Object>> outbound =
+        byAddress(EventBusInterceptor::outbound);
+    private final Handler<DeliveryContext<Object>> inbound =
+        byAddress(EventBusInterceptor::inbound);
+
+    private Lifecycle(List<BridgedAddress> addresses) {
+      this.addresses = addresses;
+    }
+
+    private Handler<DeliveryContext<Object>> byAddress(
+        BiConsumer<EventBusInterceptor, DeliveryContext<Object>> step) {
+      return delivery -> {
+        EventBusInterceptor interceptor = interceptors.get(delivery.message().address());
+        if (interceptor == null) {
+          delivery.next();
+        } else {
+          step.accept(interceptor, delivery);
+        }
+      };
+    }
+
     @Override
     public Future<?> deploy(Context context) {
-      return Future.join(
-              addresses.stream().map(address -> address.start(context)).toList())
+      if (!addresses.get(0).options.outbound.isEmpty()) {
+        context.owner().eventBus().addOutboundInterceptor(outbound).addInboundInterceptor(inbound);
+      }
+      return Future.join(addresses.stream()
+              .map(address -> address.start(context, interceptors))
+              .toList())
           .recover(problem -> undeploy(context).transform(closed -> Future.failedFuture(problem)));
     }
 
     @Override
     public Future<?> undeploy(Context context) {
-      return Future.join(addresses.stream().map(BridgedAddress::close).toList())
+      return Future.join(
+              addresses.stream().map(address -> address.close(interceptors)).toList())
+          .andThen(closed -> context
+              .owner()
+              .eventBus()
+              .removeOutboundInterceptor(outbound)
+              .removeInboundInterceptor(inbound))
           .<Void>mapEmpty()
           .onComplete(stopped);
     }

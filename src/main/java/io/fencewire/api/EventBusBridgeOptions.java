@@ -5,16 +5,21 @@ import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.MessageCodec;
 import java.time.Duration;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import org.jspecify.annotations.Nullable;
 
 /** The addresses, codecs and limits of an {@link EventBusBridge}. They are copied when it starts. */
 public final class EventBusBridgeOptions {
+  /** Just under a caller's default, so that it learns the cause. */
+  static final Duration DEFAULT_TIMEOUT =
+      Duration.ofMillis(DeliveryOptions.DEFAULT_TIMEOUT).minusSeconds(1);
+
   final Set<String> inbound = new LinkedHashSet<>();
   final Set<String> outbound = new LinkedHashSet<>();
   EventBusFormat format = EventBusFormat.BUILT_IN;
-  // Just under a caller's default, so that it learns the cause.
-  Duration timeout = Duration.ofMillis(DeliveryOptions.DEFAULT_TIMEOUT).minusSeconds(1);
+  private @Nullable Duration timeout;
   long maxQueuedBytes = 16L << 20;
   BiConsumer<String, Throwable> lossHandler = (address, cause) -> {};
 
@@ -57,7 +62,7 @@ public final class EventBusBridgeOptions {
     return this;
   }
 
-  /** Sets the timeout of each send and request: 29 s by default, at most an hour. */
+  /** Limits the time of each send and request, to at most an hour. By default a request has its sender's timeout, and a send has 29 s. */
   public EventBusBridgeOptions setTimeout(Duration timeout) {
     RequestClient.check(EventBusFormat.topic(""), PeerNetwork.given(timeout, "timeout"));
     this.timeout = timeout;
@@ -84,6 +89,16 @@ public final class EventBusBridgeOptions {
     copy.inbound.addAll(inbound);
     copy.outbound.addAll(outbound);
     copy.format = format;
-    return copy.setTimeout(timeout).setMaxQueuedBytes(maxQueuedBytes).setLossHandler(lossHandler);
+    copy.timeout = timeout;
+    return copy.setMaxQueuedBytes(maxQueuedBytes).setLossHandler(lossHandler);
+  }
+
+  /** The timeout of a message, given that of its sender if it is known. */
+  Duration timeout(@Nullable Duration ofSender) {
+    if (ofSender == null) {
+      return Objects.requireNonNullElse(timeout, DEFAULT_TIMEOUT);
+    }
+    Duration limit = Objects.requireNonNullElse(timeout, Duration.ofHours(1));
+    return ofSender.compareTo(limit) < 0 ? ofSender : limit;
   }
 }

@@ -23,10 +23,10 @@ final class EventBusFormat {
   /** Marks a request that carries a {@code send}. */
   static final String SEND = "fw-send";
 
-  /** The random id of the bridge that has published a message. */
+  /** The random id of the bridge that has sent a message. */
   static final String ORIGIN = "fw-origin";
 
-  private static final String TYPE = "fw-type";
+  static final String TYPE = "fw-type";
   private static final String NULL = "null";
   private static final String CUSTOM = "codec:";
 
@@ -166,7 +166,9 @@ final class EventBusFormat {
 
   /** A failure of the network or the bridge, for a caller on the event bus. */
   static ReplyException toReplyException(String address, Throwable problem) {
-    Failure failure = problem instanceof PeerException failed ? failed.failure() : Failure.REFUSED;
+    Failure failure = problem instanceof PeerException failed
+        ? failed.failure()
+        : problem instanceof RequestClient.NotDelivered ? Failure.NO_HANDLER : Failure.REFUSED;
     ReplyFailure type = switch (failure) {
       case NO_HANDLER, NOT_CONNECTED -> ReplyFailure.NO_HANDLERS;
       case TIMEOUT -> ReplyFailure.TIMEOUT;

@@ -4,19 +4,19 @@ import io.fencewire.api.EventBusFormat.Decoded;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.VertxInternals;
+import io.fencewire.peer.PeerId;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.eventbus.DeliveryContext;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.tracing.TracingPolicy;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -27,12 +27,12 @@ import org.slf4j.LoggerFactory;
  * Delivers the messages of one inbound address to its local consumers, from the bridge's event loop.
  *
  * <p>If the address is outbound too, the bridge is one of those consumers. Deliveries then carry a marker.
- * An interceptor hides it from the application, and keeps marked messages from the bridge's consumer.
+ * {@link EventBusInterceptor} hides it from the application, and keeps marked messages from the bridge's consumer.
  */
 final class EventBusReceiver {
   private static final Logger LOG = LoggerFactory.getLogger(EventBusReceiver.class);
-  private static final String MARKER = "fw-bridged";
-  private static final int REQUESTS_MAX = 4_096;
+  static final String MARKER = "fw-bridged";
+  private static final int REQUESTS_MAX = 16_384;
 
   /** Vert.x has no event for a consumer that comes or goes. */
   private static final long POLL_MILLIS = 100;
@@ -44,27 +44,31 @@ final class EventBusReceiver {
   private final Context context;
   private final EventBus bus;
   private final boolean isTwoWay;
-  private final Handler<DeliveryContext<Object>> interceptor = this::intercept;
+  private final EventBusSessions sessions;
   private final Set<String> openMarkers = new HashSet<>();
   private Subscription publishes = Future::succeededFuture;
   private @Nullable Future<Subscription> handler;
   private String lastRefusal = "";
   private long timer = -1;
   private boolean lacksConsumer;
+  private boolean isClosing;
+  private boolean hasStoppedConsumer;
   private long markers;
   private Future<Void> resumed = Future.succeededFuture();
+
+  /** A consumer has got a message. The encoded reply to a send is empty. */
+  record Delivery(Future<Buffer> reply) {}
 
   EventBusReceiver(BridgedAddress address, Context context) {
     this.address = address;
     this.context = context;
     this.bus = context.owner().eventBus();
     this.isTwoWay = address.options.outbound.contains(address.name);
+    this.sessions = new EventBusSessions(address, this, context);
   }
 
   Future<?> start() {
-    if (isTwoWay) {
-      bus.addInboundInterceptor(interceptor);
-    }
+
     MessageStream<Envelope<Buffer>> stream = address
         .network
         .streamWhenPermitted(address.topic, null, EnvelopeCodec.ENVELOPES)
@@ -76,12 +80,15 @@ final class EventBusReceiver {
             gap.to() - gap.from() + 1, new IllegalStateException("missed " + gap)))
         .handler(message -> address
             .network
-            .call(() -> publish(message.body()))
+            .call(() -> publish(message.author(), message.body()))
             .onFailure(problem -> address.reportLoss(1, problem)));
     publishes = stream::cancel;
-    timer = context
-        .owner()
-        .setPeriodic(POLL_MILLIS, tick -> updateHandler().onFailure(this::logRefusal));
+    timer = context.owner().setPeriodic(POLL_MILLIS, tick -> {
+      sessions.tick();
+      if (!isClosing) {
+        updateHandler().onFailure(this::logRefusal);
+      }
+    });
     return updateHandler()
         .recover(problem -> problem instanceof PermissionDeniedException
             ? Future.succeededFuture()
@@ -90,16 +97,29 @@ final class EventBusReceiver {
 
   /** Gives up the topic while a consumer is missed, or callers would wait for this node. A refusal is retried: roles change. */
   private Future<Void> updateHandler() {
-    lacksConsumer = lacksConsumer
-        && !VertxInternals.mayHaveMoreConsumers(context.owner(), address.name, isTwoWay ? 1 : 0);
-    if (lacksConsumer) {
+    lacksConsumer = lacksConsumer && !mayHaveConsumer();
+    if (lacksConsumer && !sessions.owesReplies()) {
       return cancelHandler();
     }
     if (handler == null || handler.failed()) {
-      handler = address.network.handleEncoded(
-          address.topic, REQUESTS_MAX, request -> deliver(request.body()));
+      // Within the verticle, an undeploy would cancel it before the last replies are fetched.
+      handler = VertxInternals.callAs(
+          VertxInternals.detached(context),
+          () -> address.network.handleEncoded(address.topic, REQUESTS_MAX, this::handle));
     }
     return handler.mapEmpty();
+  }
+
+  private Future<Buffer> handle(PeerRequest request) {
+    Context traced =
+        VertxInternals.copyLocals(Vertx.currentContext(), VertxInternals.duplicate(context));
+    return VertxInternals.callAs(
+        traced, () -> address.network.call(() -> sessions.handle(request)));
+  }
+
+  boolean mayHaveConsumer() {
+    return VertxInternals.mayHaveMoreConsumers(
+        context.owner(), address.name, isTwoWay && !hasStoppedConsumer ? 1 : 0);
   }
 
   private Future<Void> cancelHandler() {
@@ -120,46 +140,62 @@ final class EventBusReceiver {
     }
   }
 
-  private Future<Void> publish(Envelope<Buffer> envelope) {
+  private Future<Void> publish(PeerId author, Envelope<Buffer> envelope) {
     if (address.origin.equals(envelope.reserved(EventBusFormat.ORIGIN))) {
       return Future.succeededFuture();
     }
+    sessions.published(author, envelope);
     Decoded message = address.options.format.decode(envelope);
     mark(message);
     return bus.publisher(address.name, message.options()).write(message.body());
   }
 
-  /** Delivers a send or a request, and returns the encoded reply. Without a consumer, another node may take it. */
-  Future<Buffer> deliver(Buffer body) {
+  /** Delivers a send or a request. The next may follow when this completes. Without a consumer, another node may take it. */
+  Future<Delivery> deliver(Buffer body, Duration timeout) {
     return address.network.call(() -> {
       Envelope<Buffer> envelope = EnvelopeCodec.ENVELOPES.decode(body);
       Decoded message = address.options.format.decode(envelope);
-      message.options().setSendTimeout(address.options.timeout.toMillis());
-      return attempt(message, envelope.reserved(EventBusFormat.SEND) != null, 1)
-          .map(EnvelopeCodec.ENVELOPES::encode);
+      message.options().setSendTimeout(timeout.toMillis());
+      return mayHaveConsumer()
+          ? attempt(message, envelope.reserved(EventBusFormat.SEND) != null, 1)
+          : noConsumer();
     });
   }
 
-  private Future<Envelope<Buffer>> attempt(Decoded message, boolean isSend, int number) {
+  private Future<Delivery> attempt(Decoded message, boolean isSend, int number) {
     if (!resumed.isComplete()) {
       return address.network.call(() -> resumed).transform(now -> attempt(message, isSend, number));
     }
     String marker = mark(message);
-    Future<Envelope<Buffer>> result = isSend ? send(message) : request(message);
+    Future<Buffer> reply =
+        (isSend ? send(message) : request(message)).map(EnvelopeCodec.ENVELOPES::encode);
+    Future<?> written = isSend || reply.failed() ? reply : Future.succeededFuture();
     if (marker == null) {
-      return result;
+      return written.map(new Delivery(reply));
     }
     openMarkers.add(marker);
-    Promise<Void> settled = VertxInternals.promise(Vertx.currentContext());
-    // The bridge's consumer shares this event loop, so its turn comes before this task.
-    result.onComplete(end -> address.network.bus().run(context, settled::complete));
-    return settled.future().compose(now -> {
-      if (openMarkers.remove(marker)) {
-        return result;
+    return afterOwnConsumer(written).compose(now -> {
+      if (!openMarkers.contains(marker)) {
+        return retry(message, isSend, number);
       }
-      message.options().setTracingPolicy(TracingPolicy.IGNORE); // the headers have the trace now
-      return number < ATTEMPTS_MAX ? attempt(message, isSend, number + 1) : noConsumer();
+      // On a clustered bus, a request may come back later.
+      return written.map(new Delivery(afterOwnConsumer(reply)
+          .compose(ended -> openMarkers.remove(marker)
+              ? reply
+              : retry(message, isSend, number).compose(Delivery::reply))));
     });
+  }
+
+  private Future<Delivery> retry(Decoded message, boolean isSend, int attempts) {
+    message.options().setTracingPolicy(TracingPolicy.IGNORE); // the headers have the trace now
+    return attempts < ATTEMPTS_MAX ? attempt(message, isSend, attempts + 1) : noConsumer();
+  }
+
+  /** The bridge's consumer shares this event loop, so its turn comes before a new task. */
+  private Future<Void> afterOwnConsumer(Future<?> step) {
+    Promise<Void> settled = VertxInternals.promise(Vertx.currentContext());
+    step.onComplete(end -> address.network.bus().run(context, settled::complete));
+    return settled.future();
   }
 
   private Future<Envelope<Buffer>> send(Decoded message) {
@@ -204,18 +240,9 @@ final class EventBusReceiver {
     return marker;
   }
 
-  /** Runs on the context of each consumer, for its own copy of the message. */
-  private void intercept(DeliveryContext<Object> delivery) {
-    Message<Object> message = delivery.message();
-    String marker = address.name.equals(message.address()) ? message.headers().get(MARKER) : null;
-    if (marker == null) {
-      delivery.next();
-    } else if (!context
-        .deploymentID()
-        .equals(context.owner().getOrCreateContext().deploymentID())) {
-      message.headers().remove(MARKER);
-      delivery.next();
-    } else if (openMarkers.remove(marker)) {
+  /** A marked message has reached the bridge's own consumer. */
+  void cameBack(Message<?> message) {
+    if (openMarkers.remove(message.headers().get(MARKER))) {
       message.reply(null);
     } else if (message.isSend()) {
       address.reportLoss(
@@ -227,18 +254,16 @@ final class EventBusReceiver {
   /** Stops the bridge's consumer while no marked send is on its way there. That would count as delivered. */
   Future<Void> stopConsumer(MessageConsumer<?> consumer) {
     NodeBus node = address.network.bus();
+    hasStoppedConsumer = true;
     resumed =
         Future.future(stopped -> node.run(context, () -> node.stop(consumer).onComplete(stopped)));
     return resumed;
   }
 
   Future<Void> cancel() {
-    context.owner().cancelTimer(timer);
-    return Future.join(publishes.cancel(), cancelHandler()).mapEmpty();
-  }
-
-  /** To be called when the bridge's consumer is gone. */
-  void removeInterceptor() {
-    bus.removeInboundInterceptor(interceptor);
+    isClosing = true;
+    return Future.join(publishes.cancel(), sessions.drain().compose(drained -> cancelHandler()))
+        .andThen(ended -> context.owner().cancelTimer(timer))
+        .mapEmpty();
   }
 }

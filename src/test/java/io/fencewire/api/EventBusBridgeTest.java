@@ -9,6 +9,7 @@ import io.fencewire.FencewireOptions;
 import io.fencewire.LoggedWarnings;
 import io.fencewire.Node;
 import io.fencewire.PrivateNetworkFixture;
+import io.fencewire.bus.EventBusInternals;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.RoleRights;
 import io.opentelemetry.api.trace.Span;
@@ -46,6 +47,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Bridges on real nodes, each with its own Vert.x. */
 @Tag("slow")
@@ -390,5 +393,135 @@ class EventBusBridgeTest {
       net.vertx.eventBus().send("a", 1);
       assertThat(next(got).body()).isEqualTo(1);
     }
+  }
+
+  private static void sendInAllWays(EventBus bus, int count) {
+    for (int i = 0; i < count; i++) {
+      switch (i % 5) {
+        case 0 -> bus.publish("a", i);
+        case 1, 4 -> bus.send("a", i);
+        default -> bus.request("a", i);
+      }
+    }
+  }
+
+  @Test
+  void sendsRequestsAndPublishesShareOneOrderRemotelyAndLocally() throws Exception {
+    Site shop = site(in().addOutbound("a"));
+    var got = consume(shop.vertx, "a");
+    for (Site caller : List.of(site(out()), shop)) {
+      sendInAllWays(caller.bus, 300);
+      for (int i = 0; i < 300; i++) {
+        Message<Object> message = next(got);
+        assertThat(message.body()).isEqualTo(i);
+        assertThat(message.headers().names()).isEmpty();
+        message.reply(null);
+      }
+    }
+    assertThat(losses).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void requestsBeginInOrderWithoutAnyReplyAndDrain(boolean closesNode) throws Exception {
+    Site shop = site(in());
+    var got = consume(shop.vertx, "a");
+    EventBus bus = site(out()).bus;
+    var replies = IntStream.range(0, 500)
+        .mapToObj(i -> bus.request("a", i).map(Message::body))
+        .toList();
+    List<Message<Object>> running = new ArrayList<>();
+    for (int i = 0; i < 500; i++) {
+      running.add(next(got));
+      assertThat(running.get(i).body()).isEqualTo(i);
+    }
+    Future<Void> closed = closesNode ? nodes.get(0).close() : shop.bridge.close();
+    shop.bus.consumer("a", message -> message.reply(null));
+    while (failure(bus.request("a", -1, new DeliveryOptions().setSendTimeout(300)))
+        .contains("succeeded")) {
+      assertThat(closed.isComplete()).isFalse();
+    }
+    running.forEach(request -> request.reply(request.body()));
+    assertThat(await(Future.all(replies)).list())
+        .isEqualTo(IntStream.range(0, 500).boxed().toList());
+    await(closed);
+  }
+
+  @Test
+  void localOnlyMessagesStayLocal() throws Exception {
+    var remote = consume(site(in()).vertx, "a");
+    Site caller = site(out());
+    DeliveryOptions how =
+        new DeliveryOptions().setLocalOnly(true).addHeader("h", "1").setSendTimeout(2_000);
+    assertThat(failure(caller.bus.request("a", 0, how))).contains("(NO_HANDLERS");
+    assertThat(failure(caller.bus.sender("a", how).write(0))).contains("(NO_HANDLERS");
+    var local = consume(caller.vertx, "a");
+    IntStream.range(0, 10)
+        .forEach(i -> caller.bus.send("a", 2 * i, how).publish("a", 2 * i + 1, how));
+    for (int i = 0; i < 20; i++) {
+      Message<Object> message = next(local);
+      assertThat(message.body()).isEqualTo(i);
+      assertThat(message.headers().names()).containsExactly("h");
+    }
+    caller.bus.publish("a", "for all", how.setLocalOnly(false));
+    assertThat(next(remote).body()).isEqualTo("for all");
+    assertThat(losses).isEmpty();
+  }
+
+  @Test
+  void theSendersTimeoutReachesTheConsumer() throws Exception {
+    Site shop = site(in());
+    var got = consume(shop.vertx, "a");
+    var call = site(out()).bus.request("a", 1, new DeliveryOptions().setSendTimeout(120_000));
+    Message<Object> request = next(got);
+    Duration timeout = EventBusInternals.timeout(shop.vertx, request.replyAddress());
+    request.reply(2);
+    assertThat(timeout).isBetween(Duration.ofSeconds(100), Duration.ofSeconds(120));
+    assertThat(await(call).body()).isEqualTo(2);
+  }
+
+  @Test
+  void aWriteTellsWhetherAConsumerGotIt() throws Exception {
+    Site shop = site(in());
+    var got = consume(shop.vertx, "a");
+    EventBus bus = site(out().addOutbound("b").setTimeout(Duration.ofSeconds(3))).bus;
+    assertThat(failure(bus.sender("b").write(1))).contains("(NO_HANDLERS");
+    await(bus.sender("a").write(2));
+    assertThat(next(got).body()).isEqualTo(2);
+  }
+
+  @Test
+  void messagesAndRepliesOfTheLargestSizePass() {
+    site(in())
+        .bus
+        .consumer(
+            "a",
+            message -> message.reply(
+                message.body() instanceof Integer size ? new byte[size] : message.body()));
+    EventBus bus = site(out()).bus;
+    int largest = 128 * 1024 - 25; // the envelope with the header fw-type
+    var tooLarge = bus.request("a", largest + 1);
+    await(Future.all(IntStream.range(0, 20)
+        .boxed()
+        .flatMap(i ->
+            Stream.of(bus.request("a", largest), bus.request("a", new byte[largest - 20 * i])))
+        .toList()));
+    assertThat(failure(tooLarge)).contains("(ERROR", "131072");
+  }
+
+  @Test
+  void aHandlerThatIsNoBridgeGetsRequestsConcurrentlyAndNothingElse() throws Exception {
+    BlockingQueue<String> got = new LinkedBlockingQueue<>();
+    Promise<Buffer> reply = Promise.promise();
+    await(site(options().addInbound("b")).network.handle("eventbus/a", request -> {
+      got.add(request.body().toString());
+      return reply.future();
+    }));
+    EventBus bus = site(out()).bus;
+    var calls = Stream.of("1", "2", "3").map(text -> bus.request("a", text)).toList();
+    assertThat(List.of(next(got), next(got), next(got))).containsExactlyInAnyOrder("1", "2", "3");
+    reply.complete(Buffer.buffer());
+    await(Future.all(calls));
+    assertThat(got).isEmpty();
   }
 }

@@ -249,6 +249,7 @@ final class HouseRules {
               + " ReaderAdmin ReaderClaimExchange ReaderClient ReaderHandler ReaderRegistration ReaderStallProbe ReaderOptions Reading RequestClient"
               + " RttCache ServerDirectory StatusListener StreamClient SubscriptionClient"
               + " BridgedAddress EventBusBridge EventBusBridgeOptions EventBusFormat EventBusReceiver EventBusSender"
+              + " EventBusInterceptor EventBusSessions ReplyPoller TransferFormat"
               + " ConsumerOptions GroupClient GroupCodec GroupDispatcher GroupInstance GroupStatus"
               + " KeyFieldProbe MissingValueMonitor TableHeapBudget"
               + " TableAuditor TableDecoder TableSession TableSubscription Topic Topics UndeployHook"
@@ -260,7 +261,7 @@ final class HouseRules {
               + " BusCodec EventLoopRegistry JobRegistry JsonBus JsonCodec JsonMapper NodeBus PendingRemoteCalls"
               + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets"
               + " RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"
-              + " DialWaiter HealthRegistry"
+              + " DialWaiter EventBusInternals HealthRegistry"
               + " PolicyFollower PolicyRegistry ServiceRegistry SingleTimer TimerSet VertxInternals WorkerSelector"),
       room(
           "service.history",
