@@ -22,9 +22,8 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Gives a running reader the dead letters that are marked for a retry, one of each key at a time. Each is fetched
@@ -39,9 +38,7 @@ final class DeadLetterRetrier {
   private final Bookmark bookmark;
   private final ReaderHandler<?> handler;
   private final AttemptRunner runner;
-  private final Predicate<AuthorKey> isInHandler;
-  private final BooleanSupplier hasSlot;
-  private final Consumer<AuthorKey> onChange;
+  private final RetryPort reader;
   private final Set<AuthorKey> reserved = new LinkedHashSet<>();
   // Those of them whose retry runs, or waits for its turn.
   private final Set<AuthorKey> retrying = new HashSet<>();
@@ -54,30 +51,36 @@ final class DeadLetterRetrier {
   private boolean isPollScheduled;
   private volatile boolean isStopped;
 
-  /**
-   * A retrier that is idle until it is polled.
-   *
-   * @param isInHandler whether the handler has another message of a key. Poll when that ends
-   * @param hasSlot whether a retry may begin. Poll when it may again
-   * @param onChange gets a key whose retry has begun or ended, or that is no longer reserved
-   */
+  /** The reader, whose calls the retries share. It polls when a key or a slot has become free. */
+  interface RetryPort {
+    /** Whether the handler has another message of this key. */
+    boolean isRunning(AuthorKey key);
+
+    /** Whether a retry may begin. */
+    boolean hasSlot();
+
+    void attemptBegins();
+
+    void attemptEnded(AuthorKey key, @Nullable Throwable problem);
+
+    /** A key's retry has begun or ended, or the key is no longer reserved. */
+    void changed(AuthorKey key);
+  }
+
+  /** A retrier that is idle until it is polled. */
   DeadLetterRetrier(
       Context context,
       NodeBus bus,
       Bookmark bookmark,
       ReaderHandler<?> handler,
       AttemptRunner runner,
-      Predicate<AuthorKey> isInHandler,
-      BooleanSupplier hasSlot,
-      Consumer<AuthorKey> onChange) {
+      RetryPort reader) {
     this.context = context;
     this.bus = bus;
     this.bookmark = bookmark;
     this.handler = handler;
     this.runner = runner;
-    this.isInHandler = isInHandler;
-    this.hasSlot = hasSlot;
-    this.onChange = onChange;
+    this.reader = reader;
   }
 
   /** The keys whose other messages wait for a retry. */
@@ -95,7 +98,7 @@ final class DeadLetterRetrier {
   }
 
   private boolean isBusy(AuthorKey key) {
-    return retrying.contains(key) || isInHandler.test(key);
+    return retrying.contains(key) || reader.isRunning(key);
   }
 
   /** Whether a retry gets the next slot, beside so many other calls. Both kinds get half, so neither starves the other. */
@@ -156,12 +159,12 @@ final class DeadLetterRetrier {
     if (reserved.add(key)) {
       release(idle);
     }
-    if (isInHandler.test(key)) {
+    if (reader.isRunning(key)) {
       pollSoon();
-    } else if (!isStopped && hasSlot.getAsBoolean()) {
+    } else if (!isStopped && reader.hasSlot()) {
       pollSoon();
       retrying.add(key);
-      context.runOnContext(turn -> onChange.accept(key));
+      context.runOnContext(turn -> reader.changed(key));
       if (runner.admit(
           key, key.author(), List.of(letter.id()), letter.status().attempts(), () -> ended(key))) {
         attempt(letter, key);
@@ -172,7 +175,7 @@ final class DeadLetterRetrier {
   /** The reader may use the slot first. */
   private void ended(AuthorKey key) {
     retrying.remove(key);
-    context.runOnContext(turn -> onChange.accept(key));
+    context.runOnContext(turn -> reader.changed(key));
     pollSoon();
   }
 
@@ -180,7 +183,7 @@ final class DeadLetterRetrier {
     for (AuthorKey key : idle) {
       reserved.remove(key);
       runner.release(key);
-      context.runOnContext(turn -> onChange.accept(key));
+      context.runOnContext(turn -> reader.changed(key));
     }
   }
 
@@ -209,6 +212,7 @@ final class DeadLetterRetrier {
 
   private void attempt(Letter letter, AuthorKey key) {
     wasLastCall = true;
+    reader.attemptBegins();
     calledAt.put(letter.id(), RuntimeEnvironment.of(context.owner()).nanoTime().getAsLong());
     handler
         .voidDelegate()
@@ -219,6 +223,7 @@ final class DeadLetterRetrier {
             publishedAt(letter)),
         end -> {
           calledAt.remove(letter.id());
+          reader.attemptEnded(key, end.cause());
           if (isStopped && end.failed()) {
             return; // it stays marked, for the next reader
           }

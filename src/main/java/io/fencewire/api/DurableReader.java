@@ -102,15 +102,8 @@ final class DurableReader<T> {
     this.batchTimer = new SingleTimer(context.owner());
     this.runner = new AttemptRunner(
         context, bookmark, position.attempts(), handler, stream.expiry(), hasClaim);
-    this.retrier = new DeadLetterRetrier(
-        context,
-        bus,
-        bookmark,
-        handler,
-        runner,
-        this::isRunning,
-        this::hasSlotForRetry,
-        this::resume);
+    this.retrier =
+        new DeadLetterRetrier(context, bus, bookmark, handler, runner, new RetryScheduler());
     this.queue = new ReaderQueue<>(
         policy.readAhead(),
         retrier.reserved(),
@@ -168,7 +161,8 @@ final class DurableReader<T> {
             .anyMatch(item -> now - item.queuedNanos >= ReaderStallPolicy.STUCK_NANOS)) {
       return "no instance of its group takes messages";
     }
-    if (breaker.outageNanos(now) >= ReaderStallPolicy.STUCK_NANOS && queue.peek() != null) {
+    if (breaker.outageNanos(now) >= ReaderStallPolicy.STUCK_NANOS
+        && (queue.peek() != null || !retrier.reserved().isEmpty())) {
       return "all its calls have failed for " + breaker.outageNanos(now) / 1_000_000_000 + " s";
     }
     return Stream.concat(
@@ -227,7 +221,7 @@ final class DurableReader<T> {
       }
       begin(call);
     }
-    if (policy.isLimited() && retrier.hasWaiting() && hasSlotForRetry()) {
+    if (retrier.hasWaiting() && hasSlotForRetry()) {
       retrier.pollSoon();
     }
     if (queue.needsRewind()) {
@@ -262,7 +256,9 @@ final class DurableReader<T> {
 
   /** A dead letter's retry gets the next free slot. */
   private boolean isRetryNext() {
-    return policy.isLimited() && retrier.hasTurn(calls) && retrier.hasWaiting();
+    return (policy.isLimited() || breaker.isOpen())
+        && retrier.hasTurn(calls)
+        && retrier.hasWaiting();
   }
 
   /** Empty if it must wait. */
@@ -273,7 +269,7 @@ final class DurableReader<T> {
       return List.of();
     }
     if (breaker.isOpen() && needsHandler(first)) {
-      return takeProbe();
+      return isProbeDue() ? takeProbe() : List.of();
     }
     if (limit.size() > 1 && !mayShareCall(first)) {
       limit = BatchLimit.SINGLE;
@@ -289,13 +285,17 @@ final class DurableReader<T> {
     return queue.take(limit, this::mayShareCall, now);
   }
 
-  private List<ReaderItem<BodySlice>> takeProbe() {
-    long now = nanoTime.getAsLong();
-    long waitNanos = breaker.nanosUntilProbe(now);
+  /** If it is not, the reader wakes when it is. */
+  private boolean isProbeDue() {
+    long waitNanos = breaker.nanosUntilProbe(nanoTime.getAsLong());
     if (waitNanos > 0) {
       batchTimer.arm(waitNanos / 1_000_000 + 1, wake);
-      return List.of();
     }
+    return waitNanos == 0;
+  }
+
+  private List<ReaderItem<BodySlice>> takeProbe() {
+    long now = nanoTime.getAsLong();
     countCall();
     return queue.takeProbe(breaker.probe(queue.runnable(), now), now);
   }
@@ -380,10 +380,14 @@ final class DurableReader<T> {
       return handler.attempt(context, call.stream().map(DurableReader::copyOf).toList());
     }
     ReaderItem<BodySlice> item = call.get(0);
+    if (item.wasHandled) {
+      return Future.succeededFuture();
+    }
     Message<BodySlice> message = item.message;
     if (message != null && item.deadLetter != null) {
       return bookmark.call(new AddLetter(
           message.id(),
+          item.first().batch(),
           message.time().toEpochMilli(),
           Bytes.wrap(message.body().toArray()),
           item.deadLetter,
@@ -416,7 +420,7 @@ final class DurableReader<T> {
     ReaderItem<BodySlice> first = call.get(0);
     calls--;
     if (first.needsAttempt()) {
-      tellBreaker(first, step.cause());
+      tellBreaker(first.authorKey(), first.isProbe, isExpired(first), step.cause());
     }
     if (first.deadLetter != null) {
       added(first, step);
@@ -433,9 +437,10 @@ final class DurableReader<T> {
   }
 
   /** Only what the handler itself has answered says whether it works. */
-  private void tellBreaker(ReaderItem<BodySlice> first, @Nullable Throwable problem) {
-    if (problem == null ? isExpired(first) : ReaderHandler.isUndecodable(problem)) {
-      if (first.isProbe) {
+  private void tellBreaker(
+      AuthorKey key, boolean isProbe, boolean isExpired, @Nullable Throwable problem) {
+    if (problem == null ? isExpired : ReaderHandler.isUndecodable(problem)) {
+      if (isProbe) {
         breaker.skipped(nanoTime.getAsLong());
       }
     } else if (problem == null) {
@@ -444,7 +449,7 @@ final class DurableReader<T> {
       }
     } else if (!(problem instanceof NotDeliveredException
         || problem instanceof HandlerCrashException)) {
-      breaker.failed(first, nanoTime.getAsLong());
+      breaker.failed(key, isProbe, nanoTime.getAsLong());
     }
   }
 
@@ -563,18 +568,43 @@ final class DurableReader<T> {
 
   // Retries of dead letters.
 
-  private boolean isRunning(AuthorKey key) {
-    return queue.isRunning(key);
-  }
-
-  /** Out of its turn, a retry gets only a slot that the queue has left free. */
+  /** Out of its turn, a retry gets only a slot or a probe that the queue has left free. */
   private boolean hasSlotForRetry() {
-    return nextLimit() != null && (!policy.isLimited() || writes == 0 || retrier.hasTurn(calls));
+    if (nextLimit() == null || (breaker.isOpen() && !isProbeDue())) {
+      return false;
+    }
+    return retrier.hasTurn(calls)
+        || (breaker.isOpen() ? queue.peek() == null : !policy.isLimited() || writes == 0);
   }
 
-  private void resume(AuthorKey key) {
-    queue.resume(key);
-    dispatch();
+  private final class RetryScheduler implements DeadLetterRetrier.RetryPort {
+    @Override
+    public boolean isRunning(AuthorKey key) {
+      return queue.isRunning(key);
+    }
+
+    @Override
+    public boolean hasSlot() {
+      return hasSlotForRetry();
+    }
+
+    @Override
+    public void attemptBegins() {
+      if (breaker.isOpen()) {
+        breaker.beginProbe(nanoTime.getAsLong());
+      }
+    }
+
+    @Override
+    public void attemptEnded(AuthorKey key, @Nullable Throwable problem) {
+      tellBreaker(key, breaker.isOpen(), false, problem);
+    }
+
+    @Override
+    public void changed(AuthorKey key) {
+      queue.resume(key);
+      dispatch();
+    }
   }
 
   /** Looks for dead letters that are to be retried. May be called on any thread. */

@@ -97,7 +97,7 @@ public final class GroupHub extends VerticleBase {
         .toList();
     return network
         .readerClient()
-        .adoptAsGroup(access.selector(), access.name(), options.isFromNow())
+        .adoptAsGroup(access.selector(), access.name())
         .compose(hasMoved -> {
           logChange(access, earlier, hasMoved);
           return group.start(!bus.isClustered() && earlier.isEmpty());

@@ -32,6 +32,9 @@ final class GroupRoster {
   private static final long BACKOFF_STEP_MILLIS = 250;
   private static final long BACKOFF_MAX_MILLIS = 5_000;
 
+  /** Each try of an instance that hangs stalls a key for the whole timeout. So the pauses grow up to this. */
+  private static final long AVOIDED_MAX_MILLIS = 600_000;
+
   /** An instance times out its own calls. This is the allowance for their transfer. */
   private static final long TRANSFER_MILLIS = 60_000;
 
@@ -86,6 +89,10 @@ final class GroupRoster {
     private long handled;
     private long failures;
     private long probeAt = Long.MIN_VALUE;
+    // Its first timeout since a success. Until the second time it gets only calls that nobody else
+    // can take.
+    private long hangsSince = Long.MAX_VALUE;
+    private long avoidedUntil = Long.MIN_VALUE;
     private long resumeAt = Long.MIN_VALUE;
     private boolean isLeaving;
     private boolean isEvicted;
@@ -213,6 +220,8 @@ final class GroupRoster {
     if (result.end() == CallEnd.HANDLED) {
       member.handled += call.count;
       member.failures = 0;
+      member.hangsSince = Long.MAX_VALUE;
+      member.avoidedUntil = Long.MIN_VALUE;
       return result;
     }
     boolean isSuspect = member.failures > fewestFailures();
@@ -221,6 +230,10 @@ final class GroupRoster {
             ? BACKOFF_MAX_MILLIS
             : Math.min(BACKOFF_MAX_MILLIS, member.failures * BACKOFF_STEP_MILLIS));
     member.failures++;
+    if (result.end() == CallEnd.TIMED_OUT) {
+      member.hangsSince = Math.min(member.hangsSince, now);
+      member.avoidedUntil = now + Math.min(AVOIDED_MAX_MILLIS, 3 * (now - member.hangsSince));
+    }
     if (result.end() == CallEnd.HANDED_BACK) { // the reader retries these without a backoff
       member.resumeAt = now + BACKOFF_STEP_MILLIS;
     }
@@ -269,11 +282,16 @@ final class GroupRoster {
     for (Seat member : members.values()) {
       if (member.limit.size() >= count
           && freeSlots(member, fewest, now) > 0
-          && (best == null || PREFERENCE.compare(member, best) < 0)) {
+          && (best == null || isPreferred(member, best, now))) {
         best = member;
       }
     }
     return best;
+  }
+
+  private static boolean isPreferred(Seat member, Seat other, long now) {
+    int order = Boolean.compare(now < member.avoidedUntil, now < other.avoidedUntil);
+    return (order == 0 ? PREFERENCE.compare(member, other) : order) < 0;
   }
 
   /** Queues a call. The encoder gets its id, and the listener its result. */

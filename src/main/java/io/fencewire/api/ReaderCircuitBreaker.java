@@ -4,6 +4,7 @@ import io.fencewire.bus.message.AuthorKey;
 import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.common.BoundedMap;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -30,7 +31,7 @@ final class ReaderCircuitBreaker {
   private final Map<AuthorKey, Long> keys = new BoundedMap<>(REMEMBERED_MAX, true);
   private final Map<AuthorTopic, Long> authors = new BoundedMap<>(REMEMBERED_MAX, true);
   private long failures;
-  private long probes;
+  private long choices;
   private long failedProbes;
   private long failingSince;
   private long probeAt;
@@ -39,15 +40,15 @@ final class ReaderCircuitBreaker {
     return failures >= FAILURES_TO_OPEN && keys.size() > 1;
   }
 
-  /** A call that begins with this item has failed. */
-  void failed(ReaderItem<?> first, long now) {
+  /** A call that begins with a message of this key has failed. */
+  void failed(AuthorKey key, boolean isProbe, long now) {
     if (failures++ == 0) {
       failingSince = now;
       probeAt = now;
     }
-    failedProbes += first.isProbe && probes > 0 ? 1 : 0;
-    keys.put(first.authorKey(), now);
-    authors.put(first.author, now);
+    failedProbes += isProbe && isOpen() ? 1 : 0;
+    keys.put(key, now);
+    authors.put(key.author(), now);
   }
 
   /** A call has succeeded. Returns whether that ends an outage, whose failures say nothing about their messages. */
@@ -57,7 +58,7 @@ final class ReaderCircuitBreaker {
       keys.clear();
       authors.clear();
       failures = 0;
-      probes = 0;
+      choices = 0;
       failedProbes = 0;
     }
     return wasOutage;
@@ -83,27 +84,32 @@ final class ReaderCircuitBreaker {
   }
 
   /**
-   * Chooses the next probe among some items, oldest first: the key and then the author that have not failed for longest.
+   * Chooses the next probe among some items, oldest first: in turns the key and the author that has not failed for longest.
    * Among equals it begins with the newest and then spreads out, because bad messages tend to be neighbours.
    */
   <B> ReaderItem<B> probe(List<ReaderItem<B>> ready, long now) {
     List<ReaderItem<B>> best = new ArrayList<>();
-    long bestKey = -1;
-    long bestAuthor = -1;
+    long[] bestRank = {-1, -1};
     for (ReaderItem<B> item : ready) {
       long key = item.attempts > 0 ? now - item.takenNanos : since(keys.get(item.authorKey()), now);
       long author = since(authors.get(item.author), now);
-      if (key > bestKey || (key == bestKey && author > bestAuthor)) {
+      long[] rank = choices % 2 == 0 ? new long[] {key, author} : new long[] {author, key};
+      int order = Arrays.compare(rank, bestRank);
+      if (order > 0) {
         best.clear();
-        bestKey = key;
-        bestAuthor = author;
+        bestRank = rank;
       }
-      if (key == bestKey && author == bestAuthor) {
+      if (order >= 0) {
         best.add(item);
       }
     }
+    beginProbe(now);
+    return best.get(best.size() - 1 - (int) (((choices++ * PROBE_STEP) % 1) * best.size()));
+  }
+
+  /** A probe begins, which may be the retry of a dead letter. */
+  void beginProbe(long now) {
     probeAt = now + PROBE_NANOS;
-    return best.get(best.size() - 1 - (int) ((probes++ * PROBE_STEP) % 1 * best.size()));
   }
 
   private static long since(@Nullable Long failedAt, long now) {

@@ -110,8 +110,8 @@ final class ReaderClient {
   }
 
   /** Completes with whether the group has taken over the offsets of its earlier topic or pattern. */
-  Future<Boolean> adoptAsGroup(String topic, String name, boolean isFromNow) {
-    return call(topic, name, () -> new ReaderCommand.AdoptAsGroup(isFromNow))
+  Future<Boolean> adoptAsGroup(String topic, String name) {
+    return call(topic, name, ReaderCommand.AdoptAsGroup::new)
         .map(reply -> ((ReaderMessage.Done) reply).count() > 0);
   }
 

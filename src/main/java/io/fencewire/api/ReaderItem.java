@@ -53,6 +53,9 @@ final class ReaderItem<B> {
 
   boolean hasWaitedForSpace;
 
+  /** Whether it was finished, dropped and read again. Only its offset is left to save. */
+  boolean wasHandled;
+
   /** Whether its last call began while the reader's circuit breaker was open. */
   boolean isProbe;
 
@@ -123,7 +126,7 @@ final class ReaderItem<B> {
 
   /** Whether its next step is an attempt, and not its gap or its dead letter. */
   boolean needsAttempt() {
-    return gap == null && deadLetter == null;
+    return gap == null && deadLetter == null && !wasHandled;
   }
 
   void finish() {

@@ -4,7 +4,9 @@ import io.fencewire.api.ReaderItem.State;
 import io.fencewire.bus.message.AuthorKey;
 import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.common.RangeMap;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,6 +42,8 @@ final class ReaderQueue<B> {
 
   static final int FAILED_COUNT_MAX = 10_000;
 
+  private static final int DROPPED_RANGES_MAX = 200_000;
+
   /** A call that takes this long no longer blocks other authors. */
   static final long SLOW_NANOS = 5_000_000_000L;
 
@@ -51,6 +55,8 @@ final class ReaderQueue<B> {
   // The waiting items that are first of their key, by rank.
   private final NavigableMap<Long, ReaderItem<B>> ready = new TreeMap<>();
   private final Set<AuthorTopic> rewindable = new LinkedHashSet<>();
+  // The numbers of finished messages that were dropped, so that they don't run again.
+  private final RangeMap<LogId> droppedDone = RangeMap.bounded(DROPPED_RANGES_MAX);
   private long arrivals;
   private long held;
   private long doneBytes;
@@ -90,6 +96,12 @@ final class ReaderQueue<B> {
     if (!author.missed.isEmpty()) {
       author.missed.putIfAbsent(item.id().log(), item.first());
       return;
+    }
+    MessageId id = item.id();
+    if (!droppedDone.isEmpty() && item.gap == null && droppedDone.has(id.log(), id.number())) {
+      droppedDone.remove(id.log(), id.number(), id.number());
+      item.wasHandled = true;
+      item.deadLetter = null;
     }
     item.arrival = arrivals++;
     item.queuedNanos = now;
@@ -435,7 +447,7 @@ final class ReaderQueue<B> {
                 && now - author.window.element().queuedNanos >= ReaderStallPolicy.STUCK_NANOS);
   }
 
-  /** Blocked windows may keep half of the memory. Beyond that, what has run ahead is dropped, and runs again. */
+  /** Blocked windows may keep half of the memory. Beyond that their ends are dropped, and read again. */
   private void shrinkWindows(List<AuthorQueue<B>> blocked) {
     long kept = blocked.stream()
         .flatMap(author -> author.window.stream())
@@ -476,6 +488,9 @@ final class ReaderQueue<B> {
     }
     author.rewindBytes = author.hasVoidItem ? 0 : author.windowBytes * 7 / 8;
     rewindable.remove(item.author);
+    if ((isDone(item) || item.wasHandled) && !author.hasVoidItem) {
+      droppedDone.add(item.id().log(), item.id().number(), item.next().message() - 1);
+    }
     unfinished -= item.state == State.DONE ? 0 : 1;
     author.missed.put(item.id().log(), item.first());
     release(item);

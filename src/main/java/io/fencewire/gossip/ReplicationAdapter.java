@@ -111,7 +111,7 @@ final class ReplicationAdapter implements ReplicationPort {
   }
 
   @Override
-  public List<PeerId> nodesOf(String member) {
+  public List<MemberNode> nodesOf(String member) {
     PolicyState policy = bus.policy();
     return policy == null
         ? List.of()
@@ -121,7 +121,6 @@ final class ReplicationAdapter implements ReplicationPort {
                   policy.current().member(node.identity(), node.certificate().issuer());
               return status.isActive() && status.name().equals(member);
             })
-            .map(MemberNode::identity)
             .toList();
   }
 

@@ -16,6 +16,7 @@ import io.fencewire.bus.message.SyncMessage.TopicUse;
 import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
+import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.storage.replica.ReplicationEngine;
 import io.fencewire.storage.replica.ReplicationPort;
@@ -197,7 +198,7 @@ final class SimReplicationPort implements ReplicationPort {
   }
 
   @Override
-  public List<PeerId> nodesOf(String member) {
+  public List<MemberNode> nodesOf(String member) {
     return List.of();
   }
 

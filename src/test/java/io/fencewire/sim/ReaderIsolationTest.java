@@ -11,12 +11,14 @@ import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.ReaderOptions;
 import io.fencewire.bus.FutureLoops;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.sim.CustomerNetwork.Kind;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -239,5 +241,85 @@ class ReaderIsolationTest {
     net.run(10);
     IntStream.range(0, 30).forEach(round -> publish(2, 0, n -> "k" + n));
     assertThat(IntStream.of(callsByInstance)).allMatch(share -> share >= 15);
+  }
+
+  @Test
+  void anInstanceThatHangsIsTriedEverMoreRarely() {
+    options.setHandlerTimeout(Duration.ofSeconds(10));
+    startGroup();
+    consume(1);
+    AtomicInteger hung = new AtomicInteger();
+    net.get(
+        hub,
+        peers -> peers
+            .topic("parcels")
+            .consume(
+                "sort",
+                new ConsumerOptions().setHubs(id(hub)),
+                parcel -> Future.future(never -> hung.incrementAndGet())));
+    for (int second = 0; second < 200; second++) {
+      publish(1, 0, n -> "key");
+      net.run(1);
+    }
+    assertThat(hung.get()).isBetween(2, 4);
+  }
+
+  @Test
+  void anAuthorWithManyBadKeysDoesNotDelayTheRetryOfAnother() {
+    ReplicaHost depot = net.add("depot", Kind.EDGE, "parcels", "none", hub);
+    publish(1_000, 0, n -> "bad" + n);
+    AtomicInteger attempts = new AtomicInteger();
+    fails = key -> key != null || attempts.incrementAndGet() == 1;
+    read();
+    net.run(2);
+    net.publish(depot, "parcels");
+    net.run(3);
+    assertThat(handled).hasSize(1);
+  }
+
+  @Test
+  void retriesOfDeadLettersBackOffInAnOutage() {
+    options.setMaxAttempts(1).setMaxBatchSize(1);
+    publish(600, 0, n -> (n % 2 == 0 ? "bad" : "k") + n);
+    fails = key -> key.startsWith("bad");
+    read();
+    net.run(20);
+    calls = 0;
+    net.get(hub, peers -> peers.reader("parcels", "sort").retryAll());
+    net.run(10);
+    assertThat(calls).isBetween(60, 150);
+    int failed = calls;
+    fails = key -> false;
+    net.run(10);
+    assertThat(deadLetters()).isEqualTo(failed);
+  }
+
+  @Test
+  void nothingIsRepeatedWhenBlockedKeysOfManyTopicsExceedTheBuffer() {
+    net.start();
+    for (int n = 0; n < 7 * 60; n++) {
+      String topic = "parcels." + n % 7;
+      boolean isBad = n / 7 % 2 == 0;
+      net.get(
+          hub,
+          peers -> peers
+              .topic(topic)
+              .withHeaders()
+              .publish(
+                  Envelope.of(net.newBody(hub, topic).appendString(" ".repeat(isBad ? 100_000 : 0)))
+                      .setKey(isBad ? "bad" : "good")));
+    }
+    fails = "bad"::equals;
+    net.get(
+        hub,
+        peers -> peers
+            .topic(TopicSelector.ofPattern("parcels.*").name())
+            .withHeaders()
+            .readBatch("sort", options, this::handle));
+    net.run(20);
+    fails = key -> false;
+    net.run(60);
+    assertThat(handled.size()).isEqualTo(7 * 60);
+    assertThat(net.get(hub, PeerNetwork::readers).get(0).lag()).isZero();
   }
 }

@@ -11,6 +11,7 @@ import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.ReaderOptions;
+import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.sim.CustomerNetwork.Kind;
 import io.vertx.core.Future;
@@ -280,16 +281,68 @@ class RuleWaitTest {
   }
 
   @Test
-  void aWidenedGroupSkipsOnlyTheHistoryOfNewTopicsIfItIsFromNow() {
+  void aGroupThatBeganFromNowSkipsNothingMoreWhenItChanges() {
     group.setFromNow(true);
     start("audit");
-    sendToBoth();
+    expectCopies(1, "cmd/a");
+    net.run(3);
+    changeGroup(ALL);
     changeGroup("cmd/a");
-    hub.onStart = app -> {};
-    restart(hub);
     sendToBoth();
     changeGroup(ALL);
-    sendToBoth();
-    assertThat(handled).containsExactly("cmd/a#2", "cmd/a#3", "cmd/b#3");
+    assertThat(handled).containsExactly("cmd/a#2", "cmd/b#1");
+  }
+
+  @Test
+  void aMembersNodeHoldsWhatItMayReadUntilItHasStartedAReader() {
+    ReplicaHost second = net.addDevice(bolt, hub);
+    net.setReads(bolt, "cmd/*");
+    start("inbox@bolt", "audit");
+    read(hub, ALL, "audit");
+    read(bolt, "cmd/a", "inbox");
+    assertThat(send(office, MANY, n -> "cmd/b")).isLessThan(MANY);
+    assertThat(net.health(hub)).contains("has not started on node " + id(second).brief());
+    read(second, "cmd/b", "inbox");
+    expectCopies(MANY, "cmd/c");
+  }
+
+  @Test
+  void aReaderMayMoveToTheOldestOfManyNodes() {
+    List<ReplicaHost> devices =
+        Stream.generate(() -> net.addDevice(bolt, hub)).limit(6).toList();
+    start("inbox@bolt");
+    read(devices.get(5), "cmd/bolt", "inbox");
+    expectCopies(1, "cmd/bolt");
+    net.run(20);
+    devices.get(5).crash(true);
+    read(bolt, "cmd/bolt", "inbox");
+    expectCopies(MANY, "cmd/bolt");
+  }
+
+  @Test
+  void aDeadLetterThatAFullVolumeCannotSaveHoldsOnlyItsBatch() {
+    start("audit");
+    net.refuse(hub, "cmd/*", 8 * KEEP, "audit");
+    restart(hub);
+    Subscription first = read(hub, "cmd/bolt", "audit");
+    net.get(hub, peers -> first.cancel());
+    expectCopies(MANY, "cmd/bolt");
+    hub.folder.resize(0);
+    net.get(
+        hub,
+        peers -> peers.read(
+            "cmd/bolt",
+            "audit",
+            group,
+            command -> command.number() == 2
+                ? Future.failedFuture(SimContext.INJECTED)
+                : handle(command)));
+    net.run(30);
+    assertThat(hub.storedIds("cmd/bolt").stream().map(MessageId::number))
+        .contains(2L)
+        .hasSizeLessThan(MANY / 2);
+    hub.folder.resize(2 * KEEP);
+    expectCopies(MANY, "cmd/bolt");
+    assertThat(deadLetters("cmd/bolt")).hasSize(1);
   }
 }

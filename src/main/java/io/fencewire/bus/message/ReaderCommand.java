@@ -50,18 +50,20 @@ public sealed interface ReaderCommand {
   record Delete() implements ReaderCommand {}
 
   /** Says that the reader is a consumer group's, before it opens. Counts the earlier readers whose offsets it takes over. */
-  record AdoptAsGroup(boolean isFromNow) implements ReaderCommand {}
+  record AdoptAsGroup() implements ReaderCommand {}
 
   // From the reader that runs.
 
   /**
    * Adds a dead letter. Counts 0 if there is no space for it.
    *
+   * @param batch the number of the message's batch
    * @param time the author's time of the message
    * @param topic empty unless the reader has a pattern
    */
   record AddLetter(
       MessageId id,
+      long batch,
       long time,
       Bytes body,
       Letter.Status status,

@@ -23,7 +23,7 @@ record GroupMigrator(
   private static final ReaderStart REPLACED = new ReaderStart(-1, -1);
 
   /** Completes with the number of readers that were taken over. */
-  Future<Integer> adopt(String selector, String name, boolean isFromNow) {
+  Future<Integer> adopt(String selector, String name) {
     readers.markGroup(selector, name);
     if (predecessors(selector, name).isEmpty()) {
       return Future.succeededFuture(0);
@@ -33,9 +33,7 @@ record GroupMigrator(
         .compose(loaded -> sync.fetch(selector, name)) // another JVM may have done it
         .compose(fetched -> {
           List<ReaderStore> earlier = predecessors(selector, name);
-          return earlier.isEmpty()
-              ? Future.succeededFuture(0)
-              : takeOver(selector, name, isFromNow, earlier);
+          return earlier.isEmpty() ? Future.succeededFuture(0) : takeOver(selector, name, earlier);
         });
   }
 
@@ -54,10 +52,9 @@ record GroupMigrator(
     return store.query(state -> state.hasStart(REPLACED));
   }
 
-  private Future<Integer> takeOver(
-      String selector, String name, boolean isFromNow, List<ReaderStore> earlier) {
+  private Future<Integer> takeOver(String selector, String name, List<ReaderStore> earlier) {
     Future<GroupSuccession> gathered = ends.apply(selector)
-        .map(last -> new GroupSuccession(selector, name, last, isFromNow, readers.newOrigin()));
+        .map(last -> new GroupSuccession(selector, name, last, readers.newOrigin()));
     for (ReaderStore one : earlier) {
       gathered = gathered.compose(next -> ends.apply(one.topic()).map(last -> {
         next.add(one.progress(wallMillis.getAsLong()), last);

@@ -32,23 +32,19 @@ final class GroupSuccession {
   /**
    * A reader that has taken over nothing yet.
    *
-   * @param ends where the logs of its topics end. With {@code isFromNow}, it starts there in new topics
+   * @param ends where the logs of its topics end
    * @param origin random; see {@link Letter.Key}
    */
-  GroupSuccession(
-      String selector, String name, List<Position> ends, boolean isFromNow, long origin) {
+  GroupSuccession(String selector, String name, List<Position> ends, long origin) {
     this.selector = TopicSelector.of(selector);
     this.name = name;
     this.origin = origin;
     this.logs = ends.stream().map(Position::log).collect(Collectors.toSet());
-    if (isFromNow) {
-      ends.forEach(end -> starts.put(end.log(), end));
-    }
   }
 
   /** An offset does not name its topic, and does no harm in another. So all offsets are kept. */
   void add(ReaderProgress earlier, List<Position> earlierEnds) {
-    earlierEnds.forEach(end -> starts.remove(end.log()));
+
     earlierEnds.forEach(end -> inherited.add(end.log()));
     earlier.starts().forEach(start -> starts.put(start.log(), start));
     offsets.addAll(earlier.offsets());

@@ -49,10 +49,7 @@ public final class OffsetReporter {
           .reduce(OffsetReporter::slowest)
           .orElse(OffsetReport.none(log));
       offsets.add(report);
-      handled.add(stores.stream()
-          .flatMap(store -> Stream.ofNullable(store.offsetBeforeUnsaved(log)))
-          .map(offset -> new OffsetReport(offset, List.of(), List.of()))
-          .reduce(report, OffsetReporter::slowest));
+      handled.add(withUnsavedLetters(report, stores));
       asked.addAll(stores);
     }
     long deadLetters = named.stream()
@@ -73,6 +70,19 @@ public final class OffsetReporter {
     return Future.all(asked.stream().map(readers::flush).toList())
         .map(reply)
         .otherwise(reply.with(handled));
+  }
+
+  /** Their batches count as missed, so they stay. The last ranges are joined if a report has no room for all. */
+  private static OffsetReport withUnsavedLetters(OffsetReport report, List<ReaderStore> stores) {
+    LogId log = report.offset().log();
+    RangeSet kept = new RangeSet();
+    report.missed().forEach(range -> kept.add(range.from(), range.to()));
+    stores.forEach(store -> kept.addAll(store.unsavedBatches(log)));
+    kept.all().keySet().stream()
+        .skip(AckRequest.RANGES_MAX - 1L)
+        .findFirst()
+        .ifPresent(from -> kept.add(from, kept.last()));
+    return new OffsetReport(report.offset(), last(log, kept), report.gaps());
   }
 
   /** A reader of other topics may only share the name of one that has yet to start. */

@@ -89,9 +89,9 @@ final class ReaderCommands {
               sync.delete(call.topic(), call.name()), "another JVM has not deleted the reader"))
           .map(new Done(1));
     }
-    if (command instanceof ReaderCommand.AdoptAsGroup group) {
+    if (command instanceof ReaderCommand.AdoptAsGroup) {
       return new GroupMigrator(readers, sync, ends, steadyMillis)
-          .adopt(call.topic(), call.name(), group.isFromNow())
+          .adopt(call.topic(), call.name())
           .map(Done::new);
     }
     if (command instanceof Open open) {

@@ -10,6 +10,7 @@ import io.fencewire.bus.message.ReaderCommand.AddLetter;
 import io.fencewire.bus.message.ReaderMessage.ReaderChanges;
 import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
 import io.fencewire.bus.message.ReaderMessage.ReaderStart;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
@@ -73,8 +74,8 @@ final class ReaderStore {
   private boolean isAnnounced = true;
   private boolean isClosed;
 
-  /** The version that has a log's gap or dead letter, and the offset before it. */
-  private record OffsetHold(long version, Position before) {}
+  /** The version that has a log's gap or dead letter, and the batches that such letters may be from. */
+  private record OffsetHold(long version, RangeSet batches) {}
 
   private ReaderStore(
       String topic,
@@ -277,21 +278,20 @@ final class ReaderStore {
     }
   }
 
-  /** Holds the offset of a log back until what has changed now is durable. */
-  private void hold(LogId log) {
+  /** Holds the offset of a log back until what has changed now is durable. The caller adds to its {@link #unsavedBatches}. */
+  private RangeSet hold(LogId log) {
+    OffsetHold earlier = heldLogs.get(log);
+    RangeSet batches = earlier == null ? new RangeSet() : earlier.batches;
     if (disk != null) {
-      OffsetHold earlier = heldLogs.get(log);
-      Position before = earlier != null
-          ? earlier.before
-          : Objects.requireNonNullElse(state.offsetOrStart(log), new Position(log, 1, 1));
-      heldLogs.put(log, new OffsetHold(++version, before));
+      heldLogs.put(log, new OffsetHold(++version, batches));
     }
+    return batches;
   }
 
-  /** The offset before a log's unsaved gaps and dead letters; null if it has none. */
-  synchronized @Nullable Position offsetBeforeUnsaved(LogId log) {
+  /** The batches of a log that have the only durable copy of a dead letter. */
+  synchronized RangeSet unsavedBatches(LogId log) {
     OffsetHold hold = heldLogs.get(log);
-    return hold == null ? null : hold.before;
+    return hold == null ? new RangeSet() : hold.batches.copy();
   }
 
   /** Saves gaps, and returns those that are new. */
@@ -366,7 +366,7 @@ final class ReaderStore {
         expires ? elapsedMillis() - letter.ageMillis() : null,
         letter.proof());
     if (isAdded) {
-      hold(letter.id().log());
+      hold(letter.id().log()).add(letter.batch());
       Position before = state.before(letter.id());
       if (before != null && disk != null) {
         Letter.Key key = letters.keyOf(letter.id());
@@ -395,6 +395,7 @@ final class ReaderStore {
           && state.skipped().wasMissing(log, id.number())
           && !add(new AddLetter(
               id,
+              batch.number(),
               batch.time(),
               Bytes.wrap(batch.message(i)),
               status,
@@ -447,7 +448,7 @@ final class ReaderStore {
   private void mergeLetters(Letter.Changes other) {
     letters
         .merge(other.shifted(elapsedMillis()))
-        .forEach(letter -> hold(letter.id().log()));
+        .forEach(letter -> hold(letter.id().log()).add(1, LogRange.NUMBER_MAX));
   }
 
   private void mergePosition(ReaderProgress other, long wallMillis) {

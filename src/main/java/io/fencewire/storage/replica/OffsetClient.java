@@ -8,13 +8,16 @@ import io.fencewire.bus.message.SyncMessage.OffsetRequest;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.ReadScope;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.storage.journal.Backpressure;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -35,7 +38,7 @@ final class OffsetClient {
 
   private static final long BACKOFF_MAX = 30_000;
 
-  /** A member's latest nodes are always asked. The others are asked when the rule has a log for them. */
+  /** A member's latest nodes are asked at the full rate, also while they are off. */
   private static final int LATEST_NODES = 4;
 
   /** Each further node lengthens the intervals by this, which limits the requests to about 100 a second. */
@@ -127,7 +130,9 @@ final class OffsetClient {
   }
 
   private void poll() {
-    List<PeerId> nodes = identity == null ? node.port().nodesOf(reader.node()) : List.of(identity);
+    List<MemberNode> members = identity == null ? node.port().nodesOf(reader.node()) : List.of();
+    List<PeerId> nodes =
+        identity == null ? members.stream().map(MemberNode::identity).toList() : List.of(identity);
     polls.keySet().retainAll(Set.copyOf(nodes));
     long now = node.clock().now();
     polledAt = now;
@@ -155,7 +160,21 @@ final class OffsetClient {
             isAll -> queries.computeIfAbsent(isAll, this::queriesByTopic));
       }
     }
+    if (rule.readers.size() > 1 && coverage.setUnstarted(unstarted(members))) {
+      rule.offsetChanged();
+    }
     task.after(POLL_MILLIS);
+  }
+
+  /** What the nodes may read that have a directory, and none of the rule's readers so far. */
+  private Map<PeerId, TopicFilter> unstarted(List<MemberNode> members) {
+    return members.stream()
+        .filter(MemberNode::isReplica)
+        .map(MemberNode::identity)
+        .distinct()
+        .filter(peer -> rule.readers.stream().noneMatch(one -> one.coverage.hasStartedOn(peer)))
+        .collect(Collectors.toMap(
+            peer -> peer, peer -> Objects.requireNonNull(polls.get(peer)).scope.topics()));
   }
 
   private void poll(
@@ -168,15 +187,15 @@ final class OffsetClient {
     if (isAllDue && identity == null) {
       poll.scope = node.port().scopeOf(peer);
     }
-    // A device that is off, and for which nothing waits, is left alone.
-    List<OffsetQuery> queries =
-        select(peer, poll.scope, byTopic.apply(isAllDue && (isLatest || poll.failures == 0)));
+    // A device that is off, and for which nothing waits, is left alone while the rule has space.
+    boolean isAll = isAllDue && (isLatest || poll.failures == 0 || rule.isHalfFull());
+    List<OffsetQuery> queries = select(peer, poll.scope, byTopic.apply(isAll));
     if (isAllDue) {
       poll.allDueAt = now + ALL_MILLIS + queries.size() + 10 * NODE_MILLIS * furtherNodes;
     }
     // Another reader may free new batches, so this one must say soon if it reads them too by now.
     boolean mayBeBypassed = rule.readers.size() > 1 && poll.seenBatches != rule.addedBatches();
-    if (!queries.isEmpty() || (isLatest && (isAllDue || mayBeBypassed))) {
+    if (!queries.isEmpty() || isAll || (isLatest && mayBeBypassed)) {
       poll.dueAt = Long.MAX_VALUE;
       poll.hasAdvanced = false;
       poll.seenBatches = rule.addedBatches();

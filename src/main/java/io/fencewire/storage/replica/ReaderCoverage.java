@@ -3,6 +3,7 @@ package io.fencewire.storage.replica;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicSelector;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -38,6 +39,12 @@ final class ReaderCoverage {
   private final Set<Integer> prefixLengths = new TreeSet<>();
   private final Map<String, TopicSelector> perDevice = new HashMap<>();
   private boolean isIndexed = true;
+
+  // The nodes on which the reader may still start, and the same by the topics and prefixes that
+  // they may read.
+  private Map<PeerId, TopicFilter> unstarted = Map.of();
+  private final Map<String, PeerId> unstartedByTopic = new HashMap<>();
+  private final Map<String, PeerId> unstartedByPrefix = new HashMap<>();
 
   /** With {@code isMember}, the reader may start on further nodes. */
   ReaderCoverage(boolean isMember) {
@@ -119,17 +126,51 @@ final class ReaderCoverage {
         .orElse(null);
   }
 
+  boolean hasStartedOn(PeerId node) {
+    NodeAnswer answer = answers.get(node);
+    return answer != null && !answer.selectors.isEmpty();
+  }
+
+  /** Sets the nodes on which the reader may still start, with what each may read. Returns whether that has changed. */
+  boolean setUnstarted(Map<PeerId, TopicFilter> nodes) {
+    if (nodes.equals(unstarted)) {
+      return false;
+    }
+    unstarted = nodes;
+    unstartedByTopic.clear();
+    unstartedByPrefix.clear();
+    nodes.forEach((node, readable) -> {
+      readable.topics().forEach(topic -> unstartedByTopic.put(topic, node));
+      readable.prefixes().forEach(prefix -> unstartedByPrefix.put(prefix, node));
+    });
+    return true;
+  }
+
+  /** Such a node that may read a topic; null if there is none. */
+  @Nullable
+  PeerId unstartedFor(String topic) {
+    PeerId node = unstartedByTopic.get(topic);
+    for (int length = 0;
+        node == null && !unstartedByPrefix.isEmpty() && length <= topic.length();
+        length++) {
+      node = unstartedByPrefix.get(topic.substring(0, length));
+    }
+    return node;
+  }
+
   boolean hasAnswer() {
     return !answers.isEmpty();
   }
 
   /**
-   * Whether the reader has started, and does not read this topic. If a member's device reads a topic with its own identity,
+   * Whether the reader has started wherever it could read this topic, and does not read it.
+   * If a member's device reads a topic with its own identity,
    * the same topic with another identity belongs to a device that has yet to start.
    */
   boolean isOutside(String topic) {
     return !isRead(topic)
         && !byPrefix.isEmpty()
+        && unstartedFor(topic) == null
         && perDevice.values().stream().noneMatch(one -> one.matches(withoutIdentities(topic)));
   }
 }

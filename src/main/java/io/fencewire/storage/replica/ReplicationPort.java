@@ -11,6 +11,7 @@ import io.fencewire.bus.message.SyncMessage.TopicUse;
 import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
+import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.ReadScope;
 import java.util.List;
 import java.util.concurrent.Callable;
@@ -32,7 +33,7 @@ public interface ReplicationPort {
   void readOffsets(OffsetRequest request, Consumer<SyncReply> reply);
 
   /** The nodes of a member that this node has met, the latest last. None in an open network. */
-  List<PeerId> nodesOf(String member);
+  List<MemberNode> nodesOf(String member);
 
   /** What a node may read. It is everything unless the node is known as an active member. */
   ReadScope scopeOf(PeerId node);

@@ -5,6 +5,7 @@ import io.fencewire.bus.message.RuleStatus.Reason;
 import io.fencewire.bus.message.RuleStatus.RuleWait;
 import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.replica.RuleWaitResolver.LogWait;
 import java.util.ArrayList;
@@ -130,7 +131,10 @@ final class RuleWaitReporter {
   private String state(OffsetClient client, String topic) {
     ReaderCoverage coverage = client.coverage;
     if (!coverage.isRead(topic)) {
-      return coverage.hasAnswer() ? ", which has not started" : ", which has never answered";
+      PeerId unstarted = coverage.unstartedFor(topic);
+      return coverage.hasAnswer()
+          ? ", which has not started" + (unstarted == null ? "" : " on node " + unstarted.brief())
+          : ", which has never answered";
     }
     ReaderCoverage.NodeAnswer last =
         coverage.lastReading(topic, peer -> node.port().scopeOf(peer).allows(topic));

@@ -119,6 +119,7 @@ class ReaderStoreTest {
   private static void giveUp(ReaderStore store, long number) {
     store.add(new AddLetter(
         new MessageId(LOG, number),
+        number,
         NOW,
         Bytes.wrap(new byte[1_000]),
         new Letter.Status(Letter.Reason.FAILED, "no such article", 3, false),
@@ -474,6 +475,7 @@ class ReaderStoreTest {
   private static AddLetter letterOn(String topic, long number) {
     return new AddLetter(
         new MessageId(LOG, number),
+        number,
         NOW,
         Bytes.wrap(new byte[10]),
         new Letter.Status(Letter.Reason.FAILED, "down", 1, false),
