@@ -4,6 +4,7 @@ import io.fencewire.api.OutboundQueue.Kind;
 import io.fencewire.api.OutboundQueue.Transfer;
 import io.fencewire.api.TransferOrder.Mode;
 import io.fencewire.bus.EventBusInternals;
+import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
@@ -44,6 +45,8 @@ final class EventBusSender {
   private final Queue<Outgoing> localOffers = new ArrayDeque<>();
   private final ReplyPoller poller;
   private final MessageConsumer<Object> consumer;
+  private final Runnable removeCheck;
+  private volatile String finding = "";
   private @Nullable Promise<Void> drained;
   private long lastId;
   private long stallLoggedAt;
@@ -98,6 +101,11 @@ final class EventBusSender {
     this.absentAt = address.nanoTime();
     this.stallLoggedAt = absentAt - STALL_LOG_NANOS;
     this.queue = new OutboundQueue<>(address.options.maxQueuedBytes);
+    this.removeCheck = address
+        .network
+        .bus()
+        .health()
+        .add(HealthRegistry.Subject.BRIDGE, () -> Future.succeededFuture(finding));
     this.poller = new ReplyPoller(address, context);
     this.consumer = address.network.bus().listenInJson(address.name, this::accept);
   }
@@ -239,6 +247,9 @@ final class EventBusSender {
   private void tick() {
     isTicking = false;
     long now = address.nanoTime();
+    String cause = queue.longStall(Outgoing::queuedAt, now);
+    finding =
+        cause.isEmpty() ? "" : "the bridged address '" + address.name + "' is stuck: " + cause;
     String stall = queue.stall(now);
     if (stall != null && now - stallLoggedAt >= STALL_LOG_NANOS) {
       stallLoggedAt = now;
@@ -408,6 +419,7 @@ final class EventBusSender {
   }
 
   Future<Void> close() {
+    removeCheck.run();
     Future<Void> stopped =
         local == null ? address.network.bus().stop(consumer) : local.stopConsumer(consumer);
     return stopped.eventually(() -> drain()

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,7 @@ final class OutboundQueue<T extends OutboundQueue.Item> {
   /** A publish waits this long to learn whether the node of an earlier request is plain. */
   private static final long FIRST_ANSWER_NANOS = 10_000_000_000L;
 
+  private static final long STUCK_NANOS = 60_000_000_000L;
   private static final long TURN_NANOS = 1_000_000_000L;
   private static final int OVERHEAD_BYTES = 512;
   private static final int BATCHES_MAX = 8;
@@ -352,6 +354,15 @@ final class OutboundQueue<T extends OutboundQueue.Item> {
       }
     }
     return null;
+  }
+
+  /** The same for health, once the next message has waited for a minute; empty until then. */
+  String longStall(ToLongFunction<T> queuedAt, long now) {
+    return waiting.isEmpty()
+            || now - queuedAt.applyAsLong(waiting.firstEntry().getValue()) < STUCK_NANOS
+        ? ""
+        : Objects.requireNonNullElse(
+            stall(now), waiting.size() + " messages wait for earlier ones");
   }
 
   /** Ends a message. False if it had ended before. */

@@ -18,6 +18,8 @@ public final class HealthRegistry {
   public enum Subject {
     /** A durable reader is stuck, which degrades the node. */
     READER,
+    /** Messages have waited long in an event-bus bridge, which degrades the node. */
+    BRIDGE,
     /** A damaged file is set aside, which degrades the node. */
     DAMAGE,
     /** A file can't be written, which degrades the node. */

@@ -52,6 +52,8 @@ public final class DegradationProbe {
             .compose(files -> withFiles(disk(gossip, history, member), files)),
         "backlog",
         stuckRules(bus),
+        "bridge",
+        findings(bus, HealthRegistry.Subject.BRIDGE),
         "certificate",
         findings(bus, HealthRegistry.Subject.CERTIFICATE),
         "damage",

@@ -74,6 +74,20 @@ class OutboundQueueTest {
     assertThat(world.failed).isNotEmpty();
   }
 
+  @Test
+  void aMessageThatHasWaitedForAMinuteIsNamedUntilItEnds() {
+    OutboundQueue<Note> queue = new OutboundQueue<>(1 << 20);
+    List<Note> notes = List.of(new Note(1, Kind.SEND, 1, true), new Note(2, Kind.SEND, 1, true));
+    notes.forEach(queue::admit);
+    notes.forEach(queue::enqueue);
+    assertThat(queue.next(0)).isNotNull();
+    assertThat(queue.longStall(note -> 0, 59_000 * MILLI)).isEmpty();
+    assertThat(queue.longStall(note -> 0, 60_000 * MILLI))
+        .contains("wait for a node with a consumer");
+    queue.finish(notes.get(1));
+    assertThat(queue.longStall(note -> 0, 61_000 * MILLI)).isEmpty();
+  }
+
   private static final class Receiver {
     private final PeerId id;
     private InboundSequencer<Transfer<Note>> sequencer = new InboundSequencer<>();

@@ -96,7 +96,7 @@ class ReceiptTest {
 
   private void fillRule() {
     for (int i = 0; i < 600; i++) {
-      app(hub).after(i * 20 * SimNet.MILLI, () -> publishAt(hub).otherwiseEmpty());
+      app(hub).after(i * 20L * SimNet.MILLI, () -> publishAt(hub).otherwiseEmpty());
     }
     run(20);
   }
