@@ -65,7 +65,7 @@ groups:
         annotations:
           summary: "a server of {{ $labels.node }} does not reply to its roles"
       - alert: FencewireGossipShed
-        expr: sum by (node) (rate(fencewire_server_shed_total[5m])) > 0
+        expr: sum by (node) (rate(fencewire_server_shed_total[5m])) > 0 or sum by (node) (rate(fencewire_gossip_shed_total[5m])) > 0
         for: 5m
         labels: {severity: warning}
         annotations:

@@ -15,6 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /** The one validation path of live and fetched batches: the signature, the policy, then the topic's validator. */
 final class BatchValidator {
+  /** A validator that takes this long is slow. */
+  static final long SLOW_NANOS = 1_000_000_000L;
+
+  /** It stays so until it answers quickly, at least this long after its last slow answer. */
+  private static final long RECOVERY_NANOS = 15_000_000_000L;
+
   private static final int RECENT_MAX = 4_096;
 
   private final GossipPort port;
@@ -29,6 +35,9 @@ final class BatchValidator {
 
   // Those that lack a verdict. They are kept apart, so that other traffic restarts no retry period.
   private final Map<Bytes, BatchVerdicts> open = new BoundedMap<>(RECENT_MAX, true);
+
+  // By topic: when its validator was last slow.
+  private final Map<String, Long> slowAt = new BoundedMap<>(RECENT_MAX, true);
 
   /**
    * The result of one attempt.
@@ -101,6 +110,12 @@ final class BatchValidator {
     Judge question =
         new Judge(batch.topic(), batch.messages(), batch.log(), batch.first(), batch.time(), from);
     LongConsumer done = then -> {
+      if (then - now >= SLOW_NANOS) {
+        markSlow(batch.topic(), then);
+      } else {
+        slowAt.computeIfPresent(
+            batch.topic(), (same, at) -> then - at < RECOVERY_NANOS ? at : null);
+      }
       if (verdicts.isOpen()) {
         open.put(batch.signature(), verdicts);
       } else if ((!open.isEmpty() && open.remove(batch.signature()) != null) || isFetched) {
@@ -123,6 +138,15 @@ final class BatchValidator {
           }
         },
         now);
+  }
+
+  void markSlow(String topic, long now) {
+    slowAt.put(topic, now);
+  }
+
+  /** Whether a topic has a validator that has been slow lately. */
+  boolean isSlow(String topic) {
+    return slowAt.containsKey(topic) && port.resultWithoutValidator(topic) == null;
   }
 
   private long retryLeft(BatchVerdicts verdicts, long now) {

@@ -34,6 +34,8 @@ enum GossipCounter {
   UNJUDGED,
   /** Batches of logs that are muted, because their last batches were all rejected. */
   MUTED,
+  /** Batches that were dropped, because too many wait for a slow validator. They are fetched later. */
+  SHED,
   /** Messages with nothing in them that gossip can use. */
   UNFIT,
   /** Batches handed to a server for one peer, or to another instance. */

@@ -20,6 +20,7 @@ import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -55,6 +56,7 @@ final class GossipLink {
   private final GossipPort port;
   private final BatchSender sender;
   private final Map<LogId, PeerLogState> logStates = new BoundedMap<>(LOG_STATES_MAX);
+  private final Map<String, ValidationPipeline.TopicBudget> slowTopics = new HashMap<>();
   private final SendWindow window;
   private final GossipControlQueue control = new GossipControlQueue();
   private Lease lease = Lease.NONE;
@@ -369,6 +371,15 @@ final class GossipLink {
   void addValidating(long bytes) {
     validatingBytes += bytes;
     wake();
+  }
+
+  boolean isValidationFull() {
+    return validatingBytes >= VALIDATING_MAX;
+  }
+
+  /** By topic, the budgets of its batches that wait for a slow validator. */
+  Map<String, ValidationPipeline.TopicBudget> slowTopics() {
+    return slowTopics;
   }
 
   /** It has sent a message. */

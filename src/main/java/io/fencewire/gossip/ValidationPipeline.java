@@ -6,9 +6,11 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.BatchId;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
@@ -27,6 +29,9 @@ final class ValidationPipeline {
 
   private static final int RETRY_BYTES_MIN = 4_096;
 
+  /** What a link and its server admit together, so a slow validator gets no more load from a budget. */
+  private static final int TOPIC_BYTES_MAX = 2 * GossipLink.VALIDATING_MAX;
+
   private final ItemFormat format;
   private final BatchValidator validator;
   private final PolicyEnforcer policy;
@@ -43,7 +48,13 @@ final class ValidationPipeline {
   private final TreeMap<BatchId, List<Candidate>> candidates = new TreeMap<>();
   private final PriorityQueue<Timer> timers =
       new PriorityQueue<>((one, other) -> Long.signum(one.at - other.at));
+  private final Set<GossipLink> watched = new HashSet<>();
   private long retryBytes;
+
+  /** One link's batches that wait for one slow validator. They take none of the link's credit. */
+  static final class TopicBudget {
+    private long bytes;
+  }
 
   private record Timer(long at, LongConsumer action) {}
 
@@ -77,11 +88,34 @@ final class ValidationPipeline {
     // credit.
     private long backoffNanos;
 
+    private boolean isAtValidator;
+    private long askedAt;
+    private @Nullable TopicBudget budget;
+
     private Candidate(Batch batch, List<GossipLink> holders, long arrivedAt, long sleptAtArrival) {
       this.sleptAtArrival = sleptAtArrival;
       this.arrivedAt = arrivedAt;
       this.batch = batch;
       this.holders = holders;
+    }
+
+    private boolean blocksLink() {
+      return isAtValidator && budget == null && backoffNanos == 0;
+    }
+
+    /** Returns its bytes to the link's credit, or to its topic's budget. */
+    private void release() {
+      if (budget == null) {
+        first().addValidating(-batch.size());
+      } else {
+        budget.bytes -= batch.size();
+      }
+    }
+
+    private void moveTo(TopicBudget next) {
+      release();
+      budget = next;
+      next.bytes += batch.size();
     }
 
     private int retryCost() {
@@ -133,6 +167,9 @@ final class ValidationPipeline {
       }
       return true;
     }
+    if (sheds(link, batch.topic())) {
+      return false;
+    }
     Candidate candidate =
         new Candidate(batch, new ArrayList<>(List.of(link)), now, cache.sleeps().sleptNanos());
     candidates.computeIfAbsent(candidate.id(), none -> new ArrayList<>(1)).add(candidate);
@@ -180,7 +217,7 @@ final class ValidationPipeline {
       return;
     }
     LogState log = logOf(candidate, now);
-    if (log == null) {
+    if (log == null || sheds(candidate.first(), log.topic())) {
       withdraw(candidate);
       return;
     }
@@ -194,16 +231,70 @@ final class ValidationPipeline {
   }
 
   private void ask(Candidate candidate, Arrivals arrivals, long now) {
+    candidate.isAtValidator = true;
+    candidate.askedAt = now;
     validator.validate(
         candidate.batch,
         candidate.first().peer(),
         false,
         (attempt, then) -> {
+          candidate.isAtValidator = false;
           if (!isDenied(candidate, arrivals, then)) { // the policy may have changed meanwhile
             decide(candidate, attempt, arrivals, then);
           }
         },
         now);
+    if (candidate.blocksLink()) {
+      TopicBudget budget = candidate.first().slowTopics().get(candidate.batch.topic());
+      if (budget == null) {
+        watch(candidate.first(), now);
+      } else {
+        candidate.moveTo(budget);
+      }
+    }
+  }
+
+  /** Whether to drop a batch, because its topic's budget is full. A recovered validator loses its budget. */
+  private boolean sheds(GossipLink link, String topic) {
+    TopicBudget budget = link.slowTopics()
+        .computeIfPresent(topic, (same, known) -> validator.isSlow(topic) ? known : null);
+    if (budget == null || budget.bytes < TOPIC_BYTES_MAX) {
+      return false;
+    }
+    counters.add(GossipCounter.SHED);
+    return true;
+  }
+
+  private void watch(GossipLink link, long now) {
+    if (link.isValidationFull() && !link.isOurs() && watched.add(link)) {
+      timers.add(new Timer(now + BatchValidator.SLOW_NANOS, then -> unblock(link, then)));
+    }
+  }
+
+  /** If validators have held all of a link's credit for a second, their topics get budgets. Else the server would shed every topic. */
+  private void unblock(GossipLink link, long now) {
+    watched.remove(link);
+    List<Candidate> waiting = candidates.values().stream()
+        .flatMap(List::stream)
+        .filter(one -> one.first() == link && one.blocksLink())
+        .toList();
+    List<Batch> overdue = waiting.stream()
+        .filter(one -> now - one.askedAt >= BatchValidator.SLOW_NANOS)
+        .map(one -> one.batch)
+        .toList();
+    if (overdue.stream().mapToLong(Batch::size).sum() >= GossipLink.VALIDATING_MAX) {
+      for (Batch batch : overdue) {
+        validator.markSlow(batch.topic(), now);
+        link.slowTopics().putIfAbsent(batch.topic(), new TopicBudget());
+      }
+      for (Candidate one : waiting) {
+        TopicBudget budget = link.slowTopics().get(one.batch.topic());
+        if (budget != null) {
+          one.moveTo(budget);
+        }
+      }
+    }
+    watch(link, now);
   }
 
   /** Sets the timer for another attempt. A timeout gets none: more requests would slow the validator further. */
@@ -216,7 +307,7 @@ final class ValidationPipeline {
         return false;
       }
       retryBytes += candidate.retryCost();
-      candidate.first().addValidating(-candidate.batch.size());
+      candidate.release();
     }
     candidate.backoffNanos =
         Math.min(BACKOFF_MAX_NANOS, Math.max(BACKOFF_MIN_NANOS, 2 * candidate.backoffNanos));
@@ -291,7 +382,7 @@ final class ValidationPipeline {
     candidates.computeIfPresent(
         candidate.id(), (same, all) -> all.remove(candidate) && all.isEmpty() ? null : all);
     if (candidate.backoffNanos == 0) {
-      candidate.first().addValidating(-candidate.batch.size());
+      candidate.release();
     } else {
       retryBytes -= candidate.retryCost();
     }
