@@ -78,6 +78,11 @@ final class LiveStateView implements GossipView {
   }
 
   @Override
+  public boolean hasSlowValidator(String topic) {
+    return validator.isSlow(topic);
+  }
+
+  @Override
   public boolean isPending(LogId id, long number) {
     LogState log = logs.get(id);
     return (log == null || !log.isSettled(number))

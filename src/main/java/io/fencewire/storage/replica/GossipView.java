@@ -117,6 +117,11 @@ public interface GossipView {
    */
   void validate(Batch batch, PeerId from, BiConsumer<Batch, Validity> result);
 
+  /** Whether the validator of a topic has been slow lately. */
+  default boolean hasSlowValidator(String topic) {
+    return false;
+  }
+
   /** A batch is new in the store. It has its present age. */
   void added(Batch batch, boolean isFetched);
 

@@ -50,7 +50,7 @@ final class PullScheduler {
 
   private final TaskScheduler.Task task;
   private final TaskScheduler.Task retry;
-  private final Map<ReplicaState, SourceQueue> sources = new LinkedHashMap<>();
+  private final Map<Lane, SourceQueue> sources = new LinkedHashMap<>();
 
   // The logs that are being pulled, and their sources.
   private final Map<LogIndex, SourceQueue> inFlight = new HashMap<>();
@@ -64,16 +64,22 @@ final class PullScheduler {
   // Logs of which the background still lacks listed batches.
   private final Set<LogIndex> incomplete = new LinkedHashSet<>();
 
-  /** The logs to pull from one replica. */
+  /** Replies are validated in order. So topics with a slow validator have pulls of their own, one at a time. */
+  private record Lane(ReplicaState replica, boolean isSlow) {}
+
+  /** The logs to pull in one lane of a replica. */
   private static final class SourceQueue {
     private final Set<LogIndex> demanded = new LinkedHashSet<>();
     private final Set<LogIndex> background = new LinkedHashSet<>();
     private final ReplicaState replica;
     private final PullPipeline pipeline;
+    private final boolean isSlow;
 
-    private SourceQueue(ReplicaState replica, long cacheBytes) {
-      this.replica = replica;
-      pipeline = new PullPipeline(replica, cacheBytes);
+    private SourceQueue(Lane lane, long cacheBytes) {
+      replica = lane.replica;
+      isSlow = lane.isSlow;
+      pipeline = new PullPipeline(
+          replica, isSlow ? Math.min(cacheBytes, SyncMessage.PULL_BYTES / 2) : cacheBytes);
     }
   }
 
@@ -107,7 +113,7 @@ final class PullScheduler {
   /** A cursor waits for a batch of this log. */
   void demand(LogIndex log) {
     for (LogIndex.Listing listing : log.listings) {
-      if (queue(listing).demanded.add(log)) {
+      if (queue(log, listing.replica()).demanded.add(log)) {
         task.soon();
       }
     }
@@ -121,7 +127,7 @@ final class PullScheduler {
       List<LogRange> first = lacking(log, listing, 1);
       if (!first.isEmpty()) {
         lacks |= !log.isInFlight(first.get(0).from(), clock.now());
-        queue(listing).background.add(log);
+        queue(log, listing.replica()).background.add(log);
         task.soon();
       }
     }
@@ -177,9 +183,13 @@ final class PullScheduler {
         .mapToLong(log -> log.missingFrom(store.floor(log) + 1));
   }
 
-  private SourceQueue queue(LogIndex.Listing listing) {
+  private SourceQueue queue(LogIndex log, ReplicaState replica) {
     return sources.computeIfAbsent(
-        listing.replica(), replica -> new SourceQueue(replica, cacheBytes));
+        new Lane(replica, isSlow(log, replica)), lane -> new SourceQueue(lane, cacheBytes));
+  }
+
+  private boolean isSlow(LogIndex log, ReplicaState replica) {
+    return gossip.hasSlowValidator(log.topic.name) && replica.source().pipelinesPulls();
   }
 
   private List<LogRange> lacking(LogIndex log, LogIndex.Listing listing, int max) {
@@ -202,7 +212,7 @@ final class PullScheduler {
 
   /** The best source chooses first: reachable, trusted, connected, fast. */
   private void run() {
-    sources.keySet().removeIf(ReplicaState::isRemoved);
+    sources.keySet().removeIf(lane -> lane.replica.isRemoved());
     sources.values().stream()
         .filter(this::isStalled)
         .flatMap(one -> release(one).stream())
@@ -217,7 +227,7 @@ final class PullScheduler {
       ReplicaState replica = source.replica;
       if (replica.retryAt() > clock.now()) {
         task.at(replica.retryAt());
-      } else if (!replica.isDown() && hasRoom(source.pipeline) && !pull(source, true)) {
+      } else if (!replica.isDown() && hasRoom(source) && !pull(source, true)) {
         pull(source, false);
       }
     }
@@ -231,8 +241,9 @@ final class PullScheduler {
     return source.replica.isUnresponsive() || clock.now() >= source.pipeline.overdueAt();
   }
 
-  private boolean hasRoom(PullPipeline pipeline) {
-    return pipeline.isEmpty() || (pipeline.hasRoom() && bytesInFlight() < PIPELINED_BYTES);
+  private boolean hasRoom(SourceQueue source) {
+    return source.pipeline.isEmpty()
+        || (!source.isSlow && source.pipeline.hasRoom() && bytesInFlight() < PIPELINED_BYTES);
   }
 
   private long bytesInFlight() {
@@ -250,14 +261,16 @@ final class PullScheduler {
   /** Sends one pull for the first logs of a queue. Returns false if they need none. */
   private boolean pull(SourceQueue source, boolean isDemand) {
     ReplicaState replica = source.replica;
-    PullTransfer transfer = new PullTransfer(clock, store, gossip, port, replica);
+    PullTransfer transfer = new PullTransfer(
+        clock, store, gossip, port, replica, log -> !source.isSlow && isSlow(log, replica));
     Iterator<LogIndex> queue = (isDemand ? source.demanded : source.background).iterator();
     // Logs that need another kind of request stay in the queue. The search for more is bounded.
     int skipped = 0;
     while (queue.hasNext()
         && Math.max(transfer.size(), skipped) < source.pipeline.rangesMax(transfer)) {
       LogIndex log = queue.next();
-      boolean isDone = isLeftToAnother(log, source)
+      boolean isDone = changesLane(log, source, isDemand)
+          || isLeftToAnother(log, source)
           || isBackingOff(log, isDemand)
           || (isDemand ? addDemand(log, replica, transfer) : addBackground(log, replica, transfer));
       if (isDone) {
@@ -271,10 +284,21 @@ final class PullScheduler {
     }
     transfer.logs().forEach(log -> inFlight.put(log, source));
     source.pipeline.send(transfer, () -> finished(source, transfer));
-    if (hasRoom(source.pipeline)) {
+    if (hasRoom(source)) {
       (isDemand ? source.demanded : source.background).addAll(transfer.logs());
       task.soon();
     }
+    return true;
+  }
+
+  /** Queues a log in the other lane, if its validator has become slow or has recovered. */
+  private boolean changesLane(LogIndex log, SourceQueue source, boolean isDemand) {
+    if (isSlow(log, source.replica) == source.isSlow) {
+      return false;
+    }
+    SourceQueue other = queue(log, source.replica);
+    (isDemand ? other.demanded : other.background).add(log);
+    task.soon();
     return true;
   }
 
@@ -334,7 +358,7 @@ final class PullScheduler {
     if (!ranges.isEmpty() && isLeftToGateway(log, listing, ranges.get(0).from())) {
       return List.of();
     }
-    SourceQueue source = queue(listing);
+    SourceQueue source = queue(log, listing.replica());
     if (!ranges.isEmpty() && inFlight.getOrDefault(log, source) != source) {
       contended.add(log);
       return List.of();

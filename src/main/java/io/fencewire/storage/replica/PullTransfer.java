@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,10 @@ final class PullTransfer {
   private final GossipView gossip;
   private final ReplicationPort port;
   private final ReplicaState replica;
+
+  /** Whether a log's validator has become slow. The rest of the reply is then dropped, and pulled again. */
+  private final Predicate<LogIndex> hasBecomeSlow;
+
   private final List<LogRange> ranges = new ArrayList<>();
   private final Map<LogId, AskedLog> asked = new LinkedHashMap<>();
   private final Set<LogId> timedOut = new HashSet<>();
@@ -80,12 +85,14 @@ final class PullTransfer {
       LocalStore store,
       GossipView gossip,
       ReplicationPort port,
-      ReplicaState replica) {
+      ReplicaState replica,
+      Predicate<LogIndex> hasBecomeSlow) {
     this.clock = clock;
     this.store = store;
     this.gossip = gossip;
     this.port = port;
     this.replica = replica;
+    this.hasBecomeSlow = hasBecomeSlow;
   }
 
   /**
@@ -412,7 +419,7 @@ final class PullTransfer {
         log.markTooOld(replica, batch.number());
       }
     }
-    return true;
+    return !hasBecomeSlow.test(log);
   }
 
   /** The replica is not blamed: it may have another policy. Another one may have a valid batch. */
