@@ -27,13 +27,22 @@ final class BridgedAddress {
   final String topic;
   final String origin;
   final AtomicLong lost = new AtomicLong();
+
+  /** The open polls of all addresses of its bridge. */
+  final Map<PeerId, Integer> pollsByPeer;
+
   private final LongSupplier clock;
   private long loggedAt;
   private @Nullable Lock lock;
   private @Nullable EventBusReceiver receiver;
   private @Nullable EventBusSender sender;
 
-  BridgedAddress(PeerNetwork network, EventBusBridgeOptions options, String name) {
+  BridgedAddress(
+      PeerNetwork network,
+      EventBusBridgeOptions options,
+      String name,
+      Map<PeerId, Integer> pollsByPeer) {
+    this.pollsByPeer = pollsByPeer;
     RuntimeEnvironment environment = RuntimeEnvironment.of(network.vertx());
     this.network = network;
     this.options = options;

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.peer.PeerId;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
@@ -7,6 +8,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryContext;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -45,10 +47,11 @@ public final class EventBusBridge {
     }
     EventBusBridgeOptions copy = options.copy();
     return network.call(() -> {
+      Map<PeerId, Integer> pollsByPeer = new HashMap<>();
       Lifecycle lifecycle =
           new Lifecycle(Stream.concat(copy.inbound.stream(), copy.outbound.stream())
               .distinct()
-              .map(name -> new BridgedAddress(network, copy, name))
+              .map(name -> new BridgedAddress(network, copy, name, pollsByPeer))
               .toList());
       return network
           .vertx()

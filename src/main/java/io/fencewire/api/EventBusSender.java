@@ -235,7 +235,7 @@ final class EventBusSender {
               transfer.first().context, () -> address.network.call(() -> forward(transfer, now)))
           .onComplete(end -> address.network.bus().run(context, () -> ended(transfer, end)));
     }
-    if (queue.hasWaiting() && !isTicking) {
+    if ((!queue.isEmpty() || !finding.isEmpty()) && !isTicking) {
       isTicking = true;
       context.owner().setTimer(TICK_MILLIS, due -> tick());
     }

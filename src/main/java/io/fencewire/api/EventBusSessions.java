@@ -33,8 +33,12 @@ final class EventBusSessions {
   /** A node gets a further request only while it has fewer than are free. */
   private static final int REQUESTS_MAX = 8_192;
 
-  /** Shared in the same way. */
-  private static final long REPLY_BYTES_MAX = 64L << 20;
+  /** Shared in the same way. Running requests may all reply at once, and a reply beyond this is dropped. */
+  private static final long REPLY_BYTES_MAX =
+      Math.max(64L << 20, Runtime.getRuntime().maxMemory() / 2);
+
+  /** Of all senders' {@link RecentReplies}. */
+  private static final long RECENT_BYTES_MAX = 16L << 20;
 
   /** A node with so many bytes of unfetched replies gets no further request. */
   private static final long REPLY_BYTES_BUSY = 1L << 20;
@@ -66,7 +70,7 @@ final class EventBusSessions {
   private record Incoming(
       boolean isBatch, List<Call> calls, Context trace, Promise<Buffer> receipt) {}
 
-  private record Poll(Promise<Buffer> answer, long since) {}
+  private record Poll(Promise<Buffer> answer, long since, long generation) {}
 
   EventBusSessions(BridgedAddress address, EventBusReceiver receiver, Context context) {
     this.address = address;
@@ -84,9 +88,8 @@ final class EventBusSessions {
     Promise<Buffer> answer = Promise.promise();
     if (origin != null && TransferFormat.isPoll(head) && !isClosed) {
       Session session = session(request.from(), origin);
-      session.heardAt = address.nanoTime();
-      session.polls.add(new Poll(answer, session.heardAt));
-      session.advanceSoon();
+      session.polled(
+          new Poll(answer, address.nanoTime(), TransferFormat.readGeneration(request.body())));
     } else if (!jobs.isOpen()) {
       return Future.failedFuture(handedBack());
     } else if (origin == null || orderText == null || origin.equals(address.origin)) {
@@ -135,6 +138,13 @@ final class EventBusSessions {
 
   /** Ends the waits that have timed out. */
   void tick() {
+    long recentBytes = 0;
+    for (Session session : active.values()) {
+      recentBytes += session.recent.bytes();
+      if (recentBytes > RECENT_BYTES_MAX) {
+        session.recent.clear();
+      }
+    }
     List.copyOf(active.values()).forEach(Session::advance);
   }
 
@@ -180,6 +190,7 @@ final class EventBusSessions {
     private final InboundSequencer<Incoming> sequencer;
     private final Queue<Poll> polls = new ArrayDeque<>();
     private final Queue<Result> replies = new ArrayDeque<>();
+    private final RecentReplies recent = new RecentReplies();
     private JobRegistry.@Nullable Job job;
     private int running;
     private long heardAt;
@@ -188,6 +199,21 @@ final class EventBusSessions {
     private Session(Sender sender) {
       this.sender = sender;
       this.sequencer = Objects.requireNonNullElseGet(idle.remove(sender), InboundSequencer::new);
+    }
+
+    private void polled(Poll poll) {
+      heardAt = poll.since;
+      polls.add(poll);
+      for (Result again : recent.polled(poll.generation)) {
+        replies.add(again);
+        requests.add(sender.peer, 1);
+        replyBytes.add(sender.peer, again.body().length());
+      }
+      List<Poll> outdated =
+          polls.stream().filter(one -> recent.isOutdated(one.generation)).toList();
+      polls.removeAll(outdated);
+      outdated.forEach(one -> one.answer.complete(TransferFormat.results(List.of())));
+      advanceSoon();
     }
 
     private void advanceSoon() {
@@ -210,8 +236,11 @@ final class EventBusSessions {
         }
       }
       while (!polls.isEmpty() && isPollDue(now)) {
-        polls.remove().answer.complete(TransferFormat.results(takeReplies()));
+        List<Result> taken = takeReplies();
+        recent.add(taken, now);
+        polls.remove().answer.complete(TransferFormat.results(taken));
       }
+      recent.expire(now);
       while (!replies.isEmpty() && polls.isEmpty() && now - heardAt >= GONE_NANOS) {
         takeReplies();
       }
@@ -224,6 +253,7 @@ final class EventBusSessions {
           && !isScheduled
           && replies.isEmpty()
           && polls.isEmpty()
+          && recent.isEmpty()
           && sequencer.isIdle()
           && active.remove(sender, this)) {
         idle.put(sender, sequencer);

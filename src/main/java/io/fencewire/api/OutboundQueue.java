@@ -188,11 +188,13 @@ final class OutboundQueue<T extends OutboundQueue.Item> {
         && (isPlain(earlier.peer) || now - earlier.sentAt >= FIRST_ANSWER_NANOS);
   }
 
-  /** A single send may still go to a plain node, which would deliver it late. */
+  /** A single send may still go to a plain node, which would deliver it late. So it is passed only if none is known. */
   private boolean mayBePassed(Transfer<T> earlier) {
     return earlier.peer != null
         && (earlier.order.mode() == Mode.BATCH
-            || (earlier.first().kind() == Kind.REQUEST && earlier.first().hasRoomForOrder()));
+            || (earlier.first().hasRoomForOrder()
+                && (earlier.first().kind() == Kind.REQUEST
+                    || (givesReceipts(earlier.peer) && !receiptsByPeer.containsValue(false)))));
   }
 
   /** Two probes look for another node. More would only load a slow link. */
@@ -348,7 +350,7 @@ final class OutboundQueue<T extends OutboundQueue.Item> {
   @Nullable
   String stall(long now) {
     for (Transfer<T> one : open) {
-      if (!waiting.isEmpty() && one.isOverdue(now)) {
+      if (hasWaiting() && one.isOverdue(now)) {
         return waiting.size() + " messages wait for "
             + (one.peer == null ? "a node with a consumer" : "an answer of " + one.peer.brief());
       }
@@ -356,13 +358,21 @@ final class OutboundQueue<T extends OutboundQueue.Item> {
     return null;
   }
 
-  /** The same for health, once the next message has waited for a minute; empty until then. */
+  /** The same for health, once a message has waited for a minute; empty until then. */
   String longStall(ToLongFunction<T> queuedAt, long now) {
-    return waiting.isEmpty()
-            || now - queuedAt.applyAsLong(waiting.firstEntry().getValue()) < STUCK_NANOS
-        ? ""
-        : Objects.requireNonNullElse(
-            stall(now), waiting.size() + " messages wait for earlier ones");
+    if (hasWaiting()
+        && now - queuedAt.applyAsLong(waiting.firstEntry().getValue()) >= STUCK_NANOS) {
+      return Objects.requireNonNullElse(
+          stall(now),
+          waiting.size() + " messages wait until a node takes more, while "
+              + (unfinished.size() - waiting.size()) + " earlier ones are unanswered");
+    }
+    return open.stream()
+        .filter(one -> givesReceipts(one.peer) && now - one.sentAt >= STUCK_NANOS)
+        .map(one -> "a transfer waits for the receipt of "
+            + Objects.requireNonNull(one.peer).brief())
+        .findFirst()
+        .orElse("");
   }
 
   /** Ends a message. False if it had ended before. */

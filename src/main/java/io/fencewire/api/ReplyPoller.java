@@ -15,13 +15,19 @@ import java.util.Map;
  * slow requests take only a few slots of a connection. It runs on the bridge's event loop.
  */
 final class ReplyPoller {
-  private static final int POLLS_MAX = 8;
+  static final int POLLS_MAX = 8;
+
+  /** Once a bridge has so many polls at a node, each address gets only two. Else batches would find no slot. */
+  private static final int SHARED_POLLS_MAX = 16;
+
   private static final Duration POLL_TIMEOUT = Duration.ofSeconds(60);
 
   private final BridgedAddress address;
   private final Context context;
   private final Map<PeerId, Source> sources = new HashMap<>();
   private final Map<Integer, Source> sourceByCall = new HashMap<>();
+
+  private long generation;
 
   ReplyPoller(BridgedAddress address, Context context) {
     this.address = address;
@@ -68,17 +74,29 @@ final class ReplyPoller {
 
     /** The node keeps one spare poll, because it takes no new one once it stops. */
     private void poll() {
-      while (!calls.isEmpty() && polls < Math.min(POLLS_MAX, calls.size() + 1)) {
-        polls++;
+      while (!calls.isEmpty() && polls < Math.min(pollsMax(), calls.size() + 1)) {
+        long sentIn = generation;
+        count(1);
         address
-            .request(context, peer, TransferFormat.poll(address.origin), POLL_TIMEOUT)
+            .request(context, peer, TransferFormat.poll(address.origin, sentIn), POLL_TIMEOUT)
             .map(TransferFormat::readResults)
-            .onComplete(end -> address.network.bus().run(context, () -> polled(end)));
+            .onComplete(end -> address.network.bus().run(context, () -> polled(sentIn, end)));
       }
     }
 
-    private void polled(AsyncResult<List<TransferFormat.Result>> end) {
-      polls--;
+    private int pollsMax() {
+      return address.pollsByPeer.getOrDefault(peer, 0) < SHARED_POLLS_MAX ? POLLS_MAX : 2;
+    }
+
+    private void count(int change) {
+      polls += change;
+      address.pollsByPeer.merge(peer, change, Integer::sum);
+      address.pollsByPeer.remove(peer, 0);
+    }
+
+    private void polled(long sentIn, AsyncResult<List<TransferFormat.Result>> end) {
+      count(-1);
+      generation += end.failed() && sentIn == generation ? 1 : 0;
       if (end.succeeded()) {
         for (TransferFormat.Result result : end.result()) {
           Awaited call = calls.get(result.id());

@@ -24,7 +24,7 @@ final class TransferFormat {
       Collections.nCopies(3, Map.entry(ORDER, " ".repeat(56)));
 
   /** Each envelope starts with these bytes. */
-  private static final long MARKER = poll("").getLong(0);
+  private static final long MARKER = poll("", 0).getLong(0);
 
   private TransferFormat() {}
 
@@ -94,10 +94,15 @@ final class TransferFormat {
     return in.getBuffer(at + 4, at + 4 + length);
   }
 
-  static Buffer poll(String origin) {
+  static Buffer poll(String origin, long generation) {
     return EnvelopeCodec.wrap(
         List.of(Map.entry(EventBusFormat.TYPE, POLL), Map.entry(EventBusFormat.ORIGIN, origin)),
-        Buffer.buffer());
+        Buffer.buffer().appendLong(generation));
+  }
+
+  /** See {@link RecentReplies}. */
+  static long readGeneration(Buffer poll) {
+    return poll.getLong(EnvelopeCodec.head(poll).size());
   }
 
   static boolean isPoll(EnvelopeFormat.Head head) {

@@ -128,6 +128,29 @@ class EventBusBridgeTest {
   }
 
   @Test
+  void noReplyGoesToThePollOfAClosedConnection() throws Exception {
+    Site server = site(in());
+    var got = consume(server.vertx, "a");
+    Site caller = site(out());
+    List<Future<Message<Object>>> cut =
+        IntStream.range(0, 10).mapToObj(i -> caller.bus.request("a", i)).toList();
+    for (int i = 0; i < 10; i++) {
+      next(got);
+    }
+    await(caller.bus.sender("a").write("after the polls"));
+    next(got);
+    await(caller.network.disconnect(
+        await(caller.network.peers()).get(0).connection().token()));
+    await(Future.join(cut).otherwiseEmpty());
+    await(caller.network.connect(nodes.get(0).address()));
+    for (int i = 0; i < 10; i++) {
+      Future<Message<Object>> reply = caller.bus.request("a", i);
+      next(got).reply(i);
+      assertThat(await(reply).body()).isEqualTo(i);
+    }
+  }
+
+  @Test
   void threeTwoWayNodesGetEachPublishOnce() throws Exception {
     List<Site> sites =
         Stream.generate(() -> site(in().addOutbound("a"))).limit(3).toList();

@@ -66,6 +66,15 @@ class OutboundQueueTest {
   }
 
   @Test
+  void aSilentNodeDoesNotHoldRareSendsUntilTheirTimeout() {
+    World world = new World(1, 2);
+    world.later(5_000, () -> world.nodes.get(0).isSilent = true);
+    world.later(25_000, () -> assertThat(world.queue.hasWaiting()).isFalse());
+    world.run(20, 500, () -> Kind.SEND);
+    assertThat(world.failed).isNotEmpty();
+  }
+
+  @Test
   void aSilentNodeDoesNotHoldRequestsUntilTheirTimeout() {
     World world = new World(1, 2);
     world.later(500, () -> world.nodes.get(0).isSilent = true);

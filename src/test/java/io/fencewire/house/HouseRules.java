@@ -240,7 +240,7 @@ final class HouseRules {
           "api",
           "AnycastClient Asking PeerRequestOptions AssignmentGuard AttemptRunner ExpiryReporter Blocks ChangeListeners Codec CopyClient DeadLetter"
               + " Envelope EnvelopeCodec MessageTracer OpenTelemetryAdapter"
-              + " GroupRevocationReceiver GroupRevocationSender"
+              + " RecentReplies GroupRevocationReceiver GroupRevocationSender"
               + " DeadLetterRetrier DialClient Discovery DurableReader From HandlerRegistration JobCaller"
               + " JsonCommandParser JsonCommands JsonGateway JsonHandlerCommands JsonReaderCommands JsonTableCommands"
               + " JsonConsumerCommands JsonDelivery JsonGroupCommands JsonGroupInstance JsonPage JsonSubscription JsonSubscriptionCommands KeyedTaskQueue"
