@@ -54,8 +54,10 @@ final class CommandHelp {
       readers retry orders billing --all
       readers discard orders billing --all
       readers seek orders billing 2027-01-15T08:00:00Z
+      readers delete orders billing
       groups members shipping
       groups seek shipping start
+      rules
       tables --json
       peers
       peers --crawl 192.168.1.10:4130
