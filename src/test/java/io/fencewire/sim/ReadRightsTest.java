@@ -394,10 +394,15 @@ class ReadRightsTest {
   @Test
   void aLogThatArrivesWhileAPullIsQueuedIsDenied() {
     hub.configure(new JournalOptions(
-        hub.journal.folder(), hub.journal.keepBytes(), null, 170, hub.journal.tableBytes(), true));
+        hub.journal.folder(), hub.journal.keepBytes(), null, 400, hub.journal.tableBytes(), true));
     ReplicaHost south = net.add("south", Kind.EDGE, SALES, SALES, hub);
     net.start();
-    LogRange prices = publish(hub, PRICES);
+    Buffer body = net.newBody(hub, PRICES);
+    body.appendString(
+        " ".repeat(1_300 - body.length())); // its size sets how long the next pull waits
+    LogRange prices =
+        new LogRange(net.get(hub, peers -> peers.publish(PRICES, body)).log(), 1, 1);
+    net.run(1);
     net.replicas.net.cut(south.address, hub.address, true);
     LogRange secret = publish(south, SALES);
     ask(pull(prices, null)); // it uses up the rate limit
