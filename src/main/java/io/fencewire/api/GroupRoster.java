@@ -89,9 +89,10 @@ final class GroupRoster {
     private long handled;
     private long failures;
     private long probeAt = Long.MIN_VALUE;
-    // Its first timeout since a success. Until the second time it gets only calls that nobody else
-    // can take.
+    // The time of its first timeout since a success.
     private long hangsSince = Long.MAX_VALUE;
+
+    // Until then it gets only calls that nobody else can take.
     private long avoidedUntil = Long.MIN_VALUE;
     private long resumeAt = Long.MIN_VALUE;
     private boolean isLeaving;

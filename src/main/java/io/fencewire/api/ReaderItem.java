@@ -66,8 +66,7 @@ final class ReaderItem<B> {
   long takenNanos;
 
   boolean isCountedAsFailed;
-  // Its size before it was done. An unfinished message of the same batch keeps those bytes in
-  // memory.
+  // Its size before it was done. An unfinished message of its batch keeps those bytes alive.
   int doneBytes;
   private @Nullable Position mergedEnd;
 

@@ -103,8 +103,7 @@ final class PathEstimator {
     } else {
       unloaded(Math.min(rttNanos, 2 * loadedNanos), isStarved ? bytes : 0);
       // Other nodes keep their queue near the limit. A delay well above it is not theirs.
-      // A floor that was measured during a step is too low, and would leave the target below the
-      // RTT.
+      // A floor that was measured during a step may leave the target below the RTT.
       long limit = floorNanos > lowestNanos + STEADY_NANOS + allowanceNanos()
           ? targetNanos()
           : toleratedNanos();
