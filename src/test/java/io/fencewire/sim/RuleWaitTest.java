@@ -19,6 +19,7 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -302,6 +303,14 @@ class RuleWaitTest {
     read(bolt, "cmd/a", "inbox");
     assertThat(send(office, MANY, n -> "cmd/b")).isLessThan(MANY);
     assertThat(net.health(hub)).contains("has not started on node " + id(second).brief());
+    Set<MessageId> held = hub.storedIds("cmd/b");
+    net.setReads(bolt, "cmd/a");
+    net.announce(hub);
+    net.run(30);
+    assertThat(hub.storedIds("cmd/b")).as("after a lost right").containsAll(held);
+    net.setReads(bolt, "cmd/*");
+    net.announce(hub);
+    net.run(2);
     read(second, "cmd/b", "inbox");
     expectCopies(MANY, "cmd/c");
   }

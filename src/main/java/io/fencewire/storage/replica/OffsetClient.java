@@ -10,7 +10,6 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.ReadScope;
-import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.storage.journal.Backpressure;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -22,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -147,6 +147,7 @@ final class OffsetClient {
       NodePoll poll = polls.get(peer);
       if (poll == null) {
         poll = new NodePoll();
+        poll.scope = scopeOf(peer);
         poll.dueAt = now + NODE_MILLIS * Math.max(0, furtherNodes - index);
         polls.put(peer, poll);
       }
@@ -160,21 +161,25 @@ final class OffsetClient {
             isAll -> queries.computeIfAbsent(isAll, this::queriesByTopic));
       }
     }
-    if (rule.readers.size() > 1 && coverage.setUnstarted(unstarted(members))) {
-      rule.offsetChanged();
+    if (rule.readers.size() > 1) {
+      trackUnstarted(members);
     }
     task.after(POLL_MILLIS);
   }
 
-  /** What the nodes may read that have a directory, and none of the rule's readers so far. */
-  private Map<PeerId, TopicFilter> unstarted(List<MemberNode> members) {
-    return members.stream()
+  /** The reader may still start on a node that has a directory, and none of the rule's readers so far. */
+  private void trackUnstarted(List<MemberNode> members) {
+    Predicate<PeerId> hasStarted =
+        peer -> rule.readers.stream().anyMatch(one -> one.coverage.hasStartedOn(peer));
+    members.stream()
         .filter(MemberNode::isReplica)
         .map(MemberNode::identity)
-        .distinct()
-        .filter(peer -> rule.readers.stream().noneMatch(one -> one.coverage.hasStartedOn(peer)))
-        .collect(Collectors.toMap(
-            peer -> peer, peer -> Objects.requireNonNull(polls.get(peer)).scope.topics()));
+        .filter(hasStarted.negate())
+        .forEach(peer -> coverage.addUnstarted(
+            peer, Objects.requireNonNull(polls.get(peer)).scope.topics()));
+    if (coverage.removeUnstarted(hasStarted)) {
+      rule.offsetChanged();
+    }
   }
 
   private void poll(
@@ -184,8 +189,8 @@ final class OffsetClient {
       Function<Boolean, NavigableMap<String, List<OffsetQuery>>> byTopic) {
     long now = node.clock().now();
     boolean isAllDue = now >= poll.allDueAt;
-    if (isAllDue && identity == null) {
-      poll.scope = node.port().scopeOf(peer);
+    if (isAllDue) {
+      poll.scope = scopeOf(peer);
     }
     // A device that is off, and for which nothing waits, is left alone while the rule has space.
     boolean isAll = isAllDue && (isLatest || poll.failures == 0 || rule.isHalfFull());
@@ -201,6 +206,11 @@ final class OffsetClient {
       poll.seenBatches = rule.addedBatches();
       ask(peer, poll, queries, 0);
     }
+  }
+
+  /** A node that the rule names by its identity is asked about every topic. */
+  private ReadScope scopeOf(PeerId peer) {
+    return identity == null ? node.port().scopeOf(peer) : ReadScope.ALL;
   }
 
   /** The questions about all logs, or about those in which the rule waits for this reader. */

@@ -8,6 +8,7 @@ import io.fencewire.protocol.wire.TopicSelector;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -42,7 +43,7 @@ final class ReaderCoverage {
 
   // The nodes on which the reader may still start, and the same by the topics and prefixes that
   // they may read.
-  private Map<PeerId, TopicFilter> unstarted = Map.of();
+  private final Map<PeerId, Set<TopicFilter>> unstarted = new BoundedMap<>(PolicyState.NODES_MAX);
   private final Map<String, PeerId> unstartedByTopic = new HashMap<>();
   private final Map<String, PeerId> unstartedByPrefix = new HashMap<>();
 
@@ -131,19 +132,27 @@ final class ReaderCoverage {
     return answer != null && !answer.selectors.isEmpty();
   }
 
-  /** Sets the nodes on which the reader may still start, with what each may read. Returns whether that has changed. */
-  boolean setUnstarted(Map<PeerId, TopicFilter> nodes) {
-    if (nodes.equals(unstarted)) {
+  /** The reader may still start on this node. What it could once read stays, so a lost right frees nothing. */
+  void addUnstarted(PeerId node, TopicFilter readable) {
+    if (unstarted.computeIfAbsent(node, none -> new HashSet<>(2)).add(readable)) {
+      indexUnstarted(node, readable);
+    }
+  }
+
+  /** Returns whether it had such a node. */
+  boolean removeUnstarted(Predicate<PeerId> hasStarted) {
+    if (!unstarted.keySet().removeIf(hasStarted)) {
       return false;
     }
-    unstarted = nodes;
     unstartedByTopic.clear();
     unstartedByPrefix.clear();
-    nodes.forEach((node, readable) -> {
-      readable.topics().forEach(topic -> unstartedByTopic.put(topic, node));
-      readable.prefixes().forEach(prefix -> unstartedByPrefix.put(prefix, node));
-    });
+    unstarted.forEach((node, all) -> all.forEach(readable -> indexUnstarted(node, readable)));
     return true;
+  }
+
+  private void indexUnstarted(PeerId node, TopicFilter readable) {
+    readable.topics().forEach(topic -> unstartedByTopic.put(topic, node));
+    readable.prefixes().forEach(prefix -> unstartedByPrefix.put(prefix, node));
   }
 
   /** Such a node that may read a topic; null if there is none. */
