@@ -564,23 +564,26 @@ final class AckClient {
   }
 
   private boolean mayAsk(PeerState peer) {
-    return mayAsk(peer, Set.of());
+    return mayAsk(peer, Map.of());
   }
 
   /** A replica holds the requests about a deferred log. So as many are reserved for logs without an open one. */
-  private boolean mayAsk(PeerState peer, Set<OwnLogCopies> logs) {
+  private boolean mayAsk(PeerState peer, Map<OwnLogCopies, RangeSet> wanted) {
     if (clock.now() < peer.retryAt) {
       task.at(peer.retryAt);
     }
     return clock.now() >= peer.retryAt
         && (peer.requests < IN_FLIGHT_MAX
-            || (peer.requests < 2 * IN_FLIGHT_MAX && !peer.asked.keySet().containsAll(logs)));
+            || (peer.requests < 2 * IN_FLIGHT_MAX
+                && wanted.entrySet().stream()
+                    .anyMatch(log ->
+                        !log.getValue().isEmpty() && !peer.asked.containsKey(log.getKey()))));
   }
 
   /** Asks for what no open request to this peer covers, and removes that from {@code wanted}. */
   private void ask(PeerState peer, AckMode mode, Map<OwnLogCopies, RangeSet> wanted) {
     Iterator<Map.Entry<OwnLogCopies, RangeSet>> all = wanted.entrySet().iterator();
-    while (all.hasNext() && mayAsk(peer, wanted.keySet())) {
+    while (all.hasNext() && mayAsk(peer, wanted)) {
       Map<OwnLogCopies, RangeSet> some = new LinkedHashMap<>();
       while (all.hasNext() && some.size() < AckRequest.LOGS_MAX) {
         Map.Entry<OwnLogCopies, RangeSet> next = all.next();
