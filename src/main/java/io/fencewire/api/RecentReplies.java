@@ -9,7 +9,8 @@ import java.util.List;
  * sender then raises the generation of its polls, and gets these replies again. It ignores those that it has.
  */
 final class RecentReplies {
-  private static final long KEEP_NANOS = 15_000_000_000L;
+  /** Longer than a poll's timeout. */
+  private static final long KEEP_NANOS = 75_000_000_000L;
 
   private record PollAnswer(List<Result> replies, long at) {}
 
