@@ -91,6 +91,10 @@ final class AttemptRunner {
     return ledger.mayShareCall(id, failures);
   }
 
+  boolean isExpired(Message<Buffer> message, long publishedAt) {
+    return expiry.remainingMillis(message.body(), publishedAt) <= 0;
+  }
+
   /** Makes an admitted attempt, or reports that the message has expired. */
   Future<Void> attempt(Message<Buffer> message, long publishedAt) {
     if (ledger.isExhausted(message.id())) {

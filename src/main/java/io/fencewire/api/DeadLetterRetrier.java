@@ -16,6 +16,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -61,7 +62,7 @@ final class DeadLetterRetrier {
 
     void attemptBegins();
 
-    void attemptEnded(AuthorKey key, @Nullable Throwable problem);
+    void attemptEnded(AuthorKey key, boolean isExpired, @Nullable Throwable problem);
 
     /** A key's retry has begun or ended, or the key is no longer reserved. */
     void changed(AuthorKey key);
@@ -217,37 +218,35 @@ final class DeadLetterRetrier {
     handler
         .voidDelegate()
         .accept(() -> new DeadLetterFilter(bus.policy()).isVoid(letter, handler.topic()));
-    then(
-        runner.attempt(
-            new DeadLetter(handler.topic(), letter).message(EnvelopeCodec.RAW),
-            publishedAt(letter)),
-        end -> {
-          calledAt.remove(letter.id());
-          reader.attemptEnded(key, end.cause());
-          if (isStopped && end.failed()) {
-            return; // it stays marked, for the next reader
-          }
-          if (end.cause() instanceof ReaderTarget.NotDeliveredException) {
-            runner.release(key);
-            ended(key);
-            return;
-          }
-          Letter.Status failure = end.succeeded()
-              ? null
-              : runner.failed(key, letter.id(), letter.status().attempts(), end.cause());
-          long backoff = failure == null ? 0 : handler.policy().backoffMillis(failure.attempts());
-          then(bookmark.call(new EndRetry(letter.id(), letter.key(), failure, backoff)), reply -> {
-            if (failure == null || !failure.isRetrying()) {
-              runner.finished(key, List.of(letter.id()));
-            } else if (!isStopped) {
-              context.owner().setTimer(backoff + 1, due -> context.runOnContext(turn -> poll()));
-            }
-            ended(key);
-          });
-          if (failure != null && failure.reason() == Letter.Reason.FAILED) {
-            handler.reportAttempt(context, letter.id(), 1, end.cause());
-          }
-        });
+    Message<Buffer> message = new DeadLetter(handler.topic(), letter).message(EnvelopeCodec.RAW);
+    boolean isExpired = runner.isExpired(message, publishedAt(letter));
+    then(runner.attempt(message, publishedAt(letter)), end -> {
+      calledAt.remove(letter.id());
+      reader.attemptEnded(key, isExpired, end.cause());
+      if (isStopped && end.failed()) {
+        return; // it stays marked, for the next reader
+      }
+      if (end.cause() instanceof ReaderTarget.NotDeliveredException) {
+        runner.release(key);
+        ended(key);
+        return;
+      }
+      Letter.Status failure = end.succeeded()
+          ? null
+          : runner.failed(key, letter.id(), letter.status().attempts(), end.cause());
+      long backoff = failure == null ? 0 : handler.policy().backoffMillis(failure.attempts());
+      then(bookmark.call(new EndRetry(letter.id(), letter.key(), failure, backoff)), reply -> {
+        if (failure == null || !failure.isRetrying()) {
+          runner.finished(key, List.of(letter.id()));
+        } else if (!isStopped) {
+          context.owner().setTimer(backoff + 1, due -> context.runOnContext(turn -> poll()));
+        }
+        ended(key);
+      });
+      if (failure != null && failure.reason() == Letter.Reason.FAILED) {
+        handler.reportAttempt(context, letter.id(), 1, end.cause());
+      }
+    });
   }
 
   /** An earlier release has saved no age, so the author's clock must do. */

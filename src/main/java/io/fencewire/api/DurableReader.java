@@ -596,8 +596,8 @@ final class DurableReader<T> {
     }
 
     @Override
-    public void attemptEnded(AuthorKey key, @Nullable Throwable problem) {
-      tellBreaker(key, breaker.isOpen(), false, problem);
+    public void attemptEnded(AuthorKey key, boolean isExpired, @Nullable Throwable problem) {
+      tellBreaker(key, breaker.isOpen(), isExpired, problem);
     }
 
     @Override
