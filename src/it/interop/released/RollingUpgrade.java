@@ -48,6 +48,14 @@ final class RollingUpgrade {
     for (String name : List.of("hub", "billing", "till1", "till2")) {
       start(name, released);
     }
+    // A reader of release 2 skips a new till's order that it is still fetching when its hub stops.
+    for (String till : TILLS) {
+      awaitMoreOrders(till, ORDERS_PER_STEP);
+      Network.same(
+          "unbooked orders of " + till + " before any upgrade",
+          List.of(),
+          awaitBookings(till, lines(till).size()));
+    }
     upgradeNodes(built, names);
     finish(built, names + " were upgraded in this order");
   }
