@@ -13,6 +13,8 @@ import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.replica.GossipView;
+import io.fencewire.storage.replica.GossipView.Validity;
+import io.fencewire.storage.replica.LinkView;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -23,7 +25,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Tells replication what gossip holds, awaits and wants, and validates what replication fetches. */
-final class LiveStateView implements GossipView {
+final class LiveStateView implements GossipView, LinkView {
   private final GossipEngine engine;
   private final LogRegistry logs;
   private final JoinBacklogDetector joinTracker;
@@ -154,9 +156,8 @@ final class LiveStateView implements GossipView {
   }
 
   @Override
-  public boolean isDevice(PeerId peer) {
-    GossipLink link = engine.links().of(peer);
-    return link != null && wanted.isDevice(link);
+  public LinkView links() {
+    return this;
   }
 
   @Override
@@ -232,12 +233,6 @@ final class LiveStateView implements GossipView {
   }
 
   @Override
-  public boolean isEdgeLink(PeerId peer) {
-    GossipLink link = engine.links().of(peer);
-    return link != null && link.isEdgeLink(wanted.isEdge());
-  }
-
-  @Override
   public long lastTold(PeerId peer, LogId log) {
     GossipLink link = engine.links().of(peer);
     return link == null ? 0 : link.lastTold(log);
@@ -267,9 +262,9 @@ final class LiveStateView implements GossipView {
   }
 
   @Override
-  public boolean mayBeHub(PeerId peer) {
+  public boolean knowsHubs(PeerId peer) {
     GossipLink link = engine.links().of(peer);
-    return link != null && link.knowsHubs() && link.filter() == null;
+    return link != null && link.knowsHubs();
   }
 
   @Override

@@ -39,6 +39,7 @@ class ArchitectureTest {
       HouseRules.METRICS_ARE_ONLY_REPORTED,
       HouseRules.RELEASES_ARE_TOLD_APART_ONCE,
       HouseRules.REPLICAS_CHANGE_BY_EVENTS,
+      HouseRules.NODES_ARE_TOLD_APART_ONCE,
       HouseRules.NO_CYCLES,
       HouseRules.NOBODY_SLEEPS,
       HouseRules.APPLICATIONS_CAN_NAME_WHAT_THEY_GET);
@@ -154,6 +155,14 @@ class ArchitectureTest {
         new Breach(
             HouseRules.REPLICAS_CHANGE_BY_EVENTS,
             List.of("package io.fencewire.gossip; public class ReplicaState { boolean x; }")),
+        breach(
+            HouseRules.NODES_ARE_TOLD_APART_ONCE,
+            "storage.replica",
+            "boolean f(LinkView links) { return links.filter() != null; }"),
+        breach(
+            HouseRules.NODES_ARE_TOLD_APART_ONCE,
+            "storage.replica",
+            "boolean f(io.fencewire.protocol.wire.TopicFilter x) { return x.isOfGateway(); }"),
         breach(HouseRules.DECISIONS_ARE_PURE, "unlisted", "io.vertx.core.Vertx x;"),
         breach(HouseRules.DECISIONS_ARE_PURE, "service.history", "io.vertx.core.Vertx x;"),
         breach(HouseRules.ADAPTERS_USE_THE_ENVIRONMENT, "api", "long x = System.nanoTime();"),

@@ -27,6 +27,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Who may know whom: each rule of the house as an ArchUnit rule, with its reason. */
@@ -406,6 +407,19 @@ final class HouseRules {
       .bePrivate()
       .because("a state with one owner can be read in one file");
 
+  private static final Pattern KIND_OF_NODE = Pattern.compile(
+      ".*\\.(LinkView\\.\\w+|ReplicaState\\.(isEdgeLink|isMirrored)|ReplicaTopology(\\.(kind|relation)|\\$(Kind|Relation)\\.\\w+)"
+          + "|TopicFilter\\.(isOfGateway|isOfSite|hubs))");
+
+  static final ArchRule NODES_ARE_TOLD_APART_ONCE = noClasses()
+      .that()
+      .resideInAPackage("io.fencewire.storage..")
+      .and()
+      .haveNameNotMatching(".*\\.(ReplicaTopology(\\$.*)?|ReplicaState)")
+      .should()
+      .accessTargetWhere(accessTo("tests for an edge node, a hub or a gateway", KIND_OF_NODE))
+      .because("other classes ask ReplicaTopology by purpose, so no combination is forgotten");
+
   static final ArchRule NOBODY_SLEEPS = noClasses()
       .should()
       .accessTargetWhere(describe("sleeps", HouseRules::isSleep))
@@ -504,6 +518,15 @@ final class HouseRules {
     String owner = access.getTargetOwner().getName();
     return access.getTarget().getName().equals("sleep")
         && Set.of("java.lang.Thread", "java.util.concurrent.TimeUnit").contains(owner);
+  }
+
+  /** The pattern matches the full name of a class, a dot, and a member. */
+  private static DescribedPredicate<JavaAccess<?>> accessTo(String description, Pattern members) {
+    return describe(
+        description,
+        access -> members
+            .matcher(access.getTargetOwner().getName() + "." + access.getName())
+            .matches());
   }
 
   private static boolean isListening(JavaAccess<?> access) {

@@ -14,7 +14,6 @@ import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.replica.CopyWaitQueue.Demand;
 import io.fencewire.storage.replica.OwnLogCopies.PeerCopy;
@@ -67,6 +66,7 @@ final class AckClient {
   private final TaskScheduler clock;
   private final LocalStore store;
   private final ReplicaSet replicas;
+  private final ReplicaTopology topology;
   private final GossipView gossip;
   private final ReplicationPort port;
   private final CopyLedger ledger;
@@ -127,6 +127,7 @@ final class AckClient {
     this.clock = node.clock();
     this.store = node.store();
     this.replicas = node.replicas();
+    this.topology = node.topology();
     this.gossip = node.gossip();
     this.port = node.port();
     this.ledger = ledger;
@@ -139,15 +140,9 @@ final class AckClient {
     return peers.computeIfAbsent(id, PeerState::new);
   }
 
-  /** An edge peer is not asked about a topic that it does not get. */
-  private boolean wants(PeerId peer, OwnLogCopies log) {
-    TopicFilter filter = gossip.filterOf(peer);
-    return filter == null || filter.matches(log.topic);
-  }
-
   /** A gateway may evict a message before a hub has it. So its copy frees no backlog. */
   private boolean isOnlyCache(PeerId peer, OwnLogCopies log) {
-    return replicas.uplink().isGateway(peer) && store.backlogs().refuses(log.topic);
+    return topology.isCache(peer) && store.backlogs().refuses(log.topic);
   }
 
   // Events.
@@ -304,11 +299,11 @@ final class AckClient {
     boolean hasPrimary = stores.stream().anyMatch(this::isPrimary);
     for (OwnLogCopies log : written) {
       if (store.backlogs().refuses(log.topic)) {
-        replicas.uplink().hubs().forEach(hub -> queue(peer(hub), log));
+        topology.storesBehindCaches().forEach(hub -> queue(peer(hub), log));
       }
       int spares = 0;
       for (ReplicaState replica : stores) {
-        if (!wants(replica.peer(), log)
+        if (!topology.receives(replica.peer(), log.topic)
             || (!isPrimary(replica) && spares++ >= ReplicaSet.PARTNERS_MAX)) {
           continue;
         }
@@ -396,7 +391,7 @@ final class AckClient {
         }
         if (copy != null && !counts && clock.now() < copy.answeredAt + REPEAT_MILLIS) {
           task.at(copy.answeredAt + REPEAT_MILLIS);
-        } else if ((peer.mayHaveFolder() && wants(id, demand.log)) || isNamed) {
+        } else if ((peer.mayHaveFolder() && topology.receives(id, demand.log.topic)) || isNamed) {
           (isNamed ? forNamed : forOthers)
               .computeIfAbsent(peer, none -> new LinkedHashMap<>())
               .computeIfAbsent(demand.log, none -> new RangeSet())
@@ -423,7 +418,7 @@ final class AckClient {
   /** Asks no more nodes than needed: first the primary peers, then the others, then far replicas. */
   private Set<PeerId> candidates(Demand demand, List<ReplicaState> folders) {
     List<ReplicaState> connected = folders.stream()
-        .filter(one -> one.isConnected() && wants(one.peer(), demand.log))
+        .filter(one -> one.isConnected() && topology.receives(one.peer(), demand.log.topic))
         .toList();
     List<ReplicaState> chosen =
         new ArrayList<>(connected.stream().filter(this::isPrimary).toList());
@@ -434,7 +429,7 @@ final class AckClient {
           .limit(Math.max(ReplicaSet.PARTNERS_MAX, demand.quorum.copies()))
           .forEach(chosen::add);
     }
-    boolean hasHubs = !replicas.hubs().isEmpty();
+    boolean hasHubs = !topology.copyHubs().isEmpty();
     if (!hasHubs || !suffice(chosen, demand)) { // a slow hub is no reason for more connections
       if (hasHubs) {
         task.at(node.rounds().findCopies(demand.log.topic));
@@ -455,8 +450,7 @@ final class AckClient {
   }
 
   private boolean isPrimary(ReplicaState replica) {
-    return replicas.uplink().isGateway(replica.peer())
-        || (!replicas.isEdgePeer(replica) && !hubs.isStandby(replica.peer()));
+    return topology.isFirstForCopies(replica) && !hubs.isStandby(replica.peer());
   }
 
   private boolean hasWaited(Demand demand, long millis) {
@@ -490,9 +484,7 @@ final class AckClient {
       return;
     }
     // A hub that can't be asked is like a lost uplink: then its gateway keeps the messages.
-    Set<PeerState> asked = replicas
-        .uplink()
-        .hubs()
+    Set<PeerState> asked = topology.storesBehindCaches().stream()
         .filter(this::isAwaitedHub)
         .map(this::peer)
         .filter(hub -> hub.failures == 0 || clock.now() > hub.retryAt + BACKOFF_MAX)
@@ -502,14 +494,14 @@ final class AckClient {
         .removeIf(log -> log.getKey().unreceived(countsGateways).next(0) > log.getValue());
     asked.addAll(connectedPeers());
     for (PeerState peer : asked) {
-      if (!logs.isEmpty() && gossip.awaitsFilter(peer.id)) {
+      if (!logs.isEmpty() && topology.awaitsTopicsOf(peer.id)) {
         isAwaitingReceipts = true;
         task.after(FILTER_MILLIS);
       }
       Map<OwnLogCopies, RangeSet> toReceive = new LinkedHashMap<>();
       Map<OwnLogCopies, RangeSet> toFsync = new LinkedHashMap<>();
       for (OwnLogCopies log : logs.keySet()) {
-        if (!wants(peer.id, log)) {
+        if (!topology.receives(peer.id, log.topic)) {
           continue;
         }
         PeerCopy copy = log.copies.get(peer.id);
@@ -528,7 +520,7 @@ final class AckClient {
 
   /** A gateway may evict what its hub defers, and a node without a directory can't send it again. */
   private boolean isAwaitedHub(PeerId peer) {
-    return !store.hasFolder() && replicas.uplink().isHub(peer);
+    return !store.hasFolder() && topology.storesBehindCaches().contains(peer);
   }
 
   private void askInBackground(PeerState peer) {
@@ -548,7 +540,7 @@ final class AckClient {
         all.remove();
         PeerCopy copy = log.copies.get(peer.id);
         RangeSet some = copy == null ? log.uncopied() : log.uncopied().minus(copy.declined);
-        if (!some.isEmpty() && wants(peer.id, log)) {
+        if (!some.isEmpty() && topology.receives(peer.id, log.topic)) {
           wanted.put(log, some);
         }
       }
@@ -660,7 +652,7 @@ final class AckClient {
       RangeSet asked = MessageRanges.toSet(request.logs().get(i).messages());
       PeerCopy copy = log.acknowledge(peer.id, reply.store(), ack);
       copy.isRetained &= !isOnlyCache(peer.id, log);
-      copy.isGateway = replicas.uplink().isGateway(peer.id);
+      copy.isGateway = topology.isCache(peer.id);
       copy.isAwaitedHub |= isAwaitedHub(peer.id);
       if (request.mode() == AckMode.FSYNCED_NAMED) {
         ledger.markNamed(log, copy);
@@ -692,11 +684,11 @@ final class AckClient {
       }
       hasProgress |= isNews;
       ReplicaState replica = replicas.peer(new ReplicaAddress(peer.id, ""));
-      if (replica != null && replica.isEdgeLink()) {
+      if (replica != null && topology.isListedByGossip(replica)) {
         if (ack.isFinal()) {
           listAcknowledged(replica, request.logs().get(i), copy);
         }
-        if (gossip.filter() != null) {
+        if (topology.offersBatches()) {
           replicas.changed(); // it may end an offer, or cause one
         }
         if (request.mode() == AckMode.NOW && !rest.minus(copy.declined).isEmpty()) {
@@ -784,7 +776,7 @@ final class AckClient {
       if (gossip.isDenied(peer.id, log.topic)) {
         return "its role may not read '" + log.topic + "'";
       }
-      if (!wants(peer.id, log)) {
+      if (!topology.receives(peer.id, log.topic)) {
         return "it is an edge node that does not want '" + log.topic + "'";
       }
       if (copy == null || quorum.awaitsConfirmation(copy)) {

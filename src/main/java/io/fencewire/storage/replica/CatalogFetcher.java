@@ -20,18 +20,10 @@ final class CatalogFetcher {
   private final CatalogRead.Context reads;
   private long rotateAt = ROTATION_MILLIS;
 
-  CatalogFetcher(
-      TaskScheduler clock,
-      LocalStore store,
-      ReplicaSet replicas,
-      PullScheduler pulls,
-      GossipView gossip,
-      ReplicationPort port,
-      AckClient acks) {
-    this.clock = clock;
-    this.replicas = replicas;
-    this.reads = new CatalogRead.Context(
-        clock, store, replicas, pulls, gossip, port, acks, usedTopics, this::noticed);
+  CatalogFetcher(CursorContext node, AckClient acks) {
+    this.clock = node.clock();
+    this.replicas = node.replicas();
+    this.reads = new CatalogRead.Context(node, acks, usedTopics, this::noticed);
     this.task = replicas.onChange(this::run);
   }
 
@@ -107,7 +99,7 @@ final class CatalogFetcher {
     if (clock.now() >= rotateAt) {
       rotateAt = clock.now() + ROTATION_MILLIS;
       far.stream()
-          .filter(one -> one.retryAt() <= clock.now() && replicas.needsPoll(one))
+          .filter(one -> one.retryAt() <= clock.now() && replicas.topology().needsPoll(one))
           .min(Comparator.comparingLong(one -> one.catalog().readSince()))
           .ifPresent(one -> one.catalog().requested());
     }

@@ -27,17 +27,10 @@ final class CatalogRead {
 
   /** What all reads of a node share. */
   record Context(
-      TaskScheduler clock,
-      LocalStore store,
-      ReplicaSet replicas,
-      PullScheduler pulls,
-      GossipView gossip,
-      ReplicationPort port,
-      AckClient acks,
-      Set<String> usedTopics,
-      Consumer<ReplicaState> noticed) {}
+      CursorContext node, AckClient acks, Set<String> usedTopics, Consumer<ReplicaState> noticed) {}
 
-  private final Context node;
+  private final Context shared;
+  private final CursorContext node;
   private final LocalStore store;
   private final ReplicaState replica;
 
@@ -50,17 +43,21 @@ final class CatalogRead {
   private int pages;
   private List<SectionSkip> skips = List.of();
 
-  CatalogRead(Context node, ReplicaState replica) {
-    this.node = node;
-    this.store = node.store;
-    this.filter = node.gossip.isDevice(replica.peer()) ? null : node.gossip.filter();
+  CatalogRead(Context shared, ReplicaState replica) {
+    this.shared = shared;
+    this.node = shared.node;
+    this.store = node.store();
+    this.filter = node.topology().topicsToList(replica);
     this.replica = replica;
     epoch = replica.catalog().epoch();
     since = replica.catalog().readBegan();
     poll = replica
         .source()
         .readBegan(
-            !replica.catalog().isListed(), node.usedTopics, this::hasTable, node.clock.now());
+            !replica.catalog().isListed(),
+            shared.usedTopics,
+            this::hasTable,
+            node.clock().now());
   }
 
   private boolean hasTable(String name) {
@@ -73,28 +70,30 @@ final class CatalogRead {
   }
 
   private void ask(long after) {
-    long sentAt = node.clock.now();
+    long sentAt = node.clock().now();
     CatalogRequest request = new CatalogRequest(epoch, since, after, filter, skips);
     // Only the second release needs them, and a hub's pattern may have topics for each device.
     List<String> topics =
-        node.replicas.isEdgePeer(replica) ? List.of() : store.expand(poll.topics());
-    node.port.send(
-        new SendRequest(replica.address(), replica.store(), request, topics, poll.tableTopics()),
-        reply -> {
-          if (!replica.isActive()) {
-            replica.catalog().readAborted();
-            node.replicas.changed();
-          } else if (reply instanceof CatalogPage page && ++pages <= PAGES_MAX) {
-            take(page, sentAt);
-          } else {
-            failed(
-                reply instanceof SyncFailure failure
-                    ? failure
-                    : new SyncFailure(
-                        FailureKind.TEMPORARY, "its catalog is malformed or too long"),
-                sentAt);
-          }
-        });
+        node.topology().isOfFleet(replica) ? List.of() : store.expand(poll.topics());
+    node.port()
+        .send(
+            new SendRequest(
+                replica.address(), replica.store(), request, topics, poll.tableTopics()),
+            reply -> {
+              if (!replica.isActive()) {
+                replica.catalog().readAborted();
+                node.replicas().changed();
+              } else if (reply instanceof CatalogPage page && ++pages <= PAGES_MAX) {
+                take(page, sentAt);
+              } else {
+                failed(
+                    reply instanceof SyncFailure failure
+                        ? failure
+                        : new SyncFailure(
+                            FailureKind.TEMPORARY, "its catalog is malformed or too long"),
+                    sentAt);
+              }
+            });
   }
 
   private void take(CatalogPage page, long sentAt) {
@@ -105,7 +104,7 @@ final class CatalogRead {
       return;
     }
     if (page.store() != replica.store() && replica.source().isPersistent()) {
-      node.replicas.retireListings(replica);
+      node.replicas().retireListings(replica);
     }
     boolean hasRestarted = page.store() != replica.store() || page.epoch() != epoch;
     if (page.epoch() != epoch || firstSequence < 0) {
@@ -116,10 +115,10 @@ final class CatalogRead {
       replica.catalog().pagesBegan(since);
     }
     if (hasRestarted && !replica.isConnected()) {
-      node.acks.checkStore(replica.peer());
+      shared.acks.checkStore(replica.peer());
     }
     replica.pageArrived(page);
-    rangesMax = node.replicas.rangesMax(replica);
+    rangesMax = node.replicas().rangesMax(replica);
     page.entries().forEach(entry -> take(entry, false));
     if (pages == 1 && !page.digests().isEmpty()) {
       skips = page.digests().stream().map(this::compare).toList();
@@ -131,10 +130,13 @@ final class CatalogRead {
       long ranges =
           page.entries().stream().mapToLong(entry -> 1 + entry.ranges().size()).sum();
       long allowed = replica.catalog().isTruncated() ? 0 : 10 * ranges;
-      replica.score().waste(Math.max(0, node.clock.now() - sentAt - allowed), node.clock.now());
+      replica
+          .score()
+          .waste(
+              Math.max(0, node.clock().now() - sentAt - allowed), node.clock().now());
       ask(page.next());
     }
-    node.replicas.changed();
+    node.replicas().changed();
   }
 
   /** Takes this store's own entries in place of the equal ones. */
@@ -175,7 +177,7 @@ final class CatalogRead {
   /** A hub would otherwise hold a listing for each edge node and each log of a table. */
   private boolean isRedundant(LogIndex log, LogIndex.Listing listing) {
     return listing.table() != null
-        && node.gossip.filterOf(replica.peer()) != null
+        && node.topology().isOfFleet(replica)
         && log.topic.logs.size() >= SectionDigest.BUCKETS
         && !LogEndFetcher.TABLE.equals(listing.table())
         && log.topic.tables().stream()
@@ -187,7 +189,7 @@ final class CatalogRead {
     TopicIndex topic = store.findTopic(entry.topic());
     boolean isKnown = topic != null && topic.logs.containsKey(entry.log());
     if (entry.topic().startsWith(TopicMessage.OF_NODES)
-        || !node.gossip.readScope().allows(entry.log(), entry.topic())
+        || !node.gossip().readScope().allows(entry.log(), entry.topic())
         || (entry.ranges().isEmpty() ? !isKnown : !hasSpace(entry, isKnown))) {
       return;
     }
@@ -212,7 +214,7 @@ final class CatalogRead {
         }
       }
     }
-    log.holeTick = node.clock.tick();
+    log.holeTick = node.clock().tick();
     BatchStore disk = store.disk();
     if (disk != null
         && store.isOwn(log)
@@ -222,9 +224,9 @@ final class CatalogRead {
       disk.markReplicated(log.id, ranges.copy());
     }
     if (store.isOwn(log) && replica.source().isPersistent() && !replica.isOwnJvm()) {
-      node.acks.sawStore(replica.peer());
+      shared.acks.sawStore(replica.peer());
     }
-    node.pulls.check(log);
+    node.pulls().check(log);
     store.touch(log);
   }
 
@@ -238,7 +240,7 @@ final class CatalogRead {
     String cause = "the catalog of " + replica.peer() + " exceeds the limits of the index";
     if (!replica.catalog().isTruncated()) {
       replica.catalog().truncated();
-      node.port.report("read a replica's catalog", cause);
+      node.port().report("read a replica's catalog", cause);
     }
     cursors.forEach(cursor -> cursor.report(cause));
     return false;
@@ -246,25 +248,25 @@ final class CatalogRead {
 
   private void finish(CatalogPage last) {
     if (replica.catalog().epoch() != epoch && replica.catalog().epoch() != 0) {
-      node.replicas.dropListings(replica, epoch);
+      node.replicas().dropListings(replica, epoch);
     }
     if (since != 0 && (replica.isDown() || !replica.catalog().isListed())) {
       wakeCursors();
     }
-    replica.listingEnded(epoch, firstSequence, node.replicas.hasLinks());
+    replica.listingEnded(epoch, firstSequence, node.replicas().hasLinks());
     if (replica.origin() == ReplicaState.Origin.NODE && !replica.isDown()) {
-      node.replicas.setSecondaries(replica, last.siblings());
+      node.replicas().setSecondaries(replica, last.siblings());
     }
     if (!replica.source().hasNotices() && replica.isConnected()) {
       replica.catalog().requestedBy(replica.source().pollAt());
     } else if (last.sequence() != firstSequence) {
-      node.noticed.accept(replica);
+      shared.noticed.accept(replica);
     }
   }
 
   /** The replica is back. Its unchanged logs are on no page, and cursors may have given them up. */
   private void wakeCursors() {
-    node.usedTopics.stream()
+    shared.usedTopics.stream()
         .flatMap(topic -> store.select(topic).stream())
         .filter(log -> log.listings.stream()
             .anyMatch(one ->
@@ -279,8 +281,8 @@ final class CatalogRead {
         && (failure.kind() == FailureKind.READ_ERROR
             || replica.isSuspect()
             || (failure.kind() == FailureKind.DENIED && replica.keepsFailing()))) {
-      node.port.report("read a replica's catalog", replica.peer() + ": " + failure.cause());
+      node.port().report("read a replica's catalog", replica.peer() + ": " + failure.cause());
     }
-    node.replicas.changed();
+    node.replicas().changed();
   }
 }

@@ -28,7 +28,6 @@ final class ChangeNotifier {
   private static final int FAR_RETRIES = 5;
 
   private final LocalStore store;
-  private final GossipView gossip;
   private final ReplicaSet replicas;
   private final ReplicationPort port;
   private final TaskScheduler.Task task;
@@ -51,7 +50,7 @@ final class ChangeNotifier {
       ReplicationPort port) {
     this.filter = new NoticeFilter(clock, gossip, this::notifyWatcher);
     this.store = store;
-    this.gossip = gossip;
+
     this.replicas = replicas;
     this.port = port;
     this.task = clock.task(this::flush);
@@ -119,7 +118,8 @@ final class ChangeNotifier {
   /** A log has changed in a way that a peer may know from gossip. */
   void changedLive(LogIndex log) {
     for (ReplicaAddress address : watchers(log)) {
-      if (replicas.hasEdgeLink(address) || isOfFleet(log, address)) {
+      ReplicaState peer = replicas.peer(address);
+      if ((peer != null && replicas.topology().isListedByGossip(peer)) || isOfFleet(log, address)) {
         filter.changed(address, log);
       } else {
         notifyWatcher(address);
@@ -133,7 +133,7 @@ final class ChangeNotifier {
         && !store.isOwn(log)
         && !log.id.author().equals(watcher.peer())
         && !store.backlogs().refuses(log.topic.name)
-        && gossip.mayBeHub(watcher.peer());
+        && replicas.topology().checksAnnouncements(watcher.peer());
   }
 
   private List<ReplicaAddress> watchers(LogIndex log) {

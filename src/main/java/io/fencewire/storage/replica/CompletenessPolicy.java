@@ -68,6 +68,9 @@ public final class CompletenessPolicy {
   /** Peers that keep connecting, and gossip's repair, hold a gap back for no longer. */
   private static final long GAP_HOLD_MILLIS = 120_000;
 
+  /** A gap waits this long for a gateway that has lost its hubs, as for a silent peer. */
+  private static final long UPLINK_GAP_MILLIS = 90_000;
+
   /**
    * The node's gossip links.
    *
@@ -108,6 +111,16 @@ public final class CompletenessPolicy {
 
   static CursorWait forMorePeers(Links links, long now) {
     return when(links.count > 0, FIRST_PEER).until(gatheredAt(links.firstAt, links.latestAt), now);
+  }
+
+  /** What a device's round waits for, if its gateways have had no hub since this time. */
+  static CursorWait forUplink(Purpose purpose, long lostAt, long now) {
+    long millis = switch (purpose) {
+      case START, LAST -> FIRST_PEER_MILLIS;
+      case HOLE -> UPLINK_GAP_MILLIS;
+      case LOCAL, RUN_ORDER -> 0;
+    };
+    return CursorWait.of(FIRST_PEER).until(lostAt + millis, now);
   }
 
   /**

@@ -7,6 +7,7 @@ record CursorContext(
     GossipView gossip,
     ReplicationPort port,
     ReplicaSet replicas,
+    ReplicaTopology topology,
     RoundScheduler rounds,
     PullScheduler pulls,
     LogEndFetcher ends) {}

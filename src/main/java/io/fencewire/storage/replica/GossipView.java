@@ -6,13 +6,11 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Batch;
-import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.RetentionClass;
 import java.util.List;
-import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -63,26 +61,8 @@ public interface GossipView {
   /** Whether this node takes batches of this topic. Only an edge node declines any. */
   boolean wants(String topic);
 
-  /** The topics of this node; null unless it is an edge node. */
-  @Nullable
-  TopicFilter filter();
-
-  /** The topics of a peer; null unless it is a connected edge node. */
-  @Nullable
-  TopicFilter filterOf(PeerId peer);
-
-  /** Whether that filter is empty only because the peer's own has not arrived. */
-  boolean awaitsFilter(PeerId peer);
-
-  /** Whether this node is the gateway of a peer, and so takes all that it has. */
-  default boolean isDevice(PeerId peer) {
-    return false;
-  }
-
-  /** Whether this node is a gateway that this peer has dialled. */
-  default boolean isDownlink(PeerId peer) {
-    return false;
-  }
+  /** The facts from which {@link ReplicaTopology} derives the kinds of nodes. */
+  LinkView links();
 
   /** The policy that this turn applies. */
   Authorizer authorizer();
@@ -92,12 +72,6 @@ public interface GossipView {
 
   /** Whether a node is a peer that may not read this topic. */
   boolean isDenied(PeerId peer, String topic);
-
-  /** Whether a peer is an edge node by its options, and not only by its rights. */
-  boolean isConfiguredEdge(PeerId peer);
-
-  /** What each dialled peer may read. Empty on a hub, and beside a peer that carries every topic. */
-  Map<PeerId, ReadScope> uplinkScopes();
 
   /** Tells live subscribers why no uplink can forward their topics, once that has lasted so long. */
   void reportUplinkDenials(Function<TopicSelector, @Nullable String> causeOf, long graceMillis);
@@ -134,9 +108,6 @@ public interface GossipView {
   /** Reports to {@link LocalStore#markOvertaken} what a topic's subscribers have yet to get. */
   void markOvertaken(String topic);
 
-  /** Whether a peer has extension version 5, and it or this node is an edge node. */
-  boolean isEdgeLink(PeerId peer);
-
   /** The last batch of a log that was pushed or announced on a peer's link, by either end; or 0. */
   long lastTold(PeerId peer, LogId log);
 
@@ -145,9 +116,6 @@ public interface GossipView {
 
   /** A peer has acknowledged an own log up to this batch, so it needs no announcement. */
   void acknowledged(PeerId peer, LogId log, long number);
-
-  /** Whether a peer has extension version 5, and carries every topic. With a directory it is a hub. */
-  boolean mayBeHub(PeerId peer);
 
   /** Own batches are pushed to the first of these hubs, and only announced to the others. */
   void rankHubs(List<PeerId> hubs);

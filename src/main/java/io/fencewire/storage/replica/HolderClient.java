@@ -20,25 +20,23 @@ import org.jspecify.annotations.Nullable;
 final class HolderClient {
   private final HolderLookup.Context context;
   private final ReplicaSet replicas;
-  private final GossipView gossip;
   private final Map<ReplicaState, HolderLookup> background = new LinkedHashMap<>();
 
-  HolderClient(HolderLookup.Context context, ReplicaSet replicas, GossipView gossip) {
+  HolderClient(HolderLookup.Context context, ReplicaSet replicas) {
     this.context = context;
     this.replicas = replicas;
-    this.gossip = gossip;
   }
 
   /** A peer has connected, or has sent a notice. */
   void refresh(ReplicaState peer, Collection<TopicIndex> topics) {
-    if (!topics.isEmpty() && peer.isConnected() && mayBeHub(peer)) {
+    if (!topics.isEmpty() && peer.isConnected() && replicas.topology().mayNameHolders(peer)) {
       topics.forEach(lookupAt(peer)::addTopic);
     }
   }
 
   /** A device asks a hub of its gateway. */
   void poll(ReplicaState hub, Collection<TopicIndex> topics) {
-    if (mayBeHub(hub)) {
+    if (replicas.topology().mayNameHolders(hub)) {
       topics.forEach(lookupAt(hub)::addTopic);
     }
   }
@@ -46,7 +44,7 @@ final class HolderClient {
   /** Asks the connected hubs who has these batches now. */
   void findLate(String topic, List<LogRange> ranges) {
     replicas.all().stream()
-        .filter(peer -> peer.isConnected() && mayBeHub(peer))
+        .filter(peer -> peer.isConnected() && replicas.topology().mayNameHolders(peer))
         .forEach(hub -> lookupAt(hub).addRanges(topic, null, ranges));
   }
 
@@ -63,18 +61,11 @@ final class HolderClient {
   }
 
   private boolean isReachable(ReplicaState hub) {
-    return hub.isConnected() || (replicas.uplink().isHub(hub.peer()) && !hub.isDown());
+    return hub.isConnected() || (replicas.topology().reliesOn(hub) && !hub.isDown());
   }
 
   private void found(PeerId holder, long revision) {
     replicas.foundAuthor(holder, Long.toString(revision));
-  }
-
-  boolean mayBeHub(ReplicaState replica) {
-    return !replica.isOwnJvm()
-        && !replica.source().isMemoryOnly()
-        && !replica.source().isByTopic()
-        && (replica.isConnected() ? gossip.mayBeHub(replica.peer()) : !replica.isMirrored());
   }
 
   /** What a round asks one of its members; null if it asks nothing. */
@@ -82,13 +73,14 @@ final class HolderClient {
   RoundLookup of(SyncRound round, ReplicaState member) {
     boolean isNeeded = switch (round.purpose) {
       case START, LAST ->
-        (gossip.filter() != null && member.isConnected())
-            || replicas.uplink().isHub(member.peer())
+        replicas.topology().reliesOn(member)
             || topics(round).anyMatch(one -> !one.tables().isEmpty());
       case HOLE -> true;
       case LOCAL, RUN_ORDER -> false;
     };
-    return isNeeded && mayBeHub(member) ? new RoundLookup(round, member) : null;
+    return isNeeded && replicas.topology().mayNameHolders(member)
+        ? new RoundLookup(round, member)
+        : null;
   }
 
   private Stream<TopicIndex> topics(SyncRound round) {
@@ -132,7 +124,10 @@ final class HolderClient {
 
     /** Returns whether the round need not wait for it. A hub that is lost holds it as a member only. */
     boolean advance() {
-      if (hub.isDown() || !hub.isTrusted() || hub.isUnresponsive() || !mayBeHub(hub)) {
+      if (hub.isDown()
+          || !hub.isTrusted()
+          || hub.isUnresponsive()
+          || !replicas.topology().mayNameHolders(hub)) {
         return true;
       }
       if (step == Step.TOPICS
@@ -160,7 +155,7 @@ final class HolderClient {
             log -> round.authors.contains(log.id.author()) ? log.holes() : new RangeSet());
       } else {
         topic.tables().forEach(table -> addHoles(topic, table.name(), log -> holesOf(table, log)));
-        if (gossip.filter() == null
+        if (replicas.topology().findsHubs()
             && topic.tables().stream().anyMatch(table -> lacksHolder(hub, table))) {
           addFarHubs();
         }
@@ -170,8 +165,10 @@ final class HolderClient {
     /** No hub names them to a node that carries all, and only they know their edge nodes' tables. */
     private void addFarHubs() {
       replicas.all().stream()
-          .filter(
-              one -> !one.isConnected() && !one.isDown() && replicas.mayAsk(one) && mayBeHub(one))
+          .filter(one -> !one.isConnected()
+              && !one.isDown()
+              && replicas.mayAsk(one)
+              && replicas.topology().mayNameHolders(one))
           .limit(ReplicaSet.PARTNERS_MAX)
           .filter(one -> round.holders.add(one.peer()))
           .forEach(one -> {

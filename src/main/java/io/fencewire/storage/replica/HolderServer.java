@@ -35,10 +35,12 @@ final class HolderServer {
   private static final int NOTICED_LOGS_MAX = 4_096;
 
   private final CursorContext node;
+  private final ReplicaTopology topology;
   private final Map<LogId, Long> noticed = new BoundedMap<>(NOTICED_LOGS_MAX);
 
   HolderServer(CursorContext node) {
     this.node = node;
+    this.topology = node.topology();
   }
 
   /** Whether a log has grown elsewhere, beyond what the catalog shows. True once for each end. */
@@ -60,7 +62,8 @@ final class HolderServer {
     }
     if (table == null) {
       return last
-          > Math.max(log.keptEnd, isEdge(listing.replica()) ? node.store().floor(log) : 0);
+          > Math.max(
+              log.keptEnd, topology.answersFor(listing.replica()) ? node.store().floor(log) : 0);
     }
     TableCursor own = servedTable(log.topic, table);
     return (own == null || last > own.covered(log.id).last())
@@ -72,10 +75,6 @@ final class HolderServer {
         .filter(one -> one.name().equals(name) && !one.isStale())
         .findFirst()
         .orElse(null);
-  }
-
-  private boolean isEdge(ReplicaState one) {
-    return one.isMirrored() || node.replicas().isEdgePeer(one);
   }
 
   HolderReply serve(PeerId asker, ReadScope scope, HolderRequest request) {
@@ -111,7 +110,7 @@ final class HolderServer {
   private final class Query {
     private final PeerId asker;
     private final HolderRequest request;
-    private final boolean isOfEdge;
+    private final boolean findsHubs;
     private final Map<PeerId, Long> holders = new LinkedHashMap<>();
     private boolean isPending;
     private boolean hasUnknownHolders;
@@ -119,7 +118,7 @@ final class HolderServer {
     private Query(PeerId asker, HolderRequest request) {
       this.asker = asker;
       this.request = request;
-      this.isOfEdge = node.gossip().filterOf(asker) != null || node.replicas().isFarEdge(asker);
+      this.findsHubs = topology.findsHubs(asker);
     }
 
     /** A node that carries all finds the other such nodes by itself. */
@@ -128,13 +127,14 @@ final class HolderServer {
           && !replica.isDown()
           && !replica.isOwnJvm()
           && !replica.peer().equals(asker)
-          && (isOfEdge || isEdge(replica));
+          && (!findsHubs || topology.answersFor(replica));
     }
 
     private boolean mayName(LogIndex.Listing listing) {
       return mayName(listing.replica())
           && (listing.table() == null
-              ? !isInMemory(listing) || (listing.replica().isEdgeLink() && lacksTable())
+              ? !isInMemory(listing)
+                  || (topology.isListedByGossip(listing.replica()) && lacksTable())
               : Objects.equals(listing.table(), request.table()));
     }
 
@@ -159,7 +159,7 @@ final class HolderServer {
           if (!node.pulls().isFetching(log)
               && (table == null || servedTable(log.topic, table) == null)) {
             found.add(listing);
-          } else if (!isEdge(listing.replica())) {
+          } else if (!topology.answersFor(listing.replica())) {
             awaitOrName(listing.replica());
           }
         }
@@ -171,19 +171,21 @@ final class HolderServer {
     private boolean provesLoss(LogIndex log, LogIndex.Listing listing) {
       return request.table() == null
           && LogEndFetcher.TABLE.equals(listing.table())
-          && (node.replicas().isEdgePeer(listing.replica())
-              || (log.highest > 0 && !isEdge(listing.replica())))
+          && (topology.isOfFleet(listing.replica())
+              || (log.highest > 0 && !topology.answersFor(listing.replica())))
           && mayName(listing.replica())
           && !node.replicas().isConnected(new ReplicaAddress(log.id.author(), ""));
     }
 
     private void findUnlisted() {
-      if (!isOfEdge) {
+      if (findsHubs) {
         return;
       }
       isPending |= node.rounds().lookup() == CompletenessPolicy.Lookup.PENDING;
       for (ReplicaState replica : node.replicas().all()) {
-        if (replica.isEdgeLink() || isEdge(replica) || !mayName(replica)) {
+        if (topology.isListedByGossip(replica)
+            || topology.answersFor(replica)
+            || !mayName(replica)) {
           continue;
         }
         if (replica.source().isByTopic() || replica.catalog().isTruncated()) {
@@ -202,7 +204,7 @@ final class HolderServer {
         CatalogSection section = new CatalogSection(request.topic(), table);
         List<ReplicaState> found = node.replicas().all().stream()
             .filter(one -> one.catalog().hasSkipped(section) && mayName(one))
-            .sorted(Comparator.comparing(HolderServer.this::isEdge))
+            .sorted(Comparator.comparing(topology::answersFor))
             .limit(COPIES_MAX)
             .toList();
         found.forEach(one -> name(one, 0));
@@ -218,7 +220,7 @@ final class HolderServer {
     private void findOtherHubs() {
       if (hasUnknownHolders && lacksTable()) {
         node.replicas().all().stream()
-            .filter(one -> !isEdge(one) && one.source().isPersistent() && mayName(one))
+            .filter(one -> !topology.answersFor(one) && one.source().isPersistent() && mayName(one))
             .limit(ReplicaSet.PARTNERS_MAX)
             .forEach(one -> name(one, 0));
       }
@@ -226,7 +228,7 @@ final class HolderServer {
 
     private void findRange(LogRange range, @Nullable LogIndex log) {
       PeerId author = range.log().author();
-      if (node.replicas().isFarEdge(author)
+      if (topology.isAskedDirectly(author)
           && !author.equals(asker)
           && holders.size() < HolderReply.HOLDERS_MAX) {
         holders.putIfAbsent(author, 0L); // its gateway may have lost them
@@ -257,7 +259,7 @@ final class HolderServer {
       RangeSet known = new RangeSet();
       Set<ReplicaState> copies = new HashSet<>();
       for (LogIndex.Listing one : listings.stream()
-          .sorted(Comparator.comparing((LogIndex.Listing one) -> isEdge(one.replica()))
+          .sorted(Comparator.comparing((LogIndex.Listing one) -> topology.answersFor(one.replica()))
               .thenComparing(one -> one.table() == null)
               .thenComparing(Query::isInMemory))
           .toList()) {

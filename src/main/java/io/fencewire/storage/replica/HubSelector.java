@@ -35,7 +35,7 @@ final class HubSelector {
   }
 
   private void update() {
-    List<PeerId> next = node.replicas().hubs().stream()
+    List<PeerId> next = node.topology().copyHubs().stream()
         .sorted(Comparator.comparing((ReplicaState hub) -> hub.isUnresponsive() || !hub.isTrusted())
             .thenComparing(hub -> !node.replicas().isKnown(hub.peer()))
             .thenComparingLong(hub -> weight(hub.peer())))

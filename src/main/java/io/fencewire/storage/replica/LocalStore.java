@@ -598,12 +598,6 @@ public final class LocalStore {
     }
   }
 
-  /** Whether the background has declined a batch, or an edge node would not have asked for it. */
-  private boolean isOnlyForReading(BatchStore folder, LogIndex log, StoredBatch stored) {
-    return log.isTooOld(stored.batch().number())
-        || (gossip.filter() != null && folder.isHistory(stored));
-  }
-
   private AddResult addIfAdmitted(BatchStore folder, LogIndex log, StoredBatch stored) {
     if (backlogs.isDeferred(log)) {
       retryWrites(log); // earlier batches go first
@@ -613,8 +607,12 @@ public final class LocalStore {
         : AddResult.LATER;
   }
 
-  /** Stores a validated batch if there is space, and offers it to the cursors in any case. */
-  AddResult addFetched(AgedBatch fetched) {
+  /**
+   * Stores a validated batch if there is space, and offers it to the cursors in any case.
+   *
+   * @param keepsHistory if not, an old batch takes only spare space, like one that the background has declined
+   */
+  AddResult addFetched(AgedBatch fetched, boolean keepsHistory) {
     applyRemovals();
     Batch batch = fetched.batch();
     LogIndex log = prove(batch);
@@ -633,7 +631,7 @@ public final class LocalStore {
     StoredBatch stored = new StoredBatch(batch, fetched.age(), order);
     AddResult result = !verdicts.save(batch) || disk == null
         ? AddResult.TOO_OLD
-        : wasEvicted || isOnlyForReading(disk, log, stored)
+        : wasEvicted || log.isTooOld(batch.number()) || (!keepsHistory && disk.isHistory(stored))
             ? disk.addIfSpare(stored, gossip.retentionClass(batch.topic()))
             : addIfAdmitted(disk, log, stored);
     if (result == AddResult.STORED) {

@@ -12,7 +12,6 @@ import io.fencewire.peer.LogId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.storage.journal.BatchStore;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -84,12 +83,8 @@ final class LogEndFetcher {
 
   private boolean hasGatewayEnd(LogIndex log) {
     return log.listings.stream()
-        .anyMatch(one -> TABLE.equals(one.table()) && isOwnGateway(one.replica()));
-  }
-
-  private boolean isOwnGateway(ReplicaState replica) {
-    TopicFilter theirs = gossip.filterOf(replica.peer());
-    return gossip.filter() == null && theirs != null && theirs.isOfGateway();
+        .anyMatch(
+            one -> TABLE.equals(one.table()) && replicas.topology().forwardsForSite(one.replica()));
   }
 
   private void run() {

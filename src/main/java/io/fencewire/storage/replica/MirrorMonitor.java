@@ -52,7 +52,7 @@ final class MirrorMonitor {
   }
 
   private void check() {
-    if (node.gossip().filter() == null) {
+    if (!node.topology().offersBatches()) {
       reported = null;
       return;
     }
@@ -60,7 +60,7 @@ final class MirrorMonitor {
       task.at(checkAt);
       return;
     }
-    Set<ReplicaState> peers = node.replicas().upstream().collect(Collectors.toSet());
+    Set<ReplicaState> peers = node.topology().upstream().collect(Collectors.toSet());
     boolean isCompared = peers.isEmpty()
         ? node.replicas().hasLinks()
         : peers.stream().anyMatch(one -> one.catalog().isListed() || !one.isTrusted());
@@ -71,10 +71,9 @@ final class MirrorMonitor {
     tails = isCompared ? new HashMap<>() : previous;
     connectedMillis += comparedAt == TaskScheduler.NEVER ? 0 : node.clock().now() - comparedAt;
     comparedAt = isCompared ? node.clock().now() : TaskScheduler.NEVER;
-    boolean hasHub = node.replicas().hasStoringGateway()
-        || node.replicas().hubs().stream()
-            .anyMatch(hub -> hub.isTrusted()
-                && (node.replicas().isKnown(hub.peer()) || copies.hasNamed(hub.peer())));
+    boolean hasHub = node.topology()
+        .isNamedUpstream(hub -> hub.isTrusted()
+            && (node.replicas().isKnown(hub.peer()) || copies.hasNamed(hub.peer())));
     for (LogIndex log : logs) {
       if (!TopicMessage.isInternal(log.topic.name) && !isMirrored(log, peers, hasHub, previous)) {
         (node.store().isOwn(log) ? own : others).add(log.topic.name);

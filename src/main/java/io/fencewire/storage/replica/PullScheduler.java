@@ -50,6 +50,7 @@ final class PullScheduler {
 
   private final TaskScheduler.Task task;
   private final TaskScheduler.Task retry;
+  private final GatewayStallDetector gateway;
   private final Map<Lane, SourceQueue> sources = new LinkedHashMap<>();
 
   // The logs that are being pulled, and their sources.
@@ -108,6 +109,12 @@ final class PullScheduler {
     this.cacheBytes = cacheBytes;
     this.task = replicas.onChange(this::run);
     this.retry = clock.task(this::retry);
+    this.gateway = new GatewayStallDetector(clock);
+  }
+
+  /** This node has other gateways or more topics. The gateways get time to fetch what their hubs list. */
+  void restartGatewayWait() {
+    gateway.restart();
   }
 
   /** A cursor waits for a batch of this log. */
@@ -147,8 +154,11 @@ final class PullScheduler {
   /** Gossip may complete a log long before its turn. Each status update would visit it till then. */
   void gained(LogIndex log, long number) {
     SourceQueue source = inFlight.get(log);
-    if (source == null || source.replica.isConnected()) {
-      replicas.uplink().received(log, number);
+    if ((source == null || source.replica.isConnected())
+        && !replicas.topology().storesBehindCaches().isEmpty()
+        && log.listings.stream()
+            .anyMatch(one -> !one.replica().isConnected() && one.ranges().has(number))) {
+      gateway.progressed();
     }
     if (incomplete.contains(log)
         && log.listings.stream().allMatch(listing -> lacking(log, listing, 1).isEmpty())) {
@@ -262,7 +272,13 @@ final class PullScheduler {
   private boolean pull(SourceQueue source, boolean isDemand) {
     ReplicaState replica = source.replica;
     PullTransfer transfer = new PullTransfer(
-        clock, store, gossip, port, replica, log -> !source.isSlow && isSlow(log, replica));
+        clock,
+        store,
+        replicas.topology(),
+        gossip,
+        port,
+        replica,
+        log -> !source.isSlow && isSlow(log, replica));
     Iterator<LogIndex> queue = (isDemand ? source.demanded : source.background).iterator();
     // Logs that need another kind of request stay in the queue. The search for more is bounded.
     int skipped = 0;
@@ -394,16 +410,13 @@ final class PullScheduler {
   }
 
   private boolean isLeftToGateway(LogIndex log, LogIndex.Listing listing, long first) {
-    if (listing.table() != null
-        || listing.replica().isConnected()
-        || !replicas.hasStoringGateway()
-        || !replicas.uplink().isHub(listing.replica().peer())) {
+    if (listing.table() != null || !replicas.topology().isFetchedByGateway(listing.replica())) {
       return false;
     }
     Deferral deferral = defer(log);
     long before = deferral.leftToGateway;
     deferral.leftToGateway = Math.max(before, first);
-    return replicas.uplink().defersPull(before > 0 && first > before);
+    return gateway.defersPull(before > 0 && first > before);
   }
 
   private Deferral defer(LogIndex log) {

@@ -43,6 +43,7 @@ final class PullTransfer {
 
   private final TaskScheduler clock;
   private final LocalStore store;
+  private final ReplicaTopology topology;
   private final GossipView gossip;
   private final ReplicationPort port;
   private final ReplicaState replica;
@@ -83,12 +84,14 @@ final class PullTransfer {
   PullTransfer(
       TaskScheduler clock,
       LocalStore store,
+      ReplicaTopology topology,
       GossipView gossip,
       ReplicationPort port,
       ReplicaState replica,
       Predicate<LogIndex> hasBecomeSlow) {
     this.clock = clock;
     this.store = store;
+    this.topology = topology;
     this.gossip = gossip;
     this.port = port;
     this.replica = replica;
@@ -412,7 +415,7 @@ final class PullTransfer {
     } else if (table != null) {
       table.merge(log, batch, masks.getOrDefault(rangeOf(one), FromSnapshot.WHOLE));
     } else {
-      AddResult result = store.addFetched(one);
+      AddResult result = store.addFetched(one, topology.keepsHistory());
       if (result == AddResult.LATER) {
         lackedSpace.add(log.id);
       } else if (result == AddResult.TOO_OLD) {
@@ -480,8 +483,8 @@ final class PullTransfer {
     LogIndex log = asked(range.log()).log;
     log.unlist(replica, table == null ? null : table.name(), range);
     log.holeTick = clock.tick();
-    if (replica.isEdgeLink() || log.topic.hasManyLogs()) { // an eviction has caused no notice
-      replica.catalog().requested();
+    if (topology.isListedByGossip(replica) || log.topic.hasManyLogs()) {
+      replica.catalog().requested(); // an eviction has caused no notice
     }
   }
 

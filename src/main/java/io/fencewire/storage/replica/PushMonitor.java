@@ -73,7 +73,7 @@ final class PushMonitor {
         || log.nextLacking(Math.max(listed(replica, log).last(), node.store().floor(log)) + 1)
             <= number) {
       onMissing.accept(replica);
-    } else if (replica.isEdgeLink()) {
+    } else if (node.topology().isListedByGossip(replica)) {
       extend(node, replica, log, number);
     }
   }

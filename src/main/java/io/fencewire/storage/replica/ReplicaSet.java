@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The known stores: peers, the node's other JVMs, and replicas that are reached on demand. */
@@ -42,13 +41,11 @@ final class ReplicaSet {
   private static final int TOTAL_RANGES_MAX = 4 * RANGES_MAX;
 
   private static final int VISITS_PER_MILLI = 8;
-  private static final int FAR_EDGES_MAX = 16_384;
-  private static final long MIRRORED_POLL_MILLIS = 6 * 3_600_000;
 
   private final TaskScheduler clock;
   private final LocalStore store;
   private final GossipView gossip;
-  private final SiteUplink uplink;
+  private final ReplicaTopology topology;
   private final ReplicaReputation total = new ReplicaReputation();
   private final Map<ReplicaAddress, ReplicaState> byAddress = new HashMap<>();
   private final List<ReplicaState> all = new ArrayList<>();
@@ -56,8 +53,6 @@ final class ReplicaSet {
   private final Set<PeerId> authors =
       Collections.newSetFromMap(new BoundedMap<>(AUTHORS_MAX, true));
   private final Set<PeerId> configured = Collections.newSetFromMap(new BoundedMap<>(FAR_MAX, true));
-  private final Set<PeerId> farEdges =
-      Collections.newSetFromMap(new BoundedMap<>(FAR_EDGES_MAX, true));
   private boolean hasIgnoredOffer;
   private int links;
   private long aloneSince;
@@ -71,8 +66,12 @@ final class ReplicaSet {
   ReplicaSet(TaskScheduler clock, LocalStore store, GossipView gossip) {
     this.clock = clock;
     this.gossip = gossip;
-    this.uplink = new SiteUplink(clock);
+    this.topology = new ReplicaTopology(clock, gossip.links(), all, store::hasFolder);
     this.store = store;
+  }
+
+  ReplicaTopology topology() {
+    return topology;
   }
 
   /** Runs a task after each change of a replica's state. */
@@ -133,40 +132,6 @@ final class ReplicaSet {
     return isConnected(address) ? byAddress.get(address) : null;
   }
 
-  boolean hasEdgeLink(ReplicaAddress address) {
-    ReplicaState known = peer(address);
-    return known != null && known.isEdgeLink();
-  }
-
-  /** Whether it is a connected edge node. */
-  boolean isEdgePeer(ReplicaState replica) {
-    return !replica.isOwnJvm() && gossip.filterOf(replica.peer()) != null;
-  }
-
-  /** Whether this is an edge node with a peer that stores every topic. */
-  boolean isMirrored() {
-    return gossip.filter() != null && upstream().anyMatch(one -> one.source().isPersistent());
-  }
-
-  /** The stores that get all own messages: peers that carry every topic, gateways, and their hubs. */
-  Stream<ReplicaState> upstream() {
-    return Stream.concat(
-        fullPeers(),
-        all.stream().filter(one -> uplink.isGateway(one.peer()) || uplink.isHub(one.peer())));
-  }
-
-  /** The hubs of this edge node. Any other node has none. */
-  List<ReplicaState> hubs() {
-    return gossip.filter() == null
-        ? List.of()
-        : all.stream()
-            .filter(one -> one.origin() == ReplicaState.Origin.NODE
-                && one.isConnected()
-                && one.source().isPersistent()
-                && gossip.mayBeHub(one.peer()))
-            .toList();
-  }
-
   /** These peers are in the configuration. */
   void configured(List<PeerId> peers) {
     if (configured.addAll(peers)) {
@@ -180,27 +145,9 @@ final class ReplicaSet {
         || (!Authorizer.OPEN.equals(gossip.authorizer()) && !gossip.isExpelled(peer));
   }
 
-  /** The peers that carry every topic. */
-  Stream<ReplicaState> fullPeers() {
-    return all.stream()
-        .filter(one -> one.isConnected() && !one.isOwnJvm() && gossip.filterOf(one.peer()) == null);
-  }
-
-  /**
-   * Whether a replica without a connection is worth polling now. A mirrored edge node gets and gives
-   * its messages through its peer, and a poll costs a handshake on its link.
-   */
-  boolean needsPoll(ReplicaState replica) {
-    return !replica.catalog().isListed()
-        || (clock.now() - replica.catalog().readSince() >= MIRRORED_POLL_MILLIS
-            && hubs().isEmpty()
-            && !uplink.isUp())
-        || !(replica.isMirrored() || isMirrored() || uplink.isDown());
-  }
-
   void dialFailed(boolean mayBeBusy) {
     hasDialFailed = true;
-    if (mayBeBusy && isEmptyEdge()) {
+    if (mayBeBusy && isEmptyInFleet()) {
       busyPeerAt = clock.now();
     }
   }
@@ -208,12 +155,12 @@ final class ReplicaSet {
   /** Whether a hub was too busy for this node, or its first dial has no result yet. */
   boolean awaitsAdmission(boolean isDialing) {
     return busyPeerAt >= aloneSince
-        || (isDialing && !hasDialFailed && aloneSince == 0 && isEmptyEdge());
+        || (isDialing && !hasDialFailed && aloneSince == 0 && isEmptyInFleet());
   }
 
   /** A load balancer without a hub looks busy too. So only a device with nothing to show waits longer. */
-  private boolean isEmptyEdge() {
-    return gossip.filter() != null
+  private boolean isEmptyInFleet() {
+    return topology.mayAwaitAdmission()
         && store.logs().stream()
             .allMatch(log -> log.sequence == 0 // only others list it
                 || store.isOwn(log)
@@ -234,21 +181,16 @@ final class ReplicaSet {
   boolean mayAsk(ReplicaState replica) {
     return isActive
         && replica.isUsable()
-        && (replica.isConnected() || (links > 0 && mayDial(replica)));
-  }
-
-  /** An edge node dials its peers again by itself. A relayed connection would only add load. */
-  private static boolean mayDial(ReplicaState replica) {
-    return replica.isDurable()
-        && !replica.isOwnJvm()
-        && (replica.isFound() || !replica.isEdgeLink());
+        && (replica.isConnected() || (links > 0 && topology.mayDial(replica)));
   }
 
   /** Whether the first catalog of a reachable replica is still to come. */
   boolean hasUnlisted() {
     return all.stream()
-        .anyMatch(one ->
-            !one.catalog().isListed() && !one.isDown() && one.isTrusted() && !one.isBehindMirror());
+        .anyMatch(one -> !one.catalog().isListed()
+            && !one.isDown()
+            && one.isTrusted()
+            && !topology.isRedundant(one));
   }
 
   /** Whether a peer is connected whose memory only gossip can tell. */
@@ -263,7 +205,7 @@ final class ReplicaSet {
     lastLinkAt = clock.now();
     links++;
     replica.connected(canSync);
-    replica.linkKindKnown(!address.isOwnJvm() && gossip.isEdgeLink(address.peer()));
+    topology.linkChanged(replica);
     if (address.isOwnJvm()) { // a JVM that restarts has a new address
       all.stream()
           .filter(one -> one.isOwnJvm() && !one.isConnected())
@@ -277,7 +219,7 @@ final class ReplicaSet {
     obtain(address).disconnected();
     if (links == 0) {
       aloneSince = Math.max(1, clock.now());
-      cutOffEmptyTick = isEmptyEdge() ? clock.tick() : cutOffEmptyTick;
+      cutOffEmptyTick = isEmptyInFleet() ? clock.tick() : cutOffEmptyTick;
       all.forEach(ReplicaState::lost);
     }
     trim();
@@ -320,7 +262,8 @@ final class ReplicaSet {
 
   /** Whether an edge node has offered itself that only a search adds to a round. */
   boolean hasEdgeOffers() {
-    return hasIgnoredOffer || all.stream().anyMatch(one -> one.isFound() && one.isBehindMirror());
+    return hasIgnoredOffer
+        || all.stream().anyMatch(one -> one.isFound() && topology.isRedundant(one));
   }
 
   /**
@@ -333,7 +276,7 @@ final class ReplicaSet {
     replica.found(isRedundant);
     boolean hasSlot = isDue
         || all.stream().filter(one -> !one.isConnected() && !one.isDown()).count() < PARTNERS_MAX;
-    if (links > 0 && !replica.isConnected() && hasSlot && (isDue || needsPoll(replica))) {
+    if (links > 0 && !replica.isConnected() && hasSlot && (isDue || topology.needsPoll(replica))) {
       if (replica.isDown()) {
         replica.met();
       }
@@ -345,17 +288,16 @@ final class ReplicaSet {
   }
 
   /**
-   * An edge node has offered what no cursor needs. Other edge nodes ignore it, or a fleet would connect
-   * pair by pair. The rest list a few at a time, and leave the others to the rotation.
+   * An edge node has offered what no cursor needs. A few are listed at a time, and the others in the rotation.
    */
   void foundRedundant(ReplicaAddress address, boolean isSearched) {
-    if (gossip.filter() != null) {
+    if (!topology.listsRedundant()) {
       hasIgnoredOffer = true;
       return;
     }
     obtain(address).found(true);
     long busy = all.stream()
-        .filter(one -> one.isBehindMirror()
+        .filter(one -> topology.isRedundant(one)
             && (one.catalog().isReading() || (one.catalog().isRequested() && !one.isDown())))
         .count();
     if (busy < REDUNDANT_MAX) {
@@ -483,46 +425,9 @@ final class ReplicaSet {
     return Math.max(min, Math.min(RANGES_MAX, replica.catalog().ranges() + free));
   }
 
-  SiteUplink uplink() {
-    return uplink;
-  }
-
   /** This device's gateways have other hubs now. */
   void gatewaysChanged(Map<PeerId, List<PeerId>> hubs) {
-    uplink.update(hubs).forEach(hub -> found(new ReplicaAddress(hub, ""), true, false));
+    topology.gatewaysChanged(hubs).forEach(hub -> found(new ReplicaAddress(hub, ""), true, false));
     changed();
-  }
-
-  /** Whether a gateway fetches what its hubs have of this node's topics. */
-  boolean hasStoringGateway() {
-    return uplink.gateways().stream()
-        .map(gateway -> byAddress.get(new ReplicaAddress(gateway, "")))
-        .anyMatch(one -> one != null && one.source().isPersistent());
-  }
-
-  /** Whether this node has no way to a hub, and is nobody's hub. Another JVM of it may have one. */
-  boolean isCutOff() {
-    boolean lacksWay = gossip.filter() == null
-        ? all.stream()
-            .filter(one -> one.isConnected() && !one.isUnresponsive())
-            .map(one -> gossip.filterOf(one.peer()))
-            .allMatch(theirs -> theirs != null && theirs.isOfGateway())
-        : !uplink.isUp()
-            && fullPeers().allMatch(one -> one.isUnresponsive() || gossip.isDownlink(one.peer()));
-    return lacksWay && !hasSiblings();
-  }
-
-  /** An edge node reads this catalog. */
-  void listedByEdge(ReplicaAddress reader) {
-    if (isConnected(reader)) {
-      farEdges.remove(reader.peer());
-    } else if (gossip.filter() == null) {
-      farEdges.add(reader.peer());
-    }
-  }
-
-  /** Whether an edge node reads this catalog without a link, as a device behind a gateway does. */
-  boolean isFarEdge(PeerId peer) {
-    return farEdges.contains(peer);
   }
 }

@@ -100,7 +100,7 @@ final class ReplicaState {
     met();
   }
 
-  /** See {@link GossipView#isEdgeLink}. */
+  /** An edge link has extension version 5, and an edge node at either end. */
   void linkKindKnown(boolean isEdge) {
     isEdgeLink = isEdge;
   }
@@ -388,11 +388,6 @@ final class ReplicaState {
   /** Whether it is an edge node with a peer that stores every topic. */
   boolean isMirrored() {
     return isMirrored;
-  }
-
-  /** Whether it is no peer, and its messages normally come through its own peer's directory. */
-  boolean isBehindMirror() {
-    return isMirrored && !isConnected();
   }
 
   /** Whether its node has no store to ask. */

@@ -74,6 +74,7 @@ public final class ReplicationEngine {
   private final LocalStore store;
   private final StoreCatalog catalog;
   private final ReplicaSet replicas;
+  private final ReplicaTopology topology;
   private final ChangeNotifier notifier;
   private final PullServer server;
   private final PullScheduler pulls;
@@ -120,28 +121,29 @@ public final class ReplicationEngine {
     this.store = new LocalStore(clock, port, gossip, self, new StoreObserver());
     this.catalog = new StoreCatalog(epoch);
     this.replicas = new ReplicaSet(clock, store, gossip);
+    this.topology = replicas.topology();
     this.notifier = new ChangeNotifier(clock, store, replicas, gossip, port);
     this.server = new PullServer(clock, store, port, givePerSecond);
     this.pulls = new PullScheduler(clock, store, replicas, gossip, port, cacheBytes, this::fetched);
-    this.rounds = new RoundScheduler(clock, store, replicas, gossip, port);
+    this.rounds = new RoundScheduler(clock, store, replicas, port);
     this.context = new CursorContext(
         clock,
         store,
         gossip,
         port,
         replicas,
+        topology,
         rounds,
         pulls,
         new LogEndFetcher(clock, store, replicas, gossip, port));
-    this.status = new StatusMonitor(context, cursors.values());
-    this.waits = new WaitMonitor(context, cursors.values());
     this.uplinkRights = new UplinkRightsMonitor(context, cursors.values());
+    this.status = new StatusMonitor(context, uplinkRights, cursors.values());
+    this.waits = new WaitMonitor(context, cursors.values());
     this.copies = new CopyTracker(self, context);
     this.mirror = new MirrorMonitor(context, copies);
     this.holders = new HolderServer(context);
     replicas.onChange(new TableHoleMonitor(context, cursors.values())::changed);
-    this.catalogs =
-        new CatalogFetcher(clock, store, replicas, pulls, gossip, port, copies.client());
+    this.catalogs = new CatalogFetcher(context, copies.client());
     this.pushes = new PushMonitor(context, catalogs::noticed);
     this.sweeper = new StoreSweeper(clock, store, port);
     this.siteRepairs = new SiteRepairScheduler(context, catalogs::noticed);
@@ -169,7 +171,7 @@ public final class ReplicationEngine {
   }
 
   private void askForHolders(@Nullable ReplicaState peer) {
-    if (peer != null && gossip.filter() != null) {
+    if (peer != null && topology.reliesOn(peer)) {
       rounds
           .holders()
           .refresh(peer, cursors.values().stream().map(cursor -> cursor.topic).toList());
@@ -220,11 +222,10 @@ public final class ReplicationEngine {
     }
   }
 
-  /** An edge node offers what a hub without a directory has evicted, so it needs each notice. */
   private void list(LogIndex log, boolean followsGossip) {
     mirror.changed();
     catalog.changed(log);
-    if (followsGossip && (store.hasFolder() || gossip.filter() != null)) {
+    if (followsGossip && topology.mayHoldNotices()) {
       notifier.changedLive(log);
     } else {
       notifier.changed(log);
@@ -264,7 +265,7 @@ public final class ReplicationEngine {
 
   /** This edge node wants more topics, so it reads all catalogs again. */
   public void topicsAdded() {
-    replicas.uplink().restart();
+    pulls.restartGatewayWait();
     catalogs.relistAll();
     uplinkRights.topicsChanged();
   }
@@ -272,11 +273,12 @@ public final class ReplicationEngine {
   /** Sets this device's gateways, with their hubs. */
   public void gatewaysChanged(Map<PeerId, List<PeerId>> hubs) {
     replicas.gatewaysChanged(hubs);
+    pulls.restartGatewayWait();
     hubPolls.schedule();
     uplinksChanged();
   }
 
-  /** A link that {@link GossipView#uplinkScopes} depends on has begun or ended. */
+  /** A link that {@link LinkView#uplinkScopes} depends on has begun or ended. */
   public void uplinksChanged() {
     uplinkRights.uplinksChanged();
   }
@@ -290,7 +292,7 @@ public final class ReplicationEngine {
   public void rightsChanged(ReplicaAddress address) {
     ReplicaState replica = replicas.peer(address);
     if (replica != null) {
-      replica.linkKindKnown(gossip.isEdgeLink(address.peer()));
+      topology.linkChanged(replica);
       notifier.notifyWatcher(address);
       catalogs.noticed(replica);
       replicas.changed();
@@ -390,7 +392,8 @@ public final class ReplicationEngine {
   /** A server or the bus has dropped frames of a link. They may have stood for notices. */
   public void framesLost(ReplicaAddress address) {
     ReplicaState replica = replicas.peer(address);
-    if (replica != null && (replica.isEdgeLink() || gossip.mayBeHub(address.peer()))) {
+    if (replica != null
+        && (topology.isListedByGossip(replica) || topology.checksAnnouncements(address.peer()))) {
       notifier.notifyWatcher(address);
       catalogs.noticed(replica);
     }
@@ -464,7 +467,7 @@ public final class ReplicationEngine {
       server.serve(from, pull, reply);
     } else if (request instanceof AckRequest ack) {
       if (ack.mode() == AckMode.NOW && !ack.logs().isEmpty()) {
-        notifier.watch(from, gossip.filterOf(from.peer()));
+        notifier.watch(from, topology.topicsToNotify(from.peer()));
       }
       acks.serve(from, ack, reply);
     } else if (request instanceof HolderRequest ask) {
@@ -473,7 +476,7 @@ public final class ReplicationEngine {
       store.backlogs().serve(offsets, reply);
     } else if (request instanceof CatalogRequest list) {
       if (list.topics() != null) {
-        replicas.listedByEdge(from);
+        topology.listedByEdge(from.peer(), replicas.isConnected(from));
       }
       needsReplicas |= from.isOwnJvm();
       updateActive();
@@ -482,7 +485,8 @@ public final class ReplicationEngine {
       if (page.next() == 0) {
         notifier.watch(from, list.topics());
       }
-      reply.accept(page.withSiblings(replicas.siblingStores()).withMirrored(replicas.isMirrored()));
+      reply.accept(
+          page.withSiblings(replicas.siblingStores()).withMirrored(topology.isStoredUpstream()));
     } else {
       catalogs.noticed(replicas.noticed(from));
       askForHolders(replicas.peer(from));

@@ -62,19 +62,14 @@ final class RoundScheduler {
   private record RoundKey(
       SyncRound.Purpose purpose, String topic, @Nullable PeerId author) {}
 
-  RoundScheduler(
-      TaskScheduler clock,
-      LocalStore store,
-      ReplicaSet replicas,
-      GossipView gossip,
-      ReplicationPort port) {
+  RoundScheduler(TaskScheduler clock, LocalStore store, ReplicaSet replicas, ReplicationPort port) {
+
     this.clock = clock;
     this.store = store;
     this.replicas = replicas;
     this.port = port;
     this.task = replicas.onChange(this::run);
-    this.holders =
-        new HolderClient(new HolderLookup.Context(clock, store, port, task), replicas, gossip);
+    this.holders = new HolderClient(new HolderLookup.Context(clock, store, port, task), replicas);
   }
 
   HolderClient holders() {
@@ -171,8 +166,8 @@ final class RoundScheduler {
           .values()
           .removeIf(round -> round.purpose != SyncRound.Purpose.HOLE && tryBegin(round));
     }
-    running.removeIf(round -> replicas.uplink().beforeRound(round.purpose).isReady()
-        && round.tryFinish(holders, replicas.hasLinks(), clock.now()));
+    running.removeIf(round ->
+        forUplink(round).isReady() && round.tryFinish(holders, replicas.hasLinks(), clock.now()));
     if (replicas.isActive() && (!running.isEmpty() || !waiting.isEmpty() || !full.isEmpty())) {
       task.after(POLL_MILLIS);
     }
@@ -187,19 +182,20 @@ final class RoundScheduler {
   }
 
   private void begin(SyncRound round) {
-
-    if (replicas.uplink().isUp()
-        && round.purpose != SyncRound.Purpose.LOCAL) { // the gateway may be far behind its hubs
-      replicas.all().stream()
-          .filter(one -> !one.isConnected() && replicas.uplink().isHub(one.peer()))
-          .forEach(hub -> {
-            hub.catalog().noticed();
-            round.members.add(hub);
-          });
+    if (round.purpose != SyncRound.Purpose.LOCAL) {
+      for (ReplicaState hub : replicas.topology().farRoundMembers()) {
+        hub.catalog().noticed();
+        round.members.add(hub);
+      }
     }
     round.begin(replicas, clock.tick());
     running.add(round);
     replicas.changed();
+  }
+
+  private CursorWait forUplink(SyncRound round) {
+    return CompletenessPolicy.forUplink(
+        round.purpose, replicas.topology().uplinkLostAt(), clock.now());
   }
 
   private boolean admit(SyncRound round) {
@@ -207,9 +203,7 @@ final class RoundScheduler {
     boolean isSettled = wasSettled() && round.hadPeers && searchedTick > changedTick;
     boolean needsLookup = (round.purpose == SyncRound.Purpose.START && searchedTick < requiredTick)
         || (round.purpose != SyncRound.Purpose.HOLE && !unsearched(round).isEmpty());
-    return round.admit(replicas
-        .uplink()
-        .beforeRound(round.purpose)
+    return round.admit(forUplink(round)
         .then(CompletenessPolicy.forAdmission(
             round.purpose,
             replicas.links(),
@@ -310,7 +304,7 @@ final class RoundScheduler {
             edges.stream().limit(ReplicaSet.REDUNDANT_MAX))
         .forEach(peer -> hole.members.add(found(peer, true)));
     hole.authors.stream()
-        .filter(replicas::isFarEdge)
+        .filter(replicas.topology()::isAskedDirectly)
         .forEach(author -> hole.members.add(found(author, true)));
     begin(hole);
   }

@@ -21,7 +21,7 @@ final class SiteHubPoller {
 
   /** Plans the next poll, if a gateway has a hub. */
   void schedule() {
-    if (node.replicas().uplink().isUp()) {
+    if (!node.topology().storesBehindCaches().isEmpty()) {
       task.after(POLL_MILLIS);
     }
   }
@@ -32,9 +32,7 @@ final class SiteHubPoller {
         .map(one -> one.topic)
         .toList();
     if (!topics.isEmpty()) {
-      node.replicas()
-          .uplink()
-          .hubs()
+      node.topology().storesBehindCaches().stream()
           .map(hub -> node.replicas().found(new ReplicaAddress(hub, ""), true, false))
           .forEach(hub -> node.rounds().holders().poll(hub, topics));
     }

@@ -50,7 +50,7 @@ final class SiteRepairScheduler {
   /** The background has fetched all that the replicas list of this log. */
   void fetched(LogIndex log) {
 
-    if (!node.store().hasFolder() || node.gossip().filter() != null || !isForwarded(log)) {
+    if (!node.topology().repairsSites() || !isForwarded(log)) {
       return;
     }
     long last = lastLacking(log);
@@ -63,7 +63,7 @@ final class SiteRepairScheduler {
 
   private boolean isForwarded(LogIndex log) {
     return !node.replicas().isConnected(authorOf(log))
-        && log.listings.stream().anyMatch(one -> node.replicas().isEdgePeer(one.replica()));
+        && log.listings.stream().anyMatch(one -> node.topology().isOfFleet(one.replica()));
   }
 
   private static ReplicaAddress authorOf(LogIndex log) {
@@ -113,7 +113,7 @@ final class SiteRepairScheduler {
         && !asked.isDown()
         && !node.pulls().isFetching(log)) {
       hole.dueAt = Long.MAX_VALUE; // the author lacks it too
-    } else if (node.replicas().isFarEdge(id.author())) {
+    } else if (node.topology().isAskedDirectly(id.author())) {
       hole.author = node.replicas().found(authorOf(log), true, false);
       readCatalog.accept(hole.author);
     }

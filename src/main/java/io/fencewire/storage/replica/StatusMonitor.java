@@ -8,13 +8,15 @@ final class StatusMonitor {
   private static final long POLL_MILLIS = 1_000;
 
   private final CursorContext node;
+  private final UplinkRightsMonitor rights;
   private final Collection<StoreCursor> cursors;
   private final TaskScheduler.Task task;
   private SyncStatus toCursors = SyncStatus.ALONE;
   private SyncStatus toNode = SyncStatus.ALONE;
 
-  StatusMonitor(CursorContext node, Collection<StoreCursor> cursors) {
+  StatusMonitor(CursorContext node, UplinkRightsMonitor rights, Collection<StoreCursor> cursors) {
     this.node = node;
+    this.rights = rights;
     this.cursors = cursors;
     this.task = node.replicas().onChange(this::update);
   }
@@ -22,7 +24,8 @@ final class StatusMonitor {
   /** Whether the catalogs are known, whatever is missing. */
   SyncStatus ofReplicas() {
     ReplicaSet replicas = node.replicas();
-    if (!replicas.hasResponsiveLinks() || replicas.isCutOff()) {
+    if (!replicas.hasResponsiveLinks()
+        || !(node.topology().hasUplink() || replicas.hasSiblings())) {
       return SyncStatus.ALONE;
     }
     boolean isComparing = replicas.isActive()
@@ -57,9 +60,9 @@ final class StatusMonitor {
         .sum();
     boolean isFetching = background > 0
         || demanded > 0
-        || (node.replicas().uplink().lacksRights()
-            && node.replicas().uplink().gateways().stream()
-                .allMatch(gateway -> node.gossip().isDenied(gateway, topic.name)))
+        || (rights.isDenied()
+            && node.topology()
+                .allFixedUplinks(uplink -> node.gossip().isDenied(uplink, topic.name)))
         || topic.cursors.stream().anyMatch(cursor -> cursor.topic == topic && cursor.isFetching());
     return new SyncStatus(
         known.state() == SyncStatus.State.IN_SYNC && isFetching
@@ -71,7 +74,7 @@ final class StatusMonitor {
 
   private SyncStatus.State state(SyncStatus known) {
     return known.state() == SyncStatus.State.IN_SYNC
-            && (node.replicas().uplink().lacksRights()
+            && (rights.isDenied()
                 || cursors.stream().anyMatch(StoreCursor::isFetching)
                 || node.pulls().missing().anyMatch(count -> count > 0))
         ? SyncStatus.State.SYNCING

@@ -92,10 +92,11 @@ final class SyncRound {
     listingTick = tick;
     int far = members.size();
     boolean hasFleet =
-        replicas.all().stream().filter(replicas::isEdgePeer).count() > ReplicaSet.PARTNERS_MAX;
+        replicas.all().stream().filter(replicas.topology()::isOfFleet).count()
+            > ReplicaSet.PARTNERS_MAX;
     for (ReplicaState replica : replicas.all()) {
       if (hasFleet
-          && replicas.isEdgePeer(replica)
+          && replicas.topology().isOfFleet(replica)
           && replica.catalog().isListed()
           && !replica.catalog().isStale()
           && !authors.contains(replica.peer())) {
@@ -104,7 +105,7 @@ final class SyncRound {
       if (purpose == Purpose.START && replica.catalog().isStale() && !replica.isDown()) {
         members.add(replica);
       }
-      if (replica.isBehindMirror()) {
+      if (replicas.topology().isRedundant(replica)) {
         continue; // only the search before a gap adds some
       }
       boolean isUnknown = !replica.catalog().isListed() || !replica.source().hasNotices();

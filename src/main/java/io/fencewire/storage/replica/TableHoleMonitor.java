@@ -42,7 +42,7 @@ final class TableHoleMonitor {
       return;
     }
     List<ReplicaState> hubs =
-        node.replicas().upstream().filter(node.rounds().holders()::mayBeHub).toList();
+        node.topology().upstream().filter(node.topology()::mayNameHolders).toList();
     Map<TableCursor, Attempt> previous = attempts;
     attempts = new HashMap<>();
     for (StoreCursor cursor : cursors) {

@@ -3,13 +3,10 @@ package io.fencewire.storage.replica;
 import io.fencewire.bus.message.WaitReason;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.ReadScope;
-import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicSelector;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the topics that this node needs, and that its gateways or its only peers may not read. Their silence proves nothing. */
@@ -22,7 +19,6 @@ final class UplinkRightsMonitor {
   private final TaskScheduler.Task task;
   // Empty unless all of them are restricted.
   private Map<PeerId, ReadScope> uplinks = Map.of();
-  private boolean areGateways;
   private @Nullable String denied;
 
   UplinkRightsMonitor(CursorContext node, Collection<StoreCursor> cursors) {
@@ -45,9 +41,14 @@ final class UplinkRightsMonitor {
     }
   }
 
+  /** Whether this node needs a topic that its uplinks may not read. */
+  boolean isDenied() {
+    return denied != null;
+  }
+
   private void update() {
     Map<PeerId, ReadScope> before = uplinks;
-    uplinks = restrictedUplinks();
+    uplinks = node.topology().restrictedUplinks(node.replicas().hasSiblings());
     if (!uplinks.equals(before) || !uplinks.isEmpty()) {
       cursors.forEach(this::check);
       checkSubscribers();
@@ -55,9 +56,9 @@ final class UplinkRightsMonitor {
     String next = uplinks.isEmpty() ? null : firstDenied();
     if (!Objects.equals(next, denied)) {
       denied = next;
-      node.replicas().uplink().setLacksRights(next != null);
+
       node.replicas().changed();
-      if (next != null && (areGateways || node.gossip().filter() == null)) {
+      if (next != null && node.topology().expectsUplinkRights()) {
         node.port().report("sync a topic", cause(next));
       }
     }
@@ -66,19 +67,8 @@ final class UplinkRightsMonitor {
     }
   }
 
-  private Map<PeerId, ReadScope> restrictedUplinks() {
-    Map<PeerId, ReadScope> all = new LinkedHashMap<>(node.gossip().uplinkScopes());
-    Set<PeerId> gateways = node.replicas().uplink().gateways();
-    areGateways = !gateways.isEmpty();
-    all.keySet()
-        .removeIf(
-            peer -> areGateways ? !gateways.contains(peer) : node.replicas().hasSiblings());
-    return all.containsValue(ReadScope.ALL) ? Map.of() : all;
-  }
-
   private @Nullable String firstDenied() {
-    String wanted = ReadScope.firstDenied(
-        uplinks.values(), Objects.requireNonNullElse(node.gossip().filter(), TopicFilter.ALL));
+    String wanted = ReadScope.firstDenied(uplinks.values(), node.topology().neededTopics());
     return wanted != null
         ? wanted
         : node.store().logs().stream()
@@ -99,9 +89,7 @@ final class UplinkRightsMonitor {
     } else {
       // Beside edge nodes it is as good as alone, and must be able to start.
       boolean isAlone = isAlone();
-      // A hub may be about to connect.
-      long reportAt = (isAlone ? cursor.openedAt : node.clock().now())
-          + (areGateways ? 0 : CompletenessPolicy.FIRST_PEER_MILLIS);
+      long reportAt = (isAlone ? cursor.openedAt : node.clock().now()) + graceMillis();
       CursorWait wait = new CursorWait(
           WaitReason.READ_RIGHT, isAlone ? reportAt : CursorWait.NO_TIMEOUT, firstUplink());
       if (cursor.setRightsWait(wait) && !(isAlone && cursor.isCaughtUp())) {
@@ -111,9 +99,7 @@ final class UplinkRightsMonitor {
   }
 
   private void checkSubscribers() {
-    node.gossip()
-        .reportUplinkDenials(
-            this::denialOf, areGateways ? 0 : CompletenessPolicy.FIRST_PEER_MILLIS);
+    node.gossip().reportUplinkDenials(this::denialOf, graceMillis());
   }
 
   private @Nullable String denialOf(TopicSelector selector) {
@@ -128,7 +114,11 @@ final class UplinkRightsMonitor {
   }
 
   private boolean isAlone() {
-    return !areGateways && uplinks.keySet().stream().allMatch(node.gossip()::isConfiguredEdge);
+    return node.topology().forwardNothing(uplinks.keySet());
+  }
+
+  private long graceMillis() {
+    return node.topology().hasFixedUplinks() ? 0 : CompletenessPolicy.FIRST_PEER_MILLIS;
   }
 
   private PeerId firstUplink() {
@@ -136,7 +126,7 @@ final class UplinkRightsMonitor {
   }
 
   private String cause(String topic) {
-    return (areGateways ? "gateway " : "peer ") + firstUplink().brief() + " may not read '" + topic
+    return node.topology().describe(firstUplink()) + " may not read '" + topic
         + "', so it can't forward that. Add it to the read list of its role, or connect to a hub";
   }
 }

@@ -34,6 +34,9 @@ final class Fakes {
     InvocationHandler handler = (proxy, method, arguments) -> {
       calls.accept(method.getName(), arguments);
       Class<?> result = method.getReturnType();
+      if (result == LinkView.class) {
+        return of(LinkView.class);
+      }
       return result == long.class ? (Object) 0L : result == boolean.class ? (Object) false : null;
     };
     return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));

@@ -112,6 +112,9 @@ class StatusMonitorTest {
       if (name.equals("filterOf") && arguments[0].equals(DEVICE)) {
         return TopicFilter.NONE;
       }
+      if (name.equals("links")) {
+        return fake(LinkView.class);
+      }
       if (name.equals("authorizer")) {
         return Authorizer.OPEN;
       }
