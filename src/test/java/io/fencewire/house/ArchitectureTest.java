@@ -40,6 +40,7 @@ class ArchitectureTest {
       HouseRules.RELEASES_ARE_TOLD_APART_ONCE,
       HouseRules.REPLICAS_CHANGE_BY_EVENTS,
       HouseRules.NODES_ARE_TOLD_APART_ONCE,
+      HouseRules.WAITS_ARE_DECIDED_ONCE,
       HouseRules.NO_CYCLES,
       HouseRules.NOBODY_SLEEPS,
       HouseRules.APPLICATIONS_CAN_NAME_WHAT_THEY_GET);
@@ -163,6 +164,10 @@ class ArchitectureTest {
             HouseRules.NODES_ARE_TOLD_APART_ONCE,
             "storage.replica",
             "boolean f(io.fencewire.protocol.wire.TopicFilter x) { return x.isOfGateway(); }"),
+        breach(
+            HouseRules.WAITS_ARE_DECIDED_ONCE,
+            "storage.replica",
+            "Object x = CursorWait.of(io.fencewire.bus.message.WaitReason.DISK);"),
         breach(HouseRules.DECISIONS_ARE_PURE, "unlisted", "io.vertx.core.Vertx x;"),
         breach(HouseRules.DECISIONS_ARE_PURE, "service.history", "io.vertx.core.Vertx x;"),
         breach(HouseRules.ADAPTERS_USE_THE_ENVIRONMENT, "api", "long x = System.nanoTime();"),

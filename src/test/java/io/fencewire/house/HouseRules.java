@@ -420,6 +420,15 @@ final class HouseRules {
       .accessTargetWhere(accessTo("tests for an edge node, a hub or a gateway", KIND_OF_NODE))
       .because("other classes ask ReplicaTopology by purpose, so no combination is forgotten");
 
+  static final ArchRule WAITS_ARE_DECIDED_ONCE = noClasses()
+      .that()
+      .haveNameNotMatching(".*\\.(CompletenessPolicy|CursorWait)")
+      .should()
+      .accessTargetWhere(accessTo(
+          "creates or combines waits",
+          Pattern.compile(".*\\.CursorWait\\.(<init>|of|when|on|limitTo|then)")))
+      .because("one file says whom a stalled cursor waits for");
+
   static final ArchRule NOBODY_SLEEPS = noClasses()
       .should()
       .accessTargetWhere(describe("sleeps", HouseRules::isSleep))

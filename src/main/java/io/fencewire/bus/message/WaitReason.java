@@ -3,10 +3,12 @@ package io.fencewire.bus.message;
 /** What a replay, a reader or a table waits for. */
 public enum WaitReason {
   FIRST_PEER("the first peers"),
+  UPLINK("its gateway's connection to a hub"),
   SEARCH("the lookup of replicas"),
   CATALOG("the catalog of a replica"),
   TRANSFER("batches that a replica lists"),
   GRACE_PERIOD("the return of an unreachable node"),
+  DEFERRED("batches that a refusing rule of a hub still expects"),
   LIVE_REPAIR("batches that gossip still expects"),
   EARLIER_RUN("the end of an author's earlier run"),
   MANIFEST("a manifest of the private network"),

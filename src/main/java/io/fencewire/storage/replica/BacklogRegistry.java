@@ -210,9 +210,9 @@ public final class BacklogRegistry {
     }
   }
 
-  /** See {@link OffsetServer#atHole}. */
-  CursorWait atHole(LogIndex log, long batch, long since) {
-    return server.atHole(log, batch, since, clock.now());
+  /** See {@link OffsetServer#isExpected}. */
+  boolean isExpected(LogIndex log, long batch) {
+    return server.isExpected(log, batch);
   }
 
   private void changed() {

@@ -5,6 +5,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.LogRunNumber;
 import java.util.Comparator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** One cursor's work on one log. It exists while the log has something for that cursor. */
@@ -85,5 +86,17 @@ final class CursorLogState {
         knownHoles = log.holes();
       }
     }
+  }
+
+  /** What it waits for, and for whom. */
+  CursorWait currentWait(long now) {
+    LogRange next = demand;
+    List<ReplicaState> sources = log.listings.stream()
+        .filter(one -> next == null
+            ? one.table() != null
+            : one.table() == null && one.ranges().has(next.from()))
+        .map(LogIndex.Listing::replica)
+        .toList();
+    return CompletenessPolicy.forLog(wait, sources, log.id.author(), now);
   }
 }

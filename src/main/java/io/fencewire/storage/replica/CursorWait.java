@@ -28,8 +28,13 @@ record CursorWait(
     return reason == null;
   }
 
+  /** This wait, unless its timeout has passed. */
+  CursorWait at(long now) {
+    return limitTo(until, now);
+  }
+
   /** The same wait with a timeout. */
-  CursorWait until(long time, long now) {
+  CursorWait limitTo(long time, long now) {
     return isReady() || now >= time ? READY : new CursorWait(reason, time, replica);
   }
 

@@ -7,7 +7,6 @@ import io.fencewire.bus.message.SyncMessage.OffsetReport;
 import io.fencewire.bus.message.SyncMessage.OffsetRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
-import io.fencewire.bus.message.WaitReason;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
@@ -22,8 +21,6 @@ import java.util.function.Consumer;
  * reader lacks. So a hole in those topics is no gap until that node says so.
  */
 final class OffsetServer {
-  /** A hole waits for no longer. Its author may be gone for good, and its later messages wait too. */
-  static final long HOLD_MILLIS = 600_000;
 
   private static final long DAY_MILLIS = 86_400_000;
 
@@ -82,12 +79,11 @@ final class OffsetServer {
         isAtEnd ? log.end() : offset, MessageRanges.toList(log.id, missed, 1), report.gaps());
   }
 
-  /** What a reader waits for at a batch that no replica has listed since that time. */
-  CursorWait atHole(LogIndex log, long batch, long since, long now) {
-    boolean isExpected = rules.entrySet().stream()
+  /** Whether a rule that waits for a reader here still expects a batch that no replica lists. */
+  boolean isExpected(LogIndex log, long batch) {
+    return rules.entrySet().stream()
             .anyMatch(rule -> RetentionRule.matches(rule.getKey(), log.topic.name)
                 && port.wallMillis() - rule.getValue() < RULE_MILLIS)
         && !MessageRanges.toSet(gone.getOrDefault(log.id, List.of())).has(batch);
-    return CursorWait.when(isExpected, WaitReason.GRACE_PERIOD).until(since + HOLD_MILLIS, now);
   }
 }

@@ -8,7 +8,6 @@ import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.OffsetArchive;
-import io.fencewire.bus.message.WaitReason;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.Gap;
@@ -299,7 +298,7 @@ final class ReplayCursor extends StoreCursor {
       return false;
     }
     markMissing(track);
-    await(track, CursorWait.of(WaitReason.TRANSFER));
+    await(track, CompletenessPolicy.FOR_TRANSFER);
     return true;
   }
 
@@ -320,7 +319,10 @@ final class ReplayCursor extends StoreCursor {
         node.gossip().isPending(log.id, offset.batch),
         offset.hasBegun,
         !node.store().isOwn(log)
-            && (offset.hasBegun || offset.batch > node.store().floor(log)));
+            && (offset.hasBegun || offset.batch > node.store().floor(log)),
+        isDurable && node.store().backlogs().isExpected(log, offset.batch)
+            ? track.knownSince
+            : TaskScheduler.NEVER);
     CursorWait wait = CompletenessPolicy.beforeGapRound(
         hole, node.replicas().links(), node.rounds().lookup(), now);
     if (!wait.isReady()) {
@@ -333,15 +335,13 @@ final class ReplayCursor extends StoreCursor {
       track.round = round;
       track.roundHoles = log.holes();
     }
-    return round
-        .await(recheck)
-        .then(rightsWait())
-        .then(CompletenessPolicy.beforeGap(
-            hole, node.rounds().lookup(), node.replicas().hasUnlisted(), now))
-        .then(
-            isDurable
-                ? node.store().backlogs().atHole(log, offset.batch, track.knownSince)
-                : CursorWait.READY);
+    return CompletenessPolicy.beforeGap(
+        hole,
+        round.await(recheck),
+        rightsWait(),
+        node.rounds().lookup(),
+        node.replicas().hasUnlisted(),
+        now);
   }
 
   /** A gap needs its first message. Returns false while the batch before it is being read. */

@@ -174,7 +174,7 @@ final class ReplicaSet {
 
   CompletenessPolicy.Links links() {
     return new CompletenessPolicy.Links(
-        links, firstLinkAt, lastLinkAt, aloneSince, clock.resumedAt());
+        links, firstLinkAt, lastLinkAt, aloneSince, clock.resumedAt(), topology.uplinkLostAt());
   }
 
   /** Whether a request may be sent to it, once its backoff is over. */

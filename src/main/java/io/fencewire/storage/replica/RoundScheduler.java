@@ -166,8 +166,7 @@ final class RoundScheduler {
           .values()
           .removeIf(round -> round.purpose != SyncRound.Purpose.HOLE && tryBegin(round));
     }
-    running.removeIf(round ->
-        forUplink(round).isReady() && round.tryFinish(holders, replicas.hasLinks(), clock.now()));
+    running.removeIf(round -> round.tryFinish(holders, replicas.links(), clock.now()));
     if (replicas.isActive() && (!running.isEmpty() || !waiting.isEmpty() || !full.isEmpty())) {
       task.after(POLL_MILLIS);
     }
@@ -193,29 +192,19 @@ final class RoundScheduler {
     replicas.changed();
   }
 
-  private CursorWait forUplink(SyncRound round) {
-    return CompletenessPolicy.forUplink(
-        round.purpose, replicas.topology().uplinkLostAt(), clock.now());
-  }
-
   private boolean admit(SyncRound round) {
     // An application that asks before it has a peer may be about to dial several.
     boolean isSettled = wasSettled() && round.hadPeers && searchedTick > changedTick;
     boolean needsLookup = (round.purpose == SyncRound.Purpose.START && searchedTick < requiredTick)
         || (round.purpose != SyncRound.Purpose.HOLE && !unsearched(round).isEmpty());
-    return round.admit(forUplink(round)
-        .then(CompletenessPolicy.forAdmission(
-            round.purpose,
-            replicas.links(),
-            replicas.awaitsAdmission(lookup() == Lookup.DIALING),
-            clock.now()))
-        .then(CompletenessPolicy.beforeRound(
-            round.purpose,
-            replicas.links(),
-            isSettled ? Lookup.SETTLED : lookup(),
-            failures > 0,
-            needsLookup,
-            clock.now())));
+    return round.admit(CompletenessPolicy.beforeRound(
+        round.purpose,
+        replicas.links(),
+        replicas.awaitsAdmission(lookup() == Lookup.DIALING),
+        isSettled ? Lookup.SETTLED : lookup(),
+        failures > 0,
+        needsLookup,
+        clock.now()));
   }
 
   private boolean wasSettled() {

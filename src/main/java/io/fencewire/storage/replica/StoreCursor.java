@@ -5,7 +5,6 @@ import io.fencewire.bus.message.CursorEvent.StatusChanged;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.GossipCommand.Took;
-import io.fencewire.bus.message.WaitReason;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.SyncStatus;
@@ -234,7 +233,7 @@ abstract class StoreCursor {
 
   /** What "caught up" and gaps wait for because of that. */
   CursorWait rightsWait() {
-    return rightsWait.until(rightsWait.until(), node.clock().now());
+    return rightsWait.at(node.clock().now());
   }
 
   boolean mayRead(LogIndex log) {
@@ -421,7 +420,7 @@ abstract class StoreCursor {
         log.id, from, Math.min(Math.min(to, here - 1), Math.max(from, log.lastKnown())));
     track.demandedTo = track.demand.to();
     node.pulls().demand(log);
-    await(track, CursorWait.of(WaitReason.TRANSFER));
+    await(track, CompletenessPolicy.FOR_TRANSFER);
   }
 
   /** Fetches the start of a run that waits for an earlier one. */
@@ -626,7 +625,7 @@ abstract class StoreCursor {
     if (head != null
         && !policy.isComplete()
         && policy.judge(head.batch()) != Authorizer.Verdict.VALID) {
-      await(track, CursorWait.of(WaitReason.MANIFEST));
+      await(track, CompletenessPolicy.FOR_MANIFEST);
       return null;
     }
     return head;
@@ -717,30 +716,15 @@ abstract class StoreCursor {
 
   /** Why it is not caught up, or why one of its logs has stopped. */
   CursorWait currentWait() {
-    CursorWait ofLogs = longestWaiting().map(this::currentWait).orElse(CursorWait.READY);
-    return Objects.requireNonNull(startRound)
-        .currentWait()
-        .then(CursorWait.when(!hasCredit() || out.isStalled(), WaitReason.SUBSCRIBER))
-        .then(rightsWait())
-        .then(ofLogs)
-        .then(repairWait)
-        .then(CursorWait.when(!isCaughtUp || !loading.isEmpty(), WaitReason.DISK));
-  }
-
-  private CursorWait currentWait(CursorLogState track) {
-    if (track.wait.reason() != WaitReason.TRANSFER) {
-      return track.wait;
-    }
-    LogRange demand = track.demand;
-    List<ReplicaState> sources = track.log.listings.stream()
-        .filter(one -> demand == null
-            ? one.table() != null
-            : one.table() == null && one.ranges().has(demand.from()))
-        .map(LogIndex.Listing::replica)
-        .toList();
-    return CompletenessPolicy.forTransfer(
-            sources, track.log.id.author(), node.clock().now())
-        .then(track.wait);
+    return CompletenessPolicy.forCursor(
+        Objects.requireNonNull(startRound).currentWait(),
+        !hasCredit() || out.isStalled(),
+        rightsWait(),
+        longestWaiting()
+            .map(track -> track.currentWait(node.clock().now()))
+            .orElse(CursorWait.READY),
+        repairWait,
+        !isCaughtUp || !loading.isEmpty());
   }
 
   private void reportStatus() {

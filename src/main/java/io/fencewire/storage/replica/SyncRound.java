@@ -1,6 +1,5 @@
 package io.fencewire.storage.replica;
 
-import io.fencewire.bus.message.WaitReason;
 import io.fencewire.peer.PeerId;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -48,7 +47,7 @@ final class SyncRound {
   private long listingTick;
   private long doneAt = Long.MAX_VALUE;
   private boolean isPartial;
-  private CursorWait wait = CursorWait.of(WaitReason.SEARCH);
+  private CursorWait wait = CompletenessPolicy.FOR_SEARCH;
 
   SyncRound(Purpose purpose) {
     this.purpose = purpose;
@@ -68,7 +67,7 @@ final class SyncRound {
 
   /** Takes what it waits for before it begins. Returns whether it may begin. */
   boolean admit(CursorWait before) {
-    wait = before.then(CursorWait.of(WaitReason.SEARCH));
+    wait = before.isReady() ? CompletenessPolicy.FOR_SEARCH : before;
     return before.isReady();
   }
 
@@ -121,7 +120,7 @@ final class SyncRound {
   }
 
   /** Finishes it if no member holds it any more. */
-  boolean tryFinish(HolderClient client, boolean hasLinks, long now) {
+  boolean tryFinish(HolderClient client, CompletenessPolicy.Links links, long now) {
     members.addAll(members.stream()
         .flatMap(member -> member.secondaries().stream())
         .filter(one -> !one.catalog().isListed())
@@ -137,14 +136,7 @@ final class SyncRound {
           .toList();
     } while (members.size() > count);
     members.removeIf(member -> member.catalog().wasListedAfter(listingTick));
-    wait = members.stream()
-        .map(member -> CompletenessPolicy.forCatalog(purpose, member, hasLinks, now))
-        .filter(one -> !one.isReady())
-        .findFirst()
-        .orElse(
-            unanswered.isEmpty()
-                ? CursorWait.READY
-                : CursorWait.of(WaitReason.SEARCH).on(unanswered.get(0)));
+    wait = CompletenessPolicy.forRound(purpose, links, members, unanswered, now);
     if (!wait.isReady()) {
       return false;
     }

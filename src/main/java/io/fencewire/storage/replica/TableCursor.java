@@ -10,7 +10,6 @@ import io.fencewire.bus.message.GossipCommand.Took;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.TableRevision;
 import io.fencewire.bus.message.TableSummary;
-import io.fencewire.bus.message.WaitReason;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
@@ -327,9 +326,9 @@ final class TableCursor extends StoreCursor {
     track.isOvertaking = true;
     if (awaitsSnapshot) {
       markMissing(track);
-      await(track, CursorWait.of(WaitReason.TRANSFER));
+      await(track, CompletenessPolicy.FOR_TRANSFER);
     } else if (number > firstPending(log)) {
-      await(track, CursorWait.of(WaitReason.LIVE_REPAIR));
+      await(track, CompletenessPolicy.FOR_GOSSIP);
     } else if (number == RangeSet.NONE) {
       noteUnreachable(log);
       rest(track, trySuspects(track, has.covered.nextAbsent(1)) || wantsSnapshot || lacksUnserved);

@@ -1,6 +1,5 @@
 package io.fencewire.storage.replica;
 
-import io.fencewire.bus.message.WaitReason;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.TopicSelector;
@@ -85,15 +84,13 @@ final class UplinkRightsMonitor {
     String topic = firstDeniedOf(cursor.selector);
     if (topic == null) {
       cursor.setRightsWait(
-          CursorWait.when(!own.isAll() && !own.overlaps(cursor.selector), WaitReason.READ_RIGHT));
+          CompletenessPolicy.forReadRight(!own.isAll() && !own.overlaps(cursor.selector)));
     } else {
-      // Beside edge nodes it is as good as alone, and must be able to start.
       boolean isAlone = isAlone();
-      long reportAt = (isAlone ? cursor.openedAt : node.clock().now()) + graceMillis();
-      CursorWait wait = new CursorWait(
-          WaitReason.READ_RIGHT, isAlone ? reportAt : CursorWait.NO_TIMEOUT, firstUplink());
+      CursorWait wait = CompletenessPolicy.forUplinkRight(firstUplink(), isAlone, cursor.openedAt);
       if (cursor.setRightsWait(wait) && !(isAlone && cursor.isCaughtUp())) {
-        cursor.reportRightsWait(cause(topic), reportAt);
+        cursor.reportRightsWait(
+            cause(topic), isAlone ? wait.until() : node.clock().now() + graceMillis());
       }
     }
   }

@@ -1,12 +1,16 @@
 package io.fencewire.storage.replica;
 
 import static io.fencewire.bus.message.WaitReason.CATALOG;
+import static io.fencewire.bus.message.WaitReason.DEFERRED;
+import static io.fencewire.bus.message.WaitReason.DISK;
 import static io.fencewire.bus.message.WaitReason.EARLIER_RUN;
 import static io.fencewire.bus.message.WaitReason.FIRST_PEER;
 import static io.fencewire.bus.message.WaitReason.GRACE_PERIOD;
 import static io.fencewire.bus.message.WaitReason.LIVE_REPAIR;
 import static io.fencewire.bus.message.WaitReason.SEARCH;
+import static io.fencewire.bus.message.WaitReason.SUBSCRIBER;
 import static io.fencewire.bus.message.WaitReason.TRANSFER;
+import static io.fencewire.bus.message.WaitReason.UPLINK;
 import static io.fencewire.storage.replica.CompletenessPolicy.beforeGap;
 import static io.fencewire.storage.replica.CompletenessPolicy.beforeGapRound;
 import static io.fencewire.storage.replica.CompletenessPolicy.beforeRound;
@@ -15,6 +19,7 @@ import static io.fencewire.storage.replica.CompletenessPolicy.forEarlierRun;
 import static io.fencewire.storage.replica.CompletenessPolicy.forLiveRepair;
 import static io.fencewire.storage.replica.CompletenessPolicy.forTransfer;
 import static io.fencewire.storage.replica.CursorWait.READY;
+import static io.fencewire.storage.replica.TaskScheduler.NEVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.bus.message.SyncMessage.FailureKind;
@@ -34,10 +39,10 @@ import org.junit.jupiter.api.Test;
 class CompletenessPolicyTest {
   private static final PeerId AUTHOR = Fakes.peer(1);
   private static final long HOUR = 3_600_000;
-  private static final Links NEVER_LINKED = new Links(0, 0, 0, 0, 0);
-  private static final Links ALONE_AFTER_AN_HOUR = new Links(0, 0, 0, HOUR, 0);
-  private static final Links LINKED = new Links(1, 0, 0, 0, 0);
-  private static final Hole HOLE = new Hole(0, false, true, true);
+  private static final Links NEVER_LINKED = new Links(0, 0, 0, 0, 0, NEVER);
+  private static final Links ALONE_AFTER_AN_HOUR = new Links(0, 0, 0, HOUR, 0, NEVER);
+  private static final Links LINKED = new Links(1, 0, 0, 0, 0, NEVER);
+  private static final Hole HOLE = new Hole(0, false, true, true, NEVER);
 
   private final TaskScheduler clock = new TaskScheduler(0);
   private final ReplicaReputation total = new ReplicaReputation();
@@ -59,17 +64,18 @@ class CompletenessPolicyTest {
   @Test
   void morePeersAreAwaitedUnlessNoneIsExpected() {
     assertWaits(FIRST_PEER, 1_000, round(Purpose.START, LINKED, Lookup.DONE));
-    assertWaits(FIRST_PEER, 3_000, round(Purpose.START, new Links(5, 0, 2_900, 0, 0), Lookup.DONE));
+    assertWaits(
+        FIRST_PEER, 3_000, round(Purpose.START, new Links(5, 0, 2_900, 0, 0, NEVER), Lookup.DONE));
     assertThat(round(Purpose.START, LINKED, Lookup.SETTLED).apply(0)).isEqualTo(READY);
   }
 
   @Test
   void aFailedLookupIsAwaitedButStopsNoLiveMessage() {
     assertHasNoTimeout(
-        SEARCH, beforeRound(Purpose.START, LINKED, Lookup.PENDING, true, false, HOUR));
+        SEARCH, beforeRound(Purpose.START, LINKED, false, Lookup.PENDING, true, false, HOUR));
     assertHasNoTimeout(
-        SEARCH, beforeRound(Purpose.START, LINKED, Lookup.SETTLED, false, true, HOUR));
-    assertThat(beforeRound(Purpose.RUN_ORDER, LINKED, Lookup.PENDING, true, false, 0))
+        SEARCH, beforeRound(Purpose.START, LINKED, false, Lookup.SETTLED, false, true, HOUR));
+    assertThat(beforeRound(Purpose.RUN_ORDER, LINKED, false, Lookup.PENDING, true, false, 0))
         .isEqualTo(READY);
     assertThat(round(Purpose.LOCAL, LINKED, Lookup.PENDING).apply(0)).isEqualTo(READY);
   }
@@ -154,7 +160,7 @@ class CompletenessPolicyTest {
     assertWaits(
         FIRST_PEER,
         HOUR + 15_000,
-        now -> beforeGapRound(HOLE, new Links(0, 0, 0, 1, HOUR), Lookup.DONE, now));
+        now -> beforeGapRound(HOLE, new Links(0, 0, 0, 1, HOUR, NEVER), Lookup.DONE, now));
     assertWaits(
         GRACE_PERIOD,
         HOUR + 30_000,
@@ -163,19 +169,20 @@ class CompletenessPolicyTest {
 
   @Test
   void aHoleInAnOwnLogWaitsOnlyForADial() {
-    Hole own = new Hole(0, false, true, false);
+    Hole own = new Hole(0, false, true, false, NEVER);
     assertThat(beforeGapRound(own, NEVER_LINKED, Lookup.DONE, 0)).isEqualTo(READY);
     assertWaits(FIRST_PEER, 15_000, now -> beforeGapRound(own, NEVER_LINKED, Lookup.DIALING, now));
   }
 
   @Test
   void gossipAndNewReplicasHoldAGapBackForALimitedTime() {
-    Hole pending = new Hole(0, true, true, true);
+    Hole pending = new Hole(0, true, true, true, NEVER);
     assertWaits(LIVE_REPAIR, 400, now -> beforeGapRound(pending, LINKED, Lookup.DONE, now));
-    assertWaits(LIVE_REPAIR, 120_001, now -> beforeGap(pending, Lookup.DONE, false, now));
-    assertWaits(CATALOG, 120_001, now -> beforeGap(HOLE, Lookup.DONE, true, now));
-    assertWaits(SEARCH, 120_001, now -> beforeGap(HOLE, Lookup.PENDING, false, now));
-    assertThat(beforeGap(HOLE, Lookup.DONE, false, 0)).isEqualTo(READY);
+    assertWaits(
+        LIVE_REPAIR, 120_001, now -> beforeGap(pending, READY, READY, Lookup.DONE, false, now));
+    assertWaits(CATALOG, 120_001, now -> beforeGap(HOLE, READY, READY, Lookup.DONE, true, now));
+    assertWaits(SEARCH, 120_001, now -> beforeGap(HOLE, READY, READY, Lookup.PENDING, false, now));
+    assertThat(beforeGap(HOLE, READY, READY, Lookup.DONE, false, 0)).isEqualTo(READY);
   }
 
   @Test
@@ -188,8 +195,43 @@ class CompletenessPolicyTest {
     assertThat(forLiveRepair(Purpose.LOCAL, true, () -> true)).isEqualTo(READY);
   }
 
+  @Test
+  void aDeviceWaitsForItsGatewaysUplinkAndSaysSo() {
+    Links cutOff = new Links(1, 0, 0, 0, 0, HOUR);
+    assertWaits(UPLINK, HOUR + 15_000, round(Purpose.START, cutOff, Lookup.SETTLED));
+    assertWaits(
+        UPLINK,
+        HOUR + 90_000,
+        now -> CompletenessPolicy.forRound(Purpose.HOLE, cutOff, List.of(), List.of(), now));
+    assertThat(round(Purpose.RUN_ORDER, cutOff, Lookup.SETTLED).apply(HOUR)).isEqualTo(READY);
+  }
+
+  @Test
+  void aReaderWaitsTenMinutesForWhatARefusingRuleExpects() {
+    Hole expected = new Hole(0, false, true, true, HOUR);
+    assertWaits(
+        DEFERRED,
+        HOUR + 600_000,
+        now -> beforeGap(expected, READY, READY, Lookup.DONE, false, now));
+  }
+
+  @Test
+  void aCursorShowsItsFirstWait() {
+    CursorWait round = CompletenessPolicy.FOR_SEARCH;
+    CursorWait log =
+        CompletenessPolicy.forLog(CompletenessPolicy.FOR_TRANSFER, List.of(replica), AUTHOR, 0);
+    assertThat(log.replica()).isEqualTo(replica.peer());
+    assertThat(CompletenessPolicy.forCursor(round, true, READY, log, READY, true))
+        .isEqualTo(round);
+    assertHasNoTimeout(
+        SUBSCRIBER, CompletenessPolicy.forCursor(READY, true, READY, log, READY, true));
+    assertThat(CompletenessPolicy.forCursor(READY, false, READY, log, READY, true))
+        .isEqualTo(log);
+    assertHasNoTimeout(DISK, CompletenessPolicy.forCursor(READY, false, READY, READY, READY, true));
+  }
+
   private static LongFunction<CursorWait> round(Purpose purpose, Links links, Lookup lookup) {
-    return now -> beforeRound(purpose, links, lookup, false, false, now);
+    return now -> beforeRound(purpose, links, false, lookup, false, false, now);
   }
 
   private void assertWaits(WaitReason reason, long until, LongFunction<CursorWait> atTime) {
