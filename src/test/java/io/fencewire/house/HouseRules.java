@@ -402,7 +402,7 @@ final class HouseRules {
   static final ArchRule REPLICAS_CHANGE_BY_EVENTS = fields()
       .that()
       .areDeclaredInClassesThat()
-      .haveNameMatching(".*\\.(ReplicaState|CatalogProgress|CatalogSource)")
+      .haveNameMatching(".*\\.(ReplicaState|CatalogProgress|CatalogSource|LogIndex|LogResumeState)")
       .should()
       .bePrivate()
       .because("a state with one owner can be read in one file");

@@ -720,10 +720,10 @@ final class AckClient {
       RangeSet added = PushMonitor.extend(node, replica, log, query.lastBatch());
       BatchStore disk = store.disk();
       if (disk != null && replica.source().isPersistent() && copy.declined.isEmpty()) {
-        disk.markReplicated(log.id, added);
+        disk.markReplicated(log.id(), added);
       }
       if (copy.declined.isEmpty()) {
-        hubs.acknowledged(replica.peer(), log.id, query.lastBatch());
+        hubs.acknowledged(replica.peer(), log.id(), query.lastBatch());
       }
     }
   }

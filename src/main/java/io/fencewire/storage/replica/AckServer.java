@@ -73,7 +73,7 @@ final class AckServer {
   /** The store has a new batch of this log. */
   void added(LogIndex log) {
     if (heldCount > 0) {
-      held.getOrDefault(log.id.author(), List.of()).forEach(one -> one.task.soon());
+      held.getOrDefault(log.id().author(), List.of()).forEach(one -> one.task.soon());
     }
   }
 
@@ -183,7 +183,7 @@ final class AckServer {
 
   private boolean isRetained(AckQuery query) {
     LogIndex log = store.signedLog(query.log());
-    String topic = log == null ? query.topic() : log.topic.name;
+    String topic = log == null ? query.topic() : log.topic().name;
     return store.disk() != null
         && gossip.wants(topic)
         && !store.backlogs().isOutbox(topic)
@@ -199,8 +199,8 @@ final class AckServer {
     BatchStore disk = store.disk();
     LogIndex log = store.signedLog(query.log());
     RangeSet numbers = disk == null ? new RangeSet() : disk.storedMessages(query.log());
-    if (log != null && log.received != null) {
-      numbers.addAll(log.received);
+    if (log != null) {
+      numbers.addAll(log.received());
     }
     return numbers;
   }
@@ -214,12 +214,12 @@ final class AckServer {
       return disk != null && disk.floor(query.log()) >= query.lastBatch();
     }
     long expired = store.floor(log);
-    for (LogIndex.Listing listing : log.listings) {
+    for (LogIndex.Listing listing : log.listings()) {
       if (listing.replica().peer().equals(query.log().author())) {
         expired = Math.max(expired, listing.tooOld());
       }
     }
     return log.nextAwaited(expired + 1) > query.lastBatch()
-        && (disk == null || log.stored.minus(log.onDisk).last() <= expired);
+        && (disk == null || log.stored().minus(log.onDisk()).last() <= expired);
   }
 }

@@ -129,7 +129,7 @@ public final class BacklogRegistry {
 
   /** Whether a batch may go to the disk now. If not, it is deferred. */
   boolean admit(LogIndex log, Batch batch) {
-    RuleBacklog backlog = of(log.topic.name);
+    RuleBacklog backlog = of(log.topic().name);
     if (backlog != null && LogRange.of(batch).equals(published)) {
       backlog.add(batch);
       return true;
@@ -139,7 +139,7 @@ public final class BacklogRegistry {
 
   /** Whether a background pull from this batch on would find space. */
   boolean mayFetch(LogIndex log, long number) {
-    RuleBacklog backlog = of(log.topic.name);
+    RuleBacklog backlog = of(log.topic().name);
     return backlog == null || backlog.mayFetch(log, number);
   }
 
@@ -148,7 +148,7 @@ public final class BacklogRegistry {
   }
 
   boolean isDeferred(LogIndex log) {
-    RuleBacklog backlog = of(log.topic.name);
+    RuleBacklog backlog = of(log.topic().name);
     return backlog != null && backlog.isDeferred(log);
   }
 

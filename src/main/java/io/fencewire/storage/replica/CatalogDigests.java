@@ -54,9 +54,9 @@ final class CatalogDigests {
   /** Equal ranges don't make tables equal: one may have been told a lie. */
   static long fingerprint(LogIndex log, CatalogEntry entry) {
     if (entry.table() != null) {
-      for (TableCursor table : log.topic.listedTables()) {
+      for (TableCursor table : log.topic().listedTables()) {
         if (table.name().equals(entry.table())) {
-          return table.fingerprint(log.id);
+          return table.fingerprint(log.id());
         }
       }
     }

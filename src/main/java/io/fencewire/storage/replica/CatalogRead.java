@@ -178,11 +178,11 @@ final class CatalogRead {
   private boolean isRedundant(LogIndex log, LogIndex.Listing listing) {
     return listing.table() != null
         && node.topology().isOfFleet(replica)
-        && log.topic.logs.size() >= SectionDigest.BUCKETS
+        && log.topic().logs.size() >= SectionDigest.BUCKETS
         && !LogEndFetcher.TABLE.equals(listing.table())
-        && log.topic.tables().stream()
+        && log.topic().tables().stream()
             .allMatch(table -> !table.name().equals(listing.table())
-                || table.hasApplied(log.id, listing.ranges()));
+                || table.hasApplied(log.id(), listing.ranges()));
   }
 
   private void take(CatalogEntry entry, boolean isEqual) {
@@ -197,7 +197,7 @@ final class CatalogRead {
     RangeSet ranges = new RangeSet();
     entry.ranges().forEach(range -> ranges.add(range.from(), range.to()));
     if (entry.table() == null) {
-      replica.logListed(log.id, ranges);
+      replica.logListed(log.id(), ranges);
     }
     LogIndex.Listing listing =
         new LogIndex.Listing(replica, epoch, entry.table(), entry.revision(), ranges, 0);
@@ -206,22 +206,23 @@ final class CatalogRead {
     } else {
       log.list(listing);
     }
-    for (TableCursor table : entry.table() == null ? List.<TableCursor>of() : log.topic.tables()) {
+    for (TableCursor table :
+        entry.table() == null ? List.<TableCursor>of() : log.topic().tables()) {
       if (table.name().equals(entry.table())) {
         table.fillHole(log, ranges);
-        if (isEqual && table.fingerprint(log.id) == CatalogDigests.fingerprint(log, entry)) {
+        if (isEqual && table.fingerprint(log.id()) == CatalogDigests.fingerprint(log, entry)) {
           table.markEqual(log, listing);
         }
       }
     }
-    log.holeTick = node.clock().tick();
+    log.holesChanged(node.clock().tick());
     BatchStore disk = store.disk();
     if (disk != null
         && store.isOwn(log)
         && entry.table() == null
         && !replica.isExpelled()
         && !replica.source().isMemoryOnly()) {
-      disk.markReplicated(log.id, ranges.copy());
+      disk.markReplicated(log.id(), ranges.copy());
     }
     if (store.isOwn(log) && replica.source().isPersistent() && !replica.isOwnJvm()) {
       shared.acks.sawStore(replica.peer());
@@ -268,9 +269,9 @@ final class CatalogRead {
   private void wakeCursors() {
     shared.usedTopics.stream()
         .flatMap(topic -> store.select(topic).stream())
-        .filter(log -> log.listings.stream()
+        .filter(log -> log.listings().stream()
             .anyMatch(one ->
-                one.replica() == replica && !one.ranges().minus(log.stored).isEmpty()))
+                one.replica() == replica && !one.ranges().minus(log.stored()).isEmpty()))
         .forEach(store::touch);
   }
 

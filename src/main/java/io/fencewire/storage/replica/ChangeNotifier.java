@@ -107,7 +107,7 @@ final class ChangeNotifier {
   /** Copies of these logs count from now on. Of the edge peers, that concerns only their authors. */
   void retained(List<LogIndex> logs) {
     List.copyOf(watchingAll).forEach(this::notifyWatcher);
-    logs.forEach(log -> notifyWatcher(new ReplicaAddress(log.id.author(), "")));
+    logs.forEach(log -> notifyWatcher(new ReplicaAddress(log.id().author(), "")));
   }
 
   /** A log has changed in a way that gossip does not tell. */
@@ -129,10 +129,10 @@ final class ChangeNotifier {
 
   /** With many authors, the catalog has a changed entry for nearly each message. */
   private boolean isOfFleet(LogIndex log, ReplicaAddress watcher) {
-    return log.topic.hasManyLogs()
+    return log.topic().hasManyLogs()
         && !store.isOwn(log)
-        && !log.id.author().equals(watcher.peer())
-        && !store.backlogs().refuses(log.topic.name)
+        && !log.id().author().equals(watcher.peer())
+        && !store.backlogs().refuses(log.topic().name)
         && replicas.topology().checksAnnouncements(watcher.peer());
   }
 
@@ -141,8 +141,8 @@ final class ChangeNotifier {
       return List.of();
     }
     List<ReplicaAddress> all = new ArrayList<>(watchingAll);
-    all.addAll(byTopic.matching(log.topic.name));
-    ReplicaAddress author = new ReplicaAddress(log.id.author(), "");
+    all.addAll(byTopic.matching(log.topic().name));
+    ReplicaAddress author = new ReplicaAddress(log.id().author(), "");
     if (watchingSome.contains(author)) {
       all.add(author);
     }

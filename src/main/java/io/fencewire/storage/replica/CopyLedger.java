@@ -119,8 +119,9 @@ final class CopyLedger {
   }
 
   private OwnLogCopies obtain(LogIndex index) {
-    OwnLogCopies log = logs.computeIfAbsent(index.id, id -> new OwnLogCopies(id, index.topic.name));
-    log.lastBatch = Math.max(log.lastBatch, index.highest);
+    OwnLogCopies log =
+        logs.computeIfAbsent(index.id(), id -> new OwnLogCopies(id, index.topic().name));
+    log.lastBatch = Math.max(log.lastBatch, index.highest());
     return log;
   }
 

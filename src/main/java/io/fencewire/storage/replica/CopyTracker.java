@@ -78,12 +78,12 @@ public final class CopyTracker {
     BatchStore disk = store.disk();
     if ((client.dropExpelled() || hasOtherReplicas) && disk != null) {
       for (LogIndex log : store.logs().stream().filter(store::isOwn).toList()) {
-        disk.clearReplicated(log.id);
-        log.listings.stream()
+        disk.clearReplicated(log.id());
+        log.listings().stream()
             .filter(one -> one.table() == null
                 && !one.replica().isExpelled()
                 && !one.replica().source().isMemoryOnly())
-            .forEach(one -> disk.markReplicated(log.id, one.ranges().copy()));
+            .forEach(one -> disk.markReplicated(log.id(), one.ranges().copy()));
       }
     }
   }
@@ -142,7 +142,7 @@ public final class CopyTracker {
   }
 
   void evicted(LogIndex log) {
-    ledger.evicted(log.id);
+    ledger.evicted(log.id());
   }
 
   void await(AwaitCopies command, Consumer<CopyResult> result) {

@@ -13,14 +13,14 @@ final class CursorLogState {
   /** The topic's arrival order. */
   static final Comparator<CursorLogState> BY_ARRIVAL = Comparator.<CursorLogState>comparingLong(
           track -> track.order)
-      .thenComparing(track -> track.log.id);
+      .thenComparing(track -> track.log.id());
 
   /** By author and topic, then in the order in which the author wrote them. */
   static final Comparator<CursorLogState> BY_RUN = Comparator.<CursorLogState, PeerId>comparing(
-          track -> track.log.id.author())
-      .thenComparing(track -> track.log.topic.name)
+          track -> track.log.id().author())
+      .thenComparing(track -> track.log.topic().name)
       .thenComparing(
-          (one, other) -> LogRunNumber.compare(one.log.id, one.time, other.log.id, other.time));
+          (one, other) -> LogRunNumber.compare(one.log.id(), one.time, other.log.id(), other.time));
 
   final LogIndex log;
   private final long time;
@@ -69,7 +69,7 @@ final class CursorLogState {
 
   CursorLogState(LogIndex log) {
     this.log = log;
-    this.time = log.time;
+    this.time = log.time();
   }
 
   /** It stands at a hole. A new one keeps the last round only if that has looked for it too. */
@@ -91,12 +91,12 @@ final class CursorLogState {
   /** What it waits for, and for whom. */
   CursorWait currentWait(long now) {
     LogRange next = demand;
-    List<ReplicaState> sources = log.listings.stream()
+    List<ReplicaState> sources = log.listings().stream()
         .filter(one -> next == null
             ? one.table() != null
             : one.table() == null && one.ranges().has(next.from()))
         .map(LogIndex.Listing::replica)
         .toList();
-    return CompletenessPolicy.forLog(wait, sources, log.id.author(), now);
+    return CompletenessPolicy.forLog(wait, sources, log.id().author(), now);
   }
 }

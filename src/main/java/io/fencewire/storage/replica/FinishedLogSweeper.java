@@ -3,8 +3,10 @@ package io.fencewire.storage.replica;
 import io.fencewire.peer.PeerId;
 import io.fencewire.storage.journal.BatchStore;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Drops the finished runs from the index that a restart would not bring back. */
 final class FinishedLogSweeper {
@@ -16,40 +18,45 @@ final class FinishedLogSweeper {
   private final LocalStore store;
   private final TaskScheduler.Task task;
 
+  /** The logs that nothing has needed since the last sweep. */
+  private final Set<LogIndex> idle = new HashSet<>();
+
   FinishedLogSweeper(TaskScheduler clock, LocalStore store) {
     this.store = store;
     this.task = clock.task(this::sweep);
   }
 
   void changed(LogIndex log) {
-    log.isIdle = false;
+    idle.remove(log);
     if (store.unstoredLogs() > UNSTORED_LOGS_MIN) {
       task.after(PERIOD_MILLIS);
     }
   }
 
   private void sweep() {
-    store.logs().stream().map(log -> log.topic).distinct().toList().forEach(this::sweep);
+    idle.retainAll(new HashSet<>(store.logs()));
+    store.logs().stream().map(log -> log.topic()).distinct().toList().forEach(this::sweep);
   }
 
   private void sweep(TopicIndex topic) {
     Map<PeerId, Long> lastRuns = new HashMap<>();
     for (LogIndex log : topic.logs.values()) {
-      if (log.highest > 0) {
-        lastRuns.merge(log.id.author(), log.id.run(), Math::max);
+      if (log.highest() > 0) {
+        lastRuns.merge(log.id().author(), log.id().run(), Math::max);
       }
     }
     for (LogIndex log : List.copyOf(topic.logs.values())) {
       // Without a directory, only the index knows a log's floor and end.
-      boolean isFinished = log.highest == 0
-          || (store.hasFolder() && log.id.run() < lastRuns.getOrDefault(log.id.author(), 0L));
+      boolean isFinished = log.highest() == 0
+          || (store.hasFolder()
+              && log.id().run() < lastRuns.getOrDefault(log.id().author(), 0L));
       if (!isFinished || isNeeded(log)) {
-        log.isIdle = false;
-      } else if (log.isIdle) {
-        List.copyOf(log.listings).forEach(log::skip);
+        idle.remove(log);
+      } else if (idle.remove(log)) {
+        List.copyOf(log.listings()).forEach(log::skip);
         store.forget(log);
       } else {
-        log.isIdle = true;
+        idle.add(log);
         task.after(PERIOD_MILLIS);
       }
     }
@@ -57,13 +64,13 @@ final class FinishedLogSweeper {
 
   private boolean isNeeded(LogIndex log) {
     BatchStore disk = store.disk();
-    return !log.stored.isEmpty()
-        || log.keptEnd > 0
-        || (disk != null && disk.hasLostEnd(log.id))
-        || !log.refused.isEmpty()
-        || log.unjudged != null
-        || store.backlogs().refuses(log.topic.name)
-        || log.listings.stream().anyMatch(listing -> listing.table() == null)
-        || log.topic.cursors.stream().anyMatch(cursor -> cursor.isUsing(log));
+    return !log.stored().isEmpty()
+        || log.keptEnd() > 0
+        || (disk != null && disk.hasLostEnd(log.id()))
+        || !log.refused().isEmpty()
+        || !log.unjudged().isEmpty()
+        || store.backlogs().refuses(log.topic().name)
+        || log.listings().stream().anyMatch(listing -> listing.table() == null)
+        || log.topic().cursors.stream().anyMatch(cursor -> cursor.isUsing(log));
   }
 }

@@ -51,7 +51,7 @@ final class GapRecoveryCursor extends StoreCursor {
     for (LogRange range : missing.list(LogRange::new)) {
       LogIndex log = node.store().signedLog(range.log());
       newest.merge(
-          new AuthorTopic(range.log().author(), log == null ? topic.name : log.topic.name),
+          new AuthorTopic(range.log().author(), log == null ? topic.name : log.topic().name),
           range,
           (one, next) -> one.log().run() > next.log().run() ? one : next);
     }
@@ -81,23 +81,23 @@ final class GapRecoveryCursor extends StoreCursor {
 
   @Override
   boolean needs(LogIndex log, long number) {
-    return missing.has(log.id, number);
+    return missing.has(log.id(), number);
   }
 
   @Override
   @Nullable
   StoredBatch next(CursorLogState track) {
     LogIndex log = track.log;
-    long number = missing.next(log.id, 1);
+    long number = missing.next(log.id(), 1);
     while (number != RangeSet.NONE) {
       long available = nextAvailable(log, log.skipUnjudged(number));
       if (available != number) {
-        number = available == RangeSet.NONE ? RangeSet.NONE : missing.next(log.id, available);
-      } else if (!log.stored.has(number) && log.refused.containsKey(number)) {
-        missing.remove(log.id, number, number);
-        number = missing.next(log.id, number);
+        number = available == RangeSet.NONE ? RangeSet.NONE : missing.next(log.id(), available);
+      } else if (!log.stored().has(number) && log.refused().containsKey(number)) {
+        missing.remove(log.id(), number, number);
+        number = missing.next(log.id(), number);
       } else {
-        return obtain(track, number, missing.nextAbsent(log.id, number) - 1);
+        return obtain(track, number, missing.nextAbsent(log.id(), number) - 1);
       }
     }
     rest(track, asksSuspect(track));
@@ -107,14 +107,14 @@ final class GapRecoveryCursor extends StoreCursor {
   /** A replica that has become a suspect during an outage may have the only copy. */
   private boolean asksSuspect(CursorLogState track) {
     LogIndex log = track.log;
-    long number = missing.next(log.id, 1);
+    long number = missing.next(log.id(), 1);
     while (number != RangeSet.NONE) {
       if (log.nextLacking(number) == number
           && log.skipUnjudged(number) == number
           && trySuspects(track, number)) {
         return true;
       }
-      number = missing.next(log.id, missing.nextAbsent(log.id, number));
+      number = missing.next(log.id(), missing.nextAbsent(log.id(), number));
     }
     return false;
   }

@@ -152,7 +152,7 @@ final class HolderClient {
         addHoles(
             topic,
             null,
-            log -> round.authors.contains(log.id.author()) ? log.holes() : new RangeSet());
+            log -> round.authors.contains(log.id().author()) ? log.holes() : new RangeSet());
       } else {
         topic.tables().forEach(table -> addHoles(topic, table.name(), log -> holesOf(table, log)));
         if (replicas.topology().findsHubs()
@@ -184,7 +184,7 @@ final class HolderClient {
       for (LogIndex log : topic.logs.values()) {
         RangeSet holes = holesOf.apply(log);
         holes.remove(0, 0);
-        holes.all().forEach((from, to) -> ranges.add(new LogRange(log.id, from, to)));
+        holes.all().forEach((from, to) -> ranges.add(new LogRange(log.id(), from, to)));
       }
       lookup.addRanges(topic.name, table, ranges);
     }
@@ -192,9 +192,9 @@ final class HolderClient {
 
   /** What an open table lacks, and neither a log nor a table of its name offers. */
   static RangeSet holesOf(TableCursor table, LogIndex log) {
-    RangeSet holes = log.holes().minus(table.covered(log.id));
+    RangeSet holes = log.holes().minus(table.covered(log.id()));
     holes.remove(0, 0);
-    log.listings.stream()
+    log.listings().stream()
         .filter(one -> table.name().equals(one.table())
             && one.revision() != CatalogEntry.NOT_SERVED
             && !one.replica().isDown())
@@ -208,7 +208,7 @@ final class HolderClient {
     return logs.stream().anyMatch(log -> !holesOf(table, log).isEmpty())
         || (hasUnreadEnds(hub, table)
             && logs.stream()
-                .flatMap(log -> log.listings.stream())
+                .flatMap(log -> log.listings().stream())
                 .noneMatch(one -> table.name().equals(one.table())));
   }
 

@@ -46,9 +46,9 @@ final class HolderServer {
   /** Whether a log has grown elsewhere, beyond what the catalog shows. True once for each end. */
   boolean hasNews(LogIndex log) {
     long last = log.lastKnown();
-    return last > log.stored.last()
-        && log.listings.stream().anyMatch(one -> isUnshown(log, one, one.table()))
-        && !Objects.equals(noticed.put(log.id, last), last);
+    return last > log.stored().last()
+        && log.listings().stream().anyMatch(one -> isUnshown(log, one, one.table()))
+        && !Objects.equals(noticed.put(log.id(), last), last);
   }
 
   /**
@@ -63,11 +63,12 @@ final class HolderServer {
     if (table == null) {
       return last
           > Math.max(
-              log.keptEnd, topology.answersFor(listing.replica()) ? node.store().floor(log) : 0);
+              log.keptEnd(),
+              topology.answersFor(listing.replica()) ? node.store().floor(log) : 0);
     }
-    TableCursor own = servedTable(log.topic, table);
-    return (own == null || last > own.covered(log.id).last())
-        && (last > log.keptEnd || log.topic.logs.size() >= SectionDigest.BUCKETS);
+    TableCursor own = servedTable(log.topic(), table);
+    return (own == null || last > own.covered(log.id()).last())
+        && (last > log.keptEnd() || log.topic().logs.size() >= SectionDigest.BUCKETS);
   }
 
   private static @Nullable TableCursor servedTable(TopicIndex topic, String name) {
@@ -78,7 +79,7 @@ final class HolderServer {
   }
 
   HolderReply serve(PeerId asker, ReadScope scope, HolderRequest request) {
-    Predicate<LogIndex> isReadable = log -> scope.allows(log.id, log.topic.name);
+    Predicate<LogIndex> isReadable = log -> scope.allows(log.id(), log.topic().name);
     Query query = new Query(asker, request);
     if (node.replicas().isActive()) {
       if (request.lacking().isEmpty()) {
@@ -101,7 +102,7 @@ final class HolderServer {
       return node.store().select(name).stream()
           .filter(isReadable)
           .collect(Collectors.toMap(
-              log -> log.id, log -> log, (one, other) -> other.highest > 0 ? other : one));
+              log -> log.id(), log -> log, (one, other) -> other.highest() > 0 ? other : one));
     }
     TopicIndex topic = node.store().findTopic(name);
     return topic == null ? Map.of() : topic.logs;
@@ -152,12 +153,12 @@ final class HolderServer {
     private void findUnshown(LogIndex log) {
 
       List<LogIndex.Listing> found = new ArrayList<>(0);
-      for (LogIndex.Listing listing : log.listings) {
+      for (LogIndex.Listing listing : log.listings()) {
         if (isUnshown(log, listing, request.table())
             && (mayName(listing) || provesLoss(log, listing))) {
           String table = request.table();
           if (!node.pulls().isFetching(log)
-              && (table == null || servedTable(log.topic, table) == null)) {
+              && (table == null || servedTable(log.topic(), table) == null)) {
             found.add(listing);
           } else if (!topology.answersFor(listing.replica())) {
             awaitOrName(listing.replica());
@@ -172,9 +173,9 @@ final class HolderServer {
       return request.table() == null
           && LogEndFetcher.TABLE.equals(listing.table())
           && (topology.isOfFleet(listing.replica())
-              || (log.highest > 0 && !topology.answersFor(listing.replica())))
+              || (log.highest() > 0 && !topology.answersFor(listing.replica())))
           && mayName(listing.replica())
-          && !node.replicas().isConnected(new ReplicaAddress(log.id.author(), ""));
+          && !node.replicas().isConnected(new ReplicaAddress(log.id().author(), ""));
     }
 
     private void findUnlisted() {
@@ -212,7 +213,8 @@ final class HolderServer {
         hasUnknownHolders |= found.isEmpty()
             && topic != null
             && topic.logs.size() >= SectionDigest.BUCKETS
-            && topic.logs.values().stream().anyMatch(log -> log.keptEnd > log.stored.last());
+            && topic.logs.values().stream()
+                .anyMatch(log -> log.keptEnd() > log.stored().last());
       }
     }
 
@@ -237,7 +239,7 @@ final class HolderServer {
       RangeSet rest = new RangeSet();
       rest.add(range.from(), range.to());
       if (log != null) {
-        List<LogIndex.Listing> found = log.listings.stream()
+        List<LogIndex.Listing> found = log.listings().stream()
             .filter(one -> one.ranges().next(range.from()) <= range.to() && mayName(one))
             .toList();
         name(log, found);
@@ -263,7 +265,7 @@ final class HolderServer {
               .thenComparing(one -> one.table() == null)
               .thenComparing(Query::isInMemory))
           .toList()) {
-        if (one.replica().peer().equals(log.id.author())
+        if (one.replica().peer().equals(log.id().author())
             || copies.size() < COPIES_MAX
             || !one.ranges().minus(known).isEmpty()) {
           copies.add(one.replica());

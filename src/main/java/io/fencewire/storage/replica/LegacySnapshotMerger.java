@@ -39,7 +39,7 @@ final class LegacySnapshotMerger {
               Batch batch = one.batch();
               if (validity == GossipView.Validity.ACCEPTED) {
                 LogIndex log = node.store().log(batch.topic(), batch.log(), batch.time());
-                log.topic.tables().forEach(table -> table.merge(log, batch, FromSnapshot.WHOLE));
+                log.topic().tables().forEach(table -> table.merge(log, batch, FromSnapshot.WHOLE));
                 node.store().touch(log);
               }
               return validity == GossipView.Validity.ACCEPTED

@@ -22,7 +22,6 @@ import io.fencewire.storage.journal.RetentionClass;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -43,13 +42,6 @@ public final class LocalStore {
   private static final int EMPTY_MAX = 65_536;
 
   private static final int REFUSED_MAX = 65_536;
-  private static final int RECEIVED_RANGES_MAX = 1_024;
-
-  /** The backoff of batches at which the validator kept failing. */
-  private static final long REVALIDATE_MIN_MILLIS = 10_000;
-
-  private static final long REVALIDATE_MAX_MILLIS = 600_000;
-  private static final int UNJUDGED_RANGES_MAX = 1_024;
 
   /** Makes the order key of an evicted batch negative. */
   private static final long EVICTED_OFFSET = 1L << 60;
@@ -151,8 +143,8 @@ public final class LocalStore {
       StoredBatch end = folder.end(id);
       LogIndex log = end == null ? signed.get(id) : proveEnd(end.batch(), end.age());
       long number = end == null ? 0 : end.batch().number();
-      if (log != null && log.keptEnd != number) {
-        log.keptEnd = number;
+      if (log != null && log.keptEnd() != number) {
+        log.endKept(number);
         sweeper.changed(log);
         observer.changed(log, false);
       }
@@ -163,10 +155,9 @@ public final class LocalStore {
   @Nullable
   LogIndex proveEnd(Batch batch, long age) {
     LogIndex log = prove(batch);
-    if (log != null && log.highest == batch.number()) {
-      log.endPublishedAt = clock.now() - age;
-      log.endTime = batch.time();
-      log.holeTick = clock.tick();
+    if (log != null && log.highest() == batch.number()) {
+      log.endProven(clock.now() - age, batch.time());
+      log.holesChanged(clock.tick());
       touch(log);
     }
     return log;
@@ -180,11 +171,10 @@ public final class LocalStore {
         summary.batches().last(),
         summary.nextMessage());
     if (log != null) {
-      log.onDisk.addAll(batches);
-      log.unsent = isOwn(log) ? log.onDisk.copy() : null;
-      log.topic.expose(summary.lastOrder());
-      log.topic.restoredOrder = Math.max(log.topic.restoredOrder, summary.lastOrder());
-      update(log, false, () -> log.stored.addAll(batches));
+
+      log.topic().expose(summary.lastOrder());
+      log.topic().restoredOrder = Math.max(log.topic().restoredOrder, summary.lastOrder());
+      update(log, false, () -> log.restored(batches, isOwn(log)));
     }
   }
 
@@ -230,7 +220,7 @@ public final class LocalStore {
   }
 
   boolean isOwn(LogIndex log) {
-    return log.id.author().equals(self);
+    return log.id().author().equals(self);
   }
 
   @Nullable
@@ -335,7 +325,8 @@ public final class LocalStore {
   /** The topics of which a batch is in memory or on disk. */
   public List<String> storedTopics() {
     return topics.values().stream()
-        .filter(topic -> topic.logs.values().stream().anyMatch(log -> !log.stored.isEmpty()))
+        .filter(
+            topic -> topic.logs.values().stream().anyMatch(log -> !log.stored().isEmpty()))
         .map(topic -> topic.name)
         .toList();
   }
@@ -345,15 +336,15 @@ public final class LocalStore {
     long now = port.wallMillis();
     TopicSize size = TopicSize.EMPTY;
     for (LogIndex log : logs(name)) {
-      if (log.onDisk.isEmpty()) { // so a node without a directory visits no batch
-        size = size.plus(gossip.heldSize(log.id, now));
+      if (log.onDisk().isEmpty()) { // so a node without a directory visits no batch
+        size = size.plus(gossip.heldSize(log.id(), now));
         continue;
       }
-      RangeSet numbers = log.stored.minus(log.onDisk);
+      RangeSet numbers = log.stored().minus(log.onDisk());
       for (long number = numbers.next(0);
           number != RangeSet.NONE;
           number = numbers.next(number + 1)) {
-        StoredBatch held = inMemory(log.id, number);
+        StoredBatch held = inMemory(log.id(), number);
         if (held != null) {
           long time = now - held.age();
           size = size.plus(new TopicSize(held.batch().count(), held.batch().size(), time, time));
@@ -388,21 +379,21 @@ public final class LocalStore {
 
   /** Up to this batch, a log has expired here. */
   long floor(LogIndex log) {
-    return disk == null ? log.evicted : disk.floor(log.id);
+    return disk == null ? log.evicted() : disk.floor(log.id());
   }
 
   /** The first batch from this one on that is on disk; {@link RangeSet#NONE} if there is none. */
   public long nextOnDisk(LogId id, long from) {
     LogIndex log = signed.get(id);
-    return log == null ? RangeSet.NONE : log.onDisk.next(from);
+    return log == null ? RangeSet.NONE : log.onDisk().next(from);
   }
 
   /** A stream delivers a batch with this key, after others with keys up to {@code highestOrder}. */
   public void markDelivered(Batch batch, long order, long highestOrder) {
     LogIndex log = signed.get(batch.log());
     if (log != null) {
-      log.markDelivered(batch.number(), order, highestOrder);
-      resumes.delivered(log.topic, highestOrder == 0);
+      log.resume().markDelivered(batch.number(), order, highestOrder);
+      resumes.delivered(log.topic(), highestOrder == 0);
     }
   }
 
@@ -410,14 +401,14 @@ public final class LocalStore {
   public void markOvertaken(LogId id, long order, long batch) {
     LogIndex log = signed.get(id);
     if (log != null) {
-      log.markOvertaken(order, batch);
+      log.resume().markOvertaken(order, batch);
     }
   }
 
   /** The highest batch of a log that was here and is not void; 0 if there is none. */
   public long highest(LogId id) {
     LogIndex log = signed.get(id);
-    return log == null ? 0 : log.highest;
+    return log == null ? 0 : log.highest();
   }
 
   /** The numbers of an own log's messages in memory. A hole can only follow the first batch. */
@@ -425,11 +416,11 @@ public final class LocalStore {
     RangeSet numbers = new RangeSet();
     LogIndex log = signed.get(id);
     StoredBatch first = gossip.heldFrom(id, 0);
-    if (log != null && first != null && first.batch().first() < log.nextMessage) {
+    if (log != null && first != null && first.batch().first() < log.nextMessage()) {
       numbers.add(first.batch().first(), first.batch().first() + first.batch().count() - 1);
       StoredBatch second = gossip.heldFrom(id, first.batch().number() + 1);
-      if (second != null && second.batch().first() < log.nextMessage) {
-        numbers.add(second.batch().first(), log.nextMessage - 1);
+      if (second != null && second.batch().first() < log.nextMessage()) {
+        numbers.add(second.batch().first(), log.nextMessage() - 1);
       }
     }
     return numbers;
@@ -490,23 +481,23 @@ public final class LocalStore {
         ? writeEvicted(disk, log, batch, batch.age())
         : writeNew(log, batch, retentionClass);
     if (isExposed) {
-      log.topic.expose(order);
+      log.topic().expose(order);
     }
-    log.liveAt = clock.now();
-    log.holeTick = clock.tick();
+    log.arrivedLive(clock.now());
+    log.holesChanged(clock.tick());
     add(log, batch);
     gossip.added(batch, false);
     return order;
   }
 
   private long writeNew(LogIndex log, Batch batch, RetentionClass retentionClass) {
-    long order = log.topic.nextOrder(port.wallMillis(), batch.age());
+    long order = log.topic().nextOrder(port.wallMillis(), batch.age());
     if (verdicts.save(batch)
         && disk != null
-        && !log.onDisk.has(batch.number())
+        && !log.onDisk().has(batch.number())
         && backlogs.admit(log, batch)
         && disk.addLive(batch, order, retentionClass, isOwn(log))) {
-      log.onDisk.add(batch.number());
+      log.written(batch.number());
     }
     return order;
   }
@@ -519,12 +510,12 @@ public final class LocalStore {
     long order = publishOrder(age);
     RetentionClass retentionClass = gossip.retentionClass(batch.topic());
     if (!verdicts.save(batch)
-        || log.topic.cursors.isEmpty()
+        || log.topic().cursors.isEmpty()
         || folder.addIfSpare(new StoredBatch(batch, age, order), retentionClass)
             != AddResult.STORED) {
       return order - EVICTED_OFFSET;
     }
-    log.onDisk.add(batch.number());
+    log.written(batch.number());
     return order;
   }
 
@@ -533,9 +524,9 @@ public final class LocalStore {
     for (LogIndex log : topic.logs.values()) {
       long floor = floor(log);
       RangeSet unwritten =
-          disk == null || floor == 0 ? new RangeSet() : log.stored.minus(log.onDisk);
+          disk == null || floor == 0 ? new RangeSet() : log.stored().minus(log.onDisk());
       for (long number = unwritten.next(0); number <= floor; number = unwritten.next(number + 1)) {
-        StoredBatch held = inMemory(log.id, number);
+        StoredBatch held = inMemory(log.id(), number);
         if (disk != null && held != null) {
           writeEvicted(disk, log, held.batch(), held.age());
         }
@@ -549,51 +540,30 @@ public final class LocalStore {
 
   private void add(LogIndex log, Batch batch) {
     revocations.accepted(batch);
-    if (!batch.verdicts().isEmpty()) {
-      log.markMixed(batch.number());
+    if (log.arriving(batch, () -> floor(log))) {
+      resumes.refetched(log.topic());
     }
-    if (log.unjudged != null) {
-      log.unjudged.remove(batch.number(), batch.number());
-    }
-    RangeSet received = Objects.requireNonNullElseGet(log.received, RangeSet::new);
-    log.received = received;
-    if (batch.number() <= log.delivered
-        && received.has(batch.first())
-        && !log.stored.has(batch.number())
-        && batch.number() > floor(log)) {
-      LogRange before = Objects.requireNonNullElse(log.refetched, LogRange.of(batch));
-      log.refetched = new LogRange(
-          log.id, Math.min(before.from(), batch.number()), Math.max(before.to(), batch.number()));
-      resumes.refetched(log.topic);
-    }
-    if (batch.number() < log.delivered) {
-      log.backfilledBefore = log.delivered;
-    }
-    received.add(batch.first(), batch.first() + batch.count() - 1);
-    if (received.rangeCount() > RECEIVED_RANGES_MAX) {
-      received.remove(0, received.nextAbsent(received.next(0)));
-    }
-    update(log, false, () -> log.stored.add(batch.number()));
+    update(log, false, () -> log.added(batch));
     observer.added(log, batch);
   }
 
   /** Queues the batches that are only in memory, because the disk was behind or full when they came. */
   void retryWrites(LogIndex log) {
-    RangeSet unwritten = log.stored.minus(log.onDisk);
+    RangeSet unwritten = log.stored().minus(log.onDisk());
     for (long number = unwritten.next(floor(log) + 1);
         disk != null && number != RangeSet.NONE;
         number = unwritten.next(number + 1)) {
-      StoredBatch held = inMemory(log.id, number);
+      StoredBatch held = inMemory(log.id(), number);
       if (held != null && !verdicts.save(held.batch())) {
         continue;
       }
       if (held == null
           || !backlogs.admit(log, held.batch())
           || !disk.addLive(
-              held.batch(), held.order(), gossip.retentionClass(log.topic.name), false)) {
+              held.batch(), held.order(), gossip.retentionClass(log.topic().name), false)) {
         return;
       }
-      log.onDisk.add(number);
+      log.written(number);
       observer.written(log);
     }
   }
@@ -603,7 +573,7 @@ public final class LocalStore {
       retryWrites(log); // earlier batches go first
     }
     return backlogs.admit(log, stored.batch())
-        ? folder.addFetched(stored, gossip.retentionClass(log.topic.name))
+        ? folder.addFetched(stored, gossip.retentionClass(log.topic().name))
         : AddResult.LATER;
   }
 
@@ -616,7 +586,7 @@ public final class LocalStore {
     applyRemovals();
     Batch batch = fetched.batch();
     LogIndex log = prove(batch);
-    if (log == null || log.stored.has(batch.number())) {
+    if (log == null || log.stored().has(batch.number())) {
       return AddResult.STORED;
     }
     if (batch.verdicts().hasFailed()) {
@@ -627,7 +597,7 @@ public final class LocalStore {
     boolean wasEvicted = batch.number() <= floor(log); // then it is no new arrival
     long order = wasEvicted
         ? publishOrder(fetched.age())
-        : log.topic.nextOrder(port.wallMillis(), fetched.age());
+        : log.topic().nextOrder(port.wallMillis(), fetched.age());
     StoredBatch stored = new StoredBatch(batch, fetched.age(), order);
     AddResult result = !verdicts.save(batch) || disk == null
         ? AddResult.TOO_OLD
@@ -635,17 +605,16 @@ public final class LocalStore {
             ? disk.addIfSpare(stored, gossip.retentionClass(batch.topic()))
             : addIfAdmitted(disk, log, stored);
     if (result == AddResult.STORED) {
-      log.onDisk.add(batch.number());
+      log.written(batch.number());
       add(log, batch);
       gossip.added(batch.aged(fetched.age()), true);
-      log.fetched = Objects.requireNonNullElseGet(log.fetched, ResumeMarks::new);
-      log.fetched.add(order - 1, batch.number());
+      log.resume().markFetched(batch.number(), order);
     }
     // What was evicted came before all that is stored.
     StoredBatch offered = result != AddResult.STORED && wasEvicted
         ? new StoredBatch(batch, fetched.age(), order - EVICTED_OFFSET)
         : stored;
-    log.topic.cursors.forEach(cursor -> cursor.offer(log, offered));
+    log.topic().cursors.forEach(cursor -> cursor.offer(log, offered));
     return result;
   }
 
@@ -656,38 +625,31 @@ public final class LocalStore {
    */
   public void addUnjudged(Batch batch, long age, boolean isFinal) {
     LogIndex log = prove(batch);
-    if (log == null || log.stored.has(batch.number())) {
+    if (log == null || log.stored().has(batch.number())) {
       return;
     }
     sleeps.arrived(batch);
     if (isFinal) {
       deferValidation(log, batch.number());
       StoredBatch offered =
-          new StoredBatch(batch, age, log.topic.nextOrder(port.wallMillis(), age));
-      log.topic.cursors.forEach(cursor -> cursor.offer(log, offered));
+          new StoredBatch(batch, age, log.topic().nextOrder(port.wallMillis(), age));
+      log.topic().cursors.forEach(cursor -> cursor.offer(log, offered));
     }
-    log.holeTick = clock.tick();
+    log.holesChanged(clock.tick());
     touch(log);
   }
 
   private void deferValidation(LogIndex log, long number) {
-    RangeSet numbers = log.unjudged;
-    if (numbers == null) {
-      numbers = new RangeSet();
-      log.unjudged = numbers;
-      log.unjudgedMillis =
-          Math.min(REVALIDATE_MAX_MILLIS, Math.max(REVALIDATE_MIN_MILLIS, 2 * log.unjudgedMillis));
+    long millis = log.deferValidation(number);
+    if (millis > 0) {
       clock
           .task(() -> {
-            log.unjudged = null;
+            log.retryValidation();
             observer.retry(log);
             touch(log);
           })
-          .after(log.unjudgedMillis);
+          .after(millis);
     }
-    numbers.add(
-        numbers.rangeCount() < UNJUDGED_RANGES_MAX ? number : Math.min(number, numbers.last()),
-        number);
   }
 
   /** Remembers the validator's verdict on a correctly signed batch. */
@@ -700,7 +662,7 @@ public final class LocalStore {
 
   private boolean remember(RefusedBatch batch, long time) {
     LogIndex log = prove(batch.topic(), batch.log(), time, batch.number(), batch.nextMessage());
-    if (log == null || log.stored.has(batch.number()) || !log.addRefused(batch)) {
+    if (log == null || log.stored().has(batch.number()) || !log.addRefused(batch)) {
       return false;
     }
     refusals.add(batch);
@@ -719,16 +681,16 @@ public final class LocalStore {
   /** Keeps the background from fetching what is known of a purged log. */
   void purge(LogIndex log) {
     cache.clear();
-    if (log.highest > 0) {
-      raiseFloor(log, log.highest);
+    if (log.highest() > 0) {
+      raiseFloor(log, log.highest());
     }
-    List.copyOf(log.listings)
+    List.copyOf(log.listings())
         .forEach(listing -> log.markTooOld(listing.replica(), listing.ranges().last()));
   }
 
   private void raiseFloor(LogIndex log, long number) {
     if (disk != null) {
-      disk.raiseFloor(log.id, number);
+      disk.raiseFloor(log.id(), number);
     }
   }
 
@@ -753,22 +715,21 @@ public final class LocalStore {
 
   private boolean hasUnsent(LogId id, RangeSet batches) {
     LogIndex log = signed.get(id);
-    return log != null && log.unsent != null && !log.unsent.intersect(batches).isEmpty();
+    return log != null && !log.unsent().intersect(batches).isEmpty();
   }
 
   /** A batch leaves memory, and has gone to no peer. */
   public void markUnsent(LogId id, long number) {
     LogIndex log = signed.get(id);
-    if (log != null && isOwn(log) && log.onDisk.has(number)) {
-      log.unsent = Objects.requireNonNullElseGet(log.unsent, RangeSet::new);
-      log.unsent.add(number);
+    if (log != null && isOwn(log) && log.onDisk().has(number)) {
+      log.markUnsent(number);
     }
   }
 
   /** A batch has left memory. */
   public void evict(LogId id, long number) {
     LogIndex log = signed.get(id);
-    if (log != null && !log.onDisk.has(number)) {
+    if (log != null && !log.onDisk().has(number)) {
       remove(log, number, number);
     }
   }
@@ -778,10 +739,7 @@ public final class LocalStore {
     for (LogRange range : disk == null ? List.<LogRange>of() : disk.takeRemoved()) {
       LogIndex log = signed.get(range.log());
       if (log != null) {
-        if (log.unsent != null) {
-          log.unsent.remove(range.from(), range.to());
-        }
-        log.onDisk.remove(range.from(), range.to());
+        log.leftDisk(range.from(), range.to());
         remove(log, range.from(), range.to());
       }
     }
@@ -798,9 +756,9 @@ public final class LocalStore {
     RangeSet gone = new RangeSet();
     gone.add(range.batches().from(), range.batches().to());
     gone.removeAll(folder.storedBatches(range.batches().log())); // these have a valid copy
-    gone = log == null ? new RangeSet() : gone.intersect(log.onDisk);
+    gone = log == null ? new RangeSet() : gone.intersect(log.onDisk());
     if (log != null && !gone.isEmpty()) {
-      log.onDisk.removeAll(gone);
+      gone.all().forEach(log::leftDisk);
       gossip.voided(range);
       removeVoid(log, gone);
     }
@@ -810,14 +768,14 @@ public final class LocalStore {
   public void removeVoid(LogId id, RangeSet numbers) {
     LogIndex log = signed.get(id);
     if (log != null) {
-      removeVoid(log, numbers.minus(log.onDisk));
+      removeVoid(log, numbers.minus(log.onDisk()));
     }
   }
 
   /** A batch that is gone can't be judged. If it may be void, it no longer proves a gap. */
   void forgetDoubtfulEnds() {
     for (LogIndex log : logs()) {
-      if (log.highest > log.stored.last() && isDoubtful(log)) {
+      if (log.highest() > log.stored().last() && isDoubtful(log)) {
         removeVoid(log, new RangeSet());
       }
     }
@@ -825,46 +783,34 @@ public final class LocalStore {
 
   /** Whether only a manifest can make a batch of this log valid. */
   boolean isDoubtful(LogIndex log) {
-    return log.isIssuerKnown
-        && !gossip.authorizer().permits(log.id.author(), log.issuer, log.topic.name);
+    return log.isDoubtful(gossip.authorizer());
   }
 
   /** The log is as if they had never come: they raise no floor, and leave no gap at its end. */
   private void removeVoid(LogIndex log, RangeSet numbers) {
-    log.holeTick = clock.tick();
-    log.liveAt = TaskScheduler.NEVER;
-    log.received = null;
-    log.refused = Collections.emptyNavigableMap();
+    log.holesChanged(clock.tick());
     update(log, true, () -> {
       numbers.all().forEach((from, to) -> removeUnlessHeld(log, from, to));
-      log.highest = log.stored.last();
-      StoredBatch last = inMemory(log.id, log.highest);
-      long lastMessage = last != null
-          ? last.batch().first() + last.batch().count() - 1
-          : disk == null ? 0 : disk.storedMessages(log.id).last();
-      log.nextMessage = log.highest == 0 ? 0 : lastMessage + 1;
+      StoredBatch last = inMemory(log.id(), log.stored().last());
+      log.endVoided(
+          last != null
+              ? last.batch().first() + last.batch().count()
+              : disk == null ? 1 : disk.storedMessages(log.id()).last() + 1);
     });
   }
 
   private void remove(LogIndex log, long from, long to) {
-    log.evicted = Math.max(log.evicted, to);
-    log.evictedAt = clock.now();
-    log.holeTick = clock.tick();
+    log.markEvicted(to, clock.now());
+    log.holesChanged(clock.tick());
     update(log, true, () -> removeUnlessHeld(log, from, to));
   }
 
   private void removeUnlessHeld(LogIndex log, long from, long to) {
-    log.stored.remove(from, to);
-    if (log.mixed != null) {
-      log.mixed.remove(from, to);
-    }
-    StoredBatch held = gossip.heldFrom(log.id, from);
+    log.removed(from, to);
+    StoredBatch held = gossip.heldFrom(log.id(), from);
     while (held != null && held.batch().number() <= to) {
-      log.stored.add(held.batch().number());
-      if (!held.batch().verdicts().isEmpty()) {
-        log.markMixed(held.batch().number());
-      }
-      held = gossip.heldFrom(log.id, held.batch().number() + 1);
+      log.held(held.batch());
+      held = gossip.heldFrom(log.id(), held.batch().number() + 1);
     }
   }
 
@@ -877,9 +823,8 @@ public final class LocalStore {
             batch.time(),
             batch.number(),
             batch.first() + batch.count());
-    if (log != null && log.highest == batch.number()) {
-      log.issuer = batch.issuer();
-      log.isIssuerKnown = true;
+    if (log != null && log.highest() == batch.number()) {
+      log.issuerKnown(batch.issuer());
     }
     return log;
   }
@@ -890,39 +835,35 @@ public final class LocalStore {
     LogIndex log = signed.get(id);
     if (log == null) {
       log = log(topic, id, time);
-      log.time = time;
+      log.signed(time);
       signed.put(id, log);
-    } else if (!log.topic.name.equals(topic)) {
+    } else if (!log.topic().name.equals(topic)) {
       return null;
     }
-    if (number > log.highest) {
-      log.highest = number;
-      log.endPublishedAt = Long.MAX_VALUE;
-      log.nextMessage = nextMessage;
-    }
+    log.reached(number, nextMessage);
     return log;
   }
 
   private void update(LogIndex log, boolean hasLost, Runnable change) {
-    unstoredLogs -= log.stored.isEmpty() ? 1 : 0;
+    unstoredLogs -= log.stored().isEmpty() ? 1 : 0;
     change.run();
-    unstoredLogs += log.stored.isEmpty() ? 1 : 0;
+    unstoredLogs += log.stored().isEmpty() ? 1 : 0;
     observer.changed(log, hasLost);
     touch(log);
   }
 
   /** What is stored or listed of a log has changed. */
   void touch(LogIndex log) {
-    if (log.topic.logs.get(log.id) != log) {
+    if (log.topic().logs.get(log.id()) != log) {
       return; // it was forgotten while a pull was in flight
     }
     sweeper.changed(log);
-    for (StoreCursor cursor : log.topic.cursors) {
+    for (StoreCursor cursor : log.topic().cursors) {
       cursor.changed(log);
     }
-    if (!log.stored.isEmpty() || !log.listings.isEmpty()) {
+    if (!log.stored().isEmpty() || !log.listings().isEmpty()) {
       empty.remove(log);
-    } else if (log.highest == 0 && log.sequence == 0) {
+    } else if (log.highest() == 0 && log.sequence() == 0) {
       forget(log);
     } else if (empty.add(log) && empty.size() > EMPTY_MAX) {
       forget(empty.iterator().next());
@@ -932,15 +873,17 @@ public final class LocalStore {
   /** Drops a log without batches and listings, unless a table lists it. */
   void forget(LogIndex log) {
     empty.remove(log);
-    if (log.topic.tables().stream().anyMatch(table -> !table.listed(log.id).isEmpty())) {
+    if (log.topic().tables().stream().anyMatch(table -> !table.listed(log.id()).isEmpty())) {
       return;
     }
-    signed.remove(log.id, log);
-    log.topic.logs.remove(log.id);
+    if (signed.remove(log.id(), log)) {
+      sleeps.forget(log.id());
+    }
+    log.topic().logs.remove(log.id());
     unstoredLogs--;
-    log.topic.cursors.forEach(cursor -> cursor.forgotten(log));
+    log.topic().cursors.forEach(cursor -> cursor.forgotten(log));
     observer.forgotten(log);
-    release(log.topic);
+    release(log.topic());
   }
 
   /** Drops a topic that has neither logs nor cursors. */

@@ -59,16 +59,16 @@ final class LogEndFetcher {
    */
   boolean demand(LogIndex log, long from) {
     boolean isListed = false;
-    for (LogIndex.Listing listing : log.listings) {
+    for (LogIndex.Listing listing : log.listings()) {
       ReplicaState replica = listing.replica();
       if (TABLE.equals(listing.table())
-          && listing.ranges().last() >= Math.max(from, log.highest + 1)) {
-        isListed |= CompletenessPolicy.counts(replica, log.id.author());
+          && listing.ranges().last() >= Math.max(from, log.highest() + 1)) {
+        isListed |= CompletenessPolicy.counts(replica, log.id().author());
         if (!busy.contains(replica)
             && !replica.isDown()
             && replicas.mayAsk(replica)
             && replica.retryAt() <= clock.now()) {
-          demanded.computeIfAbsent(replica, none -> new LinkedHashMap<>()).put(log.id, log);
+          demanded.computeIfAbsent(replica, none -> new LinkedHashMap<>()).put(log.id(), log);
           task.soon();
         }
       }
@@ -82,7 +82,7 @@ final class LogEndFetcher {
   }
 
   private boolean hasGatewayEnd(LogIndex log) {
-    return log.listings.stream()
+    return log.listings().stream()
         .anyMatch(
             one -> TABLE.equals(one.table()) && replicas.topology().forwardsForSite(one.replica()));
   }
@@ -107,10 +107,11 @@ final class LogEndFetcher {
 
     private void send() {
       // The replica ignores the topic, so the logs of a pattern share one request.
-      String topic = logs.values().iterator().next().topic.name;
+      String topic = logs.values().iterator().next().topic().name;
       logs.values().stream()
           .limit(LOGS_MAX)
-          .forEach(log -> asked.put(log.id, new LogRange(log.id, 1, Math.max(1, log.lastKnown()))));
+          .forEach(log ->
+              asked.put(log.id(), new LogRange(log.id(), 1, Math.max(1, log.lastKnown()))));
       logs.keySet().retainAll(asked.keySet());
       PullRequest request = new PullRequest(
           List.copyOf(asked.values()), Batch.SIZE_MAX, Long.MAX_VALUE, new TableName(topic, TABLE));
@@ -147,7 +148,7 @@ final class LogEndFetcher {
 
     private void take(LogIndex log, AgedBatch end, boolean isSigned) {
       Batch batch = end.batch();
-      if (!isSigned || !batch.topic().equals(log.topic.name)) {
+      if (!isSigned || !batch.topic().equals(log.topic().name)) {
         replica.score().waste(ReplicaReputation.WASTE_MAX, clock.now());
         port.report(
             "fetch the end of a log",
@@ -160,20 +161,20 @@ final class LogEndFetcher {
         if (disk != null && hasGatewayEnd(log)) {
           disk.keepEnd(batch, end.age());
         }
-        if (log.highest >= log.lastKnown()) {
+        if (log.highest() >= log.lastKnown()) {
           finishOne();
           return; // the listing stays, so that the proof can be found again once the log is
           // forgotten
         }
       } else {
-        replica.batchDenied(log.id, batch.number()); // the next policy has it listed again
+        replica.batchDenied(log.id(), batch.number()); // the next policy has it listed again
       }
       unlist(log);
       finishOne();
     }
 
     private void unlist(LogIndex log) {
-      log.unlist(replica, TABLE, Objects.requireNonNull(asked.get(log.id)));
+      log.unlist(replica, TABLE, Objects.requireNonNull(asked.get(log.id())));
       store.touch(log);
     }
 

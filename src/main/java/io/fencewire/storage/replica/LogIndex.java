@@ -5,6 +5,8 @@ import io.fencewire.bus.message.SyncMessage.CatalogSection;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Authorizer;
+import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore.RefusedBatch;
 import java.util.ArrayList;
@@ -14,116 +16,64 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Which batches of one log this node has, and which the replicas list. */
+/**
+ * Which batches of one log this node has, and which the replicas list. Only its events change it. Callers must not
+ * change the sets and lists that it returns.
+ */
 final class LogIndex {
-  final TopicIndex topic;
-  final LogId id;
+  private static final int RECEIVED_RANGES_MAX = 1_024;
+  private static final int UNJUDGED_RANGES_MAX = 1_024;
 
-  /** The tick at which it became known. Catalog pages follow this order. */
-  final long createdTick;
+  /** The backoff of batches at which the validator kept failing. */
+  private static final long REVALIDATE_MIN_MILLIS = 10_000;
 
-  /** The author's time of the first known batch. */
-  long time;
+  private static final long REVALIDATE_MAX_MILLIS = 600_000;
 
-  /** The batches in memory or on disk. */
-  final RangeSet stored = new RangeSet();
+  private final TopicIndex topic;
+  private final LogId id;
+  private final long createdTick;
+  private long time;
 
-  final RangeSet onDisk = new RangeSet();
+  // The batches that are here.
+  private final RangeSet stored = new RangeSet();
+  private final RangeSet onDisk = new RangeSet();
+  private @Nullable RangeSet unsent;
+  private @Nullable RangeSet received;
+  private long liveAt = TaskScheduler.NEVER;
 
-  /** Own batches on disk that have left memory unsent, or are of an earlier run. Null for none. */
-  @Nullable
-  RangeSet unsent;
+  // The highest batch that has left the store since the start, and when the last one did.
+  private long evicted;
+  private long evictedAt = TaskScheduler.NEVER;
 
-  /** Most logs have none, and share the empty map. */
-  NavigableMap<Long, RefusedBatch> refused = Collections.emptyNavigableMap();
+  // Verdicts. No other node gets a mixed batch, which has accepted and refused messages.
+  private NavigableMap<Long, RefusedBatch> refused = Collections.emptyNavigableMap();
+  private @Nullable RangeSet mixed;
+  private @Nullable RangeSet unjudged;
+  private long unjudgedMillis;
 
-  /** The batches that arrived after the machine had slept for so long in all. See {@link SleepLedger}. */
-  NavigableMap<Long, RangeSet> arrivalsBySleep = Collections.emptyNavigableMap();
+  // The proven end. The issuer of its batch is not known if that was on disk at the start.
+  private long highest;
+  private long nextMessage;
+  private long keptEnd;
+  private long endPublishedAt = Long.MAX_VALUE;
+  private long endTime;
+  private @Nullable PeerId issuer;
+  private boolean isIssuerKnown;
 
-  /** The stored batches with refused messages, which no other node gets. Null for none. */
-  @Nullable
-  RangeSet mixed;
+  // What the replicas have.
+  private final List<Listing> listings = new ArrayList<>(0);
+  private long holeTick;
+  private int batchBytes;
 
-  /** The batches at which the validator kept failing, until the background tries them again. Null for none. */
-  @Nullable
-  RangeSet unjudged;
+  // Its entries in this node's catalog. Only those that a peer may have need a retraction.
+  private long sequence;
+  private boolean wasListed;
+  private boolean wasTableListed;
 
-  /** The last wait for that. */
-  long unjudgedMillis;
-
-  final List<Listing> listings = new ArrayList<>(0);
-
-  /** The highest correctly signed batch that was here, and the message number after it. */
-  long highest;
-
-  long nextMessage;
-
-  /** The batch that the directory keeps as proof of the log's end; 0 if none. */
-  long keptEnd;
-
-  /** When the highest batch was published, if a kept end has shown it. */
-  long endPublishedAt = Long.MAX_VALUE;
-
-  /** The same by its author's clock. */
-  long endTime;
-
-  /** The key that has certified the author of the highest batch; null if none or not known. */
-  @Nullable
-  PeerId issuer;
-
-  /** Whether that is known. It is not for a batch that was on disk at the start. */
-  boolean isIssuerKnown;
-
-  /** The highest batch that has left the store since the start, and when the last one did. */
-  long evicted;
-
-  long evictedAt = TaskScheduler.NEVER;
-
-  /** The numbers of the messages that were stored since the start; null if there are none. */
-  @Nullable
-  RangeSet received;
-
-  /** Batches that later arrivals have overtaken in some stream; null if there are none. */
-  @Nullable
-  ResumeMarks overtaken;
-
-  /** Fetched batches, which may be evicted before earlier arrivals; null if there are none. */
-  @Nullable
-  ResumeMarks fetched;
-
-  /** The highest batch that a stream has delivered, and the same when a lower one last arrived. */
-  long delivered;
-
-  long backfilledBefore;
-
-  /** Spans the delivered batches that were lost here, and came again with a later order key. Null for none. */
-  @Nullable
-  LogRange refetched;
-
-  /** The lowest batch that an open stream has yet to deliver. Valid while {@link ResumeFile} saves. */
-  long pending;
-
-  /** When gossip last brought a batch. */
-  long liveAt = TaskScheduler.NEVER;
-
-  /** The expected size of its next batches, from recent pulls; 0 before the first. */
-  int batchBytes;
-
-  /** The last tick at which a hole may have appeared. */
-  long holeTick;
-
-  /** The catalog's sequence number of its last change; 0 if it was never in the catalog. */
-  long sequence;
-
-  /** Whether a peer may have an entry of its batches, and of a table. Only those need a retraction. */
-  boolean wasListed;
-
-  boolean wasTableListed;
-
-  /** Whether nothing has needed it since the last sweep. */
-  boolean isIdle;
+  private @Nullable LogResumeState resume;
 
   /**
    * What one replica lists of a log. The ranges may be shared, and are never changed.
@@ -151,6 +101,161 @@ final class LogIndex {
     this.holeTick = tick;
   }
 
+  // Events of the log's end.
+
+  /** The first signed batch has arrived. Its time replaces that of a listing. */
+  void signed(long authorTime) {
+    time = authorTime;
+  }
+
+  /** A signed batch shows that the log reaches this far. */
+  void reached(long number, long next) {
+    if (number > highest) {
+      highest = number;
+      endPublishedAt = Long.MAX_VALUE;
+      nextMessage = next;
+    }
+  }
+
+  /** This key has certified the author of the highest batch; null if none has. */
+  void issuerKnown(@Nullable PeerId key) {
+    issuer = key;
+    isIssuerKnown = true;
+  }
+
+  /** The highest batch is evicted. It was published at this time, by this node's clock and by its author's. */
+  void endProven(long publishedAt, long authorTime) {
+    endPublishedAt = publishedAt;
+    endTime = authorTime;
+  }
+
+  void endKept(long number) {
+    keptEnd = number;
+  }
+
+  /** The batches after the last stored one are void. It ends before this message. */
+  void endVoided(long next) {
+    highest = stored.last();
+    nextMessage = highest == 0 ? 0 : next;
+    liveAt = TaskScheduler.NEVER;
+    received = null;
+    refused = Collections.emptyNavigableMap();
+  }
+
+  // Events of its batches.
+
+  /** The directory has these batches, from an earlier run or because they are valid again. */
+  void restored(RangeSet batches, boolean isOwn) {
+    onDisk.addAll(batches);
+    stored.addAll(batches);
+    unsent = isOwn ? onDisk.copy() : null;
+  }
+
+  void arrivedLive(long now) {
+    liveAt = now;
+  }
+
+  /** A batch is about to be added. Returns whether it was delivered before, and gets a later order key. */
+  boolean arriving(Batch batch, LongSupplier floor) {
+    return resume != null && resume.arriving(batch, floor);
+  }
+
+  /** A batch is new in memory or on disk. */
+  void added(Batch batch) {
+    held(batch);
+    orEmpty(unjudged).remove(batch.number(), batch.number());
+    received = orEmpty(received);
+    received.add(batch.first(), batch.first() + batch.count() - 1);
+    if (received.rangeCount() > RECEIVED_RANGES_MAX) {
+      received.remove(0, received.nextAbsent(received.next(0)));
+    }
+  }
+
+  /** A batch is in memory, whatever the disk has lost. */
+  void held(Batch batch) {
+    stored.add(batch.number());
+    if (!batch.verdicts().isEmpty()) {
+      markMixed(batch.number());
+    }
+  }
+
+  void written(long number) {
+    onDisk.add(number);
+  }
+
+  /** An own batch on disk has left memory, and has gone to no peer. */
+  void markUnsent(long number) {
+    unsent = orEmpty(unsent);
+    unsent.add(number);
+  }
+
+  void leftDisk(long from, long to) {
+    orEmpty(unsent).remove(from, to);
+    onDisk.remove(from, to);
+  }
+
+  void markEvicted(long number, long now) {
+    evicted = Math.max(evicted, number);
+    evictedAt = now;
+  }
+
+  void removed(long from, long to) {
+    stored.remove(from, to);
+    orEmpty(mixed).remove(from, to);
+  }
+
+  /** A hole may have appeared. */
+  void holesChanged(long tick) {
+    holeTick = tick;
+  }
+
+  /** A pull has brought batches of this mean size. */
+  void pulled(int meanBytes) {
+    batchBytes = Math.max(meanBytes, (batchBytes + meanBytes) / 2);
+  }
+
+  /** Its catalog entries have changed, and have this sequence number. */
+  void catalogued(long number) {
+    wasListed |= !stored.isEmpty();
+    sequence = number;
+  }
+
+  /** A table's entry is due for a page. Returns whether a peer may have a former one, or will have this. */
+  boolean tableListed(boolean hasRanges) {
+    wasTableListed |= hasRanges;
+    return wasTableListed;
+  }
+
+  /** Most logs need none of their nullable sets, and a node may know 200,000 logs. */
+  private static RangeSet orEmpty(@Nullable RangeSet set) {
+    return set == null ? new RangeSet() : set;
+  }
+
+  // Events of the validator.
+
+  void markMixed(long number) {
+    mixed = orEmpty(mixed);
+    mixed.add(number);
+  }
+
+  /** The validator kept failing at a batch. Returns when to call {@link #retryValidation}; 0 if that is planned. */
+  long deferValidation(long number) {
+    boolean isFirst = unjudged == null;
+    unjudged = orEmpty(unjudged);
+    unjudged.add(
+        unjudged.rangeCount() < UNJUDGED_RANGES_MAX ? number : Math.min(number, unjudged.last()),
+        number);
+    if (isFirst) {
+      unjudgedMillis =
+          Math.min(REVALIDATE_MAX_MILLIS, Math.max(REVALIDATE_MIN_MILLIS, 2 * unjudgedMillis));
+    }
+    return isFirst ? unjudgedMillis : 0;
+  }
+
+  void retryValidation() {
+    unjudged = null;
+  }
+
   /** Remembers a verdict. Returns false if the batch had one. */
   boolean addRefused(RefusedBatch batch) {
     if (refused.isEmpty()) {
@@ -165,21 +270,126 @@ final class LogIndex {
     }
   }
 
-  /** A stream delivers a batch with this key, after others with keys up to {@code highestOrder}. */
-  void markDelivered(long batch, long order, long highestOrder) {
-    delivered = Math.max(delivered, batch);
-    if (order < highestOrder) {
-      markOvertaken(highestOrder, batch);
-    }
+  // Queries.
+
+  TopicIndex topic() {
+    return topic;
   }
 
-  /** A stream has delivered a batch with this order key, and has yet to deliver this one. */
-  void markOvertaken(long order, long batch) {
-    pending = Math.min(pending, batch);
-    if (order > 0 && batch <= highest) {
-      overtaken = Objects.requireNonNullElseGet(overtaken, ResumeMarks::new);
-      overtaken.add(order, batch);
-    }
+  LogId id() {
+    return id;
+  }
+
+  /** The tick at which it became known. Catalog pages follow this order. */
+  long createdTick() {
+    return createdTick;
+  }
+
+  /** The author's time of the first known batch. */
+  long time() {
+    return time;
+  }
+
+  /** The batches in memory or on disk. */
+  RangeSet stored() {
+    return stored;
+  }
+
+  RangeSet onDisk() {
+    return onDisk;
+  }
+
+  /** Own batches on disk that have left memory unsent, or are of an earlier run. */
+  RangeSet unsent() {
+    return orEmpty(unsent);
+  }
+
+  /** The numbers of the messages that were stored since the start. */
+  RangeSet received() {
+    return orEmpty(received);
+  }
+
+  /** When gossip last brought a batch. */
+  long liveAt() {
+    return liveAt;
+  }
+
+  /** The highest batch that has left the store since the start. */
+  long evicted() {
+    return evicted;
+  }
+
+  NavigableMap<Long, RefusedBatch> refused() {
+    return refused;
+  }
+
+  /** The batches at which the validator kept failing, until the background tries them again. */
+  RangeSet unjudged() {
+    return orEmpty(unjudged);
+  }
+
+  /** The highest correctly signed batch that was here. */
+  long highest() {
+    return highest;
+  }
+
+  /** The message number after that batch. */
+  long nextMessage() {
+    return nextMessage;
+  }
+
+  /** The batch that the directory keeps as proof of the log's end; 0 if none. */
+  long keptEnd() {
+    return keptEnd;
+  }
+
+  /** When the highest batch was published, if a kept end has shown it; else {@link Long#MAX_VALUE}. */
+  long endPublishedAt() {
+    return endPublishedAt;
+  }
+
+  /** The same by its author's clock. */
+  long endTime() {
+    return endTime;
+  }
+
+  List<Listing> listings() {
+    return listings;
+  }
+
+  /** The last tick at which a hole may have appeared. */
+  long holeTick() {
+    return holeTick;
+  }
+
+  /** The expected size of its next batches, from recent pulls; 0 before the first. */
+  int batchBytes() {
+    return batchBytes;
+  }
+
+  /** The catalog's sequence number of its last change; 0 if it was never in the catalog. */
+  long sequence() {
+    return sequence;
+  }
+
+  boolean wasListed() {
+    return wasListed;
+  }
+
+  /** What a resume by message id needs. It is created on demand. */
+  LogResumeState resume() {
+    resume = Objects.requireNonNullElseGet(resume, () -> new LogResumeState(this));
+    return resume;
+  }
+
+  /** Whether this batch has left the store, and some batch did so since this time. */
+  boolean wasEvictedSince(long number, long since) {
+    return number <= evicted && evictedAt >= since;
+  }
+
+  /** Whether only a manifest can make a batch of this log valid. */
+  boolean isDoubtful(Authorizer policy) {
+    return isIssuerKnown && !policy.permits(id.author(), issuer, topic.name);
   }
 
   /** The offset after the highest batch. */
@@ -199,11 +409,6 @@ final class LogIndex {
       message = last.firstMessage();
     }
     return new Position(id, batch, message - verdicts.refusedTail(id, batch - 1));
-  }
-
-  void markMixed(long number) {
-    mixed = Objects.requireNonNullElseGet(mixed, RangeSet::new);
-    mixed.add(number);
   }
 
   /** The batches that another store may pull. The caller must not change the result. */
@@ -285,9 +490,7 @@ final class LogIndex {
     RangeSet missing = listed();
     missing.remove(0, from - 1);
     missing.removeAll(stored);
-    if (unjudged != null) {
-      missing.removeAll(unjudged);
-    }
+    missing.removeAll(unjudged());
     refused.keySet().forEach(number -> missing.remove(number, number));
     return missing.count();
   }
@@ -296,6 +499,18 @@ final class LogIndex {
   boolean isInFlight(long number, long now) {
     return number > highest && now - liveAt < 1_000;
   }
+
+  /** Whether a batch is listed, and too old at each replica that lists it. */
+  boolean isTooOld(long number) {
+    return number
+        <= listings.stream()
+            .filter(one -> one.table == null && one.ranges.has(number))
+            .mapToLong(Listing::tooOld)
+            .min()
+            .orElse(0);
+  }
+
+  // Events of listings.
 
   /** Replaces what a replica lists. Replicas in sync share one set of ranges. */
   void list(Listing listing) {
@@ -332,16 +547,6 @@ final class LogIndex {
             replica, one.epoch, one.table, one.revision, one.ranges, Math.max(number, one.tooOld)));
   }
 
-  /** Whether a batch is listed, and too old at each replica that lists it. */
-  boolean isTooOld(long number) {
-    return number
-        <= listings.stream()
-            .filter(one -> one.table == null && one.ranges.has(number))
-            .mapToLong(Listing::tooOld)
-            .min()
-            .orElse(0);
-  }
-
   /** A replica does not have this range after all. */
   void unlist(ReplicaState replica, @Nullable String table, LogRange range) {
     for (Listing old : List.copyOf(listings)) {
@@ -351,5 +556,12 @@ final class LogIndex {
         list(old.with(left));
       }
     }
+  }
+
+  /** Another store answers at a replica's address. Its listings go to the state of the old store. */
+  void moveListings(ReplicaState replica, ReplicaState old) {
+    listings.replaceAll(one -> one.replica != replica
+        ? one
+        : new Listing(old, one.epoch, one.table, one.revision, one.ranges, one.tooOld));
   }
 }

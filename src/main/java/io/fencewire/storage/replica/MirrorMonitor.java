@@ -75,8 +75,8 @@ final class MirrorMonitor {
         .isNamedUpstream(hub -> hub.isTrusted()
             && (node.replicas().isKnown(hub.peer()) || copies.hasNamed(hub.peer())));
     for (LogIndex log : logs) {
-      if (!TopicMessage.isInternal(log.topic.name) && !isMirrored(log, peers, hasHub, previous)) {
-        (node.store().isOwn(log) ? own : others).add(log.topic.name);
+      if (!TopicMessage.isInternal(log.topic().name) && !isMirrored(log, peers, hasHub, previous)) {
+        (node.store().isOwn(log) ? own : others).add(log.topic().name);
       }
     }
     checkAt = isCompared ? node.clock().now() + INTERVAL_MILLIS + logs.size() / 10 : 0;
@@ -90,19 +90,19 @@ final class MirrorMonitor {
   /** A known hub names this node to the readers that need it, so acknowledged messages need no offer. */
   private boolean isMirrored(
       LogIndex log, Set<ReplicaState> peers, boolean hasHub, Map<LogId, Tail> previous) {
-    OwnLogCopies own = copies.find(log.id);
+    OwnLogCopies own = copies.find(log.id());
     RangeSet open = own == null
         ? new RangeSet()
-        : own.withoutKnownCopy(node.replicas()::isKnown).intersect(node.store().messages(log.id));
+        : own.withoutKnownCopy(node.replicas()::isKnown).intersect(node.store().messages(log.id()));
     if (hasHub && open.isEmpty()) {
       return true;
     }
     if (own != null && own.isDeclined(open)) {
       return false;
     }
-    long first = firstUnlisted(log.stored, log, null, peers);
-    for (TableCursor table : hasHub ? List.<TableCursor>of() : log.topic.tables()) {
-      first = Math.min(first, firstUnlisted(table.coverage(log.id), log, table.name(), peers));
+    long first = firstUnlisted(log.stored(), log, null, peers);
+    for (TableCursor table : hasHub ? List.<TableCursor>of() : log.topic().tables()) {
+      first = Math.min(first, firstUnlisted(table.coverage(log.id()), log, table.name(), peers));
     }
     if (first == RangeSet.NONE || (first == HOLE && !hasHub)) {
       return first != HOLE;
@@ -113,11 +113,11 @@ final class MirrorMonitor {
 
   /** What follows the peers' last batch is on its way to them, unless that batch stays the last. */
   private boolean isInTransit(LogIndex log, long first, long millis, Map<LogId, Tail> previous) {
-    Tail tail = previous.get(log.id);
+    Tail tail = previous.get(log.id());
     if (tail == null || tail.first != first) {
       tail = new Tail(first, connectedMillis);
     }
-    tails.put(log.id, tail);
+    tails.put(log.id(), tail);
     long left = tail.sinceMillis + millis - connectedMillis;
     if (left > 0) {
       task.after(left);
@@ -129,7 +129,7 @@ final class MirrorMonitor {
   private static long firstUnlisted(
       RangeSet batches, LogIndex log, @Nullable String table, Set<ReplicaState> peers) {
     RangeSet listed = new RangeSet();
-    for (LogIndex.Listing listing : log.listings) {
+    for (LogIndex.Listing listing : log.listings()) {
       if (peers.contains(listing.replica())
           && (listing.table() == null || Objects.equals(listing.table(), table))) {
         listed.addAll(listing.ranges());

@@ -41,7 +41,7 @@ final class NoticeFilter {
     heldUntil.putIfAbsent(peer, clock.now() + HOLD_MILLIS);
     // An author needs no word of an eviction. It may lack a new batch, if it has lost its
     // directory.
-    if (log.liveAt == clock.now() || !log.id.author().equals(peer.peer())) {
+    if (log.liveAt() == clock.now() || !log.id().author().equals(peer.peer())) {
       changes.add(new Change(peer, log));
     }
     task.soon(); // after the links have had their turn
@@ -71,21 +71,21 @@ final class NoticeFilter {
   }
 
   private void check(Change change) {
-    if (isTold(change, change.log.highest)) {
+    if (isTold(change, change.log.highest())) {
       return;
     }
     if (gossip.isBehind(change.peer.peer())) {
       notice.accept(change.peer);
     } else {
-      untold.putIfAbsent(change, new Untold(change.log.highest, clock.now() + ANNOUNCE_MILLIS));
+      untold.putIfAbsent(change, new Untold(change.log.highest(), clock.now() + ANNOUNCE_MILLIS));
     }
   }
 
   /** An author that has named its log has the rest too. It tells a standby hub of that only later. */
   private boolean isTold(Change change, long number) {
     PeerId peer = change.peer.peer();
-    long needed = change.log.id.author().equals(peer) ? 1 : Math.max(1, number);
-    return gossip.lastTold(peer, change.log.id) >= needed;
+    long needed = change.log.id().author().equals(peer) ? 1 : Math.max(1, number);
+    return gossip.lastTold(peer, change.log.id()) >= needed;
   }
 
   private boolean isDue(long time) {

@@ -109,10 +109,10 @@ final class OffsetClient {
 
   /** How many messages lie between the reader's offset and the end of a log. */
   long lag(LogIndex log) {
-    Position offset = report(log.id).offset();
-    return offset.batch() > log.highest
+    Position offset = report(log.id()).offset();
+    return offset.batch() > log.highest()
         ? 0
-        : Math.max(0, log.nextMessage - Math.max(offset.message(), offset.batch()));
+        : Math.max(0, log.nextMessage() - Math.max(offset.message(), offset.batch()));
   }
 
   long deadLetters() {
@@ -217,7 +217,7 @@ final class OffsetClient {
   private NavigableMap<String, List<OffsetQuery>> queriesByTopic(boolean isAll) {
     return rule
         .queries(log ->
-            isAll || ((lag(log) > 0 || !reports.containsKey(log.id)) && rule.awaits(this, log)))
+            isAll || ((lag(log) > 0 || !reports.containsKey(log.id())) && rule.awaits(this, log)))
         .stream()
         .collect(Collectors.groupingBy(OffsetQuery::topic, TreeMap::new, Collectors.toList()));
   }

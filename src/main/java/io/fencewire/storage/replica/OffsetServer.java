@@ -72,18 +72,18 @@ final class OffsetServer {
       return report;
     }
     RangeSet missed = MessageRanges.toSet(report.missed());
-    log.refused.keySet().forEach(number -> missed.remove(number, number));
+    log.refused().keySet().forEach(number -> missed.remove(number, number));
     boolean isAtEnd = offset.message() >= log.deliverableEnd(store.verdicts()).message()
-        && offset.message() < log.nextMessage;
+        && offset.message() < log.nextMessage();
     return new OffsetReport(
-        isAtEnd ? log.end() : offset, MessageRanges.toList(log.id, missed, 1), report.gaps());
+        isAtEnd ? log.end() : offset, MessageRanges.toList(log.id(), missed, 1), report.gaps());
   }
 
   /** Whether a rule that waits for a reader here still expects a batch that no replica lists. */
   boolean isExpected(LogIndex log, long batch) {
     return rules.entrySet().stream()
-            .anyMatch(rule -> RetentionRule.matches(rule.getKey(), log.topic.name)
+            .anyMatch(rule -> RetentionRule.matches(rule.getKey(), log.topic().name)
                 && port.wallMillis() - rule.getValue() < RULE_MILLIS)
-        && !MessageRanges.toSet(gone.getOrDefault(log.id, List.of())).has(batch);
+        && !MessageRanges.toSet(gone.getOrDefault(log.id(), List.of())).has(batch);
   }
 }

@@ -119,7 +119,7 @@ final class PullScheduler {
 
   /** A cursor waits for a batch of this log. */
   void demand(LogIndex log) {
-    for (LogIndex.Listing listing : log.listings) {
+    for (LogIndex.Listing listing : log.listings()) {
       if (queue(log, listing.replica()).demanded.add(log)) {
         task.soon();
       }
@@ -130,7 +130,7 @@ final class PullScheduler {
   void check(LogIndex log) {
     boolean lacks = false;
     for (LogIndex.Listing listing :
-        store.disk() == null ? List.<LogIndex.Listing>of() : log.listings) {
+        store.disk() == null ? List.<LogIndex.Listing>of() : log.listings()) {
       List<LogRange> first = lacking(log, listing, 1);
       if (!first.isEmpty()) {
         lacks |= !log.isInFlight(first.get(0).from(), clock.now());
@@ -156,12 +156,12 @@ final class PullScheduler {
     SourceQueue source = inFlight.get(log);
     if ((source == null || source.replica.isConnected())
         && !replicas.topology().storesBehindCaches().isEmpty()
-        && log.listings.stream()
+        && log.listings().stream()
             .anyMatch(one -> !one.replica().isConnected() && one.ranges().has(number))) {
       gateway.progressed();
     }
     if (incomplete.contains(log)
-        && log.listings.stream().allMatch(listing -> lacking(log, listing, 1).isEmpty())) {
+        && log.listings().stream().allMatch(listing -> lacking(log, listing, 1).isEmpty())) {
       incomplete.remove(log);
       replicas.changed();
     }
@@ -199,11 +199,11 @@ final class PullScheduler {
   }
 
   private boolean isSlow(LogIndex log, ReplicaState replica) {
-    return gossip.hasSlowValidator(log.topic.name) && replica.source().pipelinesPulls();
+    return gossip.hasSlowValidator(log.topic().name) && replica.source().pipelinesPulls();
   }
 
   private List<LogRange> lacking(LogIndex log, LogIndex.Listing listing, int max) {
-    if (listing.table() != null || !(gossip.wants(log.topic.name) || store.isOwn(log))) {
+    if (listing.table() != null || !(gossip.wants(log.topic().name) || store.isOwn(log))) {
 
       return List.of();
     }
@@ -213,7 +213,7 @@ final class PullScheduler {
       long next = log.nextAwaited(from);
       if (next == from) {
         next = Math.min(listing.ranges().nextAbsent(from), log.nextLocal(from));
-        ranges.add(new LogRange(log.id, from, next - 1));
+        ranges.add(new LogRange(log.id(), from, next - 1));
       }
       from = listing.ranges().next(next);
     }
@@ -329,9 +329,9 @@ final class PullScheduler {
   }
 
   private boolean addDemand(LogIndex log, ReplicaState replica, PullTransfer transfer) {
-    for (LogIndex.Listing listing : log.listings) {
+    for (LogIndex.Listing listing : log.listings()) {
       for (StoreCursor cursor :
-          listing.replica() == replica ? log.topic.cursors : List.<StoreCursor>of()) {
+          listing.replica() == replica ? log.topic().cursors : List.<StoreCursor>of()) {
         List<LogRange> ranges = cursor.wanted(log, listing);
         if (listing.table() == null) {
           ranges = beforeGossip(log, ranges);
@@ -347,7 +347,7 @@ final class PullScheduler {
   }
 
   private boolean addBackground(LogIndex log, ReplicaState replica, PullTransfer transfer) {
-    for (LogIndex.Listing listing : log.listings) {
+    for (LogIndex.Listing listing : log.listings()) {
       List<LogRange> ranges = listing.replica() != replica
           ? List.of()
           : afterPulls(
@@ -356,7 +356,7 @@ final class PullScheduler {
               beforeGossip(log, lacking(log, listing, BACKGROUND_RANGES_PER_LOG)),
               false);
       if (!ranges.isEmpty()) {
-        RetentionClass retentionClass = gossip.retentionClass(log.topic.name);
+        RetentionClass retentionClass = gossip.retentionClass(log.topic().name);
         long ageMax = Objects.requireNonNull(store.disk()).fetchAgeMax(retentionClass);
         if (ageMax >= 0 && store.backlogs().mayFetch(log, ranges.get(0).from())) {
           transfer.acceptAge(retentionClass, ageMax);
@@ -390,7 +390,7 @@ final class PullScheduler {
     }
     return from > first.to() || contended.contains(log)
         ? List.of()
-        : List.of(new LogRange(log.id, from, first.to()));
+        : List.of(new LogRange(log.id(), from, first.to()));
   }
 
   /** Leaves out what gossip is bringing, so that each batch crosses the link once. */
@@ -399,13 +399,13 @@ final class PullScheduler {
       return ranges;
     }
     long first = ranges.get(0).from();
-    long end = log.isInFlight(first, clock.now()) ? first : gossip.fetchingFrom(log.id, first);
-    if (end == first && clock.now() - Math.max(defer(log).since, log.liveAt) > GOSSIP_MILLIS) {
+    long end = log.isInFlight(first, clock.now()) ? first : gossip.fetchingFrom(log.id(), first);
+    if (end == first && clock.now() - Math.max(defer(log).since, log.liveAt()) > GOSSIP_MILLIS) {
       return ranges;
     }
     return ranges.stream()
         .filter(range -> range.from() < end)
-        .map(range -> new LogRange(log.id, range.from(), Math.min(range.to(), end - 1)))
+        .map(range -> new LogRange(log.id(), range.from(), Math.min(range.to(), end - 1)))
         .toList();
   }
 
@@ -446,7 +446,7 @@ final class PullScheduler {
 
   private void requeue(LogIndex log) {
     check(log);
-    if (!log.topic.cursors.isEmpty()) {
+    if (!log.topic().cursors.isEmpty()) {
       demand(log);
     }
   }

@@ -178,7 +178,7 @@ final class PullServer {
 
   private long firstStored(LogRange range) {
     LogIndex log = store.signedLog(range.log());
-    return log == null ? RangeSet.NONE : log.stored.next(range.from());
+    return log == null ? RangeSet.NONE : log.stored().next(range.from());
   }
 
   private PullReply assemble(PullRequest request, List<StoredBatch> fromDisk) {

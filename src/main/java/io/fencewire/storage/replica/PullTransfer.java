@@ -112,20 +112,20 @@ final class PullTransfer {
       @Nullable TableCursor forTable) {
     boolean fits = retentionClass == forClass
         && table == forTable
-        && !asked.containsKey(log.id)
+        && !asked.containsKey(log.id())
         && ranges.size() + wanted.size() <= SyncMessage.RANGES_MAX
-        && (!replica.source().isByTopic() || topic.equals(log.topic.name));
+        && (!replica.source().isByTopic() || topic.equals(log.topic().name));
     if (!ranges.isEmpty() && !fits) {
       return false;
     }
     retentionClass = forClass;
     table = forTable;
-    topic = log.topic.name;
+    topic = log.topic().name;
     RangeSet numbers = new RangeSet();
     wanted.forEach(range -> numbers.add(range.from(), range.to()));
-    asked.put(log.id, new AskedLog(log, listing, numbers));
+    asked.put(log.id(), new AskedLog(log, listing, numbers));
     ranges.addAll(wanted);
-    batchBytesMax = Math.max(batchBytesMax, log.batchBytes);
+    batchBytesMax = Math.max(batchBytesMax, log.batchBytes());
     return true;
   }
 
@@ -161,11 +161,11 @@ final class PullTransfer {
   }
 
   boolean hasTimedOut(LogIndex log) {
-    return timedOut.contains(log.id);
+    return timedOut.contains(log.id());
   }
 
   boolean lackedSpace(LogIndex log) {
-    return lackedSpace.contains(log.id);
+    return lackedSpace.contains(log.id());
   }
 
   /** The largest expected batch size of its logs. */
@@ -178,7 +178,7 @@ final class PullTransfer {
   }
 
   boolean has(LogIndex log) {
-    return asked.containsKey(log.id);
+    return asked.containsKey(log.id());
   }
 
   /**
@@ -186,7 +186,7 @@ final class PullTransfer {
    * the reply may end anywhere, or if the batch is not in it: a log is fetched in order.
    */
   long continuation(LogIndex log, long from) {
-    AskedLog known = asked.get(log.id);
+    AskedLog known = asked.get(log.id());
     if (known == null || known.numbers.isEmpty()) {
       return from;
     }
@@ -251,13 +251,13 @@ final class PullTransfer {
   /** Cuts each log's range to about this size. Returns false if the sizes can't be predicted. */
   private boolean bound(int share) {
     if (ranges.size() > asked.size()
-        || logs().stream().anyMatch(log -> log.batchBytes == 0 || log.batchBytes > 2 * share)) {
+        || logs().stream().anyMatch(log -> log.batchBytes() == 0 || log.batchBytes() > 2 * share)) {
       return false;
     }
     ranges.replaceAll(range -> {
       AskedLog known = asked(range.log());
       long count = Math.min(
-          range.to() - range.from() + 1, Math.round((double) share / known.log.batchBytes));
+          range.to() - range.from() + 1, Math.round((double) share / known.log.batchBytes()));
       known.numbers.remove(range.from() + count, range.to());
       return new LogRange(range.log(), range.from(), range.from() + count - 1);
     });
@@ -322,10 +322,8 @@ final class PullTransfer {
     batches.stream()
         .collect(Collectors.groupingBy(Batch::log, Collectors.summarizingInt(Batch::size)))
         .forEach((id, sizes) -> {
-          LogIndex log = asked(id).log;
           sizes.accept(largest);
-          int mean = (int) sizes.getAverage();
-          log.batchBytes = Math.max(mean, (log.batchBytes + mean) / 2);
+          asked(id).log.pulled((int) sizes.getAverage());
         });
   }
 
@@ -380,11 +378,11 @@ final class PullTransfer {
   private boolean take(AgedBatch one, GossipView.Validity validity) {
     Batch batch = one.batch();
     LogIndex log = asked(batch.log()).log;
-    LogIndex bound = store.signedLog(log.id);
+    LogIndex bound = store.signedLog(log.id());
     if (validity == GossipView.Validity.FORGED
-        || !batch.topic().equals(log.topic.name)
-        || (bound != null && !bound.topic.name.equals(batch.topic()))) {
-      unlist(new LogRange(log.id, 1, Math.max(batch.number(), log.lastKnown())));
+        || !batch.topic().equals(log.topic().name)
+        || (bound != null && !bound.topic().name.equals(batch.topic()))) {
+      unlist(new LogRange(log.id(), 1, Math.max(batch.number(), log.lastKnown())));
       replica.score().waste(ReplicaReputation.WASTE_MAX, clock.now());
       replica.failed(FailureKind.TEMPORARY, sentAt);
       port.report(
@@ -397,19 +395,19 @@ final class PullTransfer {
       return true;
     }
     if (verdict == Authorizer.Verdict.UNDECIDED || validity == GossipView.Validity.DENIED) {
-      timedOut.add(log.id); // cursors wait for it
+      timedOut.add(log.id()); // cursors wait for it
       return false;
     }
     if (validity == GossipView.Validity.TIMED_OUT) {
-      timedOut.add(log.id);
+      timedOut.add(log.id());
       port.report(
           "validate a fetched batch",
           "the validator of '" + batch.topic() + "' timed out or failed");
-      log.topic.report("the validator timed out or failed; validation is retried");
+      log.topic().report("the validator timed out or failed; validation is retried");
       return false;
     }
     bytes += batch.size();
-    replica.score().delivered(log.id.author());
+    replica.score().delivered(log.id().author());
     if (validity == GossipView.Validity.REFUSED) {
       store.refuse(batch);
     } else if (table != null) {
@@ -417,7 +415,7 @@ final class PullTransfer {
     } else {
       AddResult result = store.addFetched(one, topology.keepsHistory());
       if (result == AddResult.LATER) {
-        lackedSpace.add(log.id);
+        lackedSpace.add(log.id());
       } else if (result == AddResult.TOO_OLD) {
         log.markTooOld(replica, batch.number());
       }
@@ -428,11 +426,11 @@ final class PullTransfer {
   /** The replica is not blamed: it may have another policy. Another one may have a valid batch. */
   private void deny(LogIndex log, AgedBatch one) {
     bytes += one.batch().size();
-    denied.add(log.id);
+    denied.add(log.id());
     if (table != null) {
-      table.deny(log, asked(log.id).listing, rangeOf(one));
+      table.deny(log, asked(log.id()).listing, rangeOf(one));
     } else {
-      replica.batchDenied(log.id, one.batch().number());
+      replica.batchDenied(log.id(), one.batch().number());
       unlist(rangeOf(one));
     }
   }
@@ -482,8 +480,8 @@ final class PullTransfer {
   private void unlist(LogRange range) {
     LogIndex log = asked(range.log()).log;
     log.unlist(replica, table == null ? null : table.name(), range);
-    log.holeTick = clock.tick();
-    if (topology.isListedByGossip(replica) || log.topic.hasManyLogs()) {
+    log.holesChanged(clock.tick());
+    if (topology.isListedByGossip(replica) || log.topic().hasManyLogs()) {
       replica.catalog().requested(); // an eviction has caused no notice
     }
   }
@@ -504,7 +502,7 @@ final class PullTransfer {
     } else if (failure.kind() == FailureKind.READ_ERROR || !replica.isTrusted()) {
       String cause = "peer " + replica.peer() + " lists messages, but " + failure.cause();
       port.report("fetch messages", cause);
-      logs().stream().map(log -> log.topic).distinct().forEach(one -> one.report(cause));
+      logs().stream().map(log -> log.topic()).distinct().forEach(one -> one.report(cause));
     }
   }
 

@@ -93,7 +93,7 @@ final class PushMonitor {
   }
 
   private static RangeSet listed(ReplicaState replica, LogIndex log) {
-    for (LogIndex.Listing listing : log.listings) {
+    for (LogIndex.Listing listing : log.listings()) {
       if (listing.replica() == replica && listing.table() == null) {
         return listing.ranges();
       }

@@ -82,16 +82,16 @@ final class ReplayCursor extends StoreCursor {
 
   @Override
   void forgotten(LogIndex log) {
-    LogOffset offset = offset(log.id);
+    LogOffset offset = offset(log.id());
     if (offset.hasBegun && mayRead(log)) {
-      reportGap(log, offset, log.highest + 1, log.nextMessage);
-      offset.pass(log.highest, log.nextMessage);
+      reportGap(log, offset, log.highest() + 1, log.nextMessage());
+      offset.pass(log.highest(), log.nextMessage());
     }
-    offsets.remove(log.id);
+    offsets.remove(log.id());
     if (offset.hasBegun && archive.size() < OffsetArchive.RUNS_MAX) {
-      archive.put(new Position(log.id, offset.batch, offset.message));
+      archive.put(new Position(log.id(), offset.batch, offset.message));
     } else if (offset.batch > 1 || offset.message > 1) {
-      forgotten.put(log.id, offset);
+      forgotten.put(log.id(), offset);
     }
     super.forgotten(log);
   }
@@ -102,7 +102,8 @@ final class ReplayCursor extends StoreCursor {
       return;
     }
     offsets.forEach((id, offset) -> node.store().markOvertaken(id, 0, offset.batch));
-    logsBefore(highestOrder).forEach(log -> log.markOvertaken(highestOrder, offset(log.id).batch));
+    logsBefore(highestOrder)
+        .forEach(log -> log.resume().markOvertaken(highestOrder, offset(log.id()).batch));
   }
 
   // The start.
@@ -138,8 +139,8 @@ final class ReplayCursor extends StoreCursor {
           this::isClosed);
     } else if (after == null && isCompared) {
       for (LogIndex log : topic.logs.values()) {
-        offset(log.id).listedEnd = log.listed().last();
-        offset(log.id).isInRunOrder = true;
+        offset(log.id()).listedEnd = log.listed().last();
+        offset(log.id()).isInRunOrder = true;
       }
       isPositioned = true;
     }
@@ -160,7 +161,7 @@ final class ReplayCursor extends StoreCursor {
     }
     if (offset.listedEnd >= 0) {
       long end = offset.listedEnd;
-      if (end > log.highest && nextAvailable(log, end) == end) {
+      if (end > log.highest() && nextAvailable(log, end) == end) {
         obtain(track, end, end); // a listing alone must not move the start
         return false;
       }
@@ -171,9 +172,9 @@ final class ReplayCursor extends StoreCursor {
       since =
           Math.max(since, Math.min(newestDelivered, openedAt)); // backfill is not among the last
     }
-    if (isBeforeStart(log.endPublishedAt, log.endTime)
-        && offset.batch <= log.highest
-        && offset.message < log.nextMessage) {
+    if (isBeforeStart(log.endPublishedAt(), log.endTime())
+        && offset.batch <= log.highest()
+        && offset.message < log.nextMessage()) {
       moveStart(log.end());
     }
     boolean isSearched = since != TaskScheduler.NEVER
@@ -188,13 +189,13 @@ final class ReplayCursor extends StoreCursor {
     while (offset.batch < offset.searchEnd) {
       boolean isAtEnd = offset.searchEnd == RangeSet.NONE;
       long middle = isAtEnd
-          ? Math.max(log.stored.last(), log.listed().last())
+          ? Math.max(log.stored().last(), log.listed().last())
           : (offset.batch + offset.searchEnd) / 2;
       if (middle < offset.batch) {
         return true;
       }
       long probe = nextAvailable(log, middle);
-      if (probe >= offset.searchEnd || log.refused.containsKey(probe)) {
+      if (probe >= offset.searchEnd || log.refused().containsKey(probe)) {
         offset.searchEnd = middle;
         continue;
       }
@@ -241,14 +242,14 @@ final class ReplayCursor extends StoreCursor {
 
   @Override
   boolean needs(LogIndex log, long number) {
-    return number >= offset(log.id).batch;
+    return number >= offset(log.id()).batch;
   }
 
   @Override
   @Nullable
   StoredBatch next(CursorLogState track) {
     LogIndex log = track.log;
-    LogOffset offset = offset(log.id);
+    LogOffset offset = offset(log.id());
     if (!offset.hasBegun && !findStart(track, offset)) {
       if (track.demand != null && asked.after() != null) {
         awaitInOrder(track, offset.batch, track.wait);
@@ -256,15 +257,15 @@ final class ReplayCursor extends StoreCursor {
       return null;
     }
     while (true) {
-      if (offset.message >= log.nextMessage) { // a reader's offset names the batch that it was in
-        offset.pass(log.highest, log.nextMessage);
+      if (offset.message >= log.nextMessage()) { // a reader's offset names the batch that it was in
+        offset.pass(log.highest(), log.nextMessage());
       }
       long number = nextAvailable(log, offset.batch);
       boolean isTried = number != offset.batch && trySuspects(track, offset.batch);
       if (number == RangeSet.NONE && awaitsEnd(track, offset)) {
         return null;
       }
-      if (number == RangeSet.NONE && offset.batch > log.highest) {
+      if (number == RangeSet.NONE && offset.batch > log.highest()) {
         rest(track, isTried);
         return null;
       }
@@ -278,10 +279,10 @@ final class ReplayCursor extends StoreCursor {
       } else if (offset.message == 0 && !findMessage(track, offset)) {
         return null;
       }
-      RefusedBatch refused = log.stored.has(number) ? null : log.refused.get(number);
+      RefusedBatch refused = log.stored().has(number) ? null : log.refused().get(number);
       if (number == RangeSet.NONE) {
-        reportGap(log, offset, log.highest + 1, log.nextMessage);
-        offset.pass(log.highest, log.nextMessage);
+        reportGap(log, offset, log.highest() + 1, log.nextMessage());
+        offset.pass(log.highest(), log.nextMessage());
       } else if (refused != null) {
         reportGap(log, offset, number, refused.firstMessage());
         offset.pass(number, refused.nextMessage());
@@ -316,7 +317,7 @@ final class ReplayCursor extends StoreCursor {
     track.reachedHole(offset.batch, now);
     CompletenessPolicy.Hole hole = new CompletenessPolicy.Hole(
         track.holeSince,
-        node.gossip().isPending(log.id, offset.batch),
+        node.gossip().isPending(log.id(), offset.batch),
         offset.hasBegun,
         !node.store().isOwn(log)
             && (offset.hasBegun || offset.batch > node.store().floor(log)),
@@ -347,7 +348,7 @@ final class ReplayCursor extends StoreCursor {
   /** A gap needs its first message. Returns false while the batch before it is being read. */
   private boolean findMessage(CursorLogState track, LogOffset offset) {
     long before = offset.batch - 1;
-    if (!track.log.stored.has(before)) {
+    if (!track.log.stored().has(before)) {
       offset.message = offset.batch; // a lower bound: each batch has a message
       return true;
     }
@@ -366,7 +367,7 @@ final class ReplayCursor extends StoreCursor {
     }
     CursorLogState later = track.demand == null ? null : laterRun(track);
     for (int i = 0; later != null && i < PREFETCH_LOGS; i++) {
-      demandAhead(later, offset(later.log.id).batch);
+      demandAhead(later, offset(later.log.id()).batch);
       later = laterRun(later);
     }
     return stored;
@@ -378,18 +379,18 @@ final class ReplayCursor extends StoreCursor {
     CursorLogState earlier = earlierRun(track);
     if (offset.hasBegun) { // JVMs of one node write side by side, and a hint must not stop a log
       return earlier == null
-          || !LogRunNumber.isEarlier(earlier.log.id, log.id)
-          || !needs(earlier.log, earlier.log.highest);
+          || !LogRunNumber.isEarlier(earlier.log.id(), log.id())
+          || !needs(earlier.log, earlier.log.highest());
     }
-    if (earlier == null && !offset.isInRunOrder && !LogRunNumber.isFirst(log.id)) {
+    if (earlier == null && !offset.isInRunOrder && !LogRunNumber.isFirst(log.id())) {
       if (track.orderRound == null) {
         track.orderRound =
-            node.rounds().after(log.createdTick, SyncRound.Purpose.RUN_ORDER, topic.name);
+            node.rounds().after(log.createdTick(), SyncRound.Purpose.RUN_ORDER, topic.name);
       }
       CursorWait wait = CompletenessPolicy.forEarlierRun(
           track.orderRound.await(recheck),
           track.orderRound.needsGossip(node.replicas()),
-          () -> node.gossip().awaitsEarlierRun(log.id));
+          () -> node.gossip().awaitsEarlierRun(log.id()));
       if (waits(track, offset, wait)) {
         return false;
       }
@@ -400,7 +401,7 @@ final class ReplayCursor extends StoreCursor {
 
   @Override
   void deliver(CursorLogState track, StoredBatch stored) {
-    LogOffset offset = offset(track.log.id);
+    LogOffset offset = offset(track.log.id());
     Batch batch = stored.batch();
     long next = batch.first() + batch.count();
     if (!skipIfOld(offset, stored) && next > offset.message) {
@@ -430,18 +431,18 @@ final class ReplayCursor extends StoreCursor {
   /** A signed batch shows that the messages from the offset up to this one have existed. */
   private void reportGap(LogIndex log, LogOffset offset, long nextBatch, long nextMessage) {
     if (offset.message != 0 && nextMessage > offset.message) {
-      boolean wasHere = offset.batch <= log.evicted && log.evictedAt >= openedAt;
+      boolean wasHere = log.wasEvictedSince(offset.batch, openedAt);
       sendGap(
           log,
           Delivery.Part.ofGap(
               new Gap(
-                  log.id,
+                  log.id(),
                   offset.message,
                   nextMessage - 1,
                   wasHere ? Gap.Reason.TOO_LATE : Gap.Reason.LOST),
               asked.cursor() == null || nextBatch <= offset.batch
                   ? null
-                  : new BatchesMissed(new LogRange(log.id, offset.batch, nextBatch - 1))));
+                  : new BatchesMissed(new LogRange(log.id(), offset.batch, nextBatch - 1))));
       offset.hasBegun = true;
     }
   }

@@ -37,17 +37,17 @@ final class ReplayStart {
   /** About how many messages of a topic are stored. */
   static long storedMessages(TopicIndex topic) {
     return Math.round(topic.logs.values().stream()
-        .filter(log -> log.highest > 0)
-        .mapToDouble(log -> (double) log.stored.count() / log.highest * (log.nextMessage - 1))
+        .filter(log -> log.highest() > 0)
+        .mapToDouble(log -> (double) log.stored().count() / log.highest() * (log.nextMessage() - 1))
         .sum());
   }
 
   /** An offset from which a log has at least this many messages, or all that is left of it. */
   static Position last(LogIndex log, long messages) {
     RangeSet available = log.listed();
-    available.remove(log.highest + 1, RangeSet.NONE - 1);
-    log.refused.keySet().forEach(number -> available.remove(number, number));
-    available.addAll(log.stored);
+    available.remove(log.highest() + 1, RangeSet.NONE - 1);
+    log.refused().keySet().forEach(number -> available.remove(number, number));
+    available.addAll(log.stored());
     if (available.isEmpty()) {
       return end(log);
     }
@@ -59,11 +59,11 @@ final class ReplayStart {
         left -= run.getValue() - start + 1;
       }
     }
-    return new Position(log.id, start, 0);
+    return new Position(log.id(), start, 0);
   }
 
   private static Position end(LogIndex log) {
-    return new Position(log.id, log.highest + 1, Math.max(1, log.nextMessage));
+    return new Position(log.id(), log.highest() + 1, Math.max(1, log.nextMessage()));
   }
 
   /**
@@ -97,11 +97,7 @@ final class ReplayStart {
   /** The position at which such a message was delivered is lost, as if it were not stored. */
   private static ArrivalCut unlessRefetched(TopicIndex topic, MessageId id, ArrivalCut cut) {
     LogIndex log = topic.logs.get(id.log());
-    LogRange range = log == null ? null : log.refetched;
-    return range != null
-            && cut.named != null
-            && range.from() <= cut.named.number()
-            && cut.named.number() <= range.to()
+    return log != null && cut.named != null && log.resume().wasRefetched(cut.named.number())
         ? new ArrivalCut(null, Map.of())
         : cut;
   }
@@ -138,7 +134,7 @@ final class ReplayStart {
     BatchStore disk = node.store().disk();
     List<LogId> logs = List.copyOf(topic.logs.keySet());
     LogIndex named = topic.logs.get(id.log());
-    long backfilled = named == null ? 0 : named.backfilledBefore;
+    long backfilled = named == null ? 0 : named.resume().backfilledBefore();
     if (disk == null) {
       result.accept(cutInMemory(node.gossip(), logs, id, backfilled));
     } else {
@@ -219,48 +215,40 @@ final class ReplayStart {
         .sorted(CursorLogState.BY_RUN)
         .toList()) {
       LogIndex log = track.log;
-      if (log.id.equals(id.log())) {
-        unfinished.add(log.id.author());
-      } else if (!isResume && LogRunNumber.isEarlier(log.id, id.log())) {
-        starts.add(new Position(log.id, RangeSet.NONE / 2, RangeSet.NONE / 2));
-      } else if (cut.named != null && !unfinished.contains(log.id.author())) {
-        Position start = offset(log, store.floor(log), cut.before.get(log.id));
-        long doubtful =
-            isResume ? firstInDoubt(log, store.floor(log), cut.named.order()) : RangeSet.NONE;
+      if (log.id().equals(id.log())) {
+        unfinished.add(log.id().author());
+      } else if (!isResume && LogRunNumber.isEarlier(log.id(), id.log())) {
+        starts.add(new Position(log.id(), RangeSet.NONE / 2, RangeSet.NONE / 2));
+      } else if (cut.named != null && !unfinished.contains(log.id().author())) {
+        Position start = offset(log, store.floor(log), cut.before.get(log.id()));
+        long doubtful = isResume
+            ? log.resume().firstInDoubt(store.floor(log), cut.named.order())
+            : RangeSet.NONE;
         if (doubtful < start.batch()) {
-          start = new Position(log.id, doubtful, doubtful == 1 ? 1 : 0);
+          start = new Position(log.id(), doubtful, doubtful == 1 ? 1 : 0);
         }
         starts.add(start);
-        if (Math.min(log.stored.next(start.batch()), log.nextListed(start.batch()))
+        if (Math.min(log.stored().next(start.batch()), log.nextListed(start.batch()))
             != RangeSet.NONE) {
-          unfinished.add(log.id.author());
+          unfinished.add(log.id().author());
         }
       }
     }
     return starts;
   }
 
-  /** The first batch that a stream may have lacked when it delivered one with this order key. */
-  private static long firstInDoubt(LogIndex log, long floor, long order) {
-    long first = log.overtaken == null ? RangeSet.NONE : log.overtaken.firstNeeded(order);
-    if (log.fetched != null && log.fetched.firstNeeded(order) <= floor) {
-      first = Math.min(first, log.fetched.firstNeeded(order));
-    }
-    return order <= log.topic.restoredOrder ? Math.min(first, log.nextLacking(floor + 1)) : first;
-  }
-
   /** What was evicted came before the named message. What is only listed has yet to come. */
   private static Position offset(LogIndex log, long floor, @Nullable BatchMark last) {
-    long afterEvicted = Math.min(floor + 1, log.stored.next(1));
+    long afterEvicted = Math.min(floor + 1, log.stored().next(1));
     Position start = last != null
-        ? new Position(log.id, last.number() + 1, last.nextMessage())
-        : floor == log.highest && log.stored.isEmpty()
+        ? new Position(log.id(), last.number() + 1, last.nextMessage())
+        : floor == log.highest() && log.stored().isEmpty()
             ? end(log)
-            : new Position(log.id, afterEvicted, afterEvicted == 1 ? 1 : 0);
+            : new Position(log.id(), afterEvicted, afterEvicted == 1 ? 1 : 0);
     long listed = log.nextListed(floor + 1);
     while (listed < start.batch() && log.nextLacking(listed) != listed) {
       listed = log.nextListed(log.nextLacking(listed));
     }
-    return listed < start.batch() ? new Position(log.id, listed, 0) : start;
+    return listed < start.batch() ? new Position(log.id(), listed, 0) : start;
   }
 }

@@ -162,9 +162,9 @@ final class ReplicaSet {
   private boolean isEmptyInFleet() {
     return topology.mayAwaitAdmission()
         && store.logs().stream()
-            .allMatch(log -> log.sequence == 0 // only others list it
+            .allMatch(log -> log.sequence() == 0 // only others list it
                 || store.isOwn(log)
-                || TopicMessage.isInternal(log.topic.name));
+                || TopicMessage.isInternal(log.topic().name));
   }
 
   /** Whether this edge node has lost its last link after this tick, before any message had come. */
@@ -337,12 +337,7 @@ final class ReplicaSet {
   void retireListings(ReplicaState replica) {
     ReplicaState old = replica.storeChanged();
     all.add(old);
-    for (LogIndex log : store.logs()) {
-      log.listings.replaceAll(one -> one.replica() != replica
-          ? one
-          : new LogIndex.Listing(
-              old, one.epoch(), one.table(), one.revision(), one.ranges(), one.tooOld()));
-    }
+    store.logs().forEach(log -> log.moveListings(replica, old));
     trim();
   }
 
@@ -407,10 +402,10 @@ final class ReplicaSet {
   /** Drops what a replica listed in any other epoch than this. */
   void dropListings(ReplicaState replica, long epoch) {
     for (LogIndex log : replica.catalog().ranges() > 0 ? store.logs() : List.<LogIndex>of()) {
-      for (LogIndex.Listing listing : List.copyOf(log.listings)) {
+      for (LogIndex.Listing listing : List.copyOf(log.listings())) {
         if (listing.replica() == replica && listing.epoch() != epoch) {
           log.list(listing.with(new RangeSet()));
-          log.holeTick = clock.tick();
+          log.holesChanged(clock.tick());
           store.touch(log);
         }
       }

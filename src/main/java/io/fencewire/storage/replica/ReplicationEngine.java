@@ -181,7 +181,7 @@ public final class ReplicationEngine {
   private final class StoreObserver implements LocalStore.Observer {
     @Override
     public void changed(LogIndex log, boolean hasLost) {
-      list(log, hasLost || log.keptEnd == log.highest || log.liveAt == clock.now());
+      list(log, hasLost || log.keptEnd() == log.highest() || log.liveAt() == clock.now());
       if (hasLost) {
         pulls.check(log);
         copies.evicted(log);
@@ -191,7 +191,7 @@ public final class ReplicationEngine {
     @Override
     public void added(LogIndex log, Batch batch) {
       pulls.gained(log, batch.number());
-      if (batch.number() < log.highest) {
+      if (batch.number() < log.highest()) {
         notifier.changed(log);
       }
 
@@ -233,7 +233,7 @@ public final class ReplicationEngine {
   }
 
   private void listTable(LogIndex log) {
-    list(log, clock.now() - log.liveAt < APPLY_MILLIS);
+    list(log, clock.now() - log.liveAt() < APPLY_MILLIS);
   }
 
   /** The node has a directory. To be called before any batch is added. */
@@ -303,9 +303,9 @@ public final class ReplicationEngine {
   /** This node has other read rights now. It stops fetching and awaiting what it may not read. */
   public void ownRightsChanged() {
     for (LogIndex log : store.logs()) {
-      log.holeTick = clock.tick();
-      if (!gossip.readScope().allows(log.id, log.topic.name)) {
-        List.copyOf(log.listings).forEach(one -> log.list(one.with(new RangeSet())));
+      log.holesChanged(clock.tick());
+      if (!gossip.readScope().allows(log.id(), log.topic().name)) {
+        List.copyOf(log.listings()).forEach(one -> log.list(one.with(new RangeSet())));
         pulls.check(log);
         store.touch(log);
       }
@@ -438,7 +438,7 @@ public final class ReplicationEngine {
 
   private LogEnds ends(String topic, Function<LogIndex, Position> end) {
     return new LogEnds(
-        store.select(topic).stream().filter(log -> log.highest > 0).map(end).toList());
+        store.select(topic).stream().filter(log -> log.highest() > 0).map(end).toList());
   }
 
   private void serve(ServeRequest asked, Consumer<SyncReply> reply) {
@@ -497,7 +497,7 @@ public final class ReplicationEngine {
   /** An edge node is told of its topics and of its own logs. */
   private static Predicate<LogIndex> logFilter(PeerId peer, @Nullable TopicFilter topics) {
     return log ->
-        topics == null || topics.matches(log.topic.name) || log.id.author().equals(peer);
+        topics == null || topics.matches(log.topic().name) || log.id().author().equals(peer);
   }
 
   // Cursors.
@@ -582,7 +582,7 @@ public final class ReplicationEngine {
     copies.forget(name);
     for (LogIndex log : store.logs(name)) {
       store.purge(log);
-      log.topic.cursors.forEach(cursor -> cursor.buffer.clear());
+      log.topic().cursors.forEach(cursor -> cursor.buffer.clear());
     }
   }
 

@@ -1,10 +1,8 @@
 package io.fencewire.storage.replica;
 
-import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
-import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
@@ -12,6 +10,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -41,16 +40,6 @@ public final class ResumeFile {
 
   private int size;
 
-  private record Entry(
-      long pending,
-      long backfilledBefore,
-      @Nullable ResumeMarks overtaken,
-      @Nullable ResumeMarks fetched,
-      @Nullable LogRange refetched) {
-    /** For a log that came after the last save. */
-    private static final Entry UNKNOWN = new Entry(1, 0, null, null, null);
-  }
-
   ResumeFile(TaskScheduler clock, LocalStore store, GossipView gossip, ReplicationPort port) {
     this.store = store;
     this.gossip = gossip;
@@ -68,21 +57,19 @@ public final class ResumeFile {
       ByteReader in = StateFileCodec.open(content, MAGIC);
       while (in.remaining() > 0) {
         String topic = TopicMessage.decode(in);
-        Map<LogId, Entry> entries = new HashMap<>();
+        Map<LogId, LogIndex> unsaved = new HashMap<>();
+        store.logs(topic).forEach(log -> unsaved.put(log.id(), log));
+        if (!unsaved.isEmpty()) {
+          topics.add(topic);
+        }
         for (long left = in.u32("logs"); left > 0; left--) {
           LogId id = in.log();
-          entries.put(
-              id,
-              new Entry(
-                  in.u64("batch"),
-                  in.u64("batch"),
-                  ResumeMarks.read(in),
-                  ResumeMarks.read(in),
-                  in.flag("refetched")
-                      ? new LogRange(id, in.u64("batch"), in.u64("batch"))
-                      : null));
+          Objects.requireNonNullElseGet(
+                  unsaved.remove(id), () -> new LogIndex(new TopicIndex(topic), id, 0, 0))
+              .resume()
+              .read(in); // the marks of a log that is gone are dropped
         }
-        store.logs(topic).forEach(log -> restore(log, entries.getOrDefault(log.id, Entry.UNKNOWN)));
+        unsaved.values().forEach(this::repeat);
       }
     } catch (WireException damaged) {
       repeatAll(String.valueOf(damaged.getMessage()));
@@ -91,17 +78,14 @@ public final class ResumeFile {
 
   private void repeatAll(String cause) {
     port.report("read " + NAME, cause + "; a resume repeats more");
-    store.logs().forEach(log -> restore(log, Entry.UNKNOWN));
+    store.logs().forEach(this::repeat);
     task.after(FIRST_SAVE_MILLIS);
   }
 
-  private void restore(LogIndex log, Entry entry) {
-    topics.add(log.topic.name);
-    log.backfilledBefore = entry.backfilledBefore;
-    log.overtaken = entry.overtaken;
-    log.fetched = entry.fetched;
-    log.refetched = entry.refetched;
-    log.markOvertaken(log.topic.restoredOrder, entry.pending);
+  /** Nothing is known of a log that came after the last save. */
+  private void repeat(LogIndex log) {
+    topics.add(log.topic().name);
+    log.resume().markOvertaken(log.topic().restoredOrder, 1);
   }
 
   /** A stream delivers a batch. Its first one is saved soon, since the stream may be far behind. */
@@ -129,23 +113,13 @@ public final class ResumeFile {
     topics.removeIf(name -> store.findTopic(name) == null);
     for (String name : topics) {
       List<LogIndex> logs =
-          store.logs(name).stream().filter(log -> log.highest > 0).toList();
-      logs.forEach(log -> log.pending = RangeSet.NONE);
+          store.logs(name).stream().filter(log -> log.highest() > 0).toList();
+      logs.forEach(log -> log.resume().beginSave());
       store.topic(name).cursors.forEach(StoreCursor::markOvertaken);
       gossip.markOvertaken(name);
       TopicMessage.encode(name, out);
       out.u32(logs.size());
-      for (LogIndex log : logs) {
-        out.log(log.id);
-        out.u64(isFinal ? log.highest + 1 : Math.min(log.pending, log.highest + 1));
-        out.u64(log.backfilledBefore);
-        ResumeMarks.write(log.overtaken, out);
-        ResumeMarks.write(log.fetched, out);
-        out.u8(log.refetched == null ? 0 : 1);
-        if (log.refetched != null) {
-          out.u64(log.refetched.from()).u64(log.refetched.to());
-        }
-      }
+      logs.forEach(log -> log.resume().write(out.log(log.id()), isFinal));
     }
     byte[] content = StateFileCodec.finish(out);
     size = content.length;

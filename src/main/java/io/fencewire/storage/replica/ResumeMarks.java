@@ -6,7 +6,6 @@ import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.WireException;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The batches of one log that an application may lack, although it has had a message with some
@@ -62,18 +61,15 @@ final class ResumeMarks {
     marks.set(best, new Mark(marks.get(best).order, batch));
   }
 
-  static void write(@Nullable ResumeMarks some, ByteWriter out) {
-    List<Mark> all = some == null ? List.of() : some.marks;
-    out.u8(all.size());
-    all.forEach(mark -> out.u64(mark.order).u64(mark.batch));
+  void write(ByteWriter out) {
+    out.u8(marks.size());
+    marks.forEach(mark -> out.u64(mark.order).u64(mark.batch));
   }
 
-  /** Null if there are no marks. */
-  static @Nullable ResumeMarks read(ByteReader in) throws WireException {
-    ResumeMarks read = new ResumeMarks();
+  /** Adds the marks that {@link #write} has saved. */
+  void read(ByteReader in) throws WireException {
     for (int left = in.u8("marks"); left > 0; left--) {
-      read.add(in.u64("order"), in.u64("batch"));
+      add(in.u64("order"), in.u64("batch"));
     }
-    return read.marks.isEmpty() ? null : read;
   }
 }

@@ -94,7 +94,8 @@ final class RoundScheduler {
   /** A round that begins after the last change of this log's holes, and asks its author. */
   SyncRound beforeGap(LogIndex log) {
     return after(
-        log.holeTick, new RoundKey(SyncRound.Purpose.HOLE, log.topic.name, log.id.author()));
+        log.holeTick(),
+        new RoundKey(SyncRound.Purpose.HOLE, log.topic().name, log.id().author()));
   }
 
   private SyncRound after(long tick, RoundKey key) {

@@ -142,25 +142,23 @@ final class RuleBacklog {
     if (readers.isEmpty()) { // others' batches must not take the space of a publish
       return used + bytes <= quota.limitBytes() - quota.marginBytes();
     }
-    return (quota.fits(used, log.id.author(), bytes)
-            || (quota.fitsReserve(used, log.id.author()) && isAwaited(log, number)))
+    return (quota.fits(used, log.id().author(), bytes)
+            || (quota.fitsReserve(used, log.id().author()) && isAwaited(log, number)))
         && (quota.fitsBehindHole(bytes) || !waits.isBehindHole(log, number));
   }
 
   /** The first batch that the disk lacks, and that memory or a reachable replica has. */
   private long firstUnwritten(LogIndex log) {
     long from = store.floor(log);
-    for (LogIndex.Listing listing : log.listings) {
+    for (LogIndex.Listing listing : log.listings()) {
       from = Math.max(from, listing.tooOld());
     }
     RangeSet available = log.listed();
-    available.addAll(log.stored);
-    available.removeAll(log.onDisk);
-    if (log.unjudged != null) {
-      available.removeAll(log.unjudged);
-    }
+    available.addAll(log.stored());
+    available.removeAll(log.onDisk());
+    available.removeAll(log.unjudged());
     long first = available.next(from + 1);
-    while (log.refused.containsKey(first)) {
+    while (log.refused().containsKey(first)) {
       first = available.next(first + 1);
     }
     return first;
@@ -168,13 +166,15 @@ final class RuleBacklog {
 
   /** Whether the readers need this batch first, before they can pass later ones of its author here. */
   private boolean isAwaited(LogIndex log, long number) {
-    boolean hasLater = log.onDisk.last() > number;
-    for (LogIndex other : log.topic.logs.values()) {
-      if (other.id.author().equals(log.id.author())) {
-        if (LogRunNumber.isEarlier(other.id, log.id) && firstUnwritten(other) != RangeSet.NONE) {
+    boolean hasLater = log.onDisk().last() > number;
+    for (LogIndex other : log.topic().logs.values()) {
+      if (other.id().author().equals(log.id().author())) {
+        if (LogRunNumber.isEarlier(other.id(), log.id())
+            && firstUnwritten(other) != RangeSet.NONE) {
           return false;
         }
-        hasLater |= LogRunNumber.isEarlier(log.id, other.id) && !other.onDisk.isEmpty();
+        hasLater |=
+            LogRunNumber.isEarlier(log.id(), other.id()) && !other.onDisk().isEmpty();
       }
     }
     return hasLater && number <= firstUnwritten(log) && !waits.lacksBefore(log, number);
@@ -211,10 +211,11 @@ final class RuleBacklog {
 
   private void untrackFreed() {
     for (LogIndex log : logs()) {
-      RangeSet freed =
-          waits.needsNoCopy(log) && disk.floor(log.id) > 0 ? handled(log.topic.name, log.id) : null;
+      RangeSet freed = waits.needsNoCopy(log) && disk.floor(log.id()) > 0
+          ? handled(log.topic().name, log.id())
+          : null;
       if (freed != null) {
-        copies.untrack(log.id, freed);
+        copies.untrack(log.id(), freed);
       }
     }
   }
@@ -253,12 +254,12 @@ final class RuleBacklog {
     long seenOwnBatches = ownBatches;
     Map<LogId, LogBacklog> backlogs = new HashMap<>();
     for (LogIndex log : logs()) {
-      if (!log.onDisk.isEmpty()) {
+      if (!log.onDisk().isEmpty()) {
         LogBacklog backlog = waits.backlog(log);
-        backlogs.put(log.id, backlog);
+        backlogs.put(log.id(), backlog);
         if (!backlog.uncopied().isEmpty()) {
           isOutdated = true;
-          copies.askAgain(log.id);
+          copies.askAgain(log.id());
         }
       }
     }
@@ -319,9 +320,9 @@ final class RuleBacklog {
     forgotten.forEach((id, topic) -> queries.add(new OffsetQuery(
         topic, id, List.of(new LogRange(id, 1, Math.max(1, disk.floor(id)))))));
     for (LogIndex log : logs()) {
-      if (!forgotten.containsKey(log.id) && filter.test(log)) {
+      if (!forgotten.containsKey(log.id()) && filter.test(log)) {
         queries.add(new OffsetQuery(
-            log.topic.name, log.id, MessageRanges.toList(log.id, waits.gone(log), 1)));
+            log.topic().name, log.id(), MessageRanges.toList(log.id(), waits.gone(log), 1)));
       }
     }
     return queries;
@@ -341,13 +342,13 @@ final class RuleBacklog {
 
   /** Whether it waits for this reader in a log's topic. */
   boolean awaits(OffsetClient reader, LogIndex log) {
-    return waits.readersOf(log.topic.name).contains(reader);
+    return waits.readersOf(log.topic().name).contains(reader);
   }
 
   /** Whether a report about this log is still of use. */
   boolean knows(LogId id) {
     LogIndex log = store.signedLog(id);
-    return forgotten.containsKey(id) || (log != null && rule.matches(log.topic.name));
+    return forgotten.containsKey(id) || (log != null && rule.matches(log.topic().name));
   }
 
   long addedBatches() {
@@ -359,7 +360,7 @@ final class RuleBacklog {
   /** The logs that take space, or wait for it. */
   private List<LogIndex> waitingLogs() {
     return logs().stream()
-        .filter(log -> !log.onDisk.isEmpty() || isDeferred(log))
+        .filter(log -> !log.onDisk().isEmpty() || isDeferred(log))
         .toList();
   }
 

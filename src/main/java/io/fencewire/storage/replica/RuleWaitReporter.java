@@ -31,7 +31,7 @@ final class RuleWaitReporter {
   private record WaitPosition(
       LogId log, Reason reason, @Nullable OffsetClient reader, long first) {
     static WaitPosition of(LogWait wait) {
-      return new WaitPosition(wait.log().id, wait.reason(), wait.reader(), wait.first());
+      return new WaitPosition(wait.log().id(), wait.reason(), wait.reader(), wait.first());
     }
   }
 
@@ -70,7 +70,7 @@ final class RuleWaitReporter {
     long now = node.clock().now();
     for (LogWait wait : observe(logs)) {
       byTopic.merge(
-          new TopicCause(wait.log().topic.name, wait.reason(), wait.reader()),
+          new TopicCause(wait.log().topic().name, wait.reason(), wait.reader()),
           new TopicWait(
               wait, now - since.getOrDefault(WaitPosition.of(wait), now), wait.messages()),
           TopicWait::plus);
@@ -98,7 +98,7 @@ final class RuleWaitReporter {
     Reason reason = wait.longest.reason();
     String messages = wait.messages
         + (wait.messages == 1 ? " message on " : " messages on ")
-        + InvisibleCharacters.quoted(log.topic.name);
+        + InvisibleCharacters.quoted(log.topic().name);
     String text;
     if (reader == null) {
       text = reason == Reason.COPY
@@ -106,17 +106,17 @@ final class RuleWaitReporter {
               + (resolver.isCopyOptional(log) ? " (" + COPY_HINT + ")" : "")
           : "a reader of " + messages + ", which none of its readers covers";
     } else if (reader.silentMillis() < RuleStatus.STALL_MILLIS
-        && reader.coverage.isRead(log.topic.name)
+        && reader.coverage.isRead(log.topic().name)
         && resolver.isAtHole(reader, log)) {
       reason = Reason.HOLE;
-      text = "missing messages of author " + log.id.author().brief() + ", which " + name(reader)
+      text = "missing messages of author " + log.id().author().brief() + ", which " + name(reader)
           + " needs first (" + messages + ")";
     } else {
-      text = name(reader) + state(reader, log.topic.name) + " (" + messages + ")";
+      text = name(reader) + state(reader, log.topic().name) + " (" + messages + ")";
     }
     return new RuleWait(
         reason,
-        log.topic.name,
+        log.topic().name,
         reader == null ? null : reader.reader.toString(),
         wait.messages,
         wait.millis,
@@ -177,7 +177,7 @@ final class RuleWaitReporter {
         uncopied += wait.messages();
         isCopyOptional |= resolver.isCopyOptional(wait.log());
       } else {
-        uncovered = wait.log().topic.name;
+        uncovered = wait.log().topic().name;
       }
     }
     List<String> causes = new ArrayList<>();

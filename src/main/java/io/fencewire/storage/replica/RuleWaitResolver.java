@@ -67,8 +67,8 @@ final class RuleWaitResolver {
   LogBacklog backlog(LogIndex log) {
     List<Position> offsets = new ArrayList<>(List.of(log.end())); // what comes during a sweep stays
     RangeSet missed = new RangeSet();
-    for (OffsetClient reader : readersOf(log.topic.name)) {
-      OffsetReport report = reader.report(log.id);
+    for (OffsetClient reader : readersOf(log.topic().name)) {
+      OffsetReport report = reader.report(log.id());
       offsets.add(report.offset());
       missed.addAll(MessageRanges.toSet(report.missed()));
     }
@@ -78,15 +78,15 @@ final class RuleWaitResolver {
   /** Why that must stay. */
   List<LogWait> waits(LogIndex log) {
     List<LogWait> waits = new ArrayList<>(0);
-    for (OffsetClient reader : TopicMessage.isInternal(log.topic.name)
+    for (OffsetClient reader : TopicMessage.isInternal(log.topic().name)
         ? List.<OffsetClient>of()
-        : readersOf(log.topic.name)) {
-      OffsetReport report = reader.report(log.id);
+        : readersOf(log.topic().name)) {
+      OffsetReport report = reader.report(log.id());
       long late = report.missed().isEmpty()
           ? 0
-          : MessageRanges.toSet(report.missed()).intersect(log.onDisk).count();
+          : MessageRanges.toSet(report.missed()).intersect(log.onDisk()).count();
       long messages = reader.lag(log) + late;
-      if (messages > 0 && reader.coverage.isOutside(log.topic.name)) {
+      if (messages > 0 && reader.coverage.isOutside(log.topic().name)) {
         waits.add(new LogWait(log, Reason.UNCOVERED_TOPIC, null, 1, messages));
         break;
       } else if (messages > 0) {
@@ -119,17 +119,17 @@ final class RuleWaitResolver {
 
   /** Whether it is an own log that only the readers keep. */
   boolean needsNoCopy(LogIndex log) {
-    return isWorkQueue && store.isOwn(log) && !copies.wantsCopies(log.id);
+    return isWorkQueue && store.isOwn(log) && !copies.wantsCopies(log.id());
   }
 
   /** Whether only the rule wants a copy of an own log, though it has readers. */
   boolean isCopyOptional(LogIndex log) {
-    return !readers.isEmpty() && !copies.wantsCopies(log.id);
+    return !readers.isEmpty() && !copies.wantsCopies(log.id());
   }
 
   private RangeSet uncopied(LogIndex log) {
     return store.isOwn(log) && !needsNoCopy(log)
-        ? copies.withoutCopy(log.id, disk.storedMessages(log.id))
+        ? copies.withoutCopy(log.id(), disk.storedMessages(log.id()))
         : new RangeSet();
   }
 
@@ -143,69 +143,67 @@ final class RuleWaitResolver {
   /** Whether the readers first need a batch of this author that no reachable node has. */
   boolean isBehindHole(LogIndex log, long number) {
     return firstLacking(log, log.listed()) < number
-        || log.topic.logs.values().stream()
-            .anyMatch(other -> other.id.author().equals(log.id.author())
-                && LogRunNumber.isEarlier(other.id, log.id)
-                && readersOf(log.topic.name).stream().anyMatch(reader -> reader.lag(other) > 0)
-                && firstLacking(other, other.listed()) <= other.highest);
+        || log.topic().logs.values().stream()
+            .anyMatch(other -> other.id().author().equals(log.id().author())
+                && LogRunNumber.isEarlier(other.id(), log.id())
+                && readersOf(log.topic().name).stream().anyMatch(reader -> reader.lag(other) > 0)
+                && firstLacking(other, other.listed()) <= other.highest());
   }
 
   /** Whether a reader stands at such a batch. Its offset may still name the batch before. */
   boolean isAtHole(OffsetClient reader, LogIndex log) {
     long hole = firstLacking(log, log.listed());
-    long batch = reader.report(log.id).offset().batch();
-    return hole <= log.highest && (hole == batch || hole == batch + 1);
+    long batch = reader.report(log.id()).offset().batch();
+    return hole <= log.highest() && (hole == batch || hole == batch + 1);
   }
 
   /** From the slowest reader on, the first batch that is not here, not gone for good, and not among those to come. */
   private long firstLacking(LogIndex log, RangeSet coming) {
-    long from = readersOf(log.topic.name).stream()
-        .mapToLong(one -> one.report(log.id).offset().batch())
+    long from = readersOf(log.topic().name).stream()
+        .mapToLong(one -> one.report(log.id()).offset().batch())
         .min()
         .orElse(LogRange.NUMBER_MAX);
-    for (LogIndex.Listing listing : log.listings) {
+    for (LogIndex.Listing listing : log.listings()) {
       from = Math.max(from, listing.tooOld() + 1);
     }
     RangeSet settled = gone(log);
-    settled.addAll(log.stored);
+    settled.addAll(log.stored());
     settled.addAll(coming);
-    if (log.unjudged != null) {
-      settled.addAll(log.unjudged);
-    }
+    settled.addAll(log.unjudged());
     return settled.nextAbsent(Math.max(1, from));
   }
 
   /** The batches that were freed or refused here, or that their author no longer has. */
   RangeSet gone(LogIndex log) {
-    PeerId author = log.id.author();
+    PeerId author = log.id().author();
     long last =
-        store.isOwn(log) || node.gossip().isExpelled(author) ? log.highest : store.floor(log);
-    RangeSet expected = log.stored.copy();
-    for (LogIndex.Listing listing : log.listings) {
+        store.isOwn(log) || node.gossip().isExpelled(author) ? log.highest() : store.floor(log);
+    RangeSet expected = log.stored().copy();
+    for (LogIndex.Listing listing : log.listings()) {
       if (listing.table() == null && listing.replica().peer().equals(author)) {
         last = Math.max(last, listing.ranges().last());
         expected.addAll(listing.ranges());
       }
     }
-    expected.removeAll(upTo(store.floor(log)).minus(log.stored));
+    expected.removeAll(upTo(store.floor(log)).minus(log.stored()));
     RangeSet gone = upTo(last).minus(expected);
     if (log.lastKnown() > last && hasEnded(log)) { // a crash has cut off what the author had sent
       gone.addAll(upTo(log.lastKnown()).minus(expected).minus(log.listed()));
     }
-    log.refused.keySet().forEach(gone::add);
-    gone.addAll(log.stored.minus(log.served(false)));
+    log.refused().keySet().forEach(gone::add);
+    gone.addAll(log.stored().minus(log.served(false)));
     return gone;
   }
 
   /** Whether its end was evicted somewhere, and its author lists a later run. */
   private static boolean hasEnded(LogIndex log) {
-    PeerId author = log.id.author();
-    return (log.endPublishedAt != Long.MAX_VALUE
-            || log.listings.stream().anyMatch(one -> LogEndFetcher.TABLE.equals(one.table())))
-        && log.topic.logs.values().stream()
+    PeerId author = log.id().author();
+    return (log.endPublishedAt() != Long.MAX_VALUE
+            || log.listings().stream().anyMatch(one -> LogEndFetcher.TABLE.equals(one.table())))
+        && log.topic().logs.values().stream()
             .filter(other ->
-                other.id.author().equals(author) && LogRunNumber.isEarlier(log.id, other.id))
-            .flatMap(other -> other.listings.stream())
+                other.id().author().equals(author) && LogRunNumber.isEarlier(log.id(), other.id()))
+            .flatMap(other -> other.listings().stream())
             .anyMatch(one -> one.replica().peer().equals(author));
   }
 

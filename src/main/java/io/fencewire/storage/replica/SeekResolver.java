@@ -43,7 +43,7 @@ final class SeekResolver {
   void find(AskOffsetsAtTime ask) {
     refine(
         node.store().select(ask.topic()).stream()
-            .map(log -> new Position(log.id, 1, 1))
+            .map(log -> new Position(log.id(), 1, 1))
             .toList(),
         stored -> stored.age() > ask.ageMillis() && stored.batch().time() < ask.time());
   }

@@ -54,20 +54,20 @@ final class SiteRepairScheduler {
       return;
     }
     long last = lastLacking(log);
-    Hole known = holes.get(log.id);
+    Hole known = holes.get(log.id());
     if (last > 0 && (known == null || (last > known.last && known.author != null))) {
-      holes.put(log.id, new Hole(log.topic.name, last, node.clock()));
+      holes.put(log.id(), new Hole(log.topic().name, last, node.clock()));
       task.after(DELAY_MILLIS);
     }
   }
 
   private boolean isForwarded(LogIndex log) {
     return !node.replicas().isConnected(authorOf(log))
-        && log.listings.stream().anyMatch(one -> node.topology().isOfFleet(one.replica()));
+        && log.listings().stream().anyMatch(one -> node.topology().isOfFleet(one.replica()));
   }
 
   private static ReplicaAddress authorOf(LogIndex log) {
-    return new ReplicaAddress(log.id.author(), "");
+    return new ReplicaAddress(log.id().author(), "");
   }
 
   /** The last batch above the floor that is neither here nor on its way; 0 if there is none. */

@@ -6,6 +6,8 @@ import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.EnvelopeFormat;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -22,6 +24,10 @@ public final class SleepLedger {
 
   private final Map<LogId, LogIndex> logs;
   private final LongSupplier clock;
+
+  /** For each log, the batches that arrived after the machine had slept for so long in all. */
+  private final Map<LogId, NavigableMap<Long, RangeSet>> arrivals = new HashMap<>();
+
   private final long sleptAtStart;
   private long slept;
 
@@ -50,10 +56,8 @@ public final class SleepLedger {
     if (log == null) {
       return;
     }
-    if (log.arrivalsBySleep.isEmpty()) {
-      log.arrivalsBySleep = new TreeMap<>();
-    }
-    NavigableMap<Long, RangeSet> wakes = log.arrivalsBySleep;
+    NavigableMap<Long, RangeSet> wakes =
+        arrivals.computeIfAbsent(log.id(), none -> new TreeMap<>());
     RangeSet latest = wakes.computeIfAbsent(slept, none -> new RangeSet());
     latest.add(batch.number());
     limit(latest);
@@ -62,6 +66,11 @@ public final class SleepLedger {
       wakes.firstEntry().getValue().addAll(oldest);
       limit(wakes.firstEntry().getValue());
     }
+  }
+
+  /** A log has left the index. */
+  void forget(LogId log) {
+    arrivals.remove(log);
   }
 
   private static void limit(RangeSet numbers) {
@@ -75,7 +84,10 @@ public final class SleepLedger {
     if (log == null) {
       return slept;
     }
-    for (Map.Entry<Long, RangeSet> wake : log.arrivalsBySleep.descendingMap().entrySet()) {
+    for (Map.Entry<Long, RangeSet> wake : arrivals
+        .getOrDefault(log.id(), Collections.emptyNavigableMap())
+        .descendingMap()
+        .entrySet()) {
       if (wake.getValue().has(batch.number())) {
         return wake.getKey();
       }

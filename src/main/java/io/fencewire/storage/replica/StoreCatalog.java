@@ -56,34 +56,28 @@ final class StoreCatalog {
     return kind;
   }
 
-  /** The entry of a log has changed. Returns false if that is no news since the last page. */
-  boolean changed(LogIndex log) {
-    log.wasListed |= !log.stored.isEmpty();
-    if (log.sequence > listedSequence) {
-      return false;
+  /** The entry of a log has changed. It needs a new sequence number only if a page has had the last one. */
+  void changed(LogIndex log) {
+    long number = log.sequence();
+    if (number <= listedSequence) {
+      byChange.remove(number);
+      number = ++sequence;
+      byChange.put(number, log);
+      byCreation.put(log.createdTick(), log);
     }
-    byChange.remove(log.sequence);
-    log.sequence = ++sequence;
-    byChange.put(log.sequence, log);
-    byCreation.put(log.createdTick, log);
-    return true;
-  }
-
-  /** A peer has seen the present state, so the next change of any log needs a notice. */
-  void markListed() {
-    listedSequence = sequence;
+    log.catalogued(number);
   }
 
   void remove(LogIndex log) {
-    byChange.remove(log.sequence);
-    byCreation.remove(log.createdTick);
+    byChange.remove(log.sequence());
+    byCreation.remove(log.createdTick());
   }
 
   /** Pages follow the order of creation, so a listing ends also under constant publishing. */
   CatalogPage page(CatalogRequest request, Predicate<LogIndex> isWanted, boolean isToOwnJvm) {
     long since = request.epoch() == epoch ? request.sequence() : 0;
     long after = request.epoch() == epoch ? request.after() : 0;
-    markListed();
+    listedSequence = sequence;
     Collection<LogIndex> candidates = candidates(since, after);
     if (request.after() == CatalogRequest.DIGESTS && candidates.size() >= SectionDigest.BUCKETS) {
       List<SectionDigest> digests = digests(since, isWanted, isToOwnJvm);
@@ -108,7 +102,7 @@ final class StoreCatalog {
     int ranges = 0;
     long last = 0;
     for (LogIndex log : candidates) {
-      if (log.sequence > since && log.createdTick > after && isWanted.test(log)) {
+      if (log.sequence() > since && log.createdTick() > after && isWanted.test(log)) {
         List<CatalogEntry> next = entries(log, isToOwnJvm, since > 0);
         next.removeIf(entry -> !skips.isEmpty()
             && CatalogDigests.isIn(entry, skips.getOrDefault(entry.section(), 0L))
@@ -118,7 +112,7 @@ final class StoreCatalog {
         }
         entries.addAll(next);
         ranges += next.stream().mapToInt(entry -> entry.ranges().size()).sum();
-        last = log.createdTick;
+        last = log.createdTick();
       }
     }
     return page(0, entries);
@@ -130,7 +124,7 @@ final class StoreCatalog {
     Map<TopicIndex, Integer> changes = new LinkedHashMap<>();
     byChange.tailMap(since, false).values().stream()
         .filter(isWanted)
-        .forEach(log -> changes.merge(log.topic, 1, Integer::sum));
+        .forEach(log -> changes.merge(log.topic(), 1, Integer::sum));
     salt = 31 * salt + epoch + sequence;
     CatalogDigests digests = new CatalogDigests(salt);
     changes.forEach((topic, count) -> {
@@ -138,7 +132,7 @@ final class StoreCatalog {
           && (since == 0
               || 2L * count
                   > topic.logs.values().stream()
-                      .filter(log -> log.sequence != 0)
+                      .filter(log -> log.sequence() != 0)
                       .count())) {
         topic.logs.values().stream().filter(isWanted).forEach(log -> digests.add(log, isToOwnJvm));
       }
@@ -159,7 +153,7 @@ final class StoreCatalog {
       }
       few.add(log);
     }
-    few.sort(Comparator.comparingLong(log -> log.createdTick));
+    few.sort(Comparator.comparingLong(log -> log.createdTick()));
     return few;
   }
 
@@ -176,26 +170,25 @@ final class StoreCatalog {
   static List<CatalogEntry> entries(LogIndex log, boolean isToOwnJvm, boolean withEmpty) {
     RangeSet served = log.served(isToOwnJvm);
     List<CatalogEntry> entries = new ArrayList<>(1);
-    if ((withEmpty && log.wasListed) || !served.isEmpty()) {
+    if ((withEmpty && log.wasListed()) || !served.isEmpty()) {
       entries.add(entry(log, null, 0, served, LOG_RANGES_MAX));
     }
-    if (log.keptEnd > log.stored.last()) {
+    if (log.keptEnd() > log.stored().last()) {
       entries.add(new CatalogEntry(
-          log.topic.name,
-          log.id,
-          log.time,
+          log.topic().name,
+          log.id(),
+          log.time(),
           LogEndFetcher.TABLE,
           0,
-          List.of(new LogRange(log.id, log.keptEnd, log.keptEnd))));
+          List.of(new LogRange(log.id(), log.keptEnd(), log.keptEnd()))));
     }
-    for (TableCursor table : log.topic.listedTables()) {
-      RangeSet covered = table.listed(log.id);
-      log.wasTableListed |= !covered.isEmpty();
-      if (!covered.isEmpty() || (withEmpty && log.wasTableListed)) {
+    for (TableCursor table : log.topic().listedTables()) {
+      RangeSet covered = table.listed(log.id());
+      if (log.tableListed(!covered.isEmpty()) && (withEmpty || !covered.isEmpty())) {
         entries.add(entry(
             log,
             table.name(),
-            table.isStale() ? CatalogEntry.NOT_SERVED : table.revision(log.id),
+            table.isStale() ? CatalogEntry.NOT_SERVED : table.revision(log.id()),
             covered,
             SyncMessage.RANGES_MAX));
       }
@@ -210,9 +203,9 @@ final class StoreCatalog {
     long from = numbers.next(1);
     while (from != RangeSet.NONE) {
       long to = ranges.size() == rangesMax - 1 ? numbers.last() : numbers.nextAbsent(from) - 1;
-      ranges.add(new LogRange(log.id, from, to));
+      ranges.add(new LogRange(log.id(), from, to));
       from = numbers.next(to + 1);
     }
-    return new CatalogEntry(log.topic.name, log.id, log.time, table, revision, ranges);
+    return new CatalogEntry(log.topic().name, log.id(), log.time(), table, revision, ranges);
   }
 }

@@ -94,7 +94,8 @@ abstract class StoreCursor {
     this.topic = node.store().topic(asked.topic());
     this.selector = TopicSelector.of(asked.topic());
     this.openedAt = node.clock().now();
-    this.wasEmpty = node.store().select(topic.name).stream().allMatch(log -> log.stored.isEmpty());
+    this.wasEmpty =
+        node.store().select(topic.name).stream().allMatch(log -> log.stored().isEmpty());
     this.out = new DeliveryQueue(asked, node.port()::deliver);
     this.buffer = new ReadBuffer(node.clock(), node.store(), this::loaded, this::report);
     this.task = node.clock().task(this::advance);
@@ -144,13 +145,14 @@ abstract class StoreCursor {
   /** Whether a log has to stay in the index. A replica that returns does not list an unchanged log again. */
   boolean isUsing(LogIndex log) {
     return tracks.containsKey(log)
-        || log.listings.stream()
+        || log.listings().stream()
             .anyMatch(one -> section().equals(one.table()) && hasYetToRead(log, one));
   }
 
   /** Whether a listing of its section still has something for it. */
   boolean hasYetToRead(LogIndex log, LogIndex.Listing listing) {
-    return listing.ranges().last() > log.highest && needs(log, listing.ranges().last());
+    return listing.ranges().last() > log.highest()
+        && needs(log, listing.ranges().last());
   }
 
   // Events.
@@ -237,7 +239,7 @@ abstract class StoreCursor {
   }
 
   boolean mayRead(LogIndex log) {
-    return node.gossip().readScope().allows(log.id, log.topic.name);
+    return node.gossip().readScope().allows(log.id(), log.topic().name);
   }
 
   /** What is stored or listed of a log has changed. */
@@ -270,8 +272,8 @@ abstract class StoreCursor {
     LogRange demand = Objects.requireNonNull(tracks.get(log)).demand;
     boolean follows = (demand != null && demand.from() == number)
         || !needs(log, number - 1)
-        || buffer.next(log.id, number - 1) == number - 1
-        || log.refused.containsKey(number - 1);
+        || buffer.next(log.id(), number - 1) == number - 1
+        || log.refused().containsKey(number - 1);
     if (follows && needs(log, number)) {
       buffer.put(stored);
     }
@@ -288,7 +290,7 @@ abstract class StoreCursor {
     return demand == null || !listing.ranges().has(demand.from())
         ? List.of()
         : List.of(new LogRange(
-            log.id,
+            log.id(),
             demand.from(),
             Math.min(demand.to(), listing.ranges().nextAbsent(demand.from()) - 1)));
   }
@@ -299,11 +301,11 @@ abstract class StoreCursor {
       return track.demand;
     }
     LogIndex log = track.log;
-    long from = buffer.nextAbsent(log.id, track.number);
+    long from = buffer.nextAbsent(log.id(), track.number);
     long to =
-        Math.min(track.demandedTo, Math.min(log.nextLocal(from), buffer.next(log.id, from)) - 1);
+        Math.min(track.demandedTo, Math.min(log.nextLocal(from), buffer.next(log.id(), from)) - 1);
     return ready.contains(track) && from > track.number && from <= to && needs(log, from)
-        ? new LogRange(log.id, from, to)
+        ? new LogRange(log.id(), from, to)
         : null;
   }
 
@@ -380,7 +382,7 @@ abstract class StoreCursor {
   }
 
   void sendGap(LogIndex log, Delivery.Part gap) {
-    out.addGap(log.topic.name, gap);
+    out.addGap(log.topic().name, gap);
     task.soon();
   }
 
@@ -392,7 +394,7 @@ abstract class StoreCursor {
 
   /** The first batch from this one on that is here, was refused, or is listed. */
   long nextAvailable(LogIndex log, long from) {
-    long local = Math.min(log.nextLocal(from), buffer.next(log.id, from));
+    long local = Math.min(log.nextLocal(from), buffer.next(log.id(), from));
     return local == from ? local : Math.min(local, log.nextListed(from));
   }
 
@@ -400,9 +402,9 @@ abstract class StoreCursor {
   @Nullable
   StoredBatch obtain(CursorLogState track, long from, long to) {
     LogIndex log = track.log;
-    StoredBatch stored = log.highest == 0 ? null : buffer.get(log.id, from);
-    if (stored == null && log.onDisk.has(from)) {
-      buffer.load(new LogRange(log.id, from, Math.min(to, log.onDisk.nextAbsent(from) - 1)));
+    StoredBatch stored = log.highest() == 0 ? null : buffer.get(log.id(), from);
+    if (stored == null && log.onDisk().has(from)) {
+      buffer.load(new LogRange(log.id(), from, Math.min(to, log.onDisk().nextAbsent(from) - 1)));
       loading.add(track);
     } else if (stored == null) {
       demand(track, from, to);
@@ -415,9 +417,9 @@ abstract class StoreCursor {
 
   private void demand(CursorLogState track, long from, long to) {
     LogIndex log = track.log;
-    long here = Math.min(log.nextLocal(from + 1), buffer.next(log.id, from + 1));
+    long here = Math.min(log.nextLocal(from + 1), buffer.next(log.id(), from + 1));
     track.demand = new LogRange(
-        log.id, from, Math.min(Math.min(to, here - 1), Math.max(from, log.lastKnown())));
+        log.id(), from, Math.min(Math.min(to, here - 1), Math.max(from, log.lastKnown())));
     track.demandedTo = track.demand.to();
     node.pulls().demand(log);
     await(track, CompletenessPolicy.FOR_TRANSFER);
@@ -431,7 +433,7 @@ abstract class StoreCursor {
         && !ready.contains(track)
         && !loading.contains(track)
         && !buffer.isBacklogged()
-        && Math.min(log.nextLocal(from), buffer.next(log.id, from)) != from
+        && Math.min(log.nextLocal(from), buffer.next(log.id(), from)) != from
         && nextAvailable(log, from) == from) {
       demand(track, from, RangeSet.NONE);
     }
@@ -439,7 +441,7 @@ abstract class StoreCursor {
 
   /** Asks for a batch that only a suspect lists. Returns false if there is none that does. */
   boolean trySuspects(CursorLogState track, long number) {
-    for (LogIndex.Listing listing : track.log.listings) {
+    for (LogIndex.Listing listing : track.log.listings()) {
       if (listing.table() == null
           && !listing.replica().isDown()
           && listing.ranges().has(number)) {
@@ -472,7 +474,7 @@ abstract class StoreCursor {
     if (!isCaughtUp
         && asked.isResumable()
         && asked.positions().isEmpty()
-        && (track.log.stored.next(from) != RangeSet.NONE
+        && (track.log.stored().next(from) != RangeSet.NONE
             || laterRun(track) != null
             || track.log.nextListed(from) <= node.store().floor(track.log))) {
       holding.add(track);
@@ -494,8 +496,8 @@ abstract class StoreCursor {
   private static @Nullable CursorLogState sameAuthor(
       CursorLogState track, @Nullable CursorLogState other) {
     return other != null
-            && other.log.topic == track.log.topic
-            && other.log.id.author().equals(track.log.id.author())
+            && other.log.topic() == track.log.topic()
+            && other.log.id().author().equals(track.log.id().author())
         ? other
         : null;
   }
@@ -524,7 +526,7 @@ abstract class StoreCursor {
     unqueue(track);
     changed.remove(track);
     tracks.remove(track.log);
-    buffer.release(track.log.id, RangeSet.NONE);
+    buffer.release(track.log.id(), RangeSet.NONE);
   }
 
   private void unqueue(CursorLogState track) {
@@ -606,7 +608,7 @@ abstract class StoreCursor {
     if (holding.isEmpty() || ready.isEmpty() || now >= holdUntil) {
       return false;
     }
-    boolean isStored = ready.first().log.stored.has(ready.first().number);
+    boolean isStored = ready.first().log.stored().has(ready.first().number);
     if (!isStored) {
       holdUntil = Long.MAX_VALUE; // From.after such a batch skips nothing of other authors
     }
@@ -656,13 +658,13 @@ abstract class StoreCursor {
         targets.computeIfPresent(track, (same, last) -> number >= last ? null : last);
         missing.computeIfPresent(track, (same, last) -> number >= last ? null : last);
       }
-      track.log.topic.expose(head.order());
+      track.log.topic().expose(head.order());
       if (asked.reservesQuota()) {
         node.gossip().use(topic.name);
       }
       deliver(track, head);
       track.waitingSince = track.isOvertaking ? track.waitingSince : Long.MAX_VALUE;
-      buffer.release(track.log.id, number);
+      buffer.release(track.log.id(), number);
       unqueue(track);
       changed.add(track);
     }
@@ -673,9 +675,9 @@ abstract class StoreCursor {
   private void prefetch() {
     ready.stream()
         .limit(PREFETCH_LOGS)
-        .filter(track ->
-            track.log.onDisk.has(track.number) && buffer.get(track.log.id, track.number) == null)
-        .forEach(track -> buffer.load(new LogRange(track.log.id, track.number, track.number)));
+        .filter(track -> track.log.onDisk().has(track.number)
+            && buffer.get(track.log.id(), track.number) == null)
+        .forEach(track -> buffer.load(new LogRange(track.log.id(), track.number, track.number)));
   }
 
   /** A new node gets a short history in the order of its publishing. */

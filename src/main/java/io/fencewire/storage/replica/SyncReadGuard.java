@@ -79,7 +79,7 @@ final class SyncReadGuard {
 
   private boolean isHidden(LogId id) {
     LogIndex log = store.signedLog(id);
-    return log != null && !scope.allows(id, log.topic.name);
+    return log != null && !scope.allows(id, log.topic().name);
   }
 
   /** An author gets its own logs and their ends, but no table of a topic that it may not read. */
@@ -92,7 +92,8 @@ final class SyncReadGuard {
   /** An answer shows whether this node uses the topic. */
   private boolean mayAskAbout(LogId id, String topic) {
     LogIndex log = store.signedLog(id);
-    return scope.allows(id, topic) && (log == null ? mayUse(topic) : log.topic.name.equals(topic));
+    return scope.allows(id, topic)
+        && (log == null ? mayUse(topic) : log.topic().name.equals(topic));
   }
 
   private boolean mayUse(String topic) {

@@ -163,12 +163,14 @@ final class TableCursor extends StoreCursor {
 
   @Override
   boolean isUsing(LogIndex log) {
-    return super.isUsing(log) || unreachable.contains(log.id) || !listed(log.id).isEmpty();
+    return super.isUsing(log)
+        || unreachable.contains(log.id())
+        || !listed(log.id()).isEmpty();
   }
 
   @Override
   boolean hasYetToRead(LogIndex log, LogIndex.Listing listing) {
-    return !listing.ranges().minus(covered(log.id)).isEmpty();
+    return !listing.ranges().minus(covered(log.id())).isEmpty();
   }
 
   /** See {@link TableSummary#fingerprints}. */
@@ -179,7 +181,7 @@ final class TableCursor extends StoreCursor {
 
   /** A replica's table lists these batches. If they have a hole, a finished log is listed for a while. */
   void fillHole(LogIndex log, RangeSet other) {
-    LogCoverage has = of(log.id);
+    LogCoverage has = of(log.id());
     long hole = other.nextAbsent(1);
     if (has.fingerprint == FINISHED && hole < other.last() && has.covered.has(hole)) {
       has.relistedUntil = node.clock().now() + RELIST_MILLIS;
@@ -197,8 +199,8 @@ final class TableCursor extends StoreCursor {
 
   /** A replica's table holds the same batches of a log, so it is not asked for them. */
   void markEqual(LogIndex log, LogIndex.Listing listing) {
-    if (!hasApplied(log.id, listing.ranges())
-        && listing.ranges().minus(of(log.id).covered).isEmpty()) {
+    if (!hasApplied(log.id(), listing.ranges())
+        && listing.ranges().minus(of(log.id()).covered).isEmpty()) {
       merged(log, listing).addAll(listing.ranges());
     }
   }
@@ -210,15 +212,15 @@ final class TableCursor extends StoreCursor {
       catalog.accept(node.store().log(topic.name, id, 0));
     });
     // Replaces the entries of an earlier table of this name.
-    topic.logs.values().stream().filter(log -> log.sequence != 0).forEach(catalog);
+    topic.logs.values().stream().filter(log -> log.sequence() != 0).forEach(catalog);
     super.open();
   }
 
   @Override
   void forgotten(LogIndex log) {
-    logs.remove(log.id);
-    unreachable.remove(log.id);
-    unserved.remove(log.id);
+    logs.remove(log.id());
+    unreachable.remove(log.id());
+    unserved.remove(log.id());
     super.forgotten(log);
   }
 
@@ -281,7 +283,7 @@ final class TableCursor extends StoreCursor {
 
   @Override
   boolean needs(LogIndex log, long number) {
-    return number >= 1 && !of(log.id).applied.has(number);
+    return number >= 1 && !of(log.id()).applied.has(number);
   }
 
   /** The last writer wins in any order, and a batch that waits may be evicted. */
@@ -306,16 +308,16 @@ final class TableCursor extends StoreCursor {
   @Nullable
   StoredBatch next(CursorLogState track) {
     LogIndex log = track.log;
-    LogCoverage has = of(log.id);
+    LogCoverage has = of(log.id());
     reopenUnjudged(log, has);
     long number = nextNeeded(log);
     noteHoleBefore(log, number);
     boolean wantsSnapshot = false;
     boolean awaitsSnapshot = false;
-    for (LogIndex.Listing listing : log.listings) {
+    for (LogIndex.Listing listing : log.listings()) {
       if (!snapshotRanges(log, listing, has.applied, 1).isEmpty()) {
         wantsSnapshot |= !listing.replica().isDown();
-        awaitsSnapshot |= CompletenessPolicy.counts(listing.replica(), log.id.author())
+        awaitsSnapshot |= CompletenessPolicy.counts(listing.replica(), log.id().author())
             && !snapshotRanges(log, listing, has.covered, 1).isEmpty();
       }
     }
@@ -345,18 +347,18 @@ final class TableCursor extends StoreCursor {
 
   /** Stored batches don't wait for a range that comes late: they could be evicted meanwhile. */
   private @Nullable StoredBatch nextStored(LogIndex log, long from) {
-    RangeSet applied = of(log.id).applied;
-    long number = log.stored.next(from);
+    RangeSet applied = of(log.id()).applied;
+    long number = log.stored().next(from);
     while (number != RangeSet.NONE && applied.has(number)) {
-      number = log.stored.next(applied.nextAbsent(number));
+      number = log.stored().next(applied.nextAbsent(number));
     }
     if (number == RangeSet.NONE) {
       return null;
     }
     noteHoleBefore(log, number);
-    StoredBatch stored = buffer.get(log.id, number);
-    if (stored == null && log.onDisk.has(number)) {
-      buffer.load(new LogRange(log.id, number, log.onDisk.nextAbsent(number) - 1));
+    StoredBatch stored = buffer.get(log.id(), number);
+    if (stored == null && log.onDisk().has(number)) {
+      buffer.load(new LogRange(log.id(), number, log.onDisk().nextAbsent(number) - 1));
     }
     return stored;
   }
@@ -364,14 +366,14 @@ final class TableCursor extends StoreCursor {
   /** Wants those batches again that have got their verdicts, or are due for another validation. */
   private static void reopenUnjudged(LogIndex log, LogCoverage has) {
     if (!has.unjudged.isEmpty()) {
-      RangeSet due = log.unjudged == null ? has.unjudged.copy() : has.unjudged.minus(log.unjudged);
+      RangeSet due = has.unjudged.minus(log.unjudged());
       has.applied.removeAll(due);
       has.unjudged.removeAll(due);
     }
   }
 
   private void noteHoleBefore(LogIndex log, long number) {
-    LogCoverage has = of(log.id);
+    LogCoverage has = of(log.id());
     long frontier = has.covered.last() + 1;
     if (number != RangeSet.NONE && number > frontier) {
       has.holes.add(frontier, number - 1);
@@ -380,9 +382,9 @@ final class TableCursor extends StoreCursor {
 
   /** The start of the first hole that gossip still expects to fill. */
   private long firstPending(LogIndex log) {
-    RangeSet holes = of(log.id).holes;
+    RangeSet holes = of(log.id()).holes;
     long first = holes.next(1);
-    while (first != RangeSet.NONE && !node.gossip().isPending(log.id, first)) {
+    while (first != RangeSet.NONE && !node.gossip().isPending(log.id(), first)) {
       // A batch that has just come is not pending, but those after it may be.
       holes.remove(first, log.nextLocal(first) == first ? first : holes.nextAbsent(first) - 1);
       first = holes.next(first);
@@ -392,15 +394,15 @@ final class TableCursor extends StoreCursor {
 
   /** The first available batch that is not applied. Refused ones are passed on the way. */
   private long nextNeeded(LogIndex log) {
-    RangeSet applied = of(log.id).applied;
+    RangeSet applied = of(log.id()).applied;
     long number = nextAvailable(log, applied.nextAbsent(1));
     while (number != RangeSet.NONE) {
       if (!applied.has(number)) {
-        if (log.stored.has(number) || !log.refused.containsKey(number)) {
+        if (log.stored().has(number) || !log.refused().containsKey(number)) {
           break;
         }
         markApplied(log, number);
-        send(new RangeRefused(new LogRange(log.id, number, number)));
+        send(new RangeRefused(new LogRange(log.id(), number, number)));
       }
       number = nextAvailable(log, applied.nextAbsent(number));
     }
@@ -413,21 +415,22 @@ final class TableCursor extends StoreCursor {
    * event.
    */
   private boolean noteUnserved(LogIndex log) {
-    unserved.remove(log.id);
+    unserved.remove(log.id());
     RangeSet lacking = null;
-    for (LogIndex.Listing listing : log.listings) {
+    for (LogIndex.Listing listing : log.listings()) {
       if (isServed(listing)) {
         continue;
       }
-      for (LogRange range : tableRanges(log, listing, of(log.id).covered, SyncMessage.RANGES_MAX)) {
+      for (LogRange range :
+          tableRanges(log, listing, of(log.id()).covered, SyncMessage.RANGES_MAX)) {
         lacking = lacking == null ? new RangeSet() : lacking;
-        if (CompletenessPolicy.counts(listing.replica(), log.id.author())) {
+        if (CompletenessPolicy.counts(listing.replica(), log.id().author())) {
           lacking.add(range.from(), range.to());
         }
       }
     }
     if (lacking != null && !lacking.isEmpty()) {
-      unserved.put(log.id, lacking.count());
+      unserved.put(log.id(), lacking.count());
     }
     return lacking != null;
   }
@@ -438,21 +441,21 @@ final class TableCursor extends StoreCursor {
 
   /** A transfer that was cut leaves the table incomplete, also after the grace period. */
   private void noteUnreachable(LogIndex log) {
-    RangeSet covered = of(log.id).covered;
-    unreachable.remove(log.id);
+    RangeSet covered = of(log.id()).covered;
+    unreachable.remove(log.id());
     if (node.store().isDoubtful(log)) {
       return; // the rest may be void, and then no other replica ever has it
     }
-    for (LogIndex.Listing listing : log.listings) {
+    for (LogIndex.Listing listing : log.listings()) {
       ReplicaState replica = listing.replica();
       if (replica.isDown()
           && replica.isActive()
           && !replica.isExpelled()
-          && replica.score().hasDelivered(log.id.author())
+          && replica.score().hasDelivered(log.id().author())
           && (listing.table() == null || !tableRanges(log, listing, covered, 1).isEmpty())
           && listing.ranges().all().entrySet().stream()
               .anyMatch(run -> covered.nextAbsent(run.getKey()) <= run.getValue())) {
-        unreachable.add(log.id);
+        unreachable.add(log.id());
       }
     }
   }
@@ -460,15 +463,15 @@ final class TableCursor extends StoreCursor {
   @Override
   void deliver(CursorLogState track, StoredBatch stored) {
     long number = stored.batch().number();
-    if (stored.batch().verdicts().hasFailed() && !track.log.stored.has(number)) {
-      of(track.log.id).unjudged.add(number);
+    if (stored.batch().verdicts().hasFailed() && !track.log.stored().has(number)) {
+      of(track.log.id()).unjudged.add(number);
     }
     markApplied(track.log, number);
     send(Delivery.Part.ofBatch(stored.batch()));
   }
 
   private void markApplied(LogIndex log, long number) {
-    LogCoverage has = of(log.id);
+    LogCoverage has = of(log.id());
     if (has.covered.has(number)) {
       has.revision = node.clock().tick();
     }
@@ -486,7 +489,7 @@ final class TableCursor extends StoreCursor {
   }
 
   private void markCovered(LogIndex log, long from, long to) {
-    LogCoverage has = of(log.id);
+    LogCoverage has = of(log.id());
     if (has.covered.nextAbsent(from) <= to) {
       markChanged(has);
     }
@@ -507,7 +510,7 @@ final class TableCursor extends StoreCursor {
       return super.wanted(log, listing);
     }
     return hasCredit()
-        ? snapshotRanges(log, listing, of(log.id).applied, SyncMessage.RANGES_MAX)
+        ? snapshotRanges(log, listing, of(log.id()).applied, SyncMessage.RANGES_MAX)
         : List.of();
   }
 
@@ -524,7 +527,7 @@ final class TableCursor extends StoreCursor {
       LogIndex log, LogIndex.Listing listing, RangeSet except, int max) {
     if (!name.equals(listing.table())
         || (except.nextAbsent(1) > listing.ranges().last()
-            && of(log.id).suspects.isEmpty())) {
+            && of(log.id()).suspects.isEmpty())) {
       return List.of();
     }
     RangeSet merged = merged(log, listing);
@@ -542,7 +545,7 @@ final class TableCursor extends StoreCursor {
                 inLogs.next(from))
             .min()
             .orElseThrow();
-        ranges.add(new LogRange(log.id, from, next - 1));
+        ranges.add(new LogRange(log.id(), from, next - 1));
       }
       from = listing.ranges().next(next);
     }
@@ -550,19 +553,19 @@ final class TableCursor extends StoreCursor {
   }
 
   private List<LogRange> suspectRanges(LogIndex log, LogIndex.Listing listing, int max) {
-    RangeSet unlisted = of(log.id).suspects.copy();
+    RangeSet unlisted = of(log.id()).suspects.copy();
     unlisted.removeAll(listing.ranges());
-    RangeSet wanted = of(log.id).suspects.copy();
+    RangeSet wanted = of(log.id()).suspects.copy();
     wanted.removeAll(unlisted);
     wanted.removeAll(merged(log, listing));
     return wanted.all().entrySet().stream()
         .limit(max)
-        .map(run -> new LogRange(log.id, run.getKey(), run.getValue()))
+        .map(run -> new LogRange(log.id(), run.getKey(), run.getValue()))
         .toList();
   }
 
   private RangeSet merged(LogIndex log, LogIndex.Listing listing) {
-    Map<ReplicaState, LogIndex.Listing> all = of(log.id).merged;
+    Map<ReplicaState, LogIndex.Listing> all = of(log.id()).merged;
     LogIndex.Listing known = all.get(listing.replica());
     if (known == null
         || known.epoch() != listing.epoch()
@@ -579,7 +582,7 @@ final class TableCursor extends StoreCursor {
     if (!batch.verdicts().hasFailed()) {
       node.store().verdicts().save(batch); // so that the table does not serve it
     }
-    if (needs(log, batch.number()) || of(log.id).suspects.has(batch.number())) {
+    if (needs(log, batch.number()) || of(log.id()).suspects.has(batch.number())) {
       markApplied(log, batch.number());
       send(Delivery.Part.ofBatch(batch, source));
       changed(log);
@@ -591,7 +594,7 @@ final class TableCursor extends StoreCursor {
    * later one.
    */
   void markNotServed(LogIndex log, LogIndex.Listing refused) {
-    for (LogIndex.Listing one : List.copyOf(log.listings)) {
+    for (LogIndex.Listing one : List.copyOf(log.listings())) {
       if (one.replica() == refused.replica()
           && name.equals(one.table())
           && one.epoch() == refused.epoch()
@@ -618,7 +621,7 @@ final class TableCursor extends StoreCursor {
 
   /** A replica's table has given all that it holds of a range. */
   void cover(LogIndex log, LogIndex.Listing listing, LogRange range) {
-    LogCoverage has = of(log.id);
+    LogCoverage has = of(log.id());
     // Applied batches on either side join it, so that the merged ranges stay few.
     merged(log, listing)
         .add(

@@ -83,7 +83,7 @@ final class TableHoleMonitor {
   /** A hub with the table fetches what its other peers have of it. */
   private static boolean isAtHub(TableCursor table, List<ReplicaState> hubs) {
     return table.topic.logs.values().stream()
-        .flatMap(log -> log.listings.stream())
+        .flatMap(log -> log.listings().stream())
         .anyMatch(one -> table.name().equals(one.table())
             && one.revision() != CatalogEntry.NOT_SERVED
             && hubs.contains(one.replica()));

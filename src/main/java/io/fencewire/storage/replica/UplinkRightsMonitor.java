@@ -71,8 +71,8 @@ final class UplinkRightsMonitor {
     return wanted != null
         ? wanted
         : node.store().logs().stream()
-            .filter(log -> node.store().isOwn(log) && !log.stored.isEmpty())
-            .map(log -> log.topic.name)
+            .filter(log -> node.store().isOwn(log) && !log.stored().isEmpty())
+            .map(log -> log.topic().name)
             .filter(topic -> uplinks.values().stream().noneMatch(one -> one.allows(topic)))
             .findFirst()
             .orElse(null);

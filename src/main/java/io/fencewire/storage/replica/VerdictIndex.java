@@ -101,8 +101,11 @@ public final class VerdictIndex {
   public Batch apply(Batch batch) {
     RefusedBatch known = mixed.isEmpty() ? null : mixed.get(BatchId.of(batch));
     LogIndex log = store.signedLog(batch.log());
-    if (known == null && log != null && !log.refused.isEmpty() && !log.stored.has(batch.number())) {
-      known = log.refused.get(batch.number());
+    if (known == null
+        && log != null
+        && !log.refused().isEmpty()
+        && !log.stored().has(batch.number())) {
+      known = log.refused().get(batch.number());
     }
     return known != null && known.firstMessage() == batch.first() && known.count() == batch.count()
         ? batch.withVerdicts(known.verdicts())
@@ -115,7 +118,7 @@ public final class VerdictIndex {
     rest.add(from, to);
     LogIndex log = store.signedLog(id);
     if (log != null) {
-      for (RefusedBatch batch : log.refused.descendingMap().values()) {
+      for (RefusedBatch batch : log.refused().descendingMap().values()) {
         if (batch.nextMessage() <= from) {
           break;
         }
