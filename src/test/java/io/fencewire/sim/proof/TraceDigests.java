@@ -11,17 +11,16 @@ import java.util.List;
  * refactoring leaves the output equal.
  */
 final class TraceDigests {
-  private static final List<String> KINDS =
-      List.of("replica", "released", "reader", "copies", "authors", "members", "operations");
-
   private TraceDigests() {}
 
-  /** Takes the first seed, the number of seeds, and optionally the kinds of schedules. */
+  /** Takes the first seed, the number of seeds, and optionally the schedules; else all. */
   public static void main(String[] args) {
     Silence.forGood();
     long first = Long.parseLong(args[0]);
     long end = first + Long.parseLong(args[1]);
-    for (String kind : args.length > 2 ? List.of(args).subList(2, args.length) : KINDS) {
+    List<String> kinds =
+        args.length > 2 ? List.of(args).subList(2, args.length) : Schedules.names();
+    for (String kind : kinds) {
       for (long seed = first; seed < end; seed++) {
         System.out.println(line(kind, seed));
       }
