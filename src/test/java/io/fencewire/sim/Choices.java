@@ -9,6 +9,11 @@ public interface Choices {
   /** A number from 0 to {@code bound - 1}; with a bound of 1 nothing is decided. */
   int pick(int bound);
 
+  /** As {@link #pick}, but consecutive seeds get consecutive numbers, and so cover them all. */
+  default int inTurn(int bound) {
+    return pick(bound);
+  }
+
   /** True once in so many times; the plain choice is false. */
   default boolean oneIn(int times) {
     return pick(times) == times - 1;

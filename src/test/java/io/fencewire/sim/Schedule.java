@@ -7,6 +7,11 @@ public interface Schedule {
   /** What the line that reproduces a failure calls it, for example {@code node}. */
   String name();
 
+  /** How many consecutive seeds cover all its cases. The proof runs at least so many. */
+  default int cases() {
+    return 1;
+  }
+
   /** Lets the world run its course; null if every rule held, else the first that did not. */
   @Nullable
   Violation run(Choices choices, Trace trace);

@@ -5,18 +5,28 @@ import java.util.SplittableRandom;
 
 /** Choices drawn from a seed, and a record of them: the same seed gives the same ones. */
 public final class SeededChoices implements Choices {
+  private final long seed;
   private final SplittableRandom random;
   private int[] picks = new int[256];
   private int size;
 
   /** The choices of this seed. */
   public SeededChoices(long seed) {
+    this.seed = seed;
     this.random = new SplittableRandom(seed);
   }
 
   @Override
   public int pick(int bound) {
-    int picked = bound == 1 ? 0 : random.nextInt(bound);
+    return record(bound == 1 ? 0 : random.nextInt(bound));
+  }
+
+  @Override
+  public int inTurn(int bound) {
+    return record(Math.floorMod(seed, bound));
+  }
+
+  private int record(int picked) {
     if (size == picks.length) {
       picks = Arrays.copyOf(picks, 2 * size);
     }

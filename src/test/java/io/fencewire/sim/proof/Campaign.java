@@ -61,7 +61,10 @@ final class Campaign {
     return new Run(from, to, Long.MAX_VALUE).run();
   }
 
-  /** Runs consecutive seeds, at least one on each thread, and starts no more after this time. */
+  /**
+   * Runs consecutive seeds, at least one on each thread and one for each {@linkplain Schedule#cases
+   * case}, and starts no more after this time.
+   */
   Result runFor(long from, Duration time) {
     return new Run(from, Long.MAX_VALUE, time.toNanos()).run();
   }
@@ -112,7 +115,7 @@ final class Campaign {
         if (violation != null) {
           found(new Finding(schedule.name(), seed, violation));
         }
-        if (System.nanoTime() - start >= limitNanos) {
+        if (System.nanoTime() - start >= limitNanos && next.get() - from >= schedule.cases()) {
           break;
         }
         seed = next.getAndIncrement();

@@ -15,6 +15,19 @@ import org.junit.jupiter.api.Test;
 
 class CampaignTest {
   @Test
+  void aRunWithoutTimeStillCoversAllCases() {
+    Campaign campaign = new Campaign(
+        () -> new ToySchedule(true) {
+          @Override
+          public int cases() {
+            return 50;
+          }
+        },
+        2);
+    assertThat(campaign.runFor(7, Duration.ZERO).seeds()).isBetween(50L, 51L);
+  }
+
+  @Test
   void aWorldThatKeepsItsRulesPassesEverySeed() {
     AtomicInteger runs = new AtomicInteger();
     Campaign campaign = new Campaign(() -> new ToySchedule(true, count(runs)), 2);

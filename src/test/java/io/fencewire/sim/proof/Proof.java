@@ -77,9 +77,13 @@ final class Proof {
     Duration spent = Duration.ZERO;
     for (String name : options.schedules()) {
       long first = options.from().orElse(seeds.next(name));
-      Campaign.Result result = new Campaign(schedules.get(name), options.threads())
-          .runFor(first, budget.share(name, spent));
-      spent = spent.plus(result.time());
+      Duration share = budget.share(name, spent);
+      Campaign.Result result =
+          new Campaign(schedules.get(name), options.threads()).runFor(first, share);
+      // The time for all cases of a schedule comes on top, or it could leave the later ones none.
+      boolean isExtended =
+          schedules.get(name).get().cases() > 1 && result.time().compareTo(share) > 0;
+      spent = spent.plus(isExtended ? share : result.time());
       long last = first + result.seeds() - 1;
       Finding finding = result.finding();
       // A failing seed stays the next one, so that a second run can't pass without a repair.

@@ -14,6 +14,7 @@ import io.fencewire.sim.HubSchedule;
 import io.fencewire.sim.IsolationSchedule;
 import io.fencewire.sim.LinkSchedule;
 import io.fencewire.sim.LoopsSchedule;
+import io.fencewire.sim.MatrixSchedule;
 import io.fencewire.sim.MemberSchedule;
 import io.fencewire.sim.NodeSchedule;
 import io.fencewire.sim.OperationsSchedule;
@@ -61,6 +62,7 @@ final class Schedules {
       Map.entry("patterns", PatternSchedule::new),
       Map.entry("reads", ReadRightsSchedule::new),
       Map.entry("sites", SiteSchedule::new),
+      Map.entry("matrix", MatrixSchedule::new),
       Map.entry("fleet", FleetSchedule::new),
       Map.entry("loops", LoopsSchedule::new)));
 
