@@ -8,6 +8,7 @@ record CursorContext(
     ReplicationPort port,
     ReplicaSet replicas,
     ReplicaTopology topology,
+    HolderResolver holders,
     RoundScheduler rounds,
     PullScheduler pulls,
     LogEndFetcher ends) {}

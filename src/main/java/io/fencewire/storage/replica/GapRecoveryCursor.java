@@ -17,36 +17,20 @@ import org.jspecify.annotations.Nullable;
  * The cursor over a named reader's gaps: it delivers each of their batches once, if it turns up.
  */
 final class GapRecoveryCursor extends StoreCursor {
-  private static final long LOOKUP_MIN_MILLIS = 60_000;
-  private static final long LOOKUP_MAX_MILLIS = 3_600_000;
 
   private final RangeMap<LogId> missing = new RangeMap<>();
-  private final TaskScheduler.Task lookup;
-  private long lookupMillis = LOOKUP_MIN_MILLIS;
 
   GapRecoveryCursor(CursorContext node, Subscribe asked, List<LogRange> batches) {
     super(node, asked);
     batches.forEach(missing::add);
-    lookup = node.clock().task(this::findHolders);
-  }
-
-  @Override
-  void open() {
-    super.open();
-    lookup.after(lookupMillis);
-  }
-
-  @Override
-  void close() {
-    super.close();
-    lookup.cancel();
   }
 
   /**
-   * An edge node that returns does not offer what a hub has once stored. It keeps its newest batches
-   * longest, and its catalog then shows the rest, also runs that no kept end proves.
+   * The newest gap of each author and topic. A holder keeps its newest batches longest, and its catalog then shows
+   * the rest, also runs that no kept end proves.
    */
-  private void findHolders() {
+  @Override
+  public List<LogRange> unlisted() {
     Map<AuthorTopic, LogRange> newest = new LinkedHashMap<>();
     for (LogRange range : missing.list(LogRange::new)) {
       LogIndex log = node.store().signedLog(range.log());
@@ -55,11 +39,7 @@ final class GapRecoveryCursor extends StoreCursor {
           range,
           (one, next) -> one.log().run() > next.log().run() ? one : next);
     }
-    if (!newest.isEmpty() && !isClosed()) {
-      node.rounds().holders().findLate(topic.name, List.copyOf(newest.values()));
-      lookupMillis = Math.min(2 * lookupMillis, LOOKUP_MAX_MILLIS);
-      lookup.after(lookupMillis);
-    }
+    return List.copyOf(newest.values());
   }
 
   @Override

@@ -1,20 +1,13 @@
 package io.fencewire.storage.replica;
 
-import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.HolderReply;
 import io.fencewire.bus.message.SyncMessage.HolderRequest;
-import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
-import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.wire.LogRange;
 import java.util.LinkedHashSet;
-import java.util.List;
 import java.util.Set;
-import java.util.function.BiConsumer;
-import org.jspecify.annotations.Nullable;
 
-/** Sends {@link HolderRequest}s to one hub, and repeats each until it has a final answer. */
+/** One replica's part in a {@link HolderSearch}. It repeats each {@link HolderRequest} until it has a final answer. */
 final class HolderLookup {
   private static final long RETRY_MILLIS = 500;
 
@@ -23,95 +16,114 @@ final class HolderLookup {
 
   private static final int IN_FLIGHT_MAX = 8;
 
-  private final Context node;
+  private enum Step {
+    /** It asks for what the hub's catalog does not show. */
+    TAILS,
+    /** It waits for the catalog. */
+    CATALOG,
+    /** It asks for the batches that are still unlisted. */
+    HOLES
+  }
+
+  private final HolderSearch search;
+  private final HolderSearch.Context node;
   private final ReplicaState hub;
-  private final BiConsumer<PeerId, Long> onHolder;
-  private final Set<HolderRequest> queue = new LinkedHashSet<>();
+  private final Set<HolderRequest> queue;
   private final long waitUntil;
+  private Step step = Step.TAILS;
+  private long listingTick;
   private long retryAt;
   private int inFlight;
-  private boolean hasWaited;
+  private boolean isListingOutdated;
 
-  /** What all lookups of a node share. The task calls {@link #advance}. */
-  record Context(
-      TaskScheduler clock, LocalStore store, ReplicationPort port, TaskScheduler.Task task) {}
-
-  /** A lookup that no cursor waits for leaves to the hub all that it can fetch. */
-  HolderLookup(
-      Context node, ReplicaState hub, boolean isAwaited, BiConsumer<PeerId, Long> onHolder) {
-    this.node = node;
+  /** The hub's catalog counts if it is read after this tick. */
+  HolderLookup(HolderSearch search, ReplicaState hub, long listingTick) {
+    this.search = search;
+    this.node = search.node;
     this.hub = hub;
-    this.onHolder = onHolder;
-    this.waitUntil = isAwaited ? node.clock.now() + WAIT_MILLIS : Long.MAX_VALUE;
+    this.listingTick = listingTick;
+    this.queue = new LinkedHashSet<>(search.first);
+    this.waitUntil = node.clock().now() + WAIT_MILLIS;
   }
 
-  /** Asks for the holders of what the hub's catalog does not show. */
-  void addTopic(TopicIndex topic) {
-    for (StoreCursor cursor : topic.cursors) {
-      queue.add(new HolderRequest(
-          topic.name, cursor instanceof TableCursor table ? table.name() : null, true, List.of()));
-    }
-  }
-
-  /** Asks for the holders of these batches. */
-  void addRanges(String topic, @Nullable String table, List<LogRange> ranges) {
-    for (int from = 0; from < ranges.size(); from += SyncMessage.RANGES_MAX) {
-      List<LogRange> some =
-          ranges.subList(from, Math.min(ranges.size(), from + SyncMessage.RANGES_MAX));
-      queue.add(new HolderRequest(topic, table, true, List.copyOf(some)));
-    }
-  }
-
-  /** Sends what is due. Returns whether all is answered. */
+  /** Sends what is due. Returns whether nothing need wait for it: all is answered, or the hub is lost. */
   boolean advance() {
+    if (hub.isDown()
+        || !hub.isUsable()
+        || (search.isAwaited() && (hub.isSuspect() || hub.isUnresponsive()))) {
+      return true;
+    }
+    // Only its catalog shows whether a node that is no peer is a hub.
+    if (step == Step.TAILS && (hub.isConnected() || isListed()) && sendDue()) {
+      step = Step.CATALOG;
+      if (isListingOutdated) {
+        listingTick = node.clock().tick();
+        hub.catalog().requested();
+        node.replicas().changed();
+      }
+    }
+    if (step == Step.CATALOG && isListed()) {
+      step = Step.HOLES;
+      queue.addAll(search.listed(hub));
+    }
+    return step == Step.HOLES && sendDue();
+  }
+
+  private boolean isListed() {
+    return hub.catalog().wasListedAfter(listingTick);
+  }
+
+  /** Returns whether all is answered. */
+  private boolean sendDue() {
+    if (!search.isAsked.test(hub)) {
+      queue.clear();
+    }
     long at = Math.max(retryAt, hub.retryAt());
-    while (!queue.isEmpty() && inFlight < IN_FLIGHT_MAX && at <= node.clock.now()) {
+    while (!queue.isEmpty() && inFlight < IN_FLIGHT_MAX && at <= node.clock().now()) {
       HolderRequest next = queue.iterator().next();
       queue.remove(next);
       send(next);
     }
-    if (!queue.isEmpty() && at > node.clock.now()) {
-      node.task.at(at);
+    if (!queue.isEmpty() && at > node.clock().now()) {
+      node.task().at(at);
     }
     return queue.isEmpty() && inFlight == 0;
   }
 
-  /** Whether the hub was fetching meanwhile, so that its listing is outdated. */
-  boolean hasWaited() {
-    return hasWaited;
-  }
-
+  /** If nothing waits for the search, the hub is left to fetch all that it can. */
   private void send(HolderRequest request) {
-    long sentAt = node.clock.now();
-    HolderRequest timed =
-        new HolderRequest(request.topic(), request.table(), sentAt < waitUntil, request.lacking());
+    long sentAt = node.clock().now();
+    boolean mayWait = !search.isAwaited() || sentAt < waitUntil;
     inFlight++;
-    node.port.send(
-        new SendRequest(hub.address(), hub.store(), timed, List.of(), List.of()), answer -> {
-          inFlight--;
-          if (answer instanceof HolderReply reply) {
-            take(request, reply, sentAt);
-          } else if (answer instanceof SyncFailure failure
-              && failure.kind() != FailureKind.UNSUPPORTED) {
-            hub.failed(failure.kind(), sentAt);
-            queue.add(request);
-          }
-          node.task.soon();
-        });
+    node.port()
+        .send(
+            hub.request(
+                new HolderRequest(request.topic(), request.table(), mayWait, request.lacking())),
+            answer -> {
+              inFlight--;
+              if (answer instanceof HolderReply reply) {
+                take(request, reply, sentAt);
+              } else if (answer instanceof SyncFailure failure
+                  && failure.kind() != FailureKind.UNSUPPORTED) {
+                hub.failed(failure.kind(), sentAt);
+                queue.add(request);
+              }
+              node.task().soon();
+            });
   }
 
   private void take(HolderRequest request, HolderReply reply, long sentAt) {
     reply.holders().entrySet().stream()
         .limit(ReplicaSet.AUTHORS_MAX)
-        .forEach(one -> onHolder.accept(one.getKey(), one.getValue()));
-    TopicIndex topic = node.store.findTopic(request.topic());
+        .forEach(one -> search.named(one.getKey(), one.getValue().toString()));
+    TopicIndex topic = node.store().findTopic(request.topic());
     if (topic != null && reply.holders().size() > ReplicaSet.AUTHORS_MAX) {
-      node.port.report("find replicas", ReplicaSet.TOO_MANY_AUTHORS);
+      node.port().report("find replicas", ReplicaSet.TOO_MANY_AUTHORS);
       topic.report(ReplicaSet.TOO_MANY_AUTHORS);
     }
-    if (reply.isPending() && waitUntil != Long.MAX_VALUE) {
-      hasWaited = true;
-      retryAt = node.clock.now() + RETRY_MILLIS;
+    if (reply.isPending() && search.isAwaited()) {
+      isListingOutdated = true; // the hub has been fetching
+      retryAt = node.clock().now() + RETRY_MILLIS;
       queue.add(request);
       if (sentAt >= waitUntil) { // else a hub could hold the round for ever
         hub.failed(FailureKind.TEMPORARY, sentAt);

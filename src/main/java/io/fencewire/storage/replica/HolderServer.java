@@ -218,9 +218,9 @@ final class HolderServer {
       }
     }
 
-    /** Only they know the tables of their edge nodes. A reader searches before a gap, but a table does not. */
+    /** Only they know what their edge nodes have. A node that carries all finds them by itself. */
     private void findOtherHubs() {
-      if (hasUnknownHolders && lacksTable()) {
+      if (hasUnknownHolders && (request.table() == null || lacksTable())) {
         node.replicas().all().stream()
             .filter(one -> !topology.answersFor(one) && one.source().isPersistent() && mayName(one))
             .limit(ReplicaSet.PARTNERS_MAX)

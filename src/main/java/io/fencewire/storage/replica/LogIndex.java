@@ -1,6 +1,7 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.SyncMessage.CatalogEntry;
 import io.fencewire.bus.message.SyncMessage.CatalogSection;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
@@ -17,6 +18,7 @@ import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -88,6 +90,11 @@ final class LogIndex {
       long revision,
       RangeSet ranges,
       long tooOld) {
+    /** Whether it is of a table with this name that can be pulled. */
+    boolean serves(String name) {
+      return name.equals(table) && revision != CatalogEntry.NOT_SERVED;
+    }
+
     Listing with(RangeSet other) {
       return new Listing(replica, epoch, table, revision, other, tooOld);
     }
@@ -474,6 +481,13 @@ final class LogIndex {
     holes.removeAll(stored);
     holes.removeAll(listed());
     return holes;
+  }
+
+  /** These batches, without the number 0. */
+  Stream<LogRange> ranges(RangeSet batches) {
+    return batches.all().entrySet().stream()
+        .filter(run -> run.getValue() > 0)
+        .map(run -> new LogRange(id, Math.max(1, run.getKey()), run.getValue()));
   }
 
   /** The last batch that was here, or that a replica lists in a log or a table. */

@@ -132,6 +132,17 @@ final class ReplicaSet {
     return isConnected(address) ? byAddress.get(address) : null;
   }
 
+  /** A known store, or null. */
+  @Nullable
+  ReplicaState find(ReplicaAddress address) {
+    return byAddress.get(address);
+  }
+
+  /** When this node last got its first link, or this device a way to its hubs. */
+  long onlineSince() {
+    return Math.max(firstLinkAt, topology.gatewaysChangedAt());
+  }
+
   /** These peers are in the configuration. */
   void configured(List<PeerId> peers) {
     if (configured.addAll(peers)) {
@@ -254,10 +265,10 @@ final class ReplicaSet {
    * Remembers an edge author, and lists it again if its offer has a new revision. No other replica
    * has its logs, so none displaces it.
    */
-  void foundAuthor(PeerId peer, String revision) {
+  ReplicaState foundAuthor(PeerId peer, String revision) {
     authors.add(peer);
     ReplicaState replica = obtain(new ReplicaAddress(peer, ""));
-    found(replica.address(), replica.offered(revision), false);
+    return found(replica.address(), replica.offered(revision), false);
   }
 
   /** Whether an edge node has offered itself that only a search adds to a round. */
@@ -420,9 +431,11 @@ final class ReplicaSet {
     return Math.max(min, Math.min(RANGES_MAX, replica.catalog().ranges() + free));
   }
 
-  /** This device's gateways have other hubs now. */
-  void gatewaysChanged(Map<PeerId, List<PeerId>> hubs) {
-    topology.gatewaysChanged(hubs).forEach(hub -> found(new ReplicaAddress(hub, ""), true, false));
+  /** This device's gateways have other hubs now. Returns the new ones. */
+  List<ReplicaState> gatewaysChanged(Map<PeerId, List<PeerId>> hubs) {
     changed();
+    return topology.gatewaysChanged(hubs).stream()
+        .map(hub -> found(new ReplicaAddress(hub, ""), true, false))
+        .toList();
   }
 }

@@ -1,8 +1,10 @@
 package io.fencewire.storage.replica;
 
+import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
@@ -146,7 +148,7 @@ final class ReplicaState {
 
   /** An edge author has offered its logs. Returns whether the revision is new. */
   boolean offered(String revision) {
-    boolean isNew = !revision.equals(offerRevision);
+    boolean isNew = !hasOffered(revision);
     offerRevision = revision;
     if (isNew && !isConnected()) {
       catalog.noticed();
@@ -292,6 +294,11 @@ final class ReplicaState {
     return address.peer();
   }
 
+  /** A request to its store. */
+  SendRequest request(SyncMessage.SyncRequest request) {
+    return new SendRequest(address, store, request, List.of(), List.of());
+  }
+
   /** The id of the store that answered last; 0 if none has. */
   long store() {
     return store;
@@ -383,6 +390,10 @@ final class ReplicaState {
 
   boolean isFound() {
     return isFound;
+  }
+
+  boolean hasOffered(String revision) {
+    return revision.equals(offerRevision);
   }
 
   /** Whether it is an edge node with a peer that stores every topic. */

@@ -92,7 +92,7 @@ final class ReplicaTopology {
     List<PeerId> before = gatewayHubs;
     hubsByGateway = present;
     gatewayHubs = present.values().stream().flatMap(List::stream).distinct().toList();
-    gatewaysChangedAt = clock.now();
+    gatewaysChangedAt = present.isEmpty() ? gatewaysChangedAt : clock.now();
     return gatewayHubs.stream().filter(hub -> !before.contains(hub)).toList();
   }
 
@@ -167,6 +167,11 @@ final class ReplicaTopology {
   /** Since when this device has gateways of which none has a hub; else {@link TaskScheduler#NEVER}. */
   long uplinkLostAt() {
     return kind() == Kind.DEVICE && gatewayHubs.isEmpty() ? gatewaysChangedAt : TaskScheduler.NEVER;
+  }
+
+  /** When the hubs of this device's gateways last changed; 0 if it never had a gateway. */
+  long gatewaysChangedAt() {
+    return gatewaysChangedAt;
   }
 
   /** Whether a node without peers may be one of a fleet, which a busy hub admits one by one. */
@@ -265,7 +270,8 @@ final class ReplicaTopology {
 
   /** Whether a replica passes on the messages of devices that are no peers of this hub. */
   boolean forwardsForSite(ReplicaState replica) {
-    return !isEdge() && isDialledGateway(replica);
+    TopicFilter theirs = links.filterOf(replica.peer());
+    return !isEdge() && theirs != null && (theirs.isOfSite() || theirs.isOfGateway());
   }
 
   private boolean isDialledGateway(ReplicaState replica) {
@@ -289,12 +295,23 @@ final class ReplicaTopology {
     return isEdge() && (replica.isConnected() || relation(replica) == Relation.GATEWAY_HUB);
   }
 
-  /** Whether a search finds the hubs for this node. Hubs name each other only to edge nodes. */
-  boolean findsHubs() {
-    return !isEdge();
+  /** The hubs to ask for batches that no replica lists. */
+  List<ReplicaState> lookupTargets() {
+    return Stream.concat(upstream().filter(this::mayNameHolders), unnamedHubs().stream())
+        .filter(one -> one.origin() == ReplicaState.Origin.NODE && one.isUsable())
+        .toList();
   }
 
-  /** The same for a node that asks this one for holders. */
+  /** The hubs that are no peers, and that no hub names to this node. Hubs name each other only to edge nodes. */
+  List<ReplicaState> unnamedHubs() {
+    return with(Relation.FAR_REPLICA)
+        .filter(one ->
+            !isEdge() && !one.isDown() && one.isUsable() && mayDial(one) && mayNameHolders(one))
+        .limit(ReplicaSet.PARTNERS_MAX)
+        .toList();
+  }
+
+  /** Whether a node that asks this one for holders finds the other hubs by itself. */
   boolean findsHubs(PeerId asker) {
     return links.filterOf(asker) == null && !siteDevices.contains(asker);
   }

@@ -88,10 +88,9 @@ public final class ReplicationEngine {
   private final CopyTracker copies;
   private final AckServer acks;
   private final PushMonitor pushes;
-  private final HolderServer holders;
+  private final HolderResolver holders;
+  private final HolderServer holderServer;
   private final StoreSweeper sweeper;
-  private final SiteRepairScheduler siteRepairs;
-  private final SiteHubPoller hubPolls;
   private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
 
   /**
@@ -125,7 +124,8 @@ public final class ReplicationEngine {
     this.notifier = new ChangeNotifier(clock, store, replicas, gossip, port);
     this.server = new PullServer(clock, store, port, givePerSecond);
     this.pulls = new PullScheduler(clock, store, replicas, gossip, port, cacheBytes, this::fetched);
-    this.rounds = new RoundScheduler(clock, store, replicas, port);
+    this.holders = new HolderResolver(clock, store, replicas, port);
+    this.rounds = new RoundScheduler(clock, store, replicas, holders, port);
     this.context = new CursorContext(
         clock,
         store,
@@ -133,6 +133,7 @@ public final class ReplicationEngine {
         port,
         replicas,
         topology,
+        holders,
         rounds,
         pulls,
         new LogEndFetcher(clock, store, replicas, gossip, port));
@@ -141,13 +142,10 @@ public final class ReplicationEngine {
     this.waits = new WaitMonitor(context, cursors.values());
     this.copies = new CopyTracker(self, context);
     this.mirror = new MirrorMonitor(context, copies);
-    this.holders = new HolderServer(context);
-    replicas.onChange(new TableHoleMonitor(context, cursors.values())::changed);
+    this.holderServer = new HolderServer(context);
     this.catalogs = new CatalogFetcher(context, copies.client());
     this.pushes = new PushMonitor(context, catalogs::noticed);
     this.sweeper = new StoreSweeper(clock, store, port);
-    this.siteRepairs = new SiteRepairScheduler(context, catalogs::noticed);
-    this.hubPolls = new SiteHubPoller(context, cursors.values());
     this.acks = new AckServer(clock, store, catalog, gossip, port, this::fetchFrom);
   }
 
@@ -163,18 +161,10 @@ public final class ReplicationEngine {
 
   /** Edge nodes ask for holders after a notice. */
   private void fetched(LogIndex log) {
-    siteRepairs.fetched(log);
-    if (store.hasFolder() && holders.hasNews(log)) {
+    SiteLogNeed.check(context, log);
+    if (store.hasFolder() && holderServer.hasNews(log)) {
 
       notifier.changed(log);
-    }
-  }
-
-  private void askForHolders(@Nullable ReplicaState peer) {
-    if (peer != null && topology.reliesOn(peer)) {
-      rounds
-          .holders()
-          .refresh(peer, cursors.values().stream().map(cursor -> cursor.topic).toList());
     }
   }
 
@@ -272,9 +262,8 @@ public final class ReplicationEngine {
 
   /** Sets this device's gateways, with their hubs. */
   public void gatewaysChanged(Map<PeerId, List<PeerId>> hubs) {
-    replicas.gatewaysChanged(hubs);
+    holders.gatewaysChanged(replicas.gatewaysChanged(hubs));
     pulls.restartGatewayWait();
-    hubPolls.schedule();
     uplinksChanged();
   }
 
@@ -312,7 +301,7 @@ public final class ReplicationEngine {
     }
     cursors.values().forEach(uplinkRights::check);
     cursors.values().forEach(StoreCursor::rightsChanged);
-    List.copyOf(replicas.all()).forEach(this::askForHolders);
+    replicas.all().forEach(holders::noticed);
     replicas.changed();
   }
 
@@ -372,7 +361,7 @@ public final class ReplicationEngine {
     if (canSync && !address.isOwnJvm()) {
       copies.client().connected(address.peer());
       store.backlogs().connected(address.peer());
-      askForHolders(replicas.peer(address));
+      holders.noticed(Objects.requireNonNull(replicas.peer(address)));
     }
   }
 
@@ -471,7 +460,7 @@ public final class ReplicationEngine {
       }
       acks.serve(from, ack, reply);
     } else if (request instanceof HolderRequest ask) {
-      reply.accept(holders.serve(from.peer(), scope, ask));
+      reply.accept(holderServer.serve(from.peer(), scope, ask));
     } else if (request instanceof OffsetRequest offsets) {
       store.backlogs().serve(offsets, reply);
     } else if (request instanceof CatalogRequest list) {
@@ -488,8 +477,9 @@ public final class ReplicationEngine {
       reply.accept(
           page.withSiblings(replicas.siblingStores()).withMirrored(topology.isStoredUpstream()));
     } else {
-      catalogs.noticed(replicas.noticed(from));
-      askForHolders(replicas.peer(from));
+      ReplicaState replica = replicas.noticed(from);
+      catalogs.noticed(replica);
+      holders.noticed(replica);
       reply.accept(new NoticeReceipt());
     }
   }

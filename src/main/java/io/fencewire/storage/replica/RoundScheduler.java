@@ -39,7 +39,7 @@ final class RoundScheduler {
   private final ReplicationPort port;
   private final TaskScheduler.Task task;
   private final Map<SyncRound.Purpose, SyncRound> waiting = new EnumMap<>(SyncRound.Purpose.class);
-  private final HolderClient holders;
+  private final HolderResolver holders;
   // Rounds before a gap that take no further author.
   private final ArrayDeque<SyncRound> full = new ArrayDeque<>();
   private final Set<String> uncopiedTopics = new LinkedHashSet<>();
@@ -62,18 +62,19 @@ final class RoundScheduler {
   private record RoundKey(
       SyncRound.Purpose purpose, String topic, @Nullable PeerId author) {}
 
-  RoundScheduler(TaskScheduler clock, LocalStore store, ReplicaSet replicas, ReplicationPort port) {
+  RoundScheduler(
+      TaskScheduler clock,
+      LocalStore store,
+      ReplicaSet replicas,
+      HolderResolver holders,
+      ReplicationPort port) {
 
     this.clock = clock;
     this.store = store;
     this.replicas = replicas;
     this.port = port;
     this.task = replicas.onChange(this::run);
-    this.holders = new HolderClient(new HolderLookup.Context(clock, store, port, task), replicas);
-  }
-
-  HolderClient holders() {
-    return holders;
+    this.holders = holders;
   }
 
   /** Searches the network, because the hubs can't give enough copies. Returns when it may do so again. */
@@ -146,12 +147,6 @@ final class RoundScheduler {
     }
   }
 
-  /** Whether a round for "caught up" has yet to finish. */
-  boolean isCatchingUp() {
-    return waiting.containsKey(SyncRound.Purpose.START)
-        || running.stream().anyMatch(round -> round.purpose == SyncRound.Purpose.START);
-  }
-
   Lookup lookup() {
     if (discovery == null) {
       return Lookup.PENDING;
@@ -161,13 +156,13 @@ final class RoundScheduler {
 
   private void run() {
     if (replicas.isActive()) {
-      holders.advance();
+
       search();
       waiting
           .values()
           .removeIf(round -> round.purpose != SyncRound.Purpose.HOLE && tryBegin(round));
     }
-    running.removeIf(round -> round.tryFinish(holders, replicas.links(), clock.now()));
+    running.removeIf(round -> round.tryFinish(task, replicas.links(), clock.now()));
     if (replicas.isActive() && (!running.isEmpty() || !waiting.isEmpty() || !full.isEmpty())) {
       task.after(POLL_MILLIS);
     }
@@ -188,7 +183,7 @@ final class RoundScheduler {
         round.members.add(hub);
       }
     }
-    round.begin(replicas, clock.tick());
+    round.begin(replicas, holders.forRound(round), clock.tick());
     running.add(round);
     replicas.changed();
   }

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * has missing batches fetched, and reports "caught up" and the status. A subclass says which batch
  * of a log is next.
  */
-abstract class StoreCursor {
+abstract class StoreCursor implements HolderNeed {
   private static final long POLL_MILLIS = 200;
 
   /** For this long after its start, old messages wait for older ones that are being fetched. */
@@ -155,9 +155,26 @@ abstract class StoreCursor {
         && needs(log, listing.ranges().last());
   }
 
+  @Override
+  public TopicIndex topic() {
+    return topic;
+  }
+
+  /** A replay waits at a hole, and has a round for it. */
+  @Override
+  public List<LogRange> unlisted() {
+    return List.of();
+  }
+
+  @Override
+  public boolean isCompared() {
+    return comparedAt >= 0;
+  }
+
   // Events.
 
   void open() {
+    node.holders().add(this);
 
     for (ReplicaState replica : node.replicas().all()) {
       if (replica
@@ -174,6 +191,7 @@ abstract class StoreCursor {
   void close() {
     markOvertaken();
     isClosed = true;
+    node.holders().remove(this);
     buffer.close();
     recheck.cancel();
   }

@@ -2,11 +2,11 @@ package io.fencewire.storage.replica;
 
 import io.fencewire.peer.PeerId;
 import java.util.HashSet;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /** One comparison with the replicas that were present when it began. */
 final class SyncRound {
@@ -32,10 +32,6 @@ final class SyncRound {
 
   final Set<ReplicaState> members = new LinkedHashSet<>();
 
-  /** The nodes that hubs have named. */
-  final Set<PeerId> holders = new HashSet<>();
-
-  private final Map<ReplicaState, HolderClient.RoundLookup> lookups = new LinkedHashMap<>();
   private final Set<TaskScheduler.Task> waiters = new LinkedHashSet<>();
 
   /** It covers what was seen before this tick. Until it has begun, that is everything. */
@@ -44,6 +40,7 @@ final class SyncRound {
   /** Whether the node had a peer each time that it was asked for. */
   boolean hadPeers = true;
 
+  private @Nullable HolderSearch search;
   private long listingTick;
   private long doneAt = Long.MAX_VALUE;
   private boolean isPartial;
@@ -81,12 +78,9 @@ final class SyncRound {
     return isPartial || replicas.hasGossipOnlyPeer();
   }
 
-  long listingTick() {
-    return listingTick;
-  }
-
   /** Chooses the members, and has them listed. */
-  void begin(ReplicaSet replicas, long tick) {
+  void begin(ReplicaSet replicas, HolderSearch holders, long tick) {
+    search = holders;
     begunTick = Math.min(begunTick, tick);
     listingTick = tick;
     int far = members.size();
@@ -119,22 +113,16 @@ final class SyncRound {
     members.forEach(member -> member.joinedRound(topics));
   }
 
-  /** Finishes it if no member holds it any more. */
-  boolean tryFinish(HolderClient client, CompletenessPolicy.Links links, long now) {
+  /** Finishes it if no member holds it any more. Else the task runs when its search for holders has ended. */
+  boolean tryFinish(TaskScheduler.Task task, CompletenessPolicy.Links links, long now) {
+    HolderSearch holders = Objects.requireNonNull(search);
+    members.addAll(holders.replicas());
     members.addAll(members.stream()
         .flatMap(member -> member.secondaries().stream())
         .filter(one -> !one.catalog().isListed())
         .toList());
-    List<ReplicaState> unanswered;
-    int count;
-    do { // a lookup may add members
-      count = members.size();
-      members.forEach(member -> lookups.computeIfAbsent(member, hub -> client.of(this, hub)));
-      unanswered = lookups.entrySet().stream()
-          .filter(one -> !one.getValue().advance())
-          .map(Map.Entry::getKey)
-          .toList();
-    } while (members.size() > count);
+    members.stream().filter(holders.isAsked).forEach(hub -> holders.add(hub, listingTick));
+    List<ReplicaState> unanswered = holders.await(task);
     members.removeIf(member -> member.catalog().wasListedAfter(listingTick));
     wait = CompletenessPolicy.forRound(purpose, links, members, unanswered, now);
     if (!wait.isReady()) {
@@ -143,8 +131,7 @@ final class SyncRound {
     isPartial = members.stream().anyMatch(ReplicaState::isConnected);
     doneAt = now;
     members.clear();
-    lookups.clear();
-    holders.clear();
+    search = null;
     waiters.forEach(TaskScheduler.Task::soon);
     waiters.clear();
     return true;

@@ -237,6 +237,25 @@ final class TableCursor extends StoreCursor {
     return name;
   }
 
+  @Override
+  public String table() {
+    return name;
+  }
+
+  /** What it lacks, and neither a log nor a table of its name offers. */
+  @Override
+  public List<LogRange> unlisted() {
+    return topic.logs.values().stream().flatMap(log -> log.ranges(holes(log))).toList();
+  }
+
+  private RangeSet holes(LogIndex log) {
+    RangeSet holes = log.holes().minus(covered(log.id()));
+    log.listings().stream()
+        .filter(one -> one.serves(name) && !one.replica().isDown())
+        .forEach(one -> holes.removeAll(one.ranges()));
+    return holes;
+  }
+
   boolean isListed() {
     return isListed;
   }

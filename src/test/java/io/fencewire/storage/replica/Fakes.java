@@ -8,6 +8,7 @@ import java.lang.reflect.Proxy;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 
 /** The surroundings of replication, for unit tests. Each call returns zero, false or null. */
 final class Fakes {
@@ -44,12 +45,21 @@ final class Fakes {
 
   /** Gossip whose policy has removed these nodes. */
   static GossipView gossip(Set<PeerId> expelled) {
+    return gossip("isExpelled", arguments -> expelled.contains((PeerId) arguments[0]));
+  }
+
+  /** Gossip that has these links. */
+  static GossipView gossip(LinkView links) {
+    return gossip("links", arguments -> links);
+  }
+
+  private static GossipView gossip(String name, Function<Object[], Object> result) {
     GossipView plain = of(GossipView.class);
     return (GossipView) Proxy.newProxyInstance(
         GossipView.class.getClassLoader(),
         new Class<?>[] {GossipView.class},
-        (proxy, method, arguments) -> method.getName().equals("isExpelled")
-            ? expelled.contains((PeerId) arguments[0])
+        (proxy, method, arguments) -> method.getName().equals(name)
+            ? result.apply(arguments)
             : method.invoke(plain, arguments));
   }
 
