@@ -18,6 +18,7 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 
 /** The consumer of a {@link MatrixCell}. It opens at each start, and reports to the {@link MatrixChecker}. */
 final class MatrixApp {
@@ -27,6 +28,7 @@ final class MatrixApp {
   private final MatrixChecker checker;
   private final ConsumerKind kind;
   private final boolean deliversLate;
+  private BooleanSupplier isCaughtUp = () -> true;
 
   MatrixApp(MatrixNetwork network, MatrixChecker checker, ConsumerKind kind) {
     this.network = network;
@@ -53,6 +55,11 @@ final class MatrixApp {
     }
   }
 
+  /** False for a replay that is not caught up, and for a table that is not complete. */
+  boolean isCaughtUp() {
+    return isCaughtUp.getAsBoolean();
+  }
+
   private ReaderOptions options() {
     return new ReaderOptions().setGapHandler(checker::gap).setDeliverLate(deliversLate);
   }
@@ -64,13 +71,17 @@ final class MatrixApp {
     }
     switch (kind) {
       case SUBSCRIBER -> watch(topic.subscribe());
-      case REPLAY -> watch(topic.replay());
+      case REPLAY -> {
+        isCaughtUp = () -> false;
+        watch(topic.replay().caughtUpHandler(now -> isCaughtUp = () -> true));
+      }
       case READER -> topic.read(NAME, options(), this::handle).onFailure(this::failed);
       case TABLE -> {
         Latest<Buffer> table =
             topic.latest(body -> Key.of(String.valueOf(MessageLedger.serial(body))));
-        table.onChange(
-            change -> checker.received(Objects.requireNonNull(table.message(change.key())).id()));
+        isCaughtUp = table::isComplete;
+        table.onChange(change ->
+            checker.received(Objects.requireNonNull(table.message(change.key())).id()));
       }
       case GROUP ->
         topic
@@ -91,7 +102,8 @@ final class MatrixApp {
 
   /** From now on it looks for the dead letters of late messages, while it lacks some of a gap. */
   void pollDeadLetters() {
-    boolean hasLetters = kind == ConsumerKind.GROUP || (kind == ConsumerKind.READER && !deliversLate);
+    boolean hasLetters =
+        kind == ConsumerKind.GROUP || (kind == ConsumerKind.READER && !deliversLate);
     if (hasLetters) {
       poll(network.world.now());
     }
@@ -100,11 +112,13 @@ final class MatrixApp {
   private void poll(long since) {
     ReplicaApp app = network.reader.app();
     if (app != null && checker.owed().stream().anyMatch(checker::isInGap)) {
-      app.after(0, () -> app.peers()
-          .reader(TOPIC, NAME)
-          .deadLetters()
-          .onSuccess(letters -> letters.forEach(this::check))
-          .onFailure(this::failed));
+      app.after(
+          0,
+          () -> app.peers()
+              .reader(TOPIC, NAME)
+              .deadLetters()
+              .onSuccess(letters -> letters.forEach(this::check))
+              .onFailure(this::failed));
     }
     World world = network.world;
     world.after(Math.max(ReplicaNetwork.SECOND, (world.now() - since) / 50), () -> poll(since));

@@ -25,9 +25,12 @@ final class MatrixAuthor {
     this.network = network;
     host = network.author;
     choices = network.world.choices();
-    PeerId[] hubs =
-        network.hubs.stream().filter(hub -> hub != host).map(SiteNetwork::id).toArray(PeerId[]::new);
-    copies = choices.oneIn(2) ? new PublishOptions().setReplicas(hubs) : null;
+    PeerId[] hubs = network.hubs.stream()
+        .filter(hub -> hub != host)
+        .map(SiteNetwork::id)
+        .toArray(PeerId[]::new);
+    // The harder case: an author that has had its copies does not offer those messages again.
+    copies = choices.oneIn(4) ? null : new PublishOptions().setReplicas(hubs);
   }
 
   /** Publishes so many batches of one message. They are on its disk afterwards. */

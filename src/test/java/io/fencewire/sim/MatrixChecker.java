@@ -4,6 +4,7 @@ import static io.fencewire.sim.MatrixNetwork.TOPIC;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
 import io.fencewire.peer.Gap;
+import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.sim.MatrixCell.ConsumerKind;
@@ -21,10 +22,9 @@ final class MatrixChecker {
   /**
    * How long a message may take once a reachable node has it. The slowest retry that the manual
    * names is hourly: a reader's lookup of its gaps, and a device's poll of its hubs. Five more
-   * minutes cover the reconnect and the transfer. {@code -Dmatrix.limit=SECONDS} sets another.
+   * minutes cover the reconnect and the transfer.
    */
-  static final long LIMIT_SECONDS =
-      Long.getLong("matrix.limit", Duration.ofHours(1).plusMinutes(5).toSeconds());
+  static final long LIMIT_SECONDS = Duration.ofHours(1).plusMinutes(5).toSeconds();
 
   /** A lookup may miss a replica that has only just connected. */
   private static final long LOOKUP_NANOS = 10 * SECOND;
@@ -41,10 +41,10 @@ final class MatrixChecker {
   private final Set<MessageId> inGap = new HashSet<>();
   private final Set<MessageId> repeatable = new HashSet<>();
 
-  /** Messages that the consumer could get without their author. Earlier runs may follow them. */
-  private final Set<MessageId> unordered = new HashSet<>();
+  /** Runs that the consumer could begin while their author was unreachable. Earlier ones may follow. */
+  private final Set<LogId> unordered = new HashSet<>();
 
-  /** Messages that one of {@link #unordered} has overtaken. */
+  /** Messages that a later run has overtaken, where the guarantees allow that. */
   private final Set<MessageId> overtaken = new HashSet<>();
 
   private @Nullable MessageId newest;
@@ -77,7 +77,7 @@ final class MatrixChecker {
     return progressAt;
   }
 
-  /** How many messages a later run has overtaken while their author was unreachable. */
+  /** How many messages a later run has overtaken, where the guarantees allow that. */
   int overtakenCount() {
     return overtaken.size();
   }
@@ -88,7 +88,7 @@ final class MatrixChecker {
       authorReachableSince = Math.min(authorReachableSince, world.now());
     } else {
       authorReachableSince = Long.MAX_VALUE;
-      reachable.forEach(host -> unordered.addAll(host.storedIds(TOPIC)));
+      reachable.forEach(host -> host.storedIds(TOPIC).forEach(id -> unordered.add(id.log())));
     }
   }
 
@@ -97,12 +97,17 @@ final class MatrixChecker {
     newest = null;
     repeatable.addAll(received);
     if (!isDurable() || network.reader.journal.folder() == null) {
-      rolledBack(List.of());
+      keepOnly(List.of());
     }
   }
 
   /** The consumer's node has returned to the time when it had received only these. */
   void rolledBack(Collection<MessageId> kept) {
+    keepOnly(kept);
+    unordered.clear();
+  }
+
+  private void keepOnly(Collection<MessageId> kept) {
     received.retainAll(kept);
     inGap.clear();
     overtaken.clear();
@@ -162,7 +167,9 @@ final class MatrixChecker {
   }
 
   private void checkOrder(MessageId id) {
-    boolean isOrdered = authorReachableSince != Long.MAX_VALUE && !unordered.contains(id);
+    if (authorReachableSince == Long.MAX_VALUE) {
+      unordered.add(id.log());
+    }
     for (MessageId earlier : published()) {
       if (AUTHOR_ORDER.compare(earlier, id) >= 0) {
         break;
@@ -172,10 +179,11 @@ final class MatrixChecker {
       }
       if (earlier.log().equals(id.log())) {
         world.fail("X3", name(id) + " skips " + name(earlier) + " without a gap");
-      } else if (!isOrdered) {
+      } else if (unordered.contains(id.log())) {
         overtaken.add(earlier);
       } else if (!overtaken.contains(earlier)) {
-        world.fail("X5", name(id) + " comes before " + name(earlier) + ", whose author is reachable");
+        world.fail(
+            "X5", name(id) + " comes before " + name(earlier) + ", whose author is reachable");
       }
     }
     MessageId before = newest;
@@ -183,12 +191,14 @@ final class MatrixChecker {
       newest = id;
     } else if (before.log().equals(id.log())) {
       world.fail("X3", name(id) + " comes after " + name(before));
-    } else if (!overtaken.contains(id) && !unordered.contains(before) && !mayMiss(id)) {
+    } else if (kind == ConsumerKind.SUBSCRIBER) {
+      overtaken.add(id); // it waits for no earlier run that live repair does not know
+    } else if (!overtaken.contains(id) && !unordered.contains(before.log())) {
       world.fail("X5", name(id) + " comes after " + name(before) + ", whose author was reachable");
     }
   }
 
-  /** A subscriber may miss the start or the end of a log without a gap, and get an end later. */
+  /** A subscriber may miss the start or the end of a log without a gap. */
   private boolean mayMiss(MessageId id) {
     if (kind != ConsumerKind.SUBSCRIBER) {
       return false;

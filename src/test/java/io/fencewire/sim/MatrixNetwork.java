@@ -3,6 +3,7 @@ package io.fencewire.sim;
 import static io.fencewire.sim.ReplicaNetwork.MILLI;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
+import io.fencewire.sim.MatrixCell.Author;
 import io.fencewire.sim.MatrixCell.ConsumerKind;
 import io.fencewire.sim.MatrixCell.Loss;
 import io.fencewire.sim.MatrixCell.Place;
@@ -12,6 +13,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** The nodes that one {@link MatrixCell} needs, their links and their clock. */
 final class MatrixNetwork {
@@ -81,26 +83,40 @@ final class MatrixNetwork {
     consumer = addHidden(cell.consumerPlace(), consumerPath);
     reader = isGroup ? lastHub : consumer;
 
-    consumerSide.addAll(List.of(reader, consumer));
-    boolean hasOwnGateway = cell.consumerPlace() == Place.DEVICE && !consumerPath.equals(authorPath);
+    Stream.of(reader, consumer).distinct().forEach(consumerSide::add);
+    boolean hasOwnGateway =
+        cell.consumerPlace() == Place.DEVICE && !consumerPath.equals(authorPath);
     if (hasOwnGateway && (isGroup || choices.oneIn(2))) {
       consumerSide.addAll(consumerPath);
     }
-    for (ReplicaHost host : replicas.hosts) {
-      if (host != author && host != reader && !(isGroup && consumerSide.contains(host))) {
-        between.add(host);
-      }
+    replicas.hosts.stream()
+        .filter(host -> host != author && host != reader)
+        .filter(host -> !isGroup || !consumerSide.contains(host))
+        .forEach(between::add);
+    if (isGroup && cell.consumerPlace() == Place.FULL && cell.loss() == Loss.ROLLBACK) {
+      between.add(consumer); // it is a replica, from which the group's hub would refill its disk
     }
     replicas.hosts.forEach(this::configure);
     applyCuts();
-    world.note(704, () -> "%s network; author %s, consumer %s, offsets at %s, hubs %s, between %s"
-        .formatted(replicas.isPrivate ? "private" : "open", author, consumer, reader, hubs, between));
+    world.note(
+        704,
+        () -> "%s network; author %s, consumer %s, offsets at %s, hubs %s, between %s"
+            .formatted(
+                replicas.isPrivate ? "private" : "open", author, consumer, reader, hubs, between));
+    replicas.hosts.forEach(host -> host.note(() -> "has a cache of %d bytes%s%s"
+        .formatted(
+            host.memoryBytes,
+            host.isGateway ? ", is a gateway" : "",
+            host.journal.folder() == null ? ", has no directory" : "")));
   }
 
-  /** Whether both may be in one site. A gateway that is cut off gets nothing that it could lose. */
+  /**
+   * Whether both may be in one site. A gateway that is cut off gets nothing that it could lose, and
+   * one that is away leaves its device alone.
+   */
   private boolean maySharePath() {
-    boolean isAuthorInSite =
-        cell.authorPlace() == Place.DEVICE || cell.authorPlace() == Place.GATEWAY;
+    boolean isAuthorInSite = cell.authorPlace() == Place.DEVICE
+        || (cell.authorPlace() == Place.GATEWAY && cell.author() == Author.ONLINE);
     return cell.consumer() != ConsumerKind.GROUP
         && (cell.consumerPlace() == Place.DEVICE
             ? isAuthorInSite
@@ -153,6 +169,7 @@ final class MatrixNetwork {
     replicas.hosts.forEach(other -> replicas.net.narrow(host.address, other.address, traffic));
     boolean mayLackDirectory = host == consumer
         && cell.consumerPlace() != Place.HUB
+        && !between.contains(host)
         && (host != reader || cell.loss() != Loss.ROLLBACK);
     if (mayLackDirectory && choices.oneIn(5)) {
       host.configure(JournalOptions.NONE);
@@ -216,9 +233,9 @@ final class MatrixNetwork {
   private void applyCuts() {
     for (ReplicaHost one : replicas.hosts) {
       for (ReplicaHost other : replicas.hosts.subList(0, one.address)) {
-        boolean hasLink =
-            one.dialled.contains(other) || (hubs.contains(other) && !devices.contains(one))
-                || (hubs.contains(one) && other.isGateway);
+        boolean hasLink = one.dialled.contains(other)
+            || (hubs.contains(other) && !devices.contains(one))
+            || (hubs.contains(one) && other.isGateway);
         boolean isCut = (isAuthorCut && (one == author || other == author))
             || (isConsumerCut && consumerSide.contains(one) != consumerSide.contains(other));
         replicas.net.cut(one.address, other.address, isCut || !hasLink);
@@ -249,9 +266,10 @@ final class MatrixNetwork {
 
   /** Whether a connection that is cut off has not timed out yet. It would deliver after the cut. */
   boolean hasConsumerConnection() {
-    return consumerSide.stream().anyMatch(one -> replicas.hosts.stream()
-        .filter(other -> !consumerSide.contains(other))
-        .anyMatch(other -> one.isConnectedTo(other.node) || other.isConnectedTo(one.node)));
+    return consumerSide.stream()
+        .anyMatch(one -> replicas.hosts.stream()
+            .filter(other -> !consumerSide.contains(other))
+            .anyMatch(other -> one.isConnectedTo(other.node) || other.isConnectedTo(one.node)));
   }
 
   /** Sets what runs after each step of time. */

@@ -6,7 +6,6 @@ import io.fencewire.peer.MessageId;
 import io.fencewire.sim.MatrixCell.Author;
 import io.fencewire.sim.MatrixCell.ConsumerKind;
 import io.fencewire.sim.MatrixCell.Loss;
-import io.fencewire.sim.MatrixCell.Place;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -23,7 +22,7 @@ public final class MatrixSchedule implements Schedule {
    *
    * @param recoveryNanos from the end of the last fault until the consumer had all; -1 if it never had
    * @param bytes on all links during that time
-   * @param overtaken the messages that a later run has overtaken while their author was unreachable
+   * @param overtaken the messages that a later run has overtaken, where the guarantees allow that
    */
   public record Measurement(long recoveryNanos, long bytes, int overtaken) {}
 
@@ -245,16 +244,14 @@ public final class MatrixSchedule implements Schedule {
       boolean hasProof =
           cell.loss() != Loss.RESTORE && cell.loss() != Loss.OUTAGE && !network.between.isEmpty();
       boolean reportsGaps = !isSubscriber && cell.consumer() != ConsumerKind.TABLE;
-      // A device learns of a lost tail only by its hourly poll, which is too long to simulate here.
-      boolean isDevice = network.reader == network.consumer && cell.consumerPlace() == Place.DEVICE;
-      if (hasProof && reportsGaps && (!isDevice || cell.loss() == Loss.EVICTION)) {
+      if (hasProof && reportsGaps) {
         if (!network.runUntil(this::hasGap, LIMIT_SECONDS)) {
           world.fail("X1", "lost messages are no gap after " + LIMIT_SECONDS + " s");
         }
       } else {
         network.runUntil(this::hasGap, 60);
       }
-      network.run(choices.among(5, 45));
+      network.run(choices.among(5, 45, 45, 200));
       network.require(
           cell.loss() == Loss.OUTAGE || !lost.stream().allMatch(checker::hasReceived),
           "the lost messages have arrived without their author");
@@ -295,6 +292,9 @@ public final class MatrixSchedule implements Schedule {
     private void goOn() {
       author.publish(1);
       checker.awaitAll();
+      if (!network.runUntil(app::isCaughtUp, LIMIT_SECONDS)) {
+        world.fail("X1", "the consumer has all, but is not caught up or complete");
+      }
       network.run(5);
     }
   }
