@@ -113,6 +113,12 @@ final class LiveStateView implements GossipView, LinkView {
   }
 
   @Override
+  public @Nullable PeerId introducerOf(LogId id) {
+    LogState log = logs.get(id);
+    return log == null ? null : log.introducer();
+  }
+
+  @Override
   public RetentionClass retentionClass(String topic) {
     return usage.retention(topic, engine.now());
   }

@@ -379,11 +379,24 @@ public sealed interface SyncMessage extends BusRecord {
    *
    * @param table the client's table, for which those of that name count too; or null
    * @param mayWait whether the client would rather wait for what the hub is fetching
-   * @param lacking the batches; none for all that the hub's catalog does not show
+   * @param lacking the batches; none for all that the hub's catalog does not show. See also {@link #before}
    */
   record HolderRequest(
       String topic, @Nullable String table, boolean mayWait, List<LogRange> lacking)
-      implements SyncRequest {}
+      implements SyncRequest {
+    /** The first extension version that knows {@link #before}. */
+    public static final int EARLIER_RUNS_SINCE = 6;
+
+    /** The range that stands for the author's runs before this one. No log has that batch. */
+    public static LogRange before(LogId run) {
+      return new LogRange(run, LogRange.NUMBER_MAX, LogRange.NUMBER_MAX);
+    }
+
+    /** Whether it asks for what authors wrote before some of their runs. */
+    public boolean isForEarlierRuns() {
+      return !lacking.isEmpty() && lacking.get(0).from() == LogRange.NUMBER_MAX;
+    }
+  }
 
   /**
    * The answer to a {@link HolderRequest}.

@@ -99,9 +99,23 @@ final class SyncClient {
 
   /** Sends a request whose fields the peer's version accepts. */
   private Future<SyncReply> sendAccepted(SendRequest command) {
+    if (!(command.request() instanceof HolderRequest ask)) {
+      return sendPermitted(command);
+    }
+    int since = ask.isForEarlierRuns()
+        ? HolderRequest.EARLIER_RUNS_SINCE
+        : HandshakeSettings.HUB_EXTENSIONS;
+    return isBelow(command.to().peer(), since)
+        .compose(isOlder -> isOlder
+            ? Future.succeededFuture(
+                new SyncFailure(FailureKind.UNSUPPORTED, "its release names no such holders"))
+            : sendPermitted(command));
+  }
+
+  private Future<SyncReply> sendPermitted(SendRequest command) {
     return rights.hasReadRights()
         ? rights.find(command.to().peer()).compose(peer -> sendFiltered(command, peer.scope()))
-        : sendWhole(command).map(SyncRequestFilter::withoutDenial);
+        : exchange(command).map(SyncRequestFilter::withoutDenial);
   }
 
   private Future<SyncReply> sendFiltered(SendRequest command, ReadScope peer) {
@@ -115,17 +129,6 @@ final class SyncClient {
             new SendRequest(command.to(), command.store(), part.request(), List.of(), List.of()))
         .map(reply ->
             part.toReply().apply(peer.isAll() ? reply : SyncRequestFilter.withoutDenial(reply)));
-  }
-
-  private Future<SyncReply> sendWhole(SendRequest command) {
-    if (!(command.request() instanceof HolderRequest)) {
-      return exchange(command);
-    }
-    return isBelow(command.to().peer(), HandshakeSettings.HUB_EXTENSIONS)
-        .compose(isReleased -> isReleased
-            ? Future.succeededFuture(
-                new SyncFailure(FailureKind.UNSUPPORTED, "its release names no holders"))
-            : exchange(command));
   }
 
   private Future<Boolean> isBelow(PeerId peer, int extensions) {

@@ -25,7 +25,8 @@ final class SyncRequestFilter {
       return new SyncFailure(FailureKind.TEMPORARY, "it is not known as an active member");
     }
     if (request instanceof HolderRequest ask
-        && !(peer.isAll() && own.overlaps(TopicSelector.of(ask.topic())))) {
+        && !((ask.isForEarlierRuns() ? peer.allows(ask.topic()) : peer.isAll())
+            && own.overlaps(TopicSelector.of(ask.topic())))) {
       return new SyncFailure(
           FailureKind.UNSUPPORTED, "only a hub names holders, and only to a reader");
     }

@@ -194,6 +194,7 @@ final class CatalogRead {
       return;
     }
     LogIndex log = store.log(entry.topic(), entry.log(), entry.time());
+    log.introduced(replica.isOwnJvm() ? null : replica.peer());
     RangeSet ranges = new RangeSet();
     entry.ranges().forEach(range -> ranges.add(range.from(), range.to()));
     if (entry.table() == null) {

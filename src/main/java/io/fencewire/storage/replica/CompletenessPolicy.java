@@ -22,6 +22,7 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Answers one question: can more messages still arrive? If so, it says what a cursor waits for, and for whom. No other
@@ -338,13 +339,19 @@ public final class CompletenessPolicy {
   }
 
   /**
-   * What an author's new run waits for: the round that looks for the earlier ones, and then gossip.
+   * What an author's new run waits for: the round that looks for the earlier ones, the path to the author, and gossip.
    *
+   * @param source the node on that path that has yet to answer; null if none has
    * @param needsGossip whether a peer may have batches that no catalog of the round has shown
    */
   static CursorWait forEarlierRun(
-      CursorWait round, boolean needsGossip, BooleanSupplier isExpected) {
-    return round.isReady() ? when(needsGossip && isExpected.getAsBoolean(), EARLIER_RUN) : round;
+      CursorWait round,
+      @Nullable ReplicaState source,
+      boolean needsGossip,
+      BooleanSupplier isExpected) {
+    CursorWait wait =
+        round.then(source == null ? READY : CursorWait.of(EARLIER_RUN).on(source));
+    return wait.isReady() ? when(needsGossip && isExpected.getAsBoolean(), EARLIER_RUN) : wait;
   }
 
   /** The last wait before "caught up": repairs that began before the round ended. */

@@ -55,6 +55,10 @@ public interface GossipView {
   /** Whether a batch in memory only repeats transactions or solutions of another log. */
   boolean isRepeat(Batch batch);
 
+  /** The peer whose gossip first brought a batch of this log; null if none has. */
+  @Nullable
+  PeerId introducerOf(LogId log);
+
   /** The retention class of a topic. */
   RetentionClass retentionClass(String topic);
 

@@ -34,6 +34,8 @@ final class HolderLookup {
   private long listingTick;
   private long retryAt;
   private int inFlight;
+
+  /** Whether the catalog is read again after the first answers. */
   private boolean isListingOutdated;
 
   /** The hub's catalog counts if it is read after this tick. */
@@ -43,6 +45,7 @@ final class HolderLookup {
     this.hub = hub;
     this.listingTick = listingTick;
     this.queue = new LinkedHashSet<>(search.first);
+    this.isListingOutdated = queue.stream().anyMatch(HolderRequest::isForEarlierRuns);
     this.waitUntil = node.clock().now() + WAIT_MILLIS;
   }
 

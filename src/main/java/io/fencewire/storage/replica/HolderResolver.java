@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *       reconnect.
  *   <li>An edge node asks for the tails of its cursors' topics whenever a hub has news. A gateway's hubs send no
  *       notices, so they are polled.
+ *   <li>An author's new run has one from the {@link RunOrderResolver}.
  * </ul>
  */
 final class HolderResolver {
@@ -54,6 +55,7 @@ final class HolderResolver {
   private final ReplicaSet replicas;
   private final ReplicaTopology topology;
   private final HolderSearch.Context context;
+  private final RunOrderResolver runs;
   private final TaskScheduler.Task check;
   private final TaskScheduler.Task poll;
   private final Map<HolderNeed, NeedState> ofCursors = new LinkedHashMap<>();
@@ -85,6 +87,7 @@ final class HolderResolver {
     this.topology = replicas.topology();
     this.context = new HolderSearch.Context(
         clock, store, replicas, port, replicas.onChange(this::advance), new LinkedHashSet<>());
+    this.runs = new RunOrderResolver(context);
     this.check = clock.task(this::checkNeeds);
     this.poll = clock.task(this::poll);
   }
@@ -103,6 +106,12 @@ final class HolderResolver {
   void addForStore(HolderNeed need) {
     ofStore.computeIfAbsent(need, none -> new NeedState());
     check.after(CHECK_MILLIS);
+  }
+
+  /** See {@link RunOrderResolver#awaited}. The task runs when there is an answer. */
+  @Nullable
+  ReplicaState awaitedBeforeRun(LogIndex log, TaskScheduler.Task waiter) {
+    return runs.awaited(log, waiter);
   }
 
   /** A replica has connected or has sent a notice, or this node may read other topics. */

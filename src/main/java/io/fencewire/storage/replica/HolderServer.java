@@ -11,9 +11,11 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.protocol.wire.TopicSelector;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -36,11 +38,13 @@ final class HolderServer {
 
   private final CursorContext node;
   private final ReplicaTopology topology;
+  private final TaskScheduler.Task noWaiter;
   private final Map<LogId, Long> noticed = new BoundedMap<>(NOTICED_LOGS_MAX);
 
   HolderServer(CursorContext node) {
     this.node = node;
     this.topology = node.topology();
+    this.noWaiter = node.clock().task(() -> {}); // a client repeats its request
   }
 
   /** Whether a log has grown elsewhere, beyond what the catalog shows. True once for each end. */
@@ -88,6 +92,8 @@ final class HolderServer {
             .forEach(query::findUnshown);
         query.findUnlisted();
         query.findSkipped();
+      } else if (request.isForEarlierRuns()) {
+        query.findEarlierRuns(logsOf(request.topic(), isReadable));
       } else {
         Map<LogId, LogIndex> logs = logsOf(request.topic(), isReadable);
         request.lacking().forEach(range -> query.findRange(range, logs.get(range.log())));
@@ -119,7 +125,7 @@ final class HolderServer {
     private Query(PeerId asker, HolderRequest request) {
       this.asker = asker;
       this.request = request;
-      this.findsHubs = topology.findsHubs(asker);
+      this.findsHubs = topology.findsHubs(asker) && !request.isForEarlierRuns();
     }
 
     /** A node that carries all finds the other such nodes by itself. */
@@ -246,6 +252,42 @@ final class HolderServer {
         found.stream().filter(one -> !isInMemory(one)).forEach(one -> rest.removeAll(one.ranges()));
       }
       hasUnknownHolders |= !rest.isEmpty();
+    }
+
+    /** Pending until this node knows the authors' earlier runs, and has fetched what it can of them. */
+    private void findEarlierRuns(Map<LogId, LogIndex> logs) {
+      List<ReplicaState> unlisted = node.replicas().all().stream()
+          .filter(one -> one.isConnected()
+              && !one.catalog().isListed()
+              && !one.isUnresponsive()
+              && mayName(one))
+          .toList();
+      Map<PeerId, LogId> runs = new HashMap<>();
+      for (LogRange range : request.lacking()) {
+        PeerId author = range.log().author();
+        runs.put(author, range.log());
+        unlisted.stream()
+            .filter(one -> topology.mayForward(one, author))
+            .forEach(this::awaitOrName);
+        LogIndex log = logs.get(range.log());
+        ReplicaState source = log == null ? null : node.holders().awaitedBeforeRun(log, noWaiter);
+        if (source != null && mayName(source)) {
+          awaitOrName(source);
+        }
+      }
+      for (LogIndex log : logs.values()) {
+        if (LogRunNumber.isEarlier(log.id(), runs.getOrDefault(log.id().author(), log.id()))) {
+          List<LogIndex.Listing> found = log.listings().stream()
+              .filter(
+                  one -> one.table() == null && isUnshown(log, one, null) && mayName(one.replica()))
+              .toList();
+          if (request.mayWait() && node.pulls().isFetching(log)) {
+            isPending |= !found.isEmpty();
+          } else {
+            name(log, found);
+          }
+        }
+      }
     }
 
     /** What this store is about to get is worth no connection, unless that takes too long. */

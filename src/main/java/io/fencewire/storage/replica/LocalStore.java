@@ -836,6 +836,7 @@ public final class LocalStore {
     if (log == null) {
       log = log(topic, id, time);
       log.signed(time);
+      log.introduced(gossip.introducerOf(id));
       signed.put(id, log);
     } else if (!log.topic().name.equals(topic)) {
       return null;

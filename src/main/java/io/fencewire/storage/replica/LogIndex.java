@@ -67,6 +67,7 @@ final class LogIndex {
 
   // What the replicas have.
   private final List<Listing> listings = new ArrayList<>(0);
+  private @Nullable PeerId source;
   private long holeTick;
   private int batchBytes;
 
@@ -216,6 +217,15 @@ final class LogIndex {
     holeTick = tick;
   }
 
+  /** A peer has brought or listed it. The first to do so before any batch was here is its source. */
+  void introduced(@Nullable PeerId peer) {
+    source = source == null && highest == 0 ? peer : source;
+  }
+
+  void sourceAnswered() {
+    source = null;
+  }
+
   /** A pull has brought batches of this mean size. */
   void pulled(int meanBytes) {
     batchBytes = Math.max(meanBytes, (batchBytes + meanBytes) / 2);
@@ -362,6 +372,12 @@ final class LogIndex {
 
   List<Listing> listings() {
     return listings;
+  }
+
+  /** The node from which this one learned of it, until that has answered the {@link RunOrderResolver}. */
+  @Nullable
+  PeerId source() {
+    return source;
   }
 
   /** The last tick at which a hole may have appeared. */

@@ -389,6 +389,7 @@ final class ReplayCursor extends StoreCursor {
       }
       CursorWait wait = CompletenessPolicy.forEarlierRun(
           track.orderRound.await(recheck),
+          node.holders().awaitedBeforeRun(log, recheck),
           track.orderRound.needsGossip(node.replicas()),
           () -> node.gossip().awaitsEarlierRun(log.id()));
       if (waits(track, offset, wait)) {

@@ -326,6 +326,18 @@ final class ReplicaTopology {
     return siteDevices.contains(author);
   }
 
+  /** The nodes to ask in place of a source that stores nothing, and so may know nothing. */
+  List<PeerId> storesBehind(ReplicaState source) {
+    return relation(source) == Relation.GATEWAY && !hasStoringGateway() ? gatewayHubs : List.of();
+  }
+
+  /** Whether a peer may have batches of this author that no other peer has. */
+  boolean mayForward(ReplicaState peer, PeerId author) {
+    return peer.peer().equals(author)
+        || relation(peer) != Relation.EDGE_PEER
+        || forwardsForSite(peer);
+  }
+
   /** Whether this node fetches from authors what their gateways have lost. */
   boolean repairsSites() {
     return kind() == Kind.HUB;

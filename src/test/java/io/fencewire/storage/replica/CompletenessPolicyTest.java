@@ -187,9 +187,11 @@ class CompletenessPolicyTest {
 
   @Test
   void gossipIsAwaitedOnlyIfTheCatalogsMayLackBatches() {
-    assertHasNoTimeout(CATALOG, forEarlierRun(CursorWait.of(CATALOG), false, () -> false));
-    assertHasNoTimeout(EARLIER_RUN, forEarlierRun(READY, true, () -> true));
-    assertThat(forEarlierRun(READY, false, () -> true)).isEqualTo(READY);
+    assertHasNoTimeout(CATALOG, forEarlierRun(CursorWait.of(CATALOG), null, false, () -> false));
+    assertHasNoTimeout(EARLIER_RUN, forEarlierRun(READY, null, true, () -> true));
+    assertThat(forEarlierRun(READY, null, false, () -> true)).isEqualTo(READY);
+    assertThat(forEarlierRun(READY, replica, false, () -> false))
+        .isEqualTo(CursorWait.of(EARLIER_RUN).on(replica));
     assertHasNoTimeout(LIVE_REPAIR, forLiveRepair(Purpose.START, true, () -> true));
     assertThat(forLiveRepair(Purpose.START, false, () -> true)).isEqualTo(READY);
     assertThat(forLiveRepair(Purpose.LOCAL, true, () -> true)).isEqualTo(READY);
