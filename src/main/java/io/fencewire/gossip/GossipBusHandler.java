@@ -131,10 +131,11 @@ final class GossipBusHandler {
     onQuery(
         StoreMessage.ListWaits.class,
         () -> new StoreMessage.WaitList(
-            gossip.replication().store().backlogs().statuses(),
-            gossip.replication().waits()));
+            gossip.replication().backlogs().statuses(),
+            gossip.replication().cursors().waits()));
     onQuery(
-        AskStatus.class, () -> new NodeStatus(bus.jvm(), gossip.replication().status()));
+        AskStatus.class,
+        () -> new NodeStatus(bus.jvm(), gossip.replication().cursors().status()));
     onQuery(AskServers.class, () -> new RoleAnswer.ServersAnswer(servers.servers()));
     onQuery(
         RoleQuestion.AskTopics.class,

@@ -138,7 +138,7 @@ final class GossipEngine {
         port,
         logs,
         cache,
-        replication.store(),
+        replication,
         items,
         scheduler,
         singleCopies,
@@ -332,7 +332,8 @@ final class GossipEngine {
 
   /** Sets the topics of the stored readers and tables, and drops those that are long unused. */
   void refreshTopics(Set<String> stored, long now) {
-    wanted.refresh(stored, topic -> subscriptions.has(topic) || replication.hasCursor(topic), now);
+    wanted.refresh(
+        stored, topic -> subscriptions.has(topic) || replication.cursors().hasCursor(topic), now);
   }
 
   /** Whether this edge node wants more topics than a filter holds, and so is sent all. */
@@ -367,7 +368,7 @@ final class GossipEngine {
     wanted.use(asked.topic(), now);
     fetchNewTopics(now);
     if (asked.kind() != Subscribe.Kind.LIVE) {
-      replication.subscribe(asked);
+      replication.cursors().subscribe(asked);
     } else {
       subscriptions.subscribe(asked, now);
     }
@@ -375,18 +376,18 @@ final class GossipEngine {
 
   /** Grants credit for what a subscriber has consumed; false if there is no such subscriber. */
   boolean taken(Took took, long now) {
-    return subscriptions.taken(took, now) || replication.taken(took);
+    return subscriptions.taken(took, now) || replication.cursors().taken(took);
   }
 
   void unsubscribe(long subscriber) {
     subscriptions.unsubscribe(subscriber);
-    replication.unsubscribe(subscriber);
+    replication.cursors().unsubscribe(subscriber);
   }
 
   /** Removes the subscribers of all JVMs but these. */
   void unsubscribeAllBut(Collection<String> jvms) {
     subscriptions.unsubscribeAllBut(jvms);
-    replication.unsubscribeAllBut(jvms);
+    replication.cursors().unsubscribeAllBut(jvms);
   }
 
   /** Drops the messages of a topic from memory. */
@@ -468,13 +469,14 @@ final class GossipEngine {
     gauges.put("logs", (long) logs.size());
     gauges.put("missing", (long) repair.size());
     gauges.put("pending", (long) validation.size() + items.pending());
-    gauges.put("subscriptions", (long) subscriptions.size() + replication.cursors());
-    gauges.put("cursors", (long) replication.cursors());
-    gauges.put("cursors_waiting", replication.waitingCursors());
+    gauges.put(
+        "subscriptions", (long) subscriptions.size() + replication.cursors().size());
+    gauges.put("cursors", (long) replication.cursors().size());
+    gauges.put("cursors_waiting", replication.cursors().waiting());
     gauges.put("waiting", publishing.waiting());
     gauges.put("unreplicated", replication.copies().uncopiedCount());
     gauges.put("unreplicated_age_seconds", replication.copies().uncopiedAgeMillis() / 1_000);
-    replication.store().backlogs().addGauges(gauges);
+    replication.backlogs().addGauges(gauges);
     return gauges;
   }
 

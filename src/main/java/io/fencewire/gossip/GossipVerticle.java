@@ -352,7 +352,7 @@ public final class GossipVerticle extends VerticleBase {
       turn(gossip::closePublishing, nanoTime.getAsLong());
       linger.logUndelivered(journal != null);
       turn(gossip.replication().copies()::close, nanoTime.getAsLong());
-      turn(gossip.replication().store().backlogs()::save, nanoTime.getAsLong());
+      turn(gossip.replication().backlogs()::save, nanoTime.getAsLong());
       turn(gossip.replication().store().resumes()::close, nanoTime.getAsLong());
       turn(gossip.replication().store().revocations()::save, nanoTime.getAsLong());
       ended = true;

@@ -67,7 +67,7 @@ final class LiveSubscription {
     this.filled = filled;
     this.out = new DeliveryQueue(asked, port::deliver);
     this.store = replication.store();
-    this.disk = replication.newBuffer(loaded, error -> add(Part.ofError(error)));
+    this.disk = replication.cursors().newBuffer(loaded, error -> add(Part.ofError(error)));
     this.since = asked.begunAt(now);
     this.sleptAtStart = store.sleeps().sleptNanos();
     this.joinTracker = joinTracker;

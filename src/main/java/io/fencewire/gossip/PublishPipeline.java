@@ -9,7 +9,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.replica.BacklogRegistry;
-import io.fencewire.storage.replica.LocalStore;
+import io.fencewire.storage.replica.ReplicationEngine;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -67,7 +67,7 @@ final class PublishPipeline {
       GossipPort port,
       LogRegistry logs,
       BatchCache cache,
-      LocalStore store,
+      ReplicationEngine replication,
       ItemDeduplicator items,
       LinkScheduler links,
       SingleCopyScheduler singleCopies,
@@ -84,9 +84,9 @@ final class PublishPipeline {
     this.singleCopies = singleCopies;
     this.usage = usage;
     this.counters = counters;
-    this.backlogs = store.backlogs();
+    this.backlogs = replication.backlogs();
     this.signing = new SigningQueue(writer, port, this::accept);
-    this.guard = new UnsentBatchGuard(cache, store, links.all(), this::isUnheard);
+    this.guard = new UnsentBatchGuard(cache, replication.store(), links.all(), this::isUnheard);
   }
 
   /** An author's rate limit: a little below what peers treat as a flood. */

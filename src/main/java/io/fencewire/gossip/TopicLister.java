@@ -36,7 +36,7 @@ final class TopicLister {
         .filter(name -> name.compareTo(query.after()) > 0)
         .forEach(names::add);
     List<String> page = names.stream().limit(query.most()).toList();
-    var status = engine.status(page);
+    var status = engine.cursors().status(page);
     return new TopicPage(
         page.stream()
             .map(name -> new TopicSummary(
@@ -47,8 +47,8 @@ final class TopicLister {
                 Objects.requireNonNull(status.get(name))))
             .toList(),
         gossip.topics().others(),
-        engine.status(),
-        engine.waits(),
+        engine.cursors().status(),
+        engine.cursors().waits(),
         page.size() == names.size());
   }
 

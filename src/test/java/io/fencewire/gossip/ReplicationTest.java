@@ -174,7 +174,7 @@ class ReplicationTest {
     connect(shop, liar(new LogRange(log, 1, 7), null));
     world.run(5_000);
 
-    assertThat(shop.replication().status(List.of(TOPIC, "other")))
+    assertThat(shop.replication().cursors().status(List.of(TOPIC, "other")))
         .containsEntry(TOPIC, new SyncStatus(SyncStatus.State.SYNCING, 1, 7))
         .containsEntry("other", new SyncStatus(SyncStatus.State.IN_SYNC, 1, 0));
   }
@@ -215,7 +215,7 @@ class ReplicationTest {
         .extracting(SyncStatus::state)
         .containsSubsequence(
             SyncStatus.State.IN_SYNC, SyncStatus.State.ALONE, SyncStatus.State.SYNCING);
-    assertThat(shop.replication().status())
+    assertThat(shop.replication().cursors().status())
         .isEqualTo(new SyncStatus(SyncStatus.State.IN_SYNC, 1, 0));
   }
 
@@ -283,7 +283,7 @@ class ReplicationTest {
     connect(author, small);
     world.run(120_000);
     assertThat(listed(small)).isEqualTo(10_000);
-    assertThat(small.replication().status())
+    assertThat(small.replication().cursors().status())
         .isEqualTo(new SyncStatus(SyncStatus.State.IN_SYNC, 1, 0));
     author.sync.requests.clear();
     small.sync.requests.clear();
@@ -651,7 +651,7 @@ class ReplicationTest {
       world.run(3_000);
     }
 
-    assertThat(till.replication().status())
+    assertThat(till.replication().cursors().status())
         .isEqualTo(new SyncStatus(SyncStatus.State.IN_SYNC, 1, 0));
     assertThat(pulls(till)).isZero();
   }
@@ -959,7 +959,7 @@ class ReplicationTest {
 
     wire.cut();
     world.run(5_000);
-    WaitSummary wait = shop.replication().waits().get(0);
+    WaitSummary wait = shop.replication().cursors().waits().get(0);
     assertThat(wait.reason()).isEqualTo(WaitReason.GRACE_PERIOD);
     assertThat(wait.replica()).isEqualTo(author.id);
     assertThat(wait.timeoutMillis()).isBetween(24_000L, 26_000L);
@@ -968,7 +968,7 @@ class ReplicationTest {
     connect(author, shop);
     world.run(60_000);
     assertHas(reader, 1, 3);
-    assertThat(shop.replication().waits()).isEmpty();
+    assertThat(shop.replication().cursors().waits()).isEmpty();
   }
 
   @Test
@@ -983,7 +983,7 @@ class ReplicationTest {
       world.run(1_000);
     }
 
-    assertThat(shop.replication().waits().get(0).millis()).isGreaterThan(15_000);
+    assertThat(shop.replication().cursors().waits().get(0).millis()).isGreaterThan(15_000);
     assertThat(shop.sync.waits).hasSize(1);
   }
 

@@ -35,7 +35,7 @@ import org.jspecify.annotations.Nullable;
  * Requests acknowledgements from other nodes: immediately for a waiting caller and for a closing
  * node, and in the background for own messages without a copy.
  */
-final class AckClient {
+final class AckClient implements StoreWatcher {
   /** Replicas fsync once a second, so a background request that waits this long finds it done. */
   private static final long BACKGROUND_MILLIS = 1_200;
 
@@ -61,7 +61,7 @@ final class AckClient {
   /** A scan of all demands is followed by a pause, so that scans read this many on average. */
   private static final int SCANNED_PER_MILLI = 64;
 
-  private final CursorContext node;
+  private final ReplicaContext node;
   private final HubSelector hubs;
   private final TaskScheduler clock;
   private final LocalStore store;
@@ -121,7 +121,7 @@ final class AckClient {
     }
   }
 
-  AckClient(CursorContext node, HubSelector hubs, CopyLedger ledger, CopyWaitQueue waiters) {
+  AckClient(ReplicaContext node, HubSelector hubs, CopyLedger ledger, CopyWaitQueue waiters) {
     this.node = node;
     this.hubs = hubs;
     this.clock = node.clock();
@@ -218,8 +218,8 @@ final class AckClient {
     }
   }
 
-  /** Has a node confirm what it has acknowledged. It may have lost its directory, or restored it. */
-  void checkStore(PeerId id) {
+  @Override
+  public void checkStore(PeerId id) {
     PeerState known = peers.get(id);
     if (known != null) {
       known.kind = null;
@@ -270,8 +270,8 @@ final class AckClient {
     }
   }
 
-  /** A node stores or reads history, and may have more than before. */
-  void sawStore(PeerId id) {
+  @Override
+  public void sawStore(PeerId id) {
     PeerState peer = peer(id);
     peer.mayStore = true;
     hasSeenStore = true;

@@ -32,6 +32,7 @@ final class AckServer {
 
   private final TaskScheduler clock;
   private final LocalStore store;
+  private final BacklogRegistry backlogs;
   private final StoreCatalog catalog;
   private final GossipView gossip;
   private final ReplicationPort port;
@@ -41,17 +42,16 @@ final class AckServer {
 
   /** {@code onStall} gets an author whose messages gossip has not brought in time. */
   AckServer(
-      TaskScheduler clock,
-      LocalStore store,
+      ReplicaContext node,
+      BacklogRegistry backlogs,
       StoreCatalog catalog,
-      GossipView gossip,
-      ReplicationPort port,
       Consumer<ReplicaAddress> onStall) {
-    this.clock = clock;
-    this.store = store;
+    this.clock = node.clock();
+    this.store = node.store();
+    this.backlogs = backlogs;
     this.catalog = catalog;
-    this.gossip = gossip;
-    this.port = port;
+    this.gossip = node.gossip();
+    this.port = node.port();
     this.onStall = onStall;
   }
 
@@ -145,7 +145,7 @@ final class AckServer {
         catalog.store(),
         catalog.kind(),
         request.logs().stream()
-            .map(query -> store.backlogs().withFreed(query, answer(query, request.mode())))
+            .map(query -> backlogs.withFreed(query, answer(query, request.mode())))
             .toList());
   }
 
@@ -186,13 +186,13 @@ final class AckServer {
     String topic = log == null ? query.topic() : log.topic().name;
     return store.disk() != null
         && gossip.wants(topic)
-        && !store.backlogs().isOutbox(topic)
+        && !backlogs.isOutbox(topic)
         && gossip.retentionClass(topic) != RetentionClass.OTHERS;
   }
 
   private boolean isDeferred(AckQuery query) {
     LogIndex log = store.signedLog(query.log());
-    return log != null && store.backlogs().isDeferred(log) && isRetained(query);
+    return log != null && backlogs.isDeferred(log) && isRetained(query);
   }
 
   private RangeSet received(AckQuery query) {

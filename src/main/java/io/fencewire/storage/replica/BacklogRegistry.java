@@ -22,13 +22,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Backpressure: the {@link RuleBacklog} of each refusing rule, and the {@link OffsetServer} for those
- * of other nodes. A topic without such a rule is always admitted.
+ * of other nodes.
  */
-public final class BacklogRegistry {
+public final class BacklogRegistry implements BatchAdmission {
   /** The name of its file in the directory. */
   public static final String FILE = "backlog.state";
 
@@ -36,7 +37,7 @@ public final class BacklogRegistry {
 
   private final PeerId self;
   private final TaskScheduler clock;
-  private final LocalStore store;
+  private final Supplier<LocalStore> store;
   private final ReplicationPort port;
   private final OffsetServer server;
   private final TaskScheduler.Task save;
@@ -46,7 +47,9 @@ public final class BacklogRegistry {
   private boolean isDirty;
   private long saveAt;
 
-  BacklogRegistry(PeerId self, TaskScheduler clock, LocalStore store, ReplicationPort port) {
+  /** The store is created later, because it asks this class before each write. */
+  BacklogRegistry(
+      PeerId self, TaskScheduler clock, Supplier<LocalStore> store, ReplicationPort port) {
     this.self = self;
     this.clock = clock;
     this.store = store;
@@ -57,7 +60,7 @@ public final class BacklogRegistry {
 
   /** Starts the refusing rules, with the content of {@link #FILE} if there is one. */
   void open(
-      CursorContext node, CopyTracker copies, JournalOptions options, byte @Nullable [] content) {
+      ReplicaContext node, CopyTracker copies, JournalOptions options, byte @Nullable [] content) {
     rules = options.rules();
     for (RetentionClass one : rules.retentionClasses()) {
       if (one.refuses()) {
@@ -127,8 +130,8 @@ public final class BacklogRegistry {
 
   // Batches.
 
-  /** Whether a batch may go to the disk now. If not, it is deferred. */
-  boolean admit(LogIndex log, Batch batch) {
+  @Override
+  public boolean admit(LogIndex log, Batch batch) {
     RuleBacklog backlog = of(log.topic().name);
     if (backlog != null && LogRange.of(batch).equals(published)) {
       backlog.add(batch);
@@ -137,17 +140,19 @@ public final class BacklogRegistry {
     return backlog == null || backlog.admit(log, batch);
   }
 
-  /** Whether a background pull from this batch on would find space. */
-  boolean mayFetch(LogIndex log, long number) {
+  @Override
+  public boolean mayFetch(LogIndex log, long number) {
     RuleBacklog backlog = of(log.topic().name);
     return backlog == null || backlog.mayFetch(log, number);
   }
 
-  boolean refuses(String topic) {
+  @Override
+  public boolean refuses(String topic) {
     return of(topic) != null;
   }
 
-  boolean isDeferred(LogIndex log) {
+  @Override
+  public boolean isDeferred(LogIndex log) {
     RuleBacklog backlog = of(log.topic().name);
     return backlog != null && backlog.isDeferred(log);
   }
@@ -168,7 +173,7 @@ public final class BacklogRegistry {
         || backlog.readers.isEmpty()
         || query.isConfirmation()
         || query.messages().isEmpty()
-        || Objects.requireNonNull(store.disk()).floorOf(query.log()).message()
+        || Objects.requireNonNull(store.get().disk()).floorOf(query.log()).message()
             < query.messages().get(0).from()) {
       return ack;
     }
@@ -210,13 +215,13 @@ public final class BacklogRegistry {
     }
   }
 
-  /** See {@link OffsetServer#isExpected}. */
-  boolean isExpected(LogIndex log, long batch) {
+  @Override
+  public boolean isExpected(LogIndex log, long batch) {
     return server.isExpected(log, batch);
   }
 
   private void changed() {
-    isDirty = store.hasFolder();
+    isDirty = store.get().hasFolder();
     save.at(saveAt);
   }
 

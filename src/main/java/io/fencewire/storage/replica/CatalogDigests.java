@@ -54,7 +54,7 @@ final class CatalogDigests {
   /** Equal ranges don't make tables equal: one may have been told a lie. */
   static long fingerprint(LogIndex log, CatalogEntry entry) {
     if (entry.table() != null) {
-      for (TableCursor table : log.topic().listedTables()) {
+      for (TableCoverage table : log.topic().listedTables()) {
         if (table.name().equals(entry.table())) {
           return table.fingerprint(log.id());
         }
@@ -70,7 +70,7 @@ final class CatalogDigests {
         Buckets buckets = sections.computeIfAbsent(entry.section(), none -> new Buckets());
         buckets.entries.add(entry);
         buckets.sums[bucket(entry)] += hash(entry, fingerprint);
-        buckets.incomparable |= fingerprint == TableCursor.UNKNOWN ? 1L << bucket(entry) : 0;
+        buckets.incomparable |= fingerprint == TableCoverage.UNKNOWN ? 1L << bucket(entry) : 0;
       }
     }
   }

@@ -20,7 +20,7 @@ final class CatalogFetcher {
   private final CatalogRead.Context reads;
   private long rotateAt = ROTATION_MILLIS;
 
-  CatalogFetcher(CursorContext node, AckClient acks) {
+  CatalogFetcher(ReplicaContext node, StoreWatcher acks) {
     this.clock = node.clock();
     this.replicas = node.replicas();
     this.reads = new CatalogRead.Context(node, acks, usedTopics, this::noticed);

@@ -27,10 +27,13 @@ final class CatalogRead {
 
   /** What all reads of a node share. */
   record Context(
-      CursorContext node, AckClient acks, Set<String> usedTopics, Consumer<ReplicaState> noticed) {}
+      ReplicaContext node,
+      StoreWatcher acks,
+      Set<String> usedTopics,
+      Consumer<ReplicaState> noticed) {}
 
   private final Context shared;
-  private final CursorContext node;
+  private final ReplicaContext node;
   private final LocalStore store;
   private final ReplicaState replica;
 
@@ -207,8 +210,8 @@ final class CatalogRead {
     } else {
       log.list(listing);
     }
-    for (TableCursor table :
-        entry.table() == null ? List.<TableCursor>of() : log.topic().tables()) {
+    for (TableCoverage table :
+        entry.table() == null ? List.<TableCoverage>of() : log.topic().tables()) {
       if (table.name().equals(entry.table())) {
         table.fillHole(log, ranges);
         if (isEqual && table.fingerprint(log.id()) == CatalogDigests.fingerprint(log, entry)) {
@@ -233,7 +236,7 @@ final class CatalogRead {
   }
 
   private boolean hasSpace(CatalogEntry entry, boolean isKnown) {
-    List<StoreCursor> cursors = store.cursors(entry.topic());
+    List<TopicCursor> cursors = store.cursors(entry.topic());
     int factor = cursors.isEmpty() ? 1 : 2;
     if (replica.catalog().ranges() < factor * rangesMax
         && (isKnown || store.unstoredLogs() < factor * UNSTORED_LOGS_MAX)) {

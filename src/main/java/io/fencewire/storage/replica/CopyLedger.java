@@ -74,7 +74,8 @@ final class CopyLedger {
   private long lostCount;
 
   /** {@code onLoss} gets a log of which messages were evicted without a copy. */
-  CopyLedger(CursorContext node, Consumer<OwnLogCopies> onLoss, Predicate<OwnLogCopies> isAwaited) {
+  CopyLedger(
+      ReplicaContext node, Consumer<OwnLogCopies> onLoss, Predicate<OwnLogCopies> isAwaited) {
     this.isAwaited = isAwaited;
     this.clock = node.clock();
     this.store = node.store();

@@ -32,7 +32,7 @@ public final class CopyTracker {
 
   private long openedAtMillis;
 
-  CopyTracker(PeerId self, CursorContext node) {
+  CopyTracker(PeerId self, ReplicaContext node) {
     this.self = self;
     this.port = node.port();
     this.clock = node.clock();

@@ -103,7 +103,7 @@ final class CopyWaitQueue {
 
   /** {@code diagnosis} says why the peers give no more copies. */
   CopyWaitQueue(
-      CursorContext node,
+      ReplicaContext node,
       CopyLedger ledger,
       BiFunction<Quorum, Collection<OwnLogCopies>, String> diagnosis) {
     this.clock = node.clock();

@@ -20,7 +20,7 @@ final class GapRecoveryCursor extends StoreCursor {
 
   private final RangeMap<LogId> missing = new RangeMap<>();
 
-  GapRecoveryCursor(CursorContext node, Subscribe asked, List<LogRange> batches) {
+  GapRecoveryCursor(ReplicaContext node, Subscribe asked, List<LogRange> batches) {
     super(node, asked);
     batches.forEach(missing::add);
   }
@@ -53,7 +53,7 @@ final class GapRecoveryCursor extends StoreCursor {
   }
 
   @Override
-  void offer(LogIndex log, StoredBatch stored) {
+  public void offer(LogIndex log, StoredBatch stored) {
     if (!stored.batch().verdicts().hasFailed()) {
       super.offer(log, stored);
     }

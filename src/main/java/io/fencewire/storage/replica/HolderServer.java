@@ -36,12 +36,12 @@ final class HolderServer {
 
   private static final int NOTICED_LOGS_MAX = 4_096;
 
-  private final CursorContext node;
+  private final ReplicaContext node;
   private final ReplicaTopology topology;
   private final TaskScheduler.Task noWaiter;
   private final Map<LogId, Long> noticed = new BoundedMap<>(NOTICED_LOGS_MAX);
 
-  HolderServer(CursorContext node) {
+  HolderServer(ReplicaContext node) {
     this.node = node;
     this.topology = node.topology();
     this.noWaiter = node.clock().task(() -> {}); // a client repeats its request
@@ -70,12 +70,12 @@ final class HolderServer {
               log.keptEnd(),
               topology.answersFor(listing.replica()) ? node.store().floor(log) : 0);
     }
-    TableCursor own = servedTable(log.topic(), table);
+    TableCoverage own = servedTable(log.topic(), table);
     return (own == null || last > own.covered(log.id()).last())
         && (last > log.keptEnd() || log.topic().logs.size() >= SectionDigest.BUCKETS);
   }
 
-  private static @Nullable TableCursor servedTable(TopicIndex topic, String name) {
+  private static @Nullable TableCoverage servedTable(TopicIndex topic, String name) {
     return topic.listedTables().stream()
         .filter(one -> one.name().equals(name) && !one.isStale())
         .findFirst()

@@ -14,10 +14,10 @@ import java.util.List;
  */
 final class HubSelector {
   private final PeerId self;
-  private final CursorContext node;
+  private final ReplicaContext node;
   private List<PeerId> ranked = List.of();
 
-  HubSelector(PeerId self, CursorContext node) {
+  HubSelector(PeerId self, ReplicaContext node) {
     this.self = self;
     this.node = node;
     node.replicas().onChange(this::update);

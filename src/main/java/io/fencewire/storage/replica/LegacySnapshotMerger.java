@@ -13,16 +13,16 @@ import java.util.function.Consumer;
 
 /** Merges the table of a node of the second release. It has no name, and covers only its own batches. */
 final class LegacySnapshotMerger {
-  private final CursorContext node;
+  private final ReplicaContext node;
 
-  LegacySnapshotMerger(CursorContext node) {
+  LegacySnapshotMerger(ReplicaContext node) {
     this.node = node;
   }
 
   void merge(MergeSnapshot snapshot, Consumer<SyncMessage> reply) {
     TopicIndex topic = node.store().findTopic(snapshot.topic());
-    List<TableCursor> tables = topic == null ? List.of() : topic.tables();
-    if (!tables.stream().allMatch(StoreCursor::hasCredit)) {
+    List<TableCoverage> tables = topic == null ? List.of() : topic.tables();
+    if (!tables.stream().allMatch(TopicCursor::hasCredit)) {
       node.clock().task(() -> merge(snapshot, reply)).after(100);
       return;
     }

@@ -53,7 +53,7 @@ public final class LocalStore {
   private final Observer observer;
   private final ReadCache cache;
   private final VerdictIndex verdicts;
-  private final BacklogRegistry backlogs;
+  private final BatchAdmission backlogs;
   private final ResumeFile resumes;
   private final RevocationLedger revocations;
   private final SleepLedger sleeps;
@@ -61,7 +61,7 @@ public final class LocalStore {
   private final Map<String, TopicIndex> topics = new LinkedHashMap<>();
 
   private final NavigableMap<String, TopicIndex> sortedTopics = new TreeMap<>();
-  private final List<StoreCursor> patternCursors = new ArrayList<>();
+  private final List<TopicCursor> patternCursors = new ArrayList<>();
   // A listing may name a wrong topic. Only a signed batch binds a log to one.
   private final Map<LogId, LogIndex> signed = new HashMap<>();
   private final Set<LogIndex> empty = new LinkedHashSet<>();
@@ -91,7 +91,8 @@ public final class LocalStore {
       ReplicationPort port,
       GossipView gossip,
       PeerId self,
-      Observer observer) {
+      Observer observer,
+      BatchAdmission backlogs) {
     this.clock = clock;
     this.port = port;
     this.gossip = gossip;
@@ -99,7 +100,7 @@ public final class LocalStore {
     this.observer = observer;
     this.cache = new ReadCache(clock, this);
     this.verdicts = new VerdictIndex(clock, this);
-    this.backlogs = new BacklogRegistry(self, clock, this, port);
+    this.backlogs = backlogs;
     this.sweeper = new FinishedLogSweeper(clock, this);
     this.revocations = new RevocationLedger(clock, this, port);
     this.resumes = new ResumeFile(clock, this, gossip, port);
@@ -206,7 +207,7 @@ public final class LocalStore {
   }
 
   /** The rules that refuse new messages when they are full. */
-  public BacklogRegistry backlogs() {
+  BatchAdmission backlogs() {
     return backlogs;
   }
 
@@ -240,22 +241,20 @@ public final class LocalStore {
   }
 
   /** The cursors that read a topic, which need not be known yet. */
-  List<StoreCursor> cursors(String name) {
+  List<TopicCursor> cursors(String name) {
     TopicIndex topic = topics.get(name);
     return topic != null
         ? topic.cursors
-        : patternCursors.stream()
-            .filter(cursor -> cursor.selector.matches(name))
-            .toList();
+        : patternCursors.stream().filter(cursor -> cursor.matches(name)).toList();
   }
 
   /** Has a cursor told of the changes of its topics. */
-  void attach(StoreCursor cursor) {
-    if (TopicSelector.isPattern(cursor.topic.name)) {
+  void attach(TopicCursor cursor) {
+    if (TopicSelector.isPattern(cursor.topic().name)) {
       patternCursors.add(cursor);
-      cursor.topic.cursors.add(cursor);
+      cursor.topic().cursors.add(cursor);
     }
-    for (TopicIndex topic : selectTopics(cursor.topic.name)) {
+    for (TopicIndex topic : selectTopics(cursor.topic().name)) {
       topic.cursors.add(cursor);
       if (topic.cursors.size() == 1) {
         writeEvictedFromMemory(topic);
@@ -263,10 +262,10 @@ public final class LocalStore {
     }
   }
 
-  void detach(StoreCursor cursor) {
+  void detach(TopicCursor cursor) {
     patternCursors.remove(cursor);
-    cursor.topic.cursors.remove(cursor);
-    selectTopics(cursor.topic.name).forEach(topic -> topic.cursors.remove(cursor));
+    cursor.topic().cursors.remove(cursor);
+    selectTopics(cursor.topic().name).forEach(topic -> topic.cursors.remove(cursor));
   }
 
   private List<TopicIndex> selectTopics(String name) {
@@ -859,7 +858,7 @@ public final class LocalStore {
       return; // it was forgotten while a pull was in flight
     }
     sweeper.changed(log);
-    for (StoreCursor cursor : log.topic().cursors) {
+    for (TopicCursor cursor : log.topic().cursors) {
       cursor.changed(log);
     }
     if (!log.stored().isEmpty() || !log.listings().isEmpty()) {

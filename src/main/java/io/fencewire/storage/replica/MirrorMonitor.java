@@ -25,7 +25,7 @@ final class MirrorMonitor {
 
   private static final long HOLE = 0;
 
-  private final CursorContext node;
+  private final ReplicaContext node;
   private final CopyTracker copies;
   private final TaskScheduler.Task task;
   private @Nullable UnmirroredTopics reported;
@@ -38,7 +38,7 @@ final class MirrorMonitor {
 
   private record Tail(long first, long sinceMillis) {}
 
-  MirrorMonitor(CursorContext node, CopyTracker copies) {
+  MirrorMonitor(ReplicaContext node, CopyTracker copies) {
     this.copies = copies;
     this.node = node;
     this.task = node.replicas().onChange(this::check);
@@ -101,7 +101,7 @@ final class MirrorMonitor {
       return false;
     }
     long first = firstUnlisted(log.stored(), log, null, peers);
-    for (TableCursor table : hasHub ? List.<TableCursor>of() : log.topic().tables()) {
+    for (TableCoverage table : hasHub ? List.<TableCoverage>of() : log.topic().tables()) {
       first = Math.min(first, firstUnlisted(table.coverage(log.id()), log, table.name(), peers));
     }
     if (first == RangeSet.NONE || (first == HOLE && !hasHub)) {

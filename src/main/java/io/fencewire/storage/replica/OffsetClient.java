@@ -56,7 +56,7 @@ final class OffsetClient {
   final Map<LogId, NodeReport> reports = new LinkedHashMap<>();
 
   final ReaderCoverage coverage;
-  private final CursorContext node;
+  private final ReplicaContext node;
   private final RuleBacklog rule;
   private final OffsetPort port;
   private final @Nullable PeerId identity;
@@ -79,7 +79,7 @@ final class OffsetClient {
 
   OffsetClient(
       PeerId self,
-      CursorContext node,
+      ReplicaContext node,
       RuleBacklog rule,
       Backpressure.AwaitedReader reader,
       OffsetPort port) {

@@ -15,6 +15,7 @@ import io.fencewire.storage.journal.RetentionRule;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Answers the nodes whose rules wait for a reader of this node. Such a node keeps or defers what the
@@ -30,13 +31,13 @@ final class OffsetServer {
   private static final int RULES_MAX = 1_024;
   private static final int LOGS_MAX = 16_384;
 
-  private final LocalStore store;
+  private final Supplier<LocalStore> store;
   private final ReplicationPort port;
   // For each rule's topic or prefix, the wall time of its last request, to within a day.
   private final Map<String, Long> rules = new BoundedMap<>(RULES_MAX, true);
   private final Map<LogId, List<LogRange>> gone = new BoundedMap<>(LOGS_MAX, true);
 
-  OffsetServer(LocalStore store, ReplicationPort port) {
+  OffsetServer(Supplier<LocalStore> store, ReplicationPort port) {
     this.store = store;
     this.port = port;
   }
@@ -67,19 +68,20 @@ final class OffsetServer {
   /** No reader acknowledges what its validator has refused. The other node would keep it for ever. */
   private OffsetReport passRefused(OffsetReport report) {
     Position offset = report.offset();
-    LogIndex log = store.signedLog(offset.log());
+    LogIndex log = store.get().signedLog(offset.log());
     if (log == null) {
       return report;
     }
     RangeSet missed = MessageRanges.toSet(report.missed());
     log.refused().keySet().forEach(number -> missed.remove(number, number));
-    boolean isAtEnd = offset.message() >= log.deliverableEnd(store.verdicts()).message()
-        && offset.message() < log.nextMessage();
+    boolean isAtEnd =
+        offset.message() >= log.deliverableEnd(store.get().verdicts()).message()
+            && offset.message() < log.nextMessage();
     return new OffsetReport(
         isAtEnd ? log.end() : offset, MessageRanges.toList(log.id(), missed, 1), report.gaps());
   }
 
-  /** Whether a rule that waits for a reader here still expects a batch that no replica lists. */
+  /** See {@link BatchAdmission#isExpected}. */
   boolean isExpected(LogIndex log, long batch) {
     return rules.entrySet().stream()
             .anyMatch(rule -> RetentionRule.matches(rule.getKey(), log.topic().name)

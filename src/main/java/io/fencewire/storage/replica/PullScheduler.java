@@ -330,14 +330,14 @@ final class PullScheduler {
 
   private boolean addDemand(LogIndex log, ReplicaState replica, PullTransfer transfer) {
     for (LogIndex.Listing listing : log.listings()) {
-      for (StoreCursor cursor :
-          listing.replica() == replica ? log.topic().cursors : List.<StoreCursor>of()) {
+      for (TopicCursor cursor :
+          listing.replica() == replica ? log.topic().cursors : List.<TopicCursor>of()) {
         List<LogRange> ranges = cursor.wanted(log, listing);
         if (listing.table() == null) {
           ranges = beforeGossip(log, ranges);
         }
         if (!ranges.isEmpty()) {
-          TableCursor table = listing.table() != null ? (TableCursor) cursor : null;
+          TableCoverage table = listing.table() != null ? (TableCoverage) cursor : null;
           ranges = afterPulls(log, listing, ranges, true);
           return ranges.isEmpty() || transfer.add(log, listing, ranges, null, table);
         }

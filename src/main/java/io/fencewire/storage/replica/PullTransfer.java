@@ -59,7 +59,7 @@ final class PullTransfer {
   private final Map<LogRange, FromSnapshot> masks = new HashMap<>();
   private final Map<RetentionClass, Long> ageLimits = new HashMap<>();
   private @Nullable RetentionClass retentionClass;
-  private @Nullable TableCursor table;
+  private @Nullable TableCoverage table;
   private String topic = "";
   private long sentAt;
   private long sleptAtSend;
@@ -109,7 +109,7 @@ final class PullTransfer {
       LogIndex.Listing listing,
       List<LogRange> wanted,
       @Nullable RetentionClass forClass,
-      @Nullable TableCursor forTable) {
+      @Nullable TableCoverage forTable) {
     boolean fits = retentionClass == forClass
         && table == forTable
         && !asked.containsKey(log.id())
@@ -454,7 +454,7 @@ final class PullTransfer {
         && reply.batches().stream().noneMatch(one -> one.batch().log().equals(first))) {
       replica.score().waste(Math.max(MISS_MILLIS, millis), clock.now());
     }
-    TableCursor cursor = table;
+    TableCoverage cursor = table;
     for (LogRange range : reply.omitted()) {
       AskedLog known = asked(range.log());
       if (cursor == null) {
@@ -487,7 +487,7 @@ final class PullTransfer {
   }
 
   private void failed(SyncFailure failure) {
-    TableCursor cursor = table;
+    TableCoverage cursor = table;
     if (cursor != null && failure.kind() == FailureKind.NOT_SERVED) {
       asked.values().forEach(one -> cursor.markNotServed(one.log, one.listing));
       replica.score().waste(Math.max(MISS_MILLIS, millis), clock.now());

@@ -16,7 +16,7 @@ final class PushMonitor {
   private static final long ARRIVAL_MILLIS = 1_000;
   private static final int LOGS_MAX = 16_384;
 
-  private final CursorContext node;
+  private final ReplicaContext node;
   private final Consumer<ReplicaState> onMissing;
   private final TaskScheduler.Task task;
   private final Map<PeerLog, Expected> expected = new LinkedHashMap<>();
@@ -26,7 +26,7 @@ final class PushMonitor {
   /** One batch is due at that time. The last one has been named since. */
   private record Expected(long number, long dueAt, long last) {}
 
-  PushMonitor(CursorContext node, Consumer<ReplicaState> onMissing) {
+  PushMonitor(ReplicaContext node, Consumer<ReplicaState> onMissing) {
     this.node = node;
     this.onMissing = onMissing;
     this.task = node.clock().task(this::check);
@@ -79,7 +79,7 @@ final class PushMonitor {
   }
 
   /** The replica has the log up to this batch. Returns the batches that it did not list before. */
-  static RangeSet extend(CursorContext node, ReplicaState replica, LogIndex log, long number) {
+  static RangeSet extend(ReplicaContext node, ReplicaState replica, LogIndex log, long number) {
     RangeSet ranges = listed(replica, log).copy();
     RangeSet added = new RangeSet();
     if (number > ranges.last() && replica.catalog().isListed()) {

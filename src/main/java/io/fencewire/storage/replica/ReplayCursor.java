@@ -44,7 +44,7 @@ final class ReplayCursor extends StoreCursor {
   private long highestOrder;
   private long newestDelivered = TaskScheduler.NEVER;
 
-  ReplayCursor(CursorContext node, Subscribe asked) {
+  ReplayCursor(ReplicaContext node, Subscribe asked) {
     super(node, asked);
     CursorOptions options = Objects.requireNonNullElse(asked.cursor(), CursorOptions.NONE);
     isDurable = options.startTime() != null;
@@ -81,7 +81,7 @@ final class ReplayCursor extends StoreCursor {
   }
 
   @Override
-  void forgotten(LogIndex log) {
+  public void forgotten(LogIndex log) {
     LogOffset offset = offset(log.id());
     if (offset.hasBegun && mayRead(log)) {
       reportGap(log, offset, log.highest() + 1, log.nextMessage());
@@ -97,7 +97,7 @@ final class ReplayCursor extends StoreCursor {
   }
 
   @Override
-  void markOvertaken() {
+  public void markOvertaken() {
     if (!asked.isResumable()) {
       return;
     }

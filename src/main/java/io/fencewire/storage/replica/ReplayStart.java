@@ -70,14 +70,14 @@ final class ReplayStart {
    * Finds the offsets after a message in the arrival order. A read error is reported and retried.
    */
   static void after(
-      CursorContext node,
+      ReplicaContext node,
       TopicIndex topic,
       MessageId id,
       Consumer<String> errors,
       Consumer<List<Position>> result,
       BooleanSupplier isCancelled) {
     if (!isCancelled.getAsBoolean()) {
-      topic.cursors.forEach(StoreCursor::markOvertaken);
+      topic.cursors.forEach(TopicCursor::markOvertaken);
       node.gossip().markOvertaken(topic.name);
       cut(
           node,
@@ -104,7 +104,7 @@ final class ReplayStart {
 
   /** Finds the offsets at a message in the arrival order; none if it is not stored. */
   static void at(
-      CursorContext node,
+      ReplicaContext node,
       String name,
       MessageId id,
       Consumer<List<Position>> result,
@@ -126,7 +126,7 @@ final class ReplayStart {
   }
 
   private static void cut(
-      CursorContext node,
+      ReplicaContext node,
       TopicIndex topic,
       MessageId id,
       Consumer<ArrivalCut> result,

@@ -1,10 +1,6 @@
 package io.fencewire.storage.replica;
 
-import io.fencewire.bus.message.CursorOptions;
 import io.fencewire.bus.message.Delivery.Position;
-import io.fencewire.bus.message.GossipCommand.Subscribe;
-import io.fencewire.bus.message.GossipCommand.Took;
-import io.fencewire.bus.message.StoreMessage.WaitSummary;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AckMode;
 import io.fencewire.bus.message.SyncMessage.AckRequest;
@@ -29,11 +25,9 @@ import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.ReplicaFound;
 import io.fencewire.bus.message.SyncMessage.ServeRequest;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
-import io.fencewire.bus.message.SyncMessage.TopicUse;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
-import io.fencewire.peer.SyncStatus;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
@@ -42,8 +36,6 @@ import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.BatchStore.Inventory;
 import io.fencewire.storage.journal.JournalOptions;
-import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -60,7 +52,7 @@ import org.jspecify.annotations.Nullable;
  *       offer it to others.
  *   <li>{@link CatalogFetcher} reads what the replicas have, and {@link PullScheduler} fetches the
  *       difference. A failed transfer leaves a difference, so it is retried.
- *   <li>A {@link StoreCursor} reads the store for a replay, a reader or a table. {@link
+ *   <li>A {@link TopicCursor} reads the store for a replay, a reader or a table. {@link
  *       CompletenessPolicy} tells it when it is caught up, and when a hole is a gap.
  * </ol>
  */
@@ -80,10 +72,7 @@ public final class ReplicationEngine {
   private final PullScheduler pulls;
   private final CatalogFetcher catalogs;
   private final RoundScheduler rounds;
-  private final CursorContext context;
-  private final StatusMonitor status;
-  private final WaitMonitor waits;
-  private final UplinkRightsMonitor uplinkRights;
+  private final ReplicaContext context;
   private final MirrorMonitor mirror;
   private final CopyTracker copies;
   private final AckServer acks;
@@ -91,7 +80,8 @@ public final class ReplicationEngine {
   private final HolderResolver holders;
   private final HolderServer holderServer;
   private final StoreSweeper sweeper;
-  private final Map<Long, StoreCursor> cursors = new LinkedHashMap<>();
+  private final CursorRegistry cursors;
+  private final BacklogRegistry backlogs;
 
   /**
    * Whether the application has waited for copies at any node, which have to be found. Or whether
@@ -117,7 +107,8 @@ public final class ReplicationEngine {
     this.clock = new TaskScheduler(nowNanos);
     this.port = port;
     this.gossip = gossip;
-    this.store = new LocalStore(clock, port, gossip, self, new StoreObserver());
+    this.backlogs = new BacklogRegistry(self, clock, this::store, port);
+    this.store = new LocalStore(clock, port, gossip, self, new StoreObserver(), backlogs);
     this.catalog = new StoreCatalog(epoch);
     this.replicas = new ReplicaSet(clock, store, gossip);
     this.topology = replicas.topology();
@@ -126,7 +117,7 @@ public final class ReplicationEngine {
     this.pulls = new PullScheduler(clock, store, replicas, gossip, port, cacheBytes, this::fetched);
     this.holders = new HolderResolver(clock, store, replicas, port);
     this.rounds = new RoundScheduler(clock, store, replicas, holders, port);
-    this.context = new CursorContext(
+    this.context = new ReplicaContext(
         clock,
         store,
         gossip,
@@ -137,16 +128,14 @@ public final class ReplicationEngine {
         rounds,
         pulls,
         new LogEndFetcher(clock, store, replicas, gossip, port));
-    this.uplinkRights = new UplinkRightsMonitor(context, cursors.values());
-    this.status = new StatusMonitor(context, uplinkRights, cursors.values());
-    this.waits = new WaitMonitor(context, cursors.values());
+    this.cursors = new CursorRegistry(context, new CursorObserver());
     this.copies = new CopyTracker(self, context);
     this.mirror = new MirrorMonitor(context, copies);
     this.holderServer = new HolderServer(context);
     this.catalogs = new CatalogFetcher(context, copies.client());
     this.pushes = new PushMonitor(context, catalogs::noticed);
     this.sweeper = new StoreSweeper(clock, store, port);
-    this.acks = new AckServer(clock, store, catalog, gossip, port, this::fetchFrom);
+    this.acks = new AckServer(context, backlogs, catalog, this::fetchFrom);
   }
 
   /** An author waits for messages to arrive here that gossip does not bring. */
@@ -188,7 +177,7 @@ public final class ReplicationEngine {
       if (store.isOwn(log)) {
         copies.added(log, batch);
         if (batch.number() == 1) {
-          uplinkRights.topicsChanged();
+          cursors.uplinkRights().topicsChanged();
         }
       } else {
         acks.added(log);
@@ -222,8 +211,26 @@ public final class ReplicationEngine {
     }
   }
 
-  private void listTable(LogIndex log) {
-    list(log, clock.now() - log.liveAt() < APPLY_MILLIS);
+  private final class CursorObserver implements CursorRegistry.Observer {
+    @Override
+    public void opening(String topic, boolean isTable) {
+      replicas.setActive(true);
+      notifier.flush();
+      catalogs.use(topic, isTable);
+    }
+
+    @Override
+    public void closed(String topic, boolean wasLast) {
+      if (wasLast) {
+        catalogs.release(topic);
+      }
+      updateActive();
+    }
+
+    @Override
+    public void tableChanged(LogIndex log) {
+      list(log, clock.now() - log.liveAt() < APPLY_MILLIS);
+    }
   }
 
   /** The node has a directory. To be called before any batch is added. */
@@ -235,7 +242,7 @@ public final class ReplicationEngine {
 
   /** Starts the refusing rules, with the content of {@link BacklogRegistry#FILE} if there is one. */
   public void openBacklogs(JournalOptions options, byte @Nullable [] file) {
-    store.backlogs().open(context, copies, options, file);
+    backlogs.open(context, copies, options, file);
   }
 
   /** The index that gossip reports its batches to. */
@@ -248,6 +255,16 @@ public final class ReplicationEngine {
     return copies;
   }
 
+  /** The rules that refuse new messages when they are full. */
+  public BacklogRegistry backlogs() {
+    return backlogs;
+  }
+
+  /** The replays, readers and tables. */
+  public CursorRegistry cursors() {
+    return cursors;
+  }
+
   /** A topic has come into use, so copies of it count from now on. */
   public void retained(String topic) {
     notifier.retained(store.select(topic));
@@ -257,7 +274,7 @@ public final class ReplicationEngine {
   public void topicsAdded() {
     pulls.restartGatewayWait();
     catalogs.relistAll();
-    uplinkRights.topicsChanged();
+    cursors.uplinkRights().topicsChanged();
   }
 
   /** Sets this device's gateways, with their hubs. */
@@ -269,7 +286,7 @@ public final class ReplicationEngine {
 
   /** A link that {@link LinkView#uplinkScopes} depends on has begun or ended. */
   public void uplinksChanged() {
-    uplinkRights.uplinksChanged();
+    cursors.uplinkRights().uplinksChanged();
   }
 
   /** Logs that this gateway lacks a right of one of its devices. */
@@ -299,8 +316,7 @@ public final class ReplicationEngine {
         store.touch(log);
       }
     }
-    cursors.values().forEach(uplinkRights::check);
-    cursors.values().forEach(StoreCursor::rightsChanged);
+    cursors.rightsChanged();
     replicas.all().forEach(holders::noticed);
     replicas.changed();
   }
@@ -317,20 +333,9 @@ public final class ReplicationEngine {
     }
     boolean hasOtherReplicas = replicas.updateExpelled();
     copies.policyChanged(hasOtherReplicas);
-    cursors.values().forEach(cursor -> cursor.policyChanged(mayVoid || hasOtherReplicas));
+    cursors.policyChanged(mayVoid || hasOtherReplicas);
     catalogs.relistDenied();
     sweeper.request(mayVoid);
-  }
-
-  /** Whether a replay, a reader or a table reads this topic. */
-  public boolean hasCursor(String name) {
-    TopicIndex topic = store.findTopic(name);
-    return topic != null && topic.hasOwnCursor();
-  }
-
-  /** A buffer through which a plain subscriber reads the disk. */
-  public ReadBuffer newBuffer(Consumer<LogId> loaded, Consumer<String> errors) {
-    return new ReadBuffer(clock, store, loaded, errors);
   }
 
   // Time.
@@ -343,7 +348,7 @@ public final class ReplicationEngine {
   /** Ends the turn: runs the work that its events have scheduled. */
   public void run() {
     clock.run();
-    waits.turnEnded();
+    cursors.turnEnded();
   }
 
   /** When it needs the next turn, in nanoseconds; null if it needs none. */
@@ -360,7 +365,7 @@ public final class ReplicationEngine {
     rounds.linksChanged(hadLinks);
     if (canSync && !address.isOwnJvm()) {
       copies.client().connected(address.peer());
-      store.backlogs().connected(address.peer());
+      backlogs.connected(address.peer());
       holders.noticed(Objects.requireNonNull(replicas.peer(address)));
     }
   }
@@ -462,7 +467,7 @@ public final class ReplicationEngine {
     } else if (request instanceof HolderRequest ask) {
       reply.accept(holderServer.serve(from.peer(), scope, ask));
     } else if (request instanceof OffsetRequest offsets) {
-      store.backlogs().serve(offsets, reply);
+      backlogs.serve(offsets, reply);
     } else if (request instanceof CatalogRequest list) {
       if (list.topics() != null) {
         topology.listedByEdge(from.peer(), replicas.isConnected(from));
@@ -490,125 +495,19 @@ public final class ReplicationEngine {
         topics == null || topics.matches(log.topic().name) || log.id().author().equals(peer);
   }
 
-  // Cursors.
-
-  /** Opens the cursor of a replay, a reader or a table, or replaces it with a later attempt. */
-  public void subscribe(Subscribe asked) {
-    StoreCursor known = cursors.get(asked.id());
-    if (known != null && known.asked.attempt() >= asked.attempt()) {
-      return;
-    }
-    store.applyRemovals();
-    if (asked.reservesQuota()) {
-      gossip.use(asked.topic());
-    }
-    CursorOptions wanted = Objects.requireNonNullElse(asked.cursor(), CursorOptions.NONE);
-    StoreCursor cursor = switch (asked.kind()) {
-      case TABLE ->
-        new TableCursor(context, asked, Objects.requireNonNull(wanted.table()), this::listTable);
-      case LATE -> new GapRecoveryCursor(context, asked, wanted.late());
-      case REPLAY -> new ReplayCursor(context, asked);
-      case LIVE -> throw new IllegalArgumentException("a live subscription has no cursor");
-    };
-    if (!cursor.topic.hasOwnCursor()) {
-      port.topicUse(new TopicUse(asked.topic(), true));
-    }
-    store.attach(cursor);
-    unsubscribe(asked.id());
-    cursors.put(asked.id(), cursor);
-    replicas.setActive(true);
-    notifier.flush();
-    catalogs.use(asked.topic(), asked.kind() == Subscribe.Kind.TABLE);
-    uplinkRights.check(cursor);
-    cursor.open();
-    cursor.setNodeStatus(status.ofReplicas());
-  }
-
-  /** A subscriber has taken some; false if it has no cursor. */
-  public boolean taken(Took took) {
-    StoreCursor cursor = cursors.get(took.id());
-    if (cursor == null || cursor.asked.attempt() != took.attempt()) {
-      return false;
-    }
-    cursor.taken(took);
-    return true;
-  }
-
-  /** Closes a cursor, if there is one. */
-  public void unsubscribe(long id) {
-    StoreCursor cursor = cursors.remove(id);
-    if (cursor == null) {
-      return;
-    }
-    TopicIndex topic = cursor.topic;
-    cursor.close();
-    store.detach(cursor);
-    if (cursor instanceof TableCursor) {
-      store.logs(topic.name).forEach(store::touch); // it may have been all that kept them
-    }
-    if (!topic.hasOwnCursor()) {
-      catalogs.release(topic.name);
-      rounds.release(topic.name);
-      store.release(topic);
-      port.topicUse(new TopicUse(topic.name, false));
-    }
-    updateActive();
-  }
-
   private void updateActive() {
-    replicas.setActive(store.disk() != null || !cursors.isEmpty() || needsReplicas);
-  }
-
-  /** Closes the cursors of all other JVMs than these. */
-  public void unsubscribeAllBut(Collection<String> jvms) {
-    cursors.values().stream()
-        .filter(one -> !jvms.contains(one.asked.jvm()))
-        .toList()
-        .forEach(one -> unsubscribe(one.asked.id()));
+    replicas.setActive(store.disk() != null || cursors.size() > 0 || needsReplicas);
   }
 
   /** A topic is purged. The background does not fetch it again, and read-ahead is dropped. */
   public void forget(String name) {
     copies.forget(name);
-    for (LogIndex log : store.logs(name)) {
-      store.purge(log);
-      log.topic().cursors.forEach(cursor -> cursor.buffer.clear());
-    }
-  }
-
-  /** The number of open cursors. */
-  public int cursors() {
-    return cursors.size();
-  }
-
-  /** The number of cursors that wait for a replica. */
-  public long waitingCursors() {
-    return cursors.values().stream().filter(StoreCursor::isFetching).count();
+    store.logs(name).forEach(store::purge);
+    cursors.purged(name);
   }
 
   /** The revoked messages of a topic or pattern; null while some may be about to become valid again. */
   public @Nullable List<LogRange> revoked(String selector) {
     return sweeper.isBehind() ? null : store.revocations().list(TopicSelector.of(selector));
-  }
-
-  /** What the cursors wait for. */
-  public List<WaitSummary> waits() {
-    return waits.list();
-  }
-
-  /** The status of the whole store. */
-  public SyncStatus status() {
-    return status.ofNode();
-  }
-
-  /** The status of each of these topics. */
-  public Map<String, SyncStatus> status(List<String> names) {
-    SyncStatus known = status.ofReplicas();
-    Map<String, SyncStatus> all = new LinkedHashMap<>();
-    for (String name : names) {
-      TopicIndex topic = store.findTopic(name);
-      all.put(name, topic == null ? known : status.ofTopic(topic, known));
-    }
-    return all;
   }
 }

@@ -115,7 +115,7 @@ public final class ResumeFile {
       List<LogIndex> logs =
           store.logs(name).stream().filter(log -> log.highest() > 0).toList();
       logs.forEach(log -> log.resume().beginSave());
-      store.topic(name).cursors.forEach(StoreCursor::markOvertaken);
+      store.topic(name).cursors.forEach(TopicCursor::markOvertaken);
       gossip.markOvertaken(name);
       TopicMessage.encode(name, out);
       out.u32(logs.size());

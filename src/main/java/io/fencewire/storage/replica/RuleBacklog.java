@@ -38,7 +38,7 @@ final class RuleBacklog {
   final List<OffsetClient> readers;
 
   private final PeerId self;
-  private final CursorContext node;
+  private final ReplicaContext node;
   private final LocalStore store;
   private final BatchStore disk;
   private final CopyTracker copies;
@@ -67,7 +67,7 @@ final class RuleBacklog {
 
   RuleBacklog(
       PeerId self,
-      CursorContext node,
+      ReplicaContext node,
       CopyTracker copies,
       RetentionClass retentionClass,
       long segmentBytes,

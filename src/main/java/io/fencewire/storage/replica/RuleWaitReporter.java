@@ -23,7 +23,7 @@ final class RuleWaitReporter {
   private static final String COPY_HINT =
       "if this node alone is to keep them, set \"requireCopy\": false in the rule";
 
-  private final CursorContext node;
+  private final ReplicaContext node;
   private final RuleWaitResolver resolver;
   private Map<WaitPosition, Long> since = Map.of();
 
@@ -48,7 +48,7 @@ final class RuleWaitReporter {
     }
   }
 
-  RuleWaitReporter(CursorContext node, RuleWaitResolver resolver) {
+  RuleWaitReporter(ReplicaContext node, RuleWaitResolver resolver) {
     this.node = node;
     this.resolver = resolver;
   }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RuleWaitResolver {
   final boolean isWorkQueue;
-  private final CursorContext node;
+  private final ReplicaContext node;
   private final LocalStore store;
   private final BatchStore disk;
   private final CopyTracker copies;
@@ -44,7 +44,7 @@ final class RuleWaitResolver {
       LogIndex log, Reason reason, @Nullable OffsetClient reader, long first, long messages) {}
 
   RuleWaitResolver(
-      CursorContext node, CopyTracker copies, List<OffsetClient> readers, boolean isWorkQueue) {
+      ReplicaContext node, CopyTracker copies, List<OffsetClient> readers, boolean isWorkQueue) {
     this.node = node;
     this.store = node.store();
     this.disk = Objects.requireNonNull(store.disk());

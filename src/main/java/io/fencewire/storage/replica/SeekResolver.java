@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the offsets of a reader's seek among the stored batches, so that its lag is right at once. */
 final class SeekResolver {
-  private final CursorContext node;
+  private final ReplicaContext node;
   private final Consumer<SyncMessage> reply;
 
   /** Reads the first batch of a log from a number on, in memory or on disk. */
@@ -30,7 +30,7 @@ final class SeekResolver {
     StoredBatch from(LogId log, long number) throws E;
   }
 
-  SeekResolver(CursorContext node, Consumer<SyncMessage> reply) {
+  SeekResolver(ReplicaContext node, Consumer<SyncMessage> reply) {
     this.node = node;
     this.reply = reply;
   }

@@ -7,14 +7,14 @@ import java.util.Collection;
 final class StatusMonitor {
   private static final long POLL_MILLIS = 1_000;
 
-  private final CursorContext node;
+  private final ReplicaContext node;
   private final UplinkRightsMonitor rights;
   private final Collection<StoreCursor> cursors;
   private final TaskScheduler.Task task;
   private SyncStatus toCursors = SyncStatus.ALONE;
   private SyncStatus toNode = SyncStatus.ALONE;
 
-  StatusMonitor(CursorContext node, UplinkRightsMonitor rights, Collection<StoreCursor> cursors) {
+  StatusMonitor(ReplicaContext node, UplinkRightsMonitor rights, Collection<StoreCursor> cursors) {
     this.node = node;
     this.rights = rights;
     this.cursors = cursors;
@@ -63,7 +63,8 @@ final class StatusMonitor {
         || (rights.isDenied()
             && node.topology()
                 .allFixedUplinks(uplink -> node.gossip().isDenied(uplink, topic.name)))
-        || topic.cursors.stream().anyMatch(cursor -> cursor.topic == topic && cursor.isFetching());
+        || topic.cursors.stream()
+            .anyMatch(cursor -> cursor.topic() == topic && cursor.isFetching());
     return new SyncStatus(
         known.state() == SyncStatus.State.IN_SYNC && isFetching
             ? SyncStatus.State.SYNCING

@@ -182,7 +182,7 @@ final class StoreCatalog {
           0,
           List.of(new LogRange(log.id(), log.keptEnd(), log.keptEnd()))));
     }
-    for (TableCursor table : log.topic().listedTables()) {
+    for (TableCoverage table : log.topic().listedTables()) {
       RangeSet covered = table.listed(log.id());
       if (log.tableListed(!covered.isEmpty()) && (withEmpty || !covered.isEmpty())) {
         entries.add(entry(

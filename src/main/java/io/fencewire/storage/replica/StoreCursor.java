@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * has missing batches fetched, and reports "caught up" and the status. A subclass says which batch
  * of a log is next.
  */
-abstract class StoreCursor implements HolderNeed {
+abstract class StoreCursor implements TopicCursor {
   private static final long POLL_MILLIS = 200;
 
   /** For this long after its start, old messages wait for older ones that are being fetched. */
@@ -43,7 +43,7 @@ abstract class StoreCursor implements HolderNeed {
   private static final long ERROR_INTERVAL_MILLIS = 400;
   static final int PREFETCH_LOGS = 64;
 
-  final CursorContext node;
+  final ReplicaContext node;
   final Subscribe asked;
   final TopicIndex topic;
   final TopicSelector selector;
@@ -88,7 +88,7 @@ abstract class StoreCursor implements HolderNeed {
   private SyncStatus nodeStatus = SyncStatus.ALONE;
   private @Nullable SyncStatus reported;
 
-  StoreCursor(CursorContext node, Subscribe asked) {
+  StoreCursor(ReplicaContext node, Subscribe asked) {
     this.node = node;
     this.asked = asked;
     this.topic = node.store().topic(asked.topic());
@@ -134,16 +134,16 @@ abstract class StoreCursor implements HolderNeed {
     return 0;
   }
 
-  /** Marks the batches that it has yet to deliver, although it has delivered later arrivals. */
-  void markOvertaken() {}
+  @Override
+  public void markOvertaken() {}
 
-  /** The table whose catalog entries it needs, beside those of the logs. */
-  String section() {
+  @Override
+  public String section() {
     return LogEndFetcher.TABLE;
   }
 
-  /** Whether a log has to stay in the index. A replica that returns does not list an unchanged log again. */
-  boolean isUsing(LogIndex log) {
+  @Override
+  public boolean isUsing(LogIndex log) {
     return tracks.containsKey(log)
         || log.listings().stream()
             .anyMatch(one -> section().equals(one.table()) && hasYetToRead(log, one));
@@ -158,6 +158,11 @@ abstract class StoreCursor implements HolderNeed {
   @Override
   public TopicIndex topic() {
     return topic;
+  }
+
+  @Override
+  public boolean matches(String name) {
+    return selector.matches(name);
   }
 
   /** A replay waits at a hole, and has a round for it. */
@@ -260,8 +265,8 @@ abstract class StoreCursor implements HolderNeed {
     return node.gossip().readScope().allows(log.id(), log.topic().name);
   }
 
-  /** What is stored or listed of a log has changed. */
-  void changed(LogIndex log) {
+  @Override
+  public void changed(LogIndex log) {
     CursorLogState track = tracks.get(log);
     if (track == null) {
       track = new CursorLogState(log);
@@ -273,18 +278,16 @@ abstract class StoreCursor implements HolderNeed {
     task.soon();
   }
 
-  /** A log has left the index. */
-  void forgotten(LogIndex log) {
+  @Override
+  public void forgotten(LogIndex log) {
     CursorLogState track = tracks.get(log);
     if (track != null) {
       finish(track);
     }
   }
 
-  /**
-   * Keeps a fetched batch if it continues what the cursor has. The store may have no space for it.
-   */
-  void offer(LogIndex log, StoredBatch stored) {
+  @Override
+  public void offer(LogIndex log, StoredBatch stored) {
     changed(log);
     long number = stored.batch().number();
     LogRange demand = Objects.requireNonNull(tracks.get(log)).demand;
@@ -297,8 +300,8 @@ abstract class StoreCursor implements HolderNeed {
     }
   }
 
-  /** What it wants now of the batches that a replica lists. */
-  List<LogRange> wanted(LogIndex log, LogIndex.Listing listing) {
+  @Override
+  public List<LogRange> wanted(LogIndex log, LogIndex.Listing listing) {
     if (isBacklogged() && !(hasCredit() && holding.contains(tracks.get(log)))) {
       isThrottled = true;
       return List.of();
@@ -332,8 +335,8 @@ abstract class StoreCursor implements HolderNeed {
     return !ready.isEmpty() && buffer.isBacklogged();
   }
 
-  /** Tells the subscriber of a failure that is retried. */
-  void report(String error) {
+  @Override
+  public void report(String error) {
     if (node.clock().now() - errorAt >= ERROR_INTERVAL_MILLIS) {
       errorAt = node.clock().now();
       send(Delivery.Part.ofError(error));
@@ -355,7 +358,8 @@ abstract class StoreCursor implements HolderNeed {
 
   // For subclasses.
 
-  boolean hasCredit() {
+  @Override
+  public boolean hasCredit() {
     return out.hasCredit();
   }
 
@@ -375,8 +379,8 @@ abstract class StoreCursor implements HolderNeed {
     return isCaughtUp;
   }
 
-  /** Whether it waits for batches that a replica lists. */
-  boolean isFetching() {
+  @Override
+  public boolean isFetching() {
     return !missing.isEmpty();
   }
 
@@ -404,7 +408,7 @@ abstract class StoreCursor implements HolderNeed {
     task.soon();
   }
 
-  void send(CursorEvent event) {
+  public void send(CursorEvent event) {
     if (asked.cursor() != null) {
       send(Delivery.Part.ofEvent(event));
     }
@@ -564,7 +568,7 @@ abstract class StoreCursor implements HolderNeed {
     SyncRound round = Objects.requireNonNull(startRound);
     if (!isCaughtUp
         && round.purpose == SyncRound.Purpose.START
-        && node.replicas().wasCutOffEmptyAfter(round.begunTick)) {
+        && node.replicas().wasCutOffEmptyAfter(round.begunTick())) {
       round = node.rounds().after(node.clock().tick(), round.purpose, topic.name);
       startRound = round;
       comparedAt = -1;
@@ -773,8 +777,8 @@ abstract class StoreCursor implements HolderNeed {
     return countMissing(missing.keySet().stream());
   }
 
-  /** The same in one of its topics. */
-  long missingBatches(TopicIndex one) {
+  @Override
+  public long missingBatches(TopicIndex one) {
     return countMissing(one.logs.values().stream().map(tracks::get).filter(missing::containsKey));
   }
 

@@ -62,6 +62,10 @@ final class SyncRound {
     return wait;
   }
 
+  long begunTick() {
+    return begunTick;
+  }
+
   /** Takes what it waits for before it begins. Returns whether it may begin. */
   boolean admit(CursorWait before) {
     wait = before.isReady() ? CompletenessPolicy.FOR_SEARCH : before;

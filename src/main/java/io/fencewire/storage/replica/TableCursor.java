@@ -32,9 +32,7 @@ import org.jspecify.annotations.Nullable;
  * The cursor of a last-value table. It delivers each batch once, also late. What no log has any
  * more, it takes from the tables of the same name at all replicas.
  */
-final class TableCursor extends StoreCursor {
-  /** The fingerprint of a log that has changed since the table's last summary. */
-  static final long UNKNOWN = -1;
+final class TableCursor extends StoreCursor implements TableCoverage {
 
   private static final long FINISHED = -2;
   private static final long SUMMARY_MILLIS = 1_000;
@@ -87,7 +85,7 @@ final class TableCursor extends StoreCursor {
   }
 
   /** The catalog is told of each log whose coverage has changed. */
-  TableCursor(CursorContext node, Subscribe asked, TableState state, Consumer<LogIndex> catalog) {
+  TableCursor(ReplicaContext node, Subscribe asked, TableState state, Consumer<LogIndex> catalog) {
     super(node, asked);
     this.name = state.name();
     this.isListed = state.isListed();
@@ -157,12 +155,12 @@ final class TableCursor extends StoreCursor {
   }
 
   @Override
-  String section() {
+  public String section() {
     return name;
   }
 
   @Override
-  boolean isUsing(LogIndex log) {
+  public boolean isUsing(LogIndex log) {
     return super.isUsing(log)
         || unreachable.contains(log.id())
         || !listed(log.id()).isEmpty();
@@ -173,14 +171,14 @@ final class TableCursor extends StoreCursor {
     return !listing.ranges().minus(covered(log.id())).isEmpty();
   }
 
-  /** See {@link TableSummary#fingerprints}. */
-  long fingerprint(LogId id) {
+  @Override
+  public long fingerprint(LogId id) {
     long fingerprint = of(id).fingerprint;
     return fingerprint == FINISHED ? 0 : fingerprint;
   }
 
-  /** A replica's table lists these batches. If they have a hole, a finished log is listed for a while. */
-  void fillHole(LogIndex log, RangeSet other) {
+  @Override
+  public void fillHole(LogIndex log, RangeSet other) {
     LogCoverage has = of(log.id());
     long hole = other.nextAbsent(1);
     if (has.fingerprint == FINISHED && hole < other.last() && has.covered.has(hole)) {
@@ -189,16 +187,16 @@ final class TableCursor extends StoreCursor {
     }
   }
 
-  /** Whether another table has nothing to add in these batches. */
-  boolean hasApplied(LogId id, RangeSet batches) {
+  @Override
+  public boolean hasApplied(LogId id, RangeSet batches) {
     LogCoverage has = of(id);
     return has.suspects.isEmpty()
         && has.unjudged.isEmpty()
         && batches.minus(has.applied).isEmpty();
   }
 
-  /** A replica's table holds the same batches of a log, so it is not asked for them. */
-  void markEqual(LogIndex log, LogIndex.Listing listing) {
+  @Override
+  public void markEqual(LogIndex log, LogIndex.Listing listing) {
     if (!hasApplied(log.id(), listing.ranges())
         && listing.ranges().minus(of(log.id()).covered).isEmpty()) {
       merged(log, listing).addAll(listing.ranges());
@@ -217,7 +215,7 @@ final class TableCursor extends StoreCursor {
   }
 
   @Override
-  void forgotten(LogIndex log) {
+  public void forgotten(LogIndex log) {
     logs.remove(log.id());
     unreachable.remove(log.id());
     unserved.remove(log.id());
@@ -233,7 +231,8 @@ final class TableCursor extends StoreCursor {
     hasDenied = false;
   }
 
-  String name() {
+  @Override
+  public String name() {
     return name;
   }
 
@@ -256,37 +255,41 @@ final class TableCursor extends StoreCursor {
     return holes;
   }
 
-  boolean isListed() {
+  @Override
+  public boolean isListed() {
     return isListed;
   }
 
-  boolean isStale() {
+  @Override
+  public boolean isStale() {
     return isStale;
   }
 
-  boolean hasKeyFunction() {
+  @Override
+  public boolean hasKeyFunction() {
     return TableRevision.keyTag(traits) == TableRevision.NO_KEY_TAG;
   }
 
-  /** The batches that it needs from no other node. The caller must not change the result. */
-  RangeSet covered(LogId id) {
+  @Override
+  public RangeSet covered(LogId id) {
     return of(id).covered;
   }
 
-  /** What it covers of a log, unless all its values are replaced. */
-  RangeSet coverage(LogId id) {
+  @Override
+  public RangeSet coverage(LogId id) {
     return fingerprint(id) == 0 ? new RangeSet() : listed(id);
   }
 
-  /** The ranges of a log's catalog entry. */
-  RangeSet listed(LogId id) {
+  @Override
+  public RangeSet listed(LogId id) {
     LogCoverage has = of(id);
     return has.fingerprint == FINISHED && node.clock().now() >= has.relistedUntil
         ? new RangeSet()
         : has.covered.minus(has.ignored);
   }
 
-  long revision(LogId id) {
+  @Override
+  public long revision(LogId id) {
     return TableRevision.of(traits, of(id).revision);
   }
 
@@ -524,7 +527,7 @@ final class TableCursor extends StoreCursor {
   // Snapshots.
 
   @Override
-  List<LogRange> wanted(LogIndex log, LogIndex.Listing listing) {
+  public List<LogRange> wanted(LogIndex log, LogIndex.Listing listing) {
     if (listing.table() == null) {
       return super.wanted(log, listing);
     }
@@ -596,8 +599,8 @@ final class TableCursor extends StoreCursor {
     return known.ranges();
   }
 
-  /** Takes a validated batch from another node's table. */
-  void merge(LogIndex log, Batch batch, FromSnapshot source) {
+  @Override
+  public void merge(LogIndex log, Batch batch, FromSnapshot source) {
     if (!batch.verdicts().hasFailed()) {
       node.store().verdicts().save(batch); // so that the table does not serve it
     }
@@ -608,11 +611,8 @@ final class TableCursor extends StoreCursor {
     }
   }
 
-  /**
-   * A replica's table has refused a pull. That holds for the listing that was asked, not for a
-   * later one.
-   */
-  void markNotServed(LogIndex log, LogIndex.Listing refused) {
+  @Override
+  public void markNotServed(LogIndex log, LogIndex.Listing refused) {
     for (LogIndex.Listing one : List.copyOf(log.listings())) {
       if (one.replica() == refused.replica()
           && name.equals(one.table())
@@ -629,17 +629,14 @@ final class TableCursor extends StoreCursor {
     }
   }
 
-  /**
-   * A replica's table holds a denied batch in this range, which may have replaced valid ones. So it
-   * covers nothing, and is asked again after its next revision or our next policy.
-   */
-  void deny(LogIndex log, LogIndex.Listing listing, LogRange range) {
+  @Override
+  public void deny(LogIndex log, LogIndex.Listing listing, LogRange range) {
     hasDenied = true;
     merged(log, listing).add(range.from(), range.to());
   }
 
-  /** A replica's table has given all that it holds of a range. */
-  void cover(LogIndex log, LogIndex.Listing listing, LogRange range) {
+  @Override
+  public void cover(LogIndex log, LogIndex.Listing listing, LogRange range) {
     LogCoverage has = of(log.id());
     // Applied batches on either side join it, so that the merged ranges stay few.
     merged(log, listing)
@@ -650,11 +647,8 @@ final class TableCursor extends StoreCursor {
     markCovered(log, range.from(), range.to());
   }
 
-  /**
-   * A full catalog entry hides the holes in its last range, each time it is sent. They are asked
-   * for once per revision. Returns false if this absent range is no such hole.
-   */
-  boolean rememberHole(LogIndex log, LogIndex.Listing listing, LogRange absent) {
+  @Override
+  public boolean rememberHole(LogIndex log, LogIndex.Listing listing, LogRange absent) {
     boolean isHidden = listing.ranges().all().size() >= SyncMessage.RANGES_MAX
         && absent.to() < listing.ranges().last();
     if (isHidden) {

@@ -19,7 +19,7 @@ final class TopicIndex {
 
   final String name;
   final Map<LogId, LogIndex> logs = new LinkedHashMap<>(2);
-  final List<StoreCursor> cursors = new ArrayList<>(0);
+  final List<TopicCursor> cursors = new ArrayList<>(0);
 
   /** The highest order key of earlier runs. */
   long restoredOrder;
@@ -54,29 +54,29 @@ final class TopicIndex {
 
   /** Whether a cursor has asked for this very name. */
   boolean hasOwnCursor() {
-    return cursors.stream().anyMatch(cursor -> cursor.topic == this);
+    return cursors.stream().anyMatch(cursor -> cursor.topic() == this);
   }
 
   /** The open tables. */
-  List<TableCursor> tables() {
+  List<TableCoverage> tables() {
     return cursors.stream()
-        .filter(TableCursor.class::isInstance)
-        .map(TableCursor.class::cast)
+        .filter(TableCoverage.class::isInstance)
+        .map(TableCoverage.class::cast)
         .toList();
   }
 
   /** Of one name, a served one is listed. Any may answer pulls, so a key tag must show. */
-  List<TableCursor> listedTables() {
-    List<TableCursor> tables = new ArrayList<>(1);
-    for (StoreCursor cursor : cursors) {
-      if (cursor instanceof TableCursor table && table.isListed()) {
+  List<TableCoverage> listedTables() {
+    List<TableCoverage> tables = new ArrayList<>(1);
+    for (TopicCursor cursor : cursors) {
+      if (cursor instanceof TableCoverage table && table.isListed()) {
         tables.add(table);
       }
     }
     if (tables.size() > 1) {
       Set<String> names = new HashSet<>();
-      tables.sort(
-          Comparator.comparing(TableCursor::isStale).thenComparing(TableCursor::hasKeyFunction));
+      tables.sort(Comparator.comparing(TableCoverage::isStale)
+          .thenComparing(TableCoverage::hasKeyFunction));
       tables.removeIf(table -> names.size() == LISTED_TABLES_MAX || !names.add(table.name()));
     }
     return tables;

@@ -13,14 +13,14 @@ final class UplinkRightsMonitor {
   /** A topic falls out of use without an event. */
   private static final long POLL_MILLIS = 10_000;
 
-  private final CursorContext node;
+  private final ReplicaContext node;
   private final Collection<StoreCursor> cursors;
   private final TaskScheduler.Task task;
   // Empty unless all of them are restricted.
   private Map<PeerId, ReadScope> uplinks = Map.of();
   private @Nullable String denied;
 
-  UplinkRightsMonitor(CursorContext node, Collection<StoreCursor> cursors) {
+  UplinkRightsMonitor(ReplicaContext node, Collection<StoreCursor> cursors) {
     this.node = node;
     this.cursors = cursors;
     this.task = node.clock().task(this::update);

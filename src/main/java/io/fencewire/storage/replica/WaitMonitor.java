@@ -19,7 +19,7 @@ final class WaitMonitor {
   private static final long SAMPLE_MILLIS = 1_000;
   private static final int LISTED_MAX = 100;
 
-  private final CursorContext node;
+  private final ReplicaContext node;
   private final Collection<StoreCursor> cursors;
   private Map<StoreCursor, Stall> stalls = Map.of();
   private long sampleAt;
@@ -27,7 +27,7 @@ final class WaitMonitor {
   /** A cursor has waited since this time. Each reason is logged once. */
   private record Stall(long since, Set<WaitReason> logged) {}
 
-  WaitMonitor(CursorContext node, Collection<StoreCursor> cursors) {
+  WaitMonitor(ReplicaContext node, Collection<StoreCursor> cursors) {
     this.node = node;
     this.cursors = cursors;
   }

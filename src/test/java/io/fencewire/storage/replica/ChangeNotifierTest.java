@@ -28,8 +28,13 @@ class ChangeNotifierTest {
   private final GossipView gossip = Fakes.of(GossipView.class);
   private final ReplicationPort port =
       Fakes.port((request, reply) -> notices.add(reply), loss -> {});
-  private final LocalStore store =
-      new LocalStore(clock, port, gossip, SELF, Fakes.of(LocalStore.Observer.class));
+  private final LocalStore store = new LocalStore(
+      clock,
+      port,
+      gossip,
+      SELF,
+      Fakes.of(LocalStore.Observer.class),
+      Fakes.of(BatchAdmission.class));
   private final ReplicaSet replicas = new ReplicaSet(clock, store, gossip);
   private final ChangeNotifier notifier = new ChangeNotifier(clock, store, replicas, gossip, port);
 

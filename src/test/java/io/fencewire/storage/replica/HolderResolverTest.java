@@ -35,8 +35,13 @@ class HolderResolverTest {
   private final ArrayDeque<Runnable> replies = new ArrayDeque<>();
   private final ReplicationPort port = Fakes.port(this::sent, loss -> {});
   private final GossipView gossip = Fakes.gossip(links);
-  private final LocalStore store =
-      new LocalStore(clock, port, gossip, Fakes.peer(1), Fakes.of(LocalStore.Observer.class));
+  private final LocalStore store = new LocalStore(
+      clock,
+      port,
+      gossip,
+      Fakes.peer(1),
+      Fakes.of(LocalStore.Observer.class),
+      Fakes.of(BatchAdmission.class));
   private final ReplicaSet replicas = new ReplicaSet(clock, store, gossip);
   private final HolderResolver resolver = new HolderResolver(clock, store, replicas, port);
   private final List<LogRange> lacking = new ArrayList<>(List.of(new LogRange(LOG, 3, 5)));

@@ -44,10 +44,10 @@ class StatusMonitorTest {
   @Test
   void theStatusVisitsNoLogThatGossipHasCompleted() {
     list(1_000, 1);
-    assertThat(engine.status().missingBatches()).isEqualTo(1_000);
+    assertThat(engine.cursors().status().missingBatches()).isEqualTo(1_000);
     IntStream.range(0, 1_000).forEach(log -> receive(log, 1));
     floorLookups = 0;
-    assertThat(engine.status().missingBatches()).isZero();
+    assertThat(engine.cursors().status().missingBatches()).isZero();
     assertThat(floorLookups).isZero();
   }
 
@@ -56,16 +56,18 @@ class StatusMonitorTest {
     list(1, 3);
     receive(0, 1);
     receive(0, 3);
-    assertThat(engine.status().missingBatches()).isEqualTo(1);
+    assertThat(engine.cursors().status().missingBatches()).isEqualTo(1);
     receive(0, 2);
-    assertThat(engine.status().missingBatches()).isZero();
+    assertThat(engine.cursors().status().missingBatches()).isZero();
   }
 
   @Test
   void aConnectingDeviceCostsNoVisitOfAPatternsTopics() {
     list(10, 1);
-    engine.subscribe(Subscribe.late(
-        1, 1, "", TopicSelector.ofPattern("t*").name(), List.of(new LogRange(id(0), 1, 1))));
+    engine
+        .cursors()
+        .subscribe(Subscribe.late(
+            1, 1, "", TopicSelector.ofPattern("t*").name(), List.of(new LogRange(id(0), 1, 1))));
     engine.connected(new ReplicaAddress(DEVICE, ""), true);
     engine.run();
     assertThat(namedTopics).isEmpty();

@@ -33,7 +33,8 @@ class SyncReadGuardTest {
       Fakes.of(ReplicationPort.class),
       Fakes.of(GossipView.class),
       Fakes.peer(2),
-      Fakes.of(LocalStore.Observer.class));
+      Fakes.of(LocalStore.Observer.class),
+      Fakes.of(BatchAdmission.class));
   private final ToyPolicy policy = new ToyPolicy(TILL);
 
   private SyncReply serve(PeerId from, SyncRequest request, SyncReply... answers) {

@@ -1,7 +1,7 @@
 package io.fencewire.storage.replica;
 
-/** What all cursors of a node work with. */
-record CursorContext(
+/** The parts of replication that cursors, copies and the other parts work with. */
+record ReplicaContext(
     TaskScheduler clock,
     LocalStore store,
     GossipView gossip,

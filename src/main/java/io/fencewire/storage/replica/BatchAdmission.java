@@ -1,0 +1,19 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.protocol.wire.Batch;
+
+/** What the store and the pulls ask the refusing rules. A topic without such a rule is always admitted. */
+interface BatchAdmission {
+  /** Whether a batch may go to the disk now. If not, it is deferred. */
+  boolean admit(LogIndex log, Batch batch);
+
+  /** Whether a background pull from this batch on would find space. */
+  boolean mayFetch(LogIndex log, long number);
+
+  boolean refuses(String topic);
+
+  boolean isDeferred(LogIndex log);
+
+  /** Whether another node's rule, which waits for a reader here, still expects a batch that no replica lists. */
+  boolean isExpected(LogIndex log, long batch);
+}
