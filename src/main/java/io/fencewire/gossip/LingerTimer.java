@@ -2,7 +2,7 @@ package io.fencewire.gossip;
 
 import io.fencewire.bus.ShutdownWaitTracker;
 import io.fencewire.protocol.wire.TopicMessage;
-import io.fencewire.storage.replica.CopyTracker;
+import io.fencewire.storage.copy.CopyTracker;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;

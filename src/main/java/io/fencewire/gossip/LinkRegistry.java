@@ -19,7 +19,7 @@ import io.fencewire.protocol.wire.NodeKind;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireMessage;
-import io.fencewire.storage.replica.ReplicationEngine;
+import io.fencewire.storage.engine.ReplicationEngine;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

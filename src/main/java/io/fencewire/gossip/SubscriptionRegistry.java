@@ -5,7 +5,7 @@ import io.fencewire.bus.message.GossipCommand.Took;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicSelector;
-import io.fencewire.storage.replica.ReplicationEngine;
+import io.fencewire.storage.engine.ReplicationEngine;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

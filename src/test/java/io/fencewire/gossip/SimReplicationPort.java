@@ -18,7 +18,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.ReadScope;
-import io.fencewire.storage.replica.ReplicationEngine;
+import io.fencewire.storage.engine.ReplicationEngine;
 import io.fencewire.storage.replica.ReplicationPort;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

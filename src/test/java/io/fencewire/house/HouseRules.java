@@ -157,14 +157,21 @@ final class HouseRules {
       room("heartbeat", "bus bus.message peer protocol.wire"),
       room(
           "gossip",
-          "bus protocol.identity storage.journal storage.file bus.message peer policy storage.replica protocol.wire"),
+          "bus protocol.identity storage.journal storage.file bus.message peer policy storage.replica storage.cursor storage.copy storage.engine protocol.wire"),
+      room(
+          "storage.engine",
+          "storage.cursor storage.copy storage.replica storage.journal bus.message peer policy protocol.wire"),
+      room(
+          "storage.cursor",
+          "storage.replica storage.journal bus.message peer policy protocol.wire"),
+      room("storage.copy", "storage.replica storage.journal bus.message peer policy protocol.wire"),
       room("storage.replica", "storage.journal bus.message peer policy protocol.wire"),
       room("refresh", "bus bus.message peer policy protocol.wire"),
       room("storage.file", "protocol.wire"),
       room("storage.journal", "storage.file bus.message peer policy protocol.wire"),
       room(
           "service.history",
-          "api bus service.history.legacy service.history.store service.reader protocol.identity storage.journal storage.file bus.message peer policy protocol.wire service.table storage.replica"),
+          "api bus service.history.legacy service.history.store service.reader protocol.identity storage.journal storage.file bus.message peer policy protocol.wire service.table storage.engine"),
       room("service.reach", "api bus bus.message peer policy protocol.wire"),
       room(
           "service.members",

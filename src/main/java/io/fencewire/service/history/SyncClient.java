@@ -28,7 +28,7 @@ import io.fencewire.service.history.SyncCodec.StoreCall;
 import io.fencewire.service.history.legacy.LegacyClient;
 import io.fencewire.service.history.store.LocalStoreClient;
 import io.fencewire.service.history.store.SyncException;
-import io.fencewire.storage.replica.FilteredRequest;
+import io.fencewire.storage.engine.FilteredRequest;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;

@@ -10,8 +10,8 @@ import io.fencewire.bus.message.SyncMessage.SyncRequest;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicSelector;
+import io.fencewire.storage.engine.FilteredRequest;
 import io.fencewire.storage.journal.RetentionRule;
-import io.fencewire.storage.replica.FilteredRequest;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 

@@ -3,7 +3,7 @@ package io.fencewire.storage.replica;
 import io.fencewire.protocol.wire.Batch;
 
 /** What the store and the pulls ask the refusing rules. A topic without such a rule is always admitted. */
-interface BatchAdmission {
+public interface BatchAdmission {
   /** Whether a batch may go to the disk now. If not, it is deferred. */
   boolean admit(LogIndex log, Batch batch);
 

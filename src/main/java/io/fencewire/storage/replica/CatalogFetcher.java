@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Set;
 
 /** Reads the catalogs of replicas: on connect, after a notice, for a round, and in rotation. */
-final class CatalogFetcher {
+public final class CatalogFetcher {
   private static final int FAR_LISTINGS_MAX = 4;
 
   /** One replica without a connection is listed so often. */
@@ -20,7 +20,7 @@ final class CatalogFetcher {
   private final CatalogRead.Context reads;
   private long rotateAt = ROTATION_MILLIS;
 
-  CatalogFetcher(ReplicaContext node, StoreWatcher acks) {
+  public CatalogFetcher(ReplicaContext node, StoreWatcher acks) {
     this.clock = node.clock();
     this.replicas = node.replicas();
     this.reads = new CatalogRead.Context(node, acks, usedTopics, this::noticed);
@@ -28,7 +28,7 @@ final class CatalogFetcher {
   }
 
   /** A cursor has opened. */
-  void use(String topic, boolean isTable) {
+  public void use(String topic, boolean isTable) {
     boolean isNew = usedTopics.add(topic);
     for (ReplicaState replica : replicas.all()) {
       if (isTable) {
@@ -41,7 +41,7 @@ final class CatalogFetcher {
   }
 
   /** This edge node wants more topics, which no listing has covered. */
-  void relistAll() {
+  public void relistAll() {
     for (ReplicaState replica : replicas.all()) {
       replica.catalog().widened();
     }
@@ -49,7 +49,7 @@ final class CatalogFetcher {
   }
 
   /** The policy has changed, and may permit what it denied. */
-  void relistDenied() {
+  public void relistDenied() {
     for (ReplicaState replica : replicas.all()) {
       if (replica.policyChanged()) {
         task.soon();
@@ -58,12 +58,12 @@ final class CatalogFetcher {
   }
 
   /** A topic's last cursor has closed. */
-  void release(String topic) {
+  public void release(String topic) {
     usedTopics.remove(topic);
   }
 
   /** A replica has changed. Gossip usually brings the change first, so the listing is delayed. */
-  void noticed(ReplicaState replica) {
+  public void noticed(ReplicaState replica) {
     long delay = Math.min(5_000, 1_000 + 100L * replicas.all().size());
     replica.catalog().noticed();
     replica.catalog().requestedBy(clock.now() + delay);

@@ -5,7 +5,7 @@ import io.fencewire.common.BoundedMap;
 import java.util.function.Predicate;
 
 /** How far one replica's catalog was read, and when it is read next. Only events change it. */
-final class CatalogProgress {
+public final class CatalogProgress {
   private static final long NOW = 0;
   private static final long NOT_DUE = Long.MAX_VALUE;
   private static final int SKIPPED_MAX = 1_024;
@@ -75,7 +75,7 @@ final class CatalogProgress {
   }
 
   /** A cursor has opened. Returns whether the catalog is read again for it. */
-  boolean sectionsNeeded(Predicate<CatalogSection> isNeeded) {
+  public boolean sectionsNeeded(Predicate<CatalogSection> isNeeded) {
     boolean isLacking = skipped.keySet().removeIf(isNeeded) || skipped.forgotten() > 0;
     if (isLacking) {
       widened();
@@ -126,7 +126,7 @@ final class CatalogProgress {
     return state;
   }
 
-  boolean isListed() {
+  public boolean isListed() {
     return state == State.LISTED;
   }
 
@@ -148,7 +148,7 @@ final class CatalogProgress {
     return skipped.containsKey(section);
   }
 
-  boolean isTruncated() {
+  public boolean isTruncated() {
     return isTruncated;
   }
 

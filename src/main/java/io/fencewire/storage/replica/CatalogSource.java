@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <p>A current node has an incremental catalog. A node of the second release is polled by topic. The
  * first reply shows which it is, so a first request names topics for either.
  */
-final class CatalogSource {
+public final class CatalogSource {
   private static final long POLL_MILLIS = 15_000;
   private static final long POLL_MILLIS_PER_TOPIC = 100;
 
@@ -72,17 +72,17 @@ final class CatalogSource {
   // Queries. A store that has not answered yet is taken for a current one.
 
   /** Whether it has said that it has a directory. */
-  boolean isPersistent() {
+  public boolean isPersistent() {
     return kind == StoreKind.FOLDER;
   }
 
   /** Whether it has said that it has none. */
-  boolean isMemoryOnly() {
+  public boolean isMemoryOnly() {
     return kind == StoreKind.MEMORY;
   }
 
   /** Whether each search, listing and pull concerns one topic. */
-  boolean isByTopic() {
+  public boolean isByTopic() {
     return kind == StoreKind.RELEASED;
   }
 
@@ -96,7 +96,7 @@ final class CatalogSource {
     return !isByTopic();
   }
 
-  boolean acknowledgesCopies() {
+  public boolean acknowledgesCopies() {
     return !isByTopic();
   }
 

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Notifies connected stores, once after each listing, that the catalog has changed. */
-final class ChangeNotifier {
+public final class ChangeNotifier {
   private static final int WATCHERS_MAX = 4_096;
   private static final long RETRY_MILLIS = 5_000;
 
@@ -42,7 +42,7 @@ final class ChangeNotifier {
   private final Set<ReplicaAddress> due = new LinkedHashSet<>();
   private List<Long> siblings = List.of();
 
-  ChangeNotifier(
+  public ChangeNotifier(
       TaskScheduler clock,
       LocalStore store,
       ReplicaSet replicas,
@@ -81,7 +81,7 @@ final class ChangeNotifier {
    * A store wants to hear of the next change of these logs. A pending notice stays: the store may
    * have listed nothing, or another JVM of its node may need the notice.
    */
-  void watch(ReplicaAddress address, @Nullable TopicFilter topics) {
+  public void watch(ReplicaAddress address, @Nullable TopicFilter topics) {
     unwatch(address);
     // Only a peer gets notices. A filter is large, so none is kept for any other store.
     if (topics == null || !replicas.isConnected(address)) {
@@ -98,25 +98,25 @@ final class ChangeNotifier {
   }
 
   /** Something has changed that concerns every store. */
-  void changed() {
+  public void changed() {
     Stream.concat(watchingAll.stream(), watchingSome.stream())
         .toList()
         .forEach(this::notifyWatcher);
   }
 
   /** Copies of these logs count from now on. Of the edge peers, that concerns only their authors. */
-  void retained(List<LogIndex> logs) {
+  public void retained(List<LogIndex> logs) {
     List.copyOf(watchingAll).forEach(this::notifyWatcher);
     logs.forEach(log -> notifyWatcher(new ReplicaAddress(log.id().author(), "")));
   }
 
   /** A log has changed in a way that gossip does not tell. */
-  void changed(LogIndex log) {
+  public void changed(LogIndex log) {
     watchers(log).forEach(this::notifyWatcher);
   }
 
   /** A log has changed in a way that a peer may know from gossip. */
-  void changedLive(LogIndex log) {
+  public void changedLive(LogIndex log) {
     for (ReplicaAddress address : watchers(log)) {
       ReplicaState peer = replicas.peer(address);
       if ((peer != null && replicas.topology().isListedByGossip(peer)) || isOfFleet(log, address)) {
@@ -149,7 +149,7 @@ final class ChangeNotifier {
     return all;
   }
 
-  void notifyWatcher(ReplicaAddress address) {
+  public void notifyWatcher(ReplicaAddress address) {
     filter.remove(address);
     if (unwatch(address) && (due.size() < WATCHERS_MAX || replicas.isConnected(address))) {
       due.add(address);
@@ -158,7 +158,7 @@ final class ChangeNotifier {
   }
 
   /** A link has ended. The store reads the catalog again when it is back. */
-  void disconnected(ReplicaAddress address) {
+  public void disconnected(ReplicaAddress address) {
     filter.remove(address);
     if (due.size() > WATCHERS_MAX) {
       due.remove(address);
@@ -169,7 +169,7 @@ final class ChangeNotifier {
   }
 
   /** Sends the notices that are due. Stores that are no peers poll instead. */
-  void flush() {
+  public void flush() {
     if (!replicas.isActive()) {
       return;
     }

@@ -46,13 +46,13 @@ public final class CompletenessPolicy {
   static final long GRACE_MILLIS = 30_000;
 
   /** For this long a finished round may justify a gap. */
-  static final long ROUND_VALID_MILLIS = 10_000;
+  public static final long ROUND_VALID_MILLIS = 10_000;
 
   /** A replica that was lost before it answered holds a round for this long. */
   static final long UNANSWERED_MILLIS = 10_000;
 
   /** How long a node that has just started may need for its first peer. */
-  static final long FIRST_PEER_MILLIS = 15_000;
+  public static final long FIRST_PEER_MILLIS = 15_000;
 
   /** How long a hub may need to admit a fleet that starts at once. */
   private static final long ADMISSION_MILLIS = 180_000;
@@ -86,13 +86,13 @@ public final class CompletenessPolicy {
   static final CursorWait FOR_SEARCH = CursorWait.of(SEARCH);
 
   /** A log whose next batches, or whose end, a replica lists. {@link #forTransfer} names the replica. */
-  static final CursorWait FOR_TRANSFER = CursorWait.of(TRANSFER);
+  public static final CursorWait FOR_TRANSFER = CursorWait.of(TRANSFER);
 
   /** A log whose next batch can't be judged without a manifest. */
-  static final CursorWait FOR_MANIFEST = CursorWait.of(MANIFEST);
+  public static final CursorWait FOR_MANIFEST = CursorWait.of(MANIFEST);
 
   /** A table's log with a hole that gossip still expects to fill. */
-  static final CursorWait FOR_GOSSIP = CursorWait.of(LIVE_REPAIR);
+  public static final CursorWait FOR_GOSSIP = CursorWait.of(LIVE_REPAIR);
 
   /**
    * The node's gossip links.
@@ -107,7 +107,7 @@ public final class CompletenessPolicy {
       int count, long firstAt, long latestAt, long aloneSince, long resumedAt, long uplinkLostAt) {}
 
   /** The last lookup of replicas, since the node got its first link or lost its last. */
-  enum Lookup {
+  public enum Lookup {
     /** None has finished. */
     PENDING,
     /** It had no peer to ask, but the node knows an address. */
@@ -126,7 +126,7 @@ public final class CompletenessPolicy {
    * @param mayBeAtPeer false for an own log, and for the expired start of a log
    * @param deferredSince since when a reader has waited for them, if a refusing rule still expects them; else long ago
    */
-  record Hole(
+  public record Hole(
       long since,
       boolean isPending,
       boolean isInsideLog,
@@ -140,7 +140,7 @@ public final class CompletenessPolicy {
    *
    * @param needsDisk whether it reads from disk, or has not got through what is stored
    */
-  static CursorWait forCursor(
+  public static CursorWait forCursor(
       CursorWait round,
       boolean isSubscriberBehind,
       CursorWait rights,
@@ -156,7 +156,7 @@ public final class CompletenessPolicy {
   }
 
   /** What a cursor waits for if this node may read none of its topics. */
-  static CursorWait forReadRight(boolean isDenied) {
+  public static CursorWait forReadRight(boolean isDenied) {
     return when(isDenied, READ_RIGHT);
   }
 
@@ -165,7 +165,7 @@ public final class CompletenessPolicy {
    *
    * @param isAlone whether the uplinks forward nothing anyway. Then the cursor must be able to start, as if offline
    */
-  static CursorWait forUplinkRight(PeerId uplink, boolean isAlone, long openedAt) {
+  public static CursorWait forUplinkRight(PeerId uplink, boolean isAlone, long openedAt) {
     return new CursorWait(
         READ_RIGHT, isAlone ? openedAt + FIRST_PEER_MILLIS : CursorWait.NO_TIMEOUT, uplink);
   }
@@ -275,7 +275,7 @@ public final class CompletenessPolicy {
   }
 
   /** Whether cursors wait for what a replica lists of this author. */
-  static boolean counts(ReplicaState replica, PeerId author) {
+  public static boolean counts(ReplicaState replica, PeerId author) {
     return !replica.isExpelled()
         && replica.wasUpWithin(GRACE_MILLIS)
         && (!replica.isSuspect() || replica.score().hasDelivered(author));
@@ -299,12 +299,13 @@ public final class CompletenessPolicy {
    *
    * @param sources the replicas that list what it needs next
    */
-  static CursorWait forLog(CursorWait wait, List<ReplicaState> sources, PeerId author, long now) {
+  public static CursorWait forLog(
+      CursorWait wait, List<ReplicaState> sources, PeerId author, long now) {
     return wait.reason() == TRANSFER ? forTransfer(sources, author, now).then(wait) : wait;
   }
 
   /** What a hole waits for before a round looks for its batches. */
-  static CursorWait beforeGapRound(Hole hole, Links links, Lookup lookup, long now) {
+  public static CursorWait beforeGapRound(Hole hole, Links links, Lookup lookup, long now) {
     CursorWait reorder =
         when(hole.isPending, LIVE_REPAIR).limitTo(hole.since + REORDER_MILLIS, now);
     if (links.count > 0) {
@@ -322,7 +323,7 @@ public final class CompletenessPolicy {
    *
    * @param hasUnlisted whether the first catalog of a reachable replica is still to come
    */
-  static CursorWait beforeGap(
+  public static CursorWait beforeGap(
       Hole hole,
       CursorWait round,
       CursorWait rights,
@@ -344,7 +345,7 @@ public final class CompletenessPolicy {
    * @param source the node on that path that has yet to answer; null if none has
    * @param needsGossip whether a peer may have batches that no catalog of the round has shown
    */
-  static CursorWait forEarlierRun(
+  public static CursorWait forEarlierRun(
       CursorWait round,
       @Nullable ReplicaState source,
       boolean needsGossip,
@@ -355,7 +356,7 @@ public final class CompletenessPolicy {
   }
 
   /** The last wait before "caught up": repairs that began before the round ended. */
-  static CursorWait forLiveRepair(
+  public static CursorWait forLiveRepair(
       Purpose purpose, boolean needsGossip, BooleanSupplier isRepairing) {
     return when(purpose != Purpose.LOCAL && needsGossip && isRepairing.getAsBoolean(), LIVE_REPAIR);
   }

@@ -11,10 +11,10 @@ import org.jspecify.annotations.Nullable;
  * @param until when the wait ends by itself; {@link #NO_TIMEOUT} if only an event ends it
  * @param replica whose reply or return ends it; null for none in particular
  */
-record CursorWait(
+public record CursorWait(
     @Nullable WaitReason reason, long until, @Nullable PeerId replica) {
-  static final long NO_TIMEOUT = Long.MAX_VALUE;
-  static final CursorWait READY = new CursorWait(null, 0, null);
+  public static final long NO_TIMEOUT = Long.MAX_VALUE;
+  public static final CursorWait READY = new CursorWait(null, 0, null);
 
   static CursorWait of(WaitReason reason) {
     return new CursorWait(reason, NO_TIMEOUT, null);
@@ -24,12 +24,12 @@ record CursorWait(
     return condition ? of(reason) : READY;
   }
 
-  boolean isReady() {
+  public boolean isReady() {
     return reason == null;
   }
 
   /** This wait, unless its timeout has passed. */
-  CursorWait at(long now) {
+  public CursorWait at(long now) {
     return limitTo(until, now);
   }
 

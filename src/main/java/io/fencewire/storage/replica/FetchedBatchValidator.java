@@ -12,7 +12,7 @@ import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 /** Validates fetched batches a few at a time, and hands on the results in their order. */
-final class FetchedBatchValidator {
+public final class FetchedBatchValidator {
   /** More would queue up at a slow validator, and time out. */
   private static final int CONCURRENT_MAX = 8;
 
@@ -42,7 +42,7 @@ final class FetchedBatchValidator {
    * @param handler returns false to drop the rest
    * @param done gets whether all were handled
    */
-  FetchedBatchValidator(
+  public FetchedBatchValidator(
       TaskScheduler clock,
       GossipView gossip,
       PeerId from,
@@ -57,7 +57,7 @@ final class FetchedBatchValidator {
     this.done = done;
   }
 
-  void start() {
+  public void start() {
     if (isAborted || handled == batches.size()) {
       done.accept(!isAborted && !isLookingAhead);
       return;

@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>An author's new run has one from the {@link RunOrderResolver}.
  * </ul>
  */
-final class HolderResolver {
+public final class HolderResolver {
   /** The needs are compared with the listings no more often. */
   private static final long CHECK_MILLIS = 5_000;
 
@@ -80,7 +80,8 @@ final class HolderResolver {
     private int attempts;
   }
 
-  HolderResolver(TaskScheduler clock, LocalStore store, ReplicaSet replicas, ReplicationPort port) {
+  public HolderResolver(
+      TaskScheduler clock, LocalStore store, ReplicaSet replicas, ReplicationPort port) {
     this.clock = clock;
     this.store = store;
     this.replicas = replicas;
@@ -93,12 +94,12 @@ final class HolderResolver {
   }
 
   /** A cursor has opened. */
-  void add(HolderNeed cursor) {
+  public void add(HolderNeed cursor) {
     ofCursors.put(cursor, new NeedState());
     check.after(CHECK_MILLIS);
   }
 
-  void remove(HolderNeed cursor) {
+  public void remove(HolderNeed cursor) {
     ofCursors.remove(cursor);
   }
 
@@ -109,13 +110,12 @@ final class HolderResolver {
   }
 
   /** See {@link RunOrderResolver#awaited}. The task runs when there is an answer. */
-  @Nullable
-  ReplicaState awaitedBeforeRun(LogIndex log, TaskScheduler.Task waiter) {
+  public @Nullable ReplicaState awaitedBeforeRun(LogIndex log, TaskScheduler.Task waiter) {
     return runs.awaited(log, waiter);
   }
 
   /** A replica has connected or has sent a notice, or this node may read other topics. */
-  void noticed(ReplicaState replica) {
+  public void noticed(ReplicaState replica) {
     if (!ofCursors.isEmpty() && topology.reliesOn(replica) && topology.mayNameHolders(replica)) {
       withNews.add(replica);
       context.task().soon();
@@ -123,7 +123,7 @@ final class HolderResolver {
   }
 
   /** This device's gateways have other hubs. These were just listed, so a request needs no further handshake. */
-  void gatewaysChanged(List<ReplicaState> newHubs) {
+  public void gatewaysChanged(List<ReplicaState> newHubs) {
     newHubs.forEach(this::noticed);
     poll.at(nextPollAt());
   }

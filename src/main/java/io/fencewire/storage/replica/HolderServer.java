@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * Names the nodes that have what this store can't give. A hub has read their catalogs, so its edge
  * nodes need neither offer themselves nor search the network.
  */
-final class HolderServer {
+public final class HolderServer {
   /** Holders of one log, beside its author. Most have the same. */
   private static final int COPIES_MAX = 3;
 
@@ -41,14 +41,14 @@ final class HolderServer {
   private final TaskScheduler.Task noWaiter;
   private final Map<LogId, Long> noticed = new BoundedMap<>(NOTICED_LOGS_MAX);
 
-  HolderServer(ReplicaContext node) {
+  public HolderServer(ReplicaContext node) {
     this.node = node;
     this.topology = node.topology();
     this.noWaiter = node.clock().task(() -> {}); // a client repeats its request
   }
 
   /** Whether a log has grown elsewhere, beyond what the catalog shows. True once for each end. */
-  boolean hasNews(LogIndex log) {
+  public boolean hasNews(LogIndex log) {
     long last = log.lastKnown();
     return last > log.stored().last()
         && log.listings().stream().anyMatch(one -> isUnshown(log, one, one.table()))
@@ -82,7 +82,7 @@ final class HolderServer {
         .orElse(null);
   }
 
-  HolderReply serve(PeerId asker, ReadScope scope, HolderRequest request) {
+  public HolderReply serve(PeerId asker, ReadScope scope, HolderRequest request) {
     Predicate<LogIndex> isReadable = log -> scope.allows(log.id(), log.topic().name);
     Query query = new Query(asker, request);
     if (node.replicas().isActive()) {

@@ -70,7 +70,7 @@ public final class LocalStore {
   private int unstoredLogs;
 
   /** Follows the changes of the store. */
-  interface Observer {
+  public interface Observer {
     /** A log has gained batches, or lost some. */
     void changed(LogIndex log, boolean hasLost);
 
@@ -86,7 +86,7 @@ public final class LocalStore {
     void forgotten(LogIndex log);
   }
 
-  LocalStore(
+  public LocalStore(
       TaskScheduler clock,
       ReplicationPort port,
       GossipView gossip,
@@ -113,7 +113,7 @@ public final class LocalStore {
   }
 
   /** Takes over what the directory holds. */
-  void open(BatchStore folder, Inventory inventory) {
+  public void open(BatchStore folder, Inventory inventory) {
     disk = folder;
     inventory.logs().forEach(summary -> addStored(summary, summary.batches()));
     inventory.refused().forEach(this::restoreVerdicts);
@@ -193,8 +193,7 @@ public final class LocalStore {
 
   // Lookups.
 
-  @Nullable
-  BatchStore disk() {
+  public @Nullable BatchStore disk() {
     return disk;
   }
 
@@ -202,12 +201,12 @@ public final class LocalStore {
     return verdicts;
   }
 
-  ReadCache cache() {
+  public ReadCache cache() {
     return cache;
   }
 
   /** The rules that refuse new messages when they are full. */
-  BatchAdmission backlogs() {
+  public BatchAdmission backlogs() {
     return backlogs;
   }
 
@@ -220,16 +219,15 @@ public final class LocalStore {
     return revocations;
   }
 
-  boolean isOwn(LogIndex log) {
+  public boolean isOwn(LogIndex log) {
     return log.id().author().equals(self);
   }
 
-  @Nullable
-  TopicIndex findTopic(String name) {
+  public @Nullable TopicIndex findTopic(String name) {
     return topics.get(name);
   }
 
-  TopicIndex topic(String name) {
+  public TopicIndex topic(String name) {
     TopicIndex topic = topics.get(name);
     if (topic == null) {
       topic = new TopicIndex(name);
@@ -249,7 +247,7 @@ public final class LocalStore {
   }
 
   /** Has a cursor told of the changes of its topics. */
-  void attach(TopicCursor cursor) {
+  public void attach(TopicCursor cursor) {
     if (TopicSelector.isPattern(cursor.topic().name)) {
       patternCursors.add(cursor);
       cursor.topic().cursors.add(cursor);
@@ -262,7 +260,7 @@ public final class LocalStore {
     }
   }
 
-  void detach(TopicCursor cursor) {
+  public void detach(TopicCursor cursor) {
     patternCursors.remove(cursor);
     cursor.topic().cursors.remove(cursor);
     selectTopics(cursor.topic().name).forEach(topic -> topic.cursors.remove(cursor));
@@ -286,7 +284,7 @@ public final class LocalStore {
   }
 
   /** The logs of a topic, or of all topics of a pattern. */
-  List<LogIndex> select(String name) {
+  public List<LogIndex> select(String name) {
     return selectTopics(name).stream()
         .flatMap(topic -> topic.logs.values().stream())
         .toList();
@@ -303,18 +301,18 @@ public final class LocalStore {
   }
 
   /** A copy of the list of a topic's logs. */
-  List<LogIndex> logs(String name) {
+  public List<LogIndex> logs(String name) {
     TopicIndex topic = topics.get(name);
     return topic == null ? List.of() : List.copyOf(topic.logs.values());
   }
 
   /** A copy of the list of all logs. */
-  List<LogIndex> logs() {
+  public List<LogIndex> logs() {
     return logs(topic -> true);
   }
 
   /** The same for some topics. */
-  List<LogIndex> logs(Predicate<String> names) {
+  public List<LogIndex> logs(Predicate<String> names) {
     return topics.values().stream()
         .filter(topic -> names.test(topic.name))
         .flatMap(topic -> topic.logs.values().stream())
@@ -354,7 +352,7 @@ public final class LocalStore {
   }
 
   /** Finds or creates a log. */
-  LogIndex log(String name, LogId id, long time) {
+  public LogIndex log(String name, LogId id, long time) {
     TopicIndex topic = topic(name);
     LogIndex log = topic.logs.get(id);
     if (log == null) {
@@ -366,8 +364,7 @@ public final class LocalStore {
   }
 
   /** A log of which a signed batch was here, or null. */
-  @Nullable
-  LogIndex signedLog(LogId id) {
+  public @Nullable LogIndex signedLog(LogId id) {
     return signed.get(id);
   }
 
@@ -377,7 +374,7 @@ public final class LocalStore {
   }
 
   /** Up to this batch, a log has expired here. */
-  long floor(LogIndex log) {
+  public long floor(LogIndex log) {
     return disk == null ? log.evicted() : disk.floor(log.id());
   }
 
@@ -411,7 +408,7 @@ public final class LocalStore {
   }
 
   /** The numbers of an own log's messages in memory. A hole can only follow the first batch. */
-  RangeSet messagesInMemory(LogId id) {
+  public RangeSet messagesInMemory(LogId id) {
     RangeSet numbers = new RangeSet();
     LogIndex log = signed.get(id);
     StoredBatch first = gossip.heldFrom(id, 0);
@@ -426,7 +423,7 @@ public final class LocalStore {
   }
 
   /** The same, in memory or on disk. */
-  RangeSet messages(LogId id) {
+  public RangeSet messages(LogId id) {
     RangeSet numbers = messagesInMemory(id);
     if (disk != null) {
       numbers.addAll(disk.storedMessages(id));
@@ -435,8 +432,7 @@ public final class LocalStore {
   }
 
   /** The batch with this number if it is in memory, else null. */
-  @Nullable
-  StoredBatch inMemory(LogId id, long number) {
+  public @Nullable StoredBatch inMemory(LogId id, long number) {
     StoredBatch next = gossip.heldFrom(id, number);
     return next != null && next.batch().number() == number ? next : null;
   }
@@ -547,7 +543,7 @@ public final class LocalStore {
   }
 
   /** Queues the batches that are only in memory, because the disk was behind or full when they came. */
-  void retryWrites(LogIndex log) {
+  public void retryWrites(LogIndex log) {
     RangeSet unwritten = log.stored().minus(log.onDisk());
     for (long number = unwritten.next(floor(log) + 1);
         disk != null && number != RangeSet.NONE;
@@ -678,7 +674,7 @@ public final class LocalStore {
   }
 
   /** Keeps the background from fetching what is known of a purged log. */
-  void purge(LogIndex log) {
+  public void purge(LogIndex log) {
     cache.clear();
     if (log.highest() > 0) {
       raiseFloor(log, log.highest());
@@ -772,7 +768,7 @@ public final class LocalStore {
   }
 
   /** A batch that is gone can't be judged. If it may be void, it no longer proves a gap. */
-  void forgetDoubtfulEnds() {
+  public void forgetDoubtfulEnds() {
     for (LogIndex log : logs()) {
       if (log.highest() > log.stored().last() && isDoubtful(log)) {
         removeVoid(log, new RangeSet());
@@ -781,7 +777,7 @@ public final class LocalStore {
   }
 
   /** Whether only a manifest can make a batch of this log valid. */
-  boolean isDoubtful(LogIndex log) {
+  public boolean isDoubtful(LogIndex log) {
     return log.isDoubtful(gossip.authorizer());
   }
 
@@ -853,7 +849,7 @@ public final class LocalStore {
   }
 
   /** What is stored or listed of a log has changed. */
-  void touch(LogIndex log) {
+  public void touch(LogIndex log) {
     if (log.topic().logs.get(log.id()) != log) {
       return; // it was forgotten while a pull was in flight
     }
@@ -887,7 +883,7 @@ public final class LocalStore {
   }
 
   /** Drops a topic that has neither logs nor cursors. */
-  void release(TopicIndex topic) {
+  public void release(TopicIndex topic) {
     if (topic.logs.isEmpty() && !topic.hasOwnCursor()) {
       topics.remove(topic.name, topic);
       sortedTopics.remove(topic.name, topic);

@@ -21,9 +21,9 @@ import java.util.Objects;
 import java.util.Set;
 
 /** Fetches the signed batches that prove where evicted logs end. Each replica has one request at a time. */
-final class LogEndFetcher {
+public final class LogEndFetcher {
   /** Ends are listed and pulled as a table of this name, which older nodes ignore. */
-  static final String TABLE = "\0end";
+  public static final String TABLE = "\0end";
 
   private static final int LOGS_MAX = 256;
 
@@ -39,7 +39,7 @@ final class LogEndFetcher {
   private final Map<ReplicaState, Map<LogId, LogIndex>> demanded = new LinkedHashMap<>();
   private final Set<ReplicaState> busy = new HashSet<>();
 
-  LogEndFetcher(
+  public LogEndFetcher(
       TaskScheduler clock,
       LocalStore store,
       ReplicaSet replicas,
@@ -57,7 +57,7 @@ final class LogEndFetcher {
    * Asks for a listed end from this batch on that is not proven here. Returns whether to wait for it.
    * A waiting cursor calls again, which retries a failed request.
    */
-  boolean demand(LogIndex log, long from) {
+  public boolean demand(LogIndex log, long from) {
     boolean isListed = false;
     for (LogIndex.Listing listing : log.listings()) {
       ReplicaState replica = listing.replica();

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  * Which batches of one log this node has, and which the replicas list. Only its events change it. Callers must not
  * change the sets and lists that it returns.
  */
-final class LogIndex {
+public final class LogIndex {
   private static final int RECEIVED_RANGES_MAX = 1_024;
   private static final int UNJUDGED_RANGES_MAX = 1_024;
 
@@ -84,7 +84,7 @@ final class LogIndex {
    * @param table null for the log itself, else the table that covers the ranges
    * @param tooOld up to this batch, the ages that it gives are too high for this node's directory
    */
-  record Listing(
+  public record Listing(
       ReplicaState replica,
       long epoch,
       @Nullable String table,
@@ -92,11 +92,11 @@ final class LogIndex {
       RangeSet ranges,
       long tooOld) {
     /** Whether it is of a table with this name that can be pulled. */
-    boolean serves(String name) {
+    public boolean serves(String name) {
       return name.equals(table) && revision != CatalogEntry.NOT_SERVED;
     }
 
-    Listing with(RangeSet other) {
+    public Listing with(RangeSet other) {
       return new Listing(replica, epoch, table, revision, other, tooOld);
     }
   }
@@ -213,7 +213,7 @@ final class LogIndex {
   }
 
   /** A hole may have appeared. */
-  void holesChanged(long tick) {
+  public void holesChanged(long tick) {
     holeTick = tick;
   }
 
@@ -289,30 +289,30 @@ final class LogIndex {
 
   // Queries.
 
-  TopicIndex topic() {
+  public TopicIndex topic() {
     return topic;
   }
 
-  LogId id() {
+  public LogId id() {
     return id;
   }
 
   /** The tick at which it became known. Catalog pages follow this order. */
-  long createdTick() {
+  public long createdTick() {
     return createdTick;
   }
 
   /** The author's time of the first known batch. */
-  long time() {
+  public long time() {
     return time;
   }
 
   /** The batches in memory or on disk. */
-  RangeSet stored() {
+  public RangeSet stored() {
     return stored;
   }
 
-  RangeSet onDisk() {
+  public RangeSet onDisk() {
     return onDisk;
   }
 
@@ -322,12 +322,12 @@ final class LogIndex {
   }
 
   /** The numbers of the messages that were stored since the start. */
-  RangeSet received() {
+  public RangeSet received() {
     return orEmpty(received);
   }
 
   /** When gossip last brought a batch. */
-  long liveAt() {
+  public long liveAt() {
     return liveAt;
   }
 
@@ -336,41 +336,41 @@ final class LogIndex {
     return evicted;
   }
 
-  NavigableMap<Long, RefusedBatch> refused() {
+  public NavigableMap<Long, RefusedBatch> refused() {
     return refused;
   }
 
   /** The batches at which the validator kept failing, until the background tries them again. */
-  RangeSet unjudged() {
+  public RangeSet unjudged() {
     return orEmpty(unjudged);
   }
 
   /** The highest correctly signed batch that was here. */
-  long highest() {
+  public long highest() {
     return highest;
   }
 
   /** The message number after that batch. */
-  long nextMessage() {
+  public long nextMessage() {
     return nextMessage;
   }
 
   /** The batch that the directory keeps as proof of the log's end; 0 if none. */
-  long keptEnd() {
+  public long keptEnd() {
     return keptEnd;
   }
 
   /** When the highest batch was published, if a kept end has shown it; else {@link Long#MAX_VALUE}. */
-  long endPublishedAt() {
+  public long endPublishedAt() {
     return endPublishedAt;
   }
 
   /** The same by its author's clock. */
-  long endTime() {
+  public long endTime() {
     return endTime;
   }
 
-  List<Listing> listings() {
+  public List<Listing> listings() {
     return listings;
   }
 
@@ -391,7 +391,7 @@ final class LogIndex {
   }
 
   /** The catalog's sequence number of its last change; 0 if it was never in the catalog. */
-  long sequence() {
+  public long sequence() {
     return sequence;
   }
 
@@ -400,13 +400,13 @@ final class LogIndex {
   }
 
   /** What a resume by message id needs. It is created on demand. */
-  LogResumeState resume() {
+  public LogResumeState resume() {
     resume = Objects.requireNonNullElseGet(resume, () -> new LogResumeState(this));
     return resume;
   }
 
   /** Whether this batch has left the store, and some batch did so since this time. */
-  boolean wasEvictedSince(long number, long since) {
+  public boolean wasEvictedSince(long number, long since) {
     return number <= evicted && evictedAt >= since;
   }
 
@@ -416,12 +416,12 @@ final class LogIndex {
   }
 
   /** The offset after the highest batch. */
-  Position end() {
+  public Position end() {
     return new Position(id, highest + 1, nextMessage);
   }
 
   /** The same before the refused messages at the end. No reader acknowledges those. */
-  Position deliverableEnd(VerdictIndex verdicts) {
+  public Position deliverableEnd(VerdictIndex verdicts) {
     long batch = highest + 1;
     long message = nextMessage;
     for (RefusedBatch last : refused.descendingMap().values()) {
@@ -435,23 +435,23 @@ final class LogIndex {
   }
 
   /** The batches that another store may pull. The caller must not change the result. */
-  RangeSet served(boolean isToOwnJvm) {
+  public RangeSet served(boolean isToOwnJvm) {
     return mixed == null || isToOwnJvm ? stored : stored.minus(mixed);
   }
 
   /** The first batch from this one on that does not wait for another validation. */
-  long skipUnjudged(long from) {
+  public long skipUnjudged(long from) {
     return unjudged == null ? from : unjudged.nextAbsent(from);
   }
 
   /** The first batch from this one on that is stored or was refused. */
-  long nextLocal(long from) {
+  public long nextLocal(long from) {
     Long verdict = refused.ceilingKey(from);
     return Math.min(stored.next(from), verdict == null ? RangeSet.NONE : verdict);
   }
 
   /** The first batch from this one on that is neither stored nor refused. */
-  long nextLacking(long from) {
+  public long nextLacking(long from) {
     long number = stored.nextAbsent(from);
     while (refused.containsKey(number)) {
       number = stored.nextAbsent(number + 1);
@@ -460,7 +460,7 @@ final class LogIndex {
   }
 
   /** The same, but not one at which the validator kept failing. */
-  long nextAwaited(long from) {
+  public long nextAwaited(long from) {
     long number = nextLacking(from);
     while (skipUnjudged(number) != number) {
       number = nextLacking(skipUnjudged(number));
@@ -469,7 +469,7 @@ final class LogIndex {
   }
 
   /** The first batch from this one on in the log of a replica that counts. */
-  long nextListed(long from) {
+  public long nextListed(long from) {
     long first = RangeSet.NONE;
     for (Listing listing : listings) {
       if (listing.table == null && CompletenessPolicy.counts(listing.replica, id.author())) {
@@ -480,7 +480,7 @@ final class LogIndex {
   }
 
   /** All batches in the logs of replicas that count. */
-  RangeSet listed() {
+  public RangeSet listed() {
     RangeSet all = new RangeSet();
     for (Listing listing : listings) {
       if (listing.table == null && CompletenessPolicy.counts(listing.replica, id.author())) {
@@ -491,7 +491,7 @@ final class LogIndex {
   }
 
   /** The batches before the last known one that are neither stored nor listed. */
-  RangeSet holes() {
+  public RangeSet holes() {
     RangeSet holes = new RangeSet();
     holes.add(0, lastKnown());
     holes.removeAll(stored);
@@ -500,14 +500,14 @@ final class LogIndex {
   }
 
   /** These batches, without the number 0. */
-  Stream<LogRange> ranges(RangeSet batches) {
+  public Stream<LogRange> ranges(RangeSet batches) {
     return batches.all().entrySet().stream()
         .filter(run -> run.getValue() > 0)
         .map(run -> new LogRange(id, Math.max(1, run.getKey()), run.getValue()));
   }
 
   /** The last batch that was here, or that a replica lists in a log or a table. */
-  long lastKnown() {
+  public long lastKnown() {
     long last = highest;
     for (Listing listing : listings) {
       last = Math.max(last, listing.ranges.last());
@@ -516,7 +516,7 @@ final class LogIndex {
   }
 
   /** How many listed batches from this one on are neither stored nor refused. */
-  long missingFrom(long from) {
+  public long missingFrom(long from) {
     RangeSet missing = listed();
     missing.remove(0, from - 1);
     missing.removeAll(stored);
@@ -526,7 +526,7 @@ final class LogIndex {
   }
 
   /** Whether this batch follows live traffic, so that gossip should bring it in a moment. */
-  boolean isInFlight(long number, long now) {
+  public boolean isInFlight(long number, long now) {
     return number > highest && now - liveAt < 1_000;
   }
 
@@ -543,7 +543,7 @@ final class LogIndex {
   // Events of listings.
 
   /** Replaces what a replica lists. Replicas in sync share one set of ranges. */
-  void list(Listing listing) {
+  public void list(Listing listing) {
     long tooOld = 0;
     RangeSet shared = listing.ranges;
     for (Iterator<Listing> all = listings.iterator(); all.hasNext(); ) {

@@ -11,7 +11,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** What a resume by message id must know of one log, because its batches were not all delivered in arrival order. */
-final class LogResumeState {
+public final class LogResumeState {
   private final LogIndex log;
 
   /** Batches that later arrivals have overtaken in some stream. */
@@ -63,23 +63,23 @@ final class LogResumeState {
   }
 
   /** A stream has delivered a batch with this order key, and has yet to deliver this one. */
-  void markOvertaken(long order, long batch) {
+  public void markOvertaken(long order, long batch) {
     pending = Math.min(pending, batch);
     if (order > 0 && batch <= log.highest()) {
       overtaken.add(order, batch);
     }
   }
 
-  long backfilledBefore() {
+  public long backfilledBefore() {
     return backfilledBefore;
   }
 
-  boolean wasRefetched(long batch) {
+  public boolean wasRefetched(long batch) {
     return refetched != null && refetched.from() <= batch && batch <= refetched.to();
   }
 
   /** The first batch that a stream may have lacked when it delivered one with this order key. */
-  long firstInDoubt(long floor, long order) {
+  public long firstInDoubt(long floor, long order) {
     long first = overtaken.firstNeeded(order);
     if (fetched.firstNeeded(order) <= floor) {
       first = Math.min(first, fetched.firstNeeded(order));

@@ -22,7 +22,7 @@ import java.util.stream.LongStream;
  * Decides what to pull from whom. Cursors come first. With a directory, all else above the floors
  * follows in the background. Each log has one source at a time.
  */
-final class PullScheduler {
+public final class PullScheduler {
   /** Beyond these bytes in flight from all replicas, each gets one pull at a time. */
   private static final int PIPELINED_BYTES = 4 * SyncMessage.PULL_BYTES;
 
@@ -92,7 +92,7 @@ final class PullScheduler {
     private boolean isRenewed;
   }
 
-  PullScheduler(
+  public PullScheduler(
       TaskScheduler clock,
       LocalStore store,
       ReplicaSet replicas,
@@ -113,12 +113,12 @@ final class PullScheduler {
   }
 
   /** This node has other gateways or more topics. The gateways get time to fetch what their hubs list. */
-  void restartGatewayWait() {
+  public void restartGatewayWait() {
     gateway.restart();
   }
 
   /** A cursor waits for a batch of this log. */
-  void demand(LogIndex log) {
+  public void demand(LogIndex log) {
     for (LogIndex.Listing listing : log.listings()) {
       if (queue(log, listing.replica()).demanded.add(log)) {
         task.soon();
@@ -127,7 +127,7 @@ final class PullScheduler {
   }
 
   /** Queues a log for the background, if a replica lists something that the directory lacks. */
-  void check(LogIndex log) {
+  public void check(LogIndex log) {
     boolean lacks = false;
     for (LogIndex.Listing listing :
         store.disk() == null ? List.<LogIndex.Listing>of() : log.listings()) {
@@ -152,7 +152,7 @@ final class PullScheduler {
   }
 
   /** Gossip may complete a log long before its turn. Each status update would visit it till then. */
-  void gained(LogIndex log, long number) {
+  public void gained(LogIndex log, long number) {
     SourceQueue source = inFlight.get(log);
     if ((source == null || source.replica.isConnected())
         && !replicas.topology().storesBehindCaches().isEmpty()
@@ -168,7 +168,7 @@ final class PullScheduler {
   }
 
   /** There is space for a log again, so its backoff ends. */
-  void resume(LogIndex log) {
+  public void resume(LogIndex log) {
     deferred.computeIfPresent(log, (same, known) -> {
       known.backgroundAt = known.demandAt;
       return known;
@@ -176,18 +176,18 @@ final class PullScheduler {
     check(log);
   }
 
-  void forget(LogIndex log) {
+  public void forget(LogIndex log) {
     incomplete.remove(log);
     deferred.remove(log);
   }
 
   /** For each log that the directory lacks something of, the number of listed batches. */
-  LongStream missing() {
+  public LongStream missing() {
     return incomplete.stream().mapToLong(log -> log.missingFrom(store.floor(log) + 1));
   }
 
   /** The same for the logs of one topic. */
-  LongStream missing(TopicIndex topic) {
+  public LongStream missing(TopicIndex topic) {
     return topic.logs.values().stream()
         .filter(incomplete::contains)
         .mapToLong(log -> log.missingFrom(store.floor(log) + 1));

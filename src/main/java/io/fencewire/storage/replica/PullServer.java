@@ -27,7 +27,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /** Answers the pulls of other stores in their order, within {@code replication.rateLimit}. */
-final class PullServer {
+public final class PullServer {
   /** Up to this length the queue takes a peer's first pull. Refusals make a replica a suspect. */
   private static final int PEERS_MAX = 1_024;
 
@@ -47,7 +47,8 @@ final class PullServer {
 
   private record QueuedPull(ReplicaAddress from, PullRequest request, Consumer<SyncReply> reply) {}
 
-  PullServer(TaskScheduler clock, LocalStore store, ReplicationPort port, long bytesPerSecond) {
+  public PullServer(
+      TaskScheduler clock, LocalStore store, ReplicationPort port, long bytesPerSecond) {
     this.clock = clock;
     this.store = store;
     this.port = port;
@@ -56,7 +57,7 @@ final class PullServer {
     this.task = clock.task(this::run);
   }
 
-  void serve(ReplicaAddress from, PullRequest request, Consumer<SyncReply> reply) {
+  public void serve(ReplicaAddress from, PullRequest request, Consumer<SyncReply> reply) {
     long queued = queue.stream().filter(pull -> pull.from.equals(from)).count();
     if (queue.size() >= (queued == 0 ? PEERS_MAX : QUEUED_MAX) || queued >= QUEUED_PER_PEER) {
       reply.accept(new SyncFailure(FailureKind.TEMPORARY, "the replica's pull queue is full"));

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * Follows a peer's gossip, which may replace its change notices. Only a batch that does not reach the
  * store has the catalog read. On an edge link, the others extend the peer's listings.
  */
-final class PushMonitor {
+public final class PushMonitor {
   private static final long ARRIVAL_MILLIS = 1_000;
   private static final int LOGS_MAX = 16_384;
 
@@ -26,14 +26,14 @@ final class PushMonitor {
   /** One batch is due at that time. The last one has been named since. */
   private record Expected(long number, long dueAt, long last) {}
 
-  PushMonitor(ReplicaContext node, Consumer<ReplicaState> onMissing) {
+  public PushMonitor(ReplicaContext node, Consumer<ReplicaState> onMissing) {
     this.node = node;
     this.onMissing = onMissing;
     this.task = node.clock().task(this::check);
   }
 
   /** The peer has pushed or announced this batch. */
-  void named(ReplicaState replica, LogId log, long number) {
+  public void named(ReplicaState replica, LogId log, long number) {
     if (!node.replicas().isActive() || expected.size() >= LOGS_MAX) {
       if (!replica.catalog().isStale()) {
         onMissing.accept(replica);
@@ -79,7 +79,8 @@ final class PushMonitor {
   }
 
   /** The replica has the log up to this batch. Returns the batches that it did not list before. */
-  static RangeSet extend(ReplicaContext node, ReplicaState replica, LogIndex log, long number) {
+  public static RangeSet extend(
+      ReplicaContext node, ReplicaState replica, LogIndex log, long number) {
     RangeSet ranges = listed(replica, log).copy();
     RangeSet added = new RangeSet();
     if (number > ranges.last() && replica.catalog().isListed()) {

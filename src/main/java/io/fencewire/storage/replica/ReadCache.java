@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * Runs the disk reads of all subscribers, one at a time, and keeps the results for a moment. Thus
  * many readers of one topic read each batch once, and don't fill the worker pool.
  */
-final class ReadCache {
+public final class ReadCache {
   private static final int BYTES_MAX = 8 * 1024 * 1024;
   private static final int OVERHEAD = 256;
   private static final long KEEP_MILLIS = 30_000;
@@ -48,7 +48,7 @@ final class ReadCache {
   }
 
   /** Gives a prefix of some of the ranges. The caller asks again for the others. */
-  void read(
+  public void read(
       List<LogRange> ranges,
       int bytesMax,
       Consumer<List<StoredBatch>> result,
@@ -63,7 +63,7 @@ final class ReadCache {
     }
   }
 
-  void clear() {
+  public void clear() {
     cached.clear();
     bytes = 0;
   }

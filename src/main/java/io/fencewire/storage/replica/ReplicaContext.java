@@ -1,7 +1,7 @@
 package io.fencewire.storage.replica;
 
 /** The parts of replication that cursors, copies and the other parts work with. */
-record ReplicaContext(
+public record ReplicaContext(
     TaskScheduler clock,
     LocalStore store,
     GossipView gossip,

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * How long a replica has made this node wait in vain. Listings are unsigned, so that time is
  * bounded: for each replica, and across identities.
  */
-final class ReplicaReputation {
+public final class ReplicaReputation {
   /** A replica that has wasted this much is a suspect. */
   static final long WASTE_MAX = 90_000;
 
@@ -48,7 +48,7 @@ final class ReplicaReputation {
   }
 
   /** Whether it has delivered a batch of this author. A suspect counts only for those. */
-  boolean hasDelivered(PeerId author) {
+  public boolean hasDelivered(PeerId author) {
     return delivered.contains(author);
   }
 

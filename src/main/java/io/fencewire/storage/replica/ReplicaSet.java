@@ -19,7 +19,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The known stores: peers, the node's other JVMs, and replicas that are reached on demand. */
-final class ReplicaSet {
+public final class ReplicaSet {
   /** Replicas without a connection that are remembered. */
   private static final int FAR_MAX = 64;
 
@@ -30,7 +30,7 @@ final class ReplicaSet {
       + " edge nodes have messages that their peers lack; some of them are not read";
 
   /** The limit of replicas in one round. The others wait for the rotation. */
-  static final int PARTNERS_MAX = 16;
+  public static final int PARTNERS_MAX = 16;
 
   /** Redundant edge nodes that are listed at a time, or asked about another author's hole. */
   static final int REDUNDANT_MAX = 3;
@@ -63,72 +63,71 @@ final class ReplicaSet {
   private long lastLinkAt;
   private boolean isActive;
 
-  ReplicaSet(TaskScheduler clock, LocalStore store, GossipView gossip) {
+  public ReplicaSet(TaskScheduler clock, LocalStore store, GossipView gossip) {
     this.clock = clock;
     this.gossip = gossip;
     this.topology = new ReplicaTopology(clock, gossip.links(), all, store::hasFolder);
     this.store = store;
   }
 
-  ReplicaTopology topology() {
+  public ReplicaTopology topology() {
     return topology;
   }
 
   /** Runs a task after each change of a replica's state. */
-  TaskScheduler.Task onChange(Runnable action) {
+  public TaskScheduler.Task onChange(Runnable action) {
     TaskScheduler.Task task = clock.task(action);
     listeners.add(task);
     return task;
   }
 
   /** The listeners visit all replicas. With many, the changes of a moment share one visit. */
-  void changed() {
+  public void changed() {
     long delay = all.size() / VISITS_PER_MILLI;
     listeners.forEach(
         all.size() < 2 * FAR_MAX ? TaskScheduler.Task::soon : task -> task.after(delay));
   }
 
   /** Whether the node stores or reads history. If not, it only answers. */
-  boolean isActive() {
+  public boolean isActive() {
     return isActive;
   }
 
-  void setActive(boolean active) {
+  public void setActive(boolean active) {
     if (isActive != active) {
       isActive = active;
       changed();
     }
   }
 
-  List<ReplicaState> all() {
+  public List<ReplicaState> all() {
     return all;
   }
 
-  boolean hasLinks() {
+  public boolean hasLinks() {
     return links > 0;
   }
 
-  boolean hasResponsiveLinks() {
+  public boolean hasResponsiveLinks() {
     return all.stream().anyMatch(one -> one.isConnected() && !one.isUnresponsive());
   }
 
-  void setResponsive(ReplicaAddress address, boolean isResponsive) {
+  public void setResponsive(ReplicaAddress address, boolean isResponsive) {
     obtain(address).responsivenessChanged(isResponsive);
     changed();
   }
 
-  boolean hasSiblings() {
+  public boolean hasSiblings() {
     return all.stream().anyMatch(one -> one.isConnected() && one.isOwnJvm());
   }
 
-  boolean isConnected(ReplicaAddress address) {
+  public boolean isConnected(ReplicaAddress address) {
     ReplicaState known = byAddress.get(address);
     return known != null && known.isConnected();
   }
 
   /** The store of a connected peer, or null. */
-  @Nullable
-  ReplicaState peer(ReplicaAddress address) {
+  public @Nullable ReplicaState peer(ReplicaAddress address) {
     return isConnected(address) ? byAddress.get(address) : null;
   }
 
@@ -144,19 +143,19 @@ final class ReplicaSet {
   }
 
   /** These peers are in the configuration. */
-  void configured(List<PeerId> peers) {
+  public void configured(List<PeerId> peers) {
     if (configured.addAll(peers)) {
       changed();
     }
   }
 
   /** Whether a node is no stranger: it is a member, or in the configuration. */
-  boolean isKnown(PeerId peer) {
+  public boolean isKnown(PeerId peer) {
     return configured.contains(peer)
         || (!Authorizer.OPEN.equals(gossip.authorizer()) && !gossip.isExpelled(peer));
   }
 
-  void dialFailed(boolean mayBeBusy) {
+  public void dialFailed(boolean mayBeBusy) {
     hasDialFailed = true;
     if (mayBeBusy && isEmptyInFleet()) {
       busyPeerAt = clock.now();
@@ -179,11 +178,11 @@ final class ReplicaSet {
   }
 
   /** Whether this edge node has lost its last link after this tick, before any message had come. */
-  boolean wasCutOffEmptyAfter(long tick) {
+  public boolean wasCutOffEmptyAfter(long tick) {
     return cutOffEmptyTick > tick;
   }
 
-  CompletenessPolicy.Links links() {
+  public CompletenessPolicy.Links links() {
     return new CompletenessPolicy.Links(
         links, firstLinkAt, lastLinkAt, aloneSince, clock.resumedAt(), topology.uplinkLostAt());
   }
@@ -196,7 +195,7 @@ final class ReplicaSet {
   }
 
   /** Whether the first catalog of a reachable replica is still to come. */
-  boolean hasUnlisted() {
+  public boolean hasUnlisted() {
     return all.stream()
         .anyMatch(one -> !one.catalog().isListed()
             && !one.isDown()
@@ -210,7 +209,7 @@ final class ReplicaSet {
         .anyMatch(one -> one.isConnected() && (!one.isTrusted() || !one.source().listsMemory()));
   }
 
-  void connected(ReplicaAddress address, boolean canSync) {
+  public void connected(ReplicaAddress address, boolean canSync) {
     ReplicaState replica = obtain(address);
     firstLinkAt = links == 0 ? clock.now() : firstLinkAt;
     lastLinkAt = clock.now();
@@ -225,7 +224,7 @@ final class ReplicaSet {
     changed();
   }
 
-  void disconnected(ReplicaAddress address) {
+  public void disconnected(ReplicaAddress address) {
     links--;
     obtain(address).disconnected();
     if (links == 0) {
@@ -238,7 +237,7 @@ final class ReplicaSet {
   }
 
   /** The policy has changed. Returns whether it has removed a replica's node, or admitted it again. */
-  boolean updateExpelled() {
+  public boolean updateExpelled() {
     boolean hasChanged = false;
     for (ReplicaState replica : all) {
       boolean isExpelled = !replica.isOwnJvm() && gossip.isExpelled(replica.peer());
@@ -252,7 +251,7 @@ final class ReplicaSet {
   }
 
   /** A replica has offered itself outside a search of this node's cursors. */
-  void offered(ReplicaFound offer) {
+  public void offered(ReplicaFound offer) {
     ReplicaAddress address = new ReplicaAddress(offer.peer(), "");
     switch (offer.kind()) {
       case REPLICA -> found(address, false, false);
@@ -282,7 +281,7 @@ final class ReplicaSet {
    *
    * @param isDue whether to list it now, however recent its last listing is
    */
-  ReplicaState found(ReplicaAddress address, boolean isDue, boolean isRedundant) {
+  public ReplicaState found(ReplicaAddress address, boolean isDue, boolean isRedundant) {
     ReplicaState replica = obtain(address);
     replica.found(isRedundant);
     boolean hasSlot = isDue
@@ -320,7 +319,7 @@ final class ReplicaSet {
   }
 
   /** The sender of a change notice. Another JVM of this node may hold its connection. */
-  ReplicaState noticed(ReplicaAddress address) {
+  public ReplicaState noticed(ReplicaAddress address) {
     ReplicaState replica = obtain(address);
     if (!replica.isConnected() && hasSiblings()) {
       replica.foundThroughSibling();
@@ -353,7 +352,7 @@ final class ReplicaSet {
   }
 
   /** The stores of this node's other JVMs. */
-  List<Long> siblingStores() {
+  public List<Long> siblingStores() {
     return all.stream()
         .filter(one -> one.isConnected() && one.isOwnJvm() && one.store() != 0)
         .map(ReplicaState::store)
@@ -432,7 +431,7 @@ final class ReplicaSet {
   }
 
   /** This device's gateways have other hubs now. Returns the new ones. */
-  List<ReplicaState> gatewaysChanged(Map<PeerId, List<PeerId>> hubs) {
+  public List<ReplicaState> gatewaysChanged(Map<PeerId, List<PeerId>> hubs) {
     changed();
     return topology.gatewaysChanged(hubs).stream()
         .map(hub -> found(new ReplicaAddress(hub, ""), true, false))

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Another store, as a state machine: whether it is in use, and whether it is reachable. Only events
  * change it. {@link CatalogProgress} has the state of its catalog.
  */
-final class ReplicaState {
+public final class ReplicaState {
   /** A peer that has disconnected is not dialled for its store sooner than this. */
   private static final long REDIAL_MILLIS = 10_000;
 
@@ -39,7 +39,7 @@ final class ReplicaState {
   }
 
   /** Whose store it is. */
-  enum Origin {
+  public enum Origin {
     /** The store that answers for another node. */
     NODE,
     /** That of another JVM of this node. */
@@ -290,7 +290,7 @@ final class ReplicaState {
     return address;
   }
 
-  PeerId peer() {
+  public PeerId peer() {
     return address.peer();
   }
 
@@ -304,7 +304,7 @@ final class ReplicaState {
     return store;
   }
 
-  Origin origin() {
+  public Origin origin() {
     return origin;
   }
 
@@ -316,23 +316,23 @@ final class ReplicaState {
     return lifecycle;
   }
 
-  boolean isActive() {
+  public boolean isActive() {
     return lifecycle == Lifecycle.ACTIVE;
   }
 
-  boolean isRemoved() {
+  public boolean isRemoved() {
     return lifecycle == Lifecycle.REMOVED;
   }
 
-  CatalogProgress catalog() {
+  public CatalogProgress catalog() {
     return catalog;
   }
 
-  CatalogSource source() {
+  public CatalogSource source() {
     return source;
   }
 
-  ReplicaReputation score() {
+  public ReplicaReputation score() {
     return score;
   }
 
@@ -351,16 +351,16 @@ final class ReplicaState {
     return List.copyOf(secondaries.values());
   }
 
-  boolean isConnected() {
+  public boolean isConnected() {
     return primary == null ? links > 0 : primary.isConnected();
   }
 
   /** Whether it is connected, and none of its links responds. */
-  boolean isUnresponsive() {
+  public boolean isUnresponsive() {
     return primary == null ? links > 0 && unresponsiveLinks == links : primary.isUnresponsive();
   }
 
-  boolean isDown() {
+  public boolean isDown() {
     return isDown;
   }
 
@@ -407,12 +407,12 @@ final class ReplicaState {
   }
 
   /** Whether the policy has removed its node. Nothing waits for it, or for what it has listed. */
-  boolean isExpelled() {
+  public boolean isExpelled() {
     return isExpelled;
   }
 
   /** Whether it is worth reaching without a connection. */
-  boolean isDurable() {
+  public boolean isDurable() {
     return isFound || source.isPersistent() || (!source.listsMemory() && catalog.ranges() > 0);
   }
 
@@ -421,12 +421,12 @@ final class ReplicaState {
   }
 
   /** Whether requests to it make sense. */
-  boolean isUsable() {
+  public boolean isUsable() {
     return isActive() && !isUnsupported && !isExpelled;
   }
 
   /** Whether rounds wait for its catalog. */
-  boolean isTrusted() {
+  public boolean isTrusted() {
     return isUsable() && !isSuspect();
   }
 }

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * Knows what kind of node this is, and how each replica relates to it. No other class of replication tests for an edge
  * node, a hub or a gateway. They ask here by purpose, so a new kind of node changes only these answers.
  */
-final class ReplicaTopology {
+public final class ReplicaTopology {
   private static final int SITE_DEVICES_MAX = 16_384;
 
   /** A replica that gets its messages through a hub, or gives them, is polled so rarely. */
@@ -81,7 +81,7 @@ final class ReplicaTopology {
   // Events.
 
   /** A link has begun, or one of its ends has other read rights. */
-  void linkChanged(ReplicaState replica) {
+  public void linkChanged(ReplicaState replica) {
     replica.linkKindKnown(!replica.isOwnJvm()
         && links.knowsHubs(replica.peer())
         && (isEdge() || links.filterOf(replica.peer()) != null));
@@ -97,7 +97,7 @@ final class ReplicaTopology {
   }
 
   /** An edge node reads this node's catalog. */
-  void listedByEdge(PeerId reader, boolean isConnected) {
+  public void listedByEdge(PeerId reader, boolean isConnected) {
     if (isConnected) {
       siteDevices.remove(reader);
     } else if (!isEdge()) {
@@ -145,17 +145,17 @@ final class ReplicaTopology {
   // The way to the rest of the network.
 
   /** The stores that get all own messages. */
-  Stream<ReplicaState> upstream() {
+  public Stream<ReplicaState> upstream() {
     return with(Relation.FULL_PEER, Relation.OLD_FULL_PEER, Relation.GATEWAY, Relation.GATEWAY_HUB);
   }
 
   /** Whether this is an edge node of which a store upstream has a directory. */
-  boolean isStoredUpstream() {
+  public boolean isStoredUpstream() {
     return isEdge() && upstream().anyMatch(one -> one.source().isPersistent());
   }
 
   /** Whether this JVM has a way to a hub, or is the hub of a peer that is no gateway. */
-  boolean hasUplink() {
+  public boolean hasUplink() {
     return isEdge()
         ? !gatewayHubs.isEmpty()
             || with(Relation.FULL_PEER, Relation.OLD_FULL_PEER)
@@ -190,8 +190,7 @@ final class ReplicaTopology {
   }
 
   /** The topics of which a peer wants notices; null for all. */
-  @Nullable
-  TopicFilter topicsToNotify(PeerId peer) {
+  public @Nullable TopicFilter topicsToNotify(PeerId peer) {
     return links.filterOf(peer);
   }
 
@@ -237,17 +236,17 @@ final class ReplicaTopology {
   // Notices.
 
   /** Whether the pushes and acknowledgements on a replica's link take the place of change notices. */
-  boolean isListedByGossip(ReplicaState replica) {
+  public boolean isListedByGossip(ReplicaState replica) {
     return replica.isEdgeLink();
   }
 
   /** Whether a peer reads this catalog when an announced batch does not arrive, so that notices may be held back. */
-  boolean checksAnnouncements(PeerId peer) {
+  public boolean checksAnnouncements(PeerId peer) {
     return links.knowsHubs(peer) && links.filterOf(peer) == null;
   }
 
   /** Whether notices of live batches may be held back. An edge node must learn what a peer without a directory evicts. */
-  boolean mayHoldNotices() {
+  public boolean mayHoldNotices() {
     return kind() != Kind.FULL_NODE;
   }
 
@@ -344,19 +343,19 @@ final class ReplicaTopology {
   }
 
   /** Whether this node has to offer the batches that no store upstream has. Other nodes are found by any search. */
-  boolean offersBatches() {
+  public boolean offersBatches() {
     return isEdge();
   }
 
   /** Whether a store upstream names this node to the readers that need it. */
-  boolean isNamedUpstream(Predicate<ReplicaState> isReliableHub) {
+  public boolean isNamedUpstream(Predicate<ReplicaState> isReliableHub) {
     return hasStoringGateway() || copyHubs().stream().anyMatch(isReliableHub);
   }
 
   // Copies.
 
   /** The hubs among which an edge node chooses one for its messages. Any other node has none. */
-  List<ReplicaState> copyHubs() {
+  public List<ReplicaState> copyHubs() {
     return isEdge()
         ? with(Relation.FULL_PEER)
             .filter(
@@ -366,67 +365,67 @@ final class ReplicaTopology {
   }
 
   /** Whether a peer is among the first to be asked for a copy. */
-  boolean isFirstForCopies(ReplicaState replica) {
+  public boolean isFirstForCopies(ReplicaState replica) {
     return relation(replica) != Relation.EDGE_PEER;
   }
 
   /** Whether a node gets the batches of a topic, and so can have a copy. */
-  boolean receives(PeerId peer, String topic) {
+  public boolean receives(PeerId peer, String topic) {
     TopicFilter filter = links.filterOf(peer);
     return filter == null || filter.matches(topic);
   }
 
   /** Whether it is not known yet which topics a new peer gets. */
-  boolean awaitsTopicsOf(PeerId peer) {
+  public boolean awaitsTopicsOf(PeerId peer) {
     return links.awaitsFilter(peer);
   }
 
   /** Whether a peer only caches own messages on their way to the {@link #storesBehindCaches}. */
-  boolean isCache(PeerId peer) {
+  public boolean isCache(PeerId peer) {
     return hubsByGateway.containsKey(peer);
   }
 
   /** The nodes to which those caches forward. */
-  List<PeerId> storesBehindCaches() {
+  public List<PeerId> storesBehindCaches() {
     return gatewayHubs;
   }
 
   // Read rights.
 
   /** What the peers may read through which this node's topics must come. Empty if nothing restricts it. */
-  Map<PeerId, ReadScope> restrictedUplinks(boolean hasSiblings) {
+  public Map<PeerId, ReadScope> restrictedUplinks(boolean hasSiblings) {
     Map<PeerId, ReadScope> all = new LinkedHashMap<>(links.uplinkScopes());
     all.keySet().removeIf(peer -> hasFixedUplinks() ? !isCache(peer) : hasSiblings);
     return all.containsValue(ReadScope.ALL) ? Map.of() : all;
   }
 
   /** Whether no other uplink is to be expected. Beside any other peer, a hub may be about to connect. */
-  boolean hasFixedUplinks() {
+  public boolean hasFixedUplinks() {
     return kind() == Kind.DEVICE;
   }
 
   /** Whether these uplinks forward nothing, so that this node is as good as alone. */
-  boolean forwardNothing(Set<PeerId> uplinks) {
+  public boolean forwardNothing(Set<PeerId> uplinks) {
     return !hasFixedUplinks() && uplinks.stream().allMatch(links::isConfiguredEdge);
   }
 
   /** Whether a topic that the uplinks may not read is a fault of the roles, and worth a warning. */
-  boolean expectsUplinkRights() {
+  public boolean expectsUplinkRights() {
     return kind() != Kind.EDGE_NODE;
   }
 
   /** Whether this device's gateways, if it has any, all have this property. */
-  boolean allFixedUplinks(Predicate<PeerId> test) {
+  public boolean allFixedUplinks(Predicate<PeerId> test) {
     return hubsByGateway.keySet().stream().allMatch(test);
   }
 
   /** The topics that this node needs from its uplinks. */
-  TopicFilter neededTopics() {
+  public TopicFilter neededTopics() {
     return Objects.requireNonNullElse(links.filter(), TopicFilter.ALL);
   }
 
   /** An uplink, as a message names it. */
-  String describe(PeerId uplink) {
+  public String describe(PeerId uplink) {
     return (hasFixedUplinks() ? "gateway " : "peer ") + uplink.brief();
   }
 }

@@ -95,7 +95,7 @@ public final class RevocationLedger {
   }
 
   /** The numbers of the revoked messages in some topics. */
-  List<LogRange> list(TopicSelector topics) {
+  public List<LogRange> list(TopicSelector topics) {
     return revoked.list(
         revoked.keys().stream().filter(one -> topics.matches(one.topic)).toList(),
         (one, from, to) -> new LogRange(one.log, from, to));

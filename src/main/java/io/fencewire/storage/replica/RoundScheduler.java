@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Runs replica searches and rounds. All cursors that wait at the same time share one. */
-final class RoundScheduler {
+public final class RoundScheduler {
   private static final long POLL_MILLIS = 250;
   private static final long RETRY_MILLIS = 1_000;
 
@@ -62,7 +62,7 @@ final class RoundScheduler {
   private record RoundKey(
       SyncRound.Purpose purpose, String topic, @Nullable PeerId author) {}
 
-  RoundScheduler(
+  public RoundScheduler(
       TaskScheduler clock,
       LocalStore store,
       ReplicaSet replicas,
@@ -78,7 +78,7 @@ final class RoundScheduler {
   }
 
   /** Searches the network, because the hubs can't give enough copies. Returns when it may do so again. */
-  long findCopies(String topic) {
+  public long findCopies(String topic) {
     if (clock.now() >= copySearchAt) {
       copySearchAt = clock.now() + COPY_SEARCH_MILLIS;
       uncopiedTopics.add(topic);
@@ -88,12 +88,12 @@ final class RoundScheduler {
   }
 
   /** A round that begins after this tick. It may be finished already. */
-  SyncRound after(long tick, SyncRound.Purpose purpose, String topic) {
+  public SyncRound after(long tick, SyncRound.Purpose purpose, String topic) {
     return after(tick, new RoundKey(purpose, topic, null));
   }
 
   /** A round that begins after the last change of this log's holes, and asks its author. */
-  SyncRound beforeGap(LogIndex log) {
+  public SyncRound beforeGap(LogIndex log) {
     return after(
         log.holeTick(),
         new RoundKey(SyncRound.Purpose.HOLE, log.topic().name, log.id().author()));
@@ -130,7 +130,7 @@ final class RoundScheduler {
   }
 
   /** A link has begun or ended. The first and the last make the previous search worthless. */
-  void linksChanged(boolean hadLinks) {
+  public void linksChanged(boolean hadLinks) {
     changedTick = clock.tick();
     if (hadLinks != replicas.hasLinks() || (discovery != null && !discovery.hasPeers())) {
       discovery = null;
@@ -141,13 +141,13 @@ final class RoundScheduler {
   }
 
   /** A topic's last cursor has closed. */
-  void release(String topic) {
+  public void release(String topic) {
     if (searchedTopics.size() > TOPICS_MAX) {
       searchedTopics.remove(topic);
     }
   }
 
-  Lookup lookup() {
+  public Lookup lookup() {
     if (discovery == null) {
       return Lookup.PENDING;
     }

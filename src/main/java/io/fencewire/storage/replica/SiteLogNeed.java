@@ -8,9 +8,9 @@ import java.util.List;
  * A hub's need for batches of a device that no replica lists. The gateway has evicted them, and the device does not
  * offer what the gateway has acknowledged.
  */
-record SiteLogNeed(ReplicaContext node, LogIndex log) implements HolderNeed {
+public record SiteLogNeed(ReplicaContext node, LogIndex log) implements HolderNeed {
   /** Declares the need, if a log has one once the background has fetched all that is listed of it. */
-  static void check(ReplicaContext node, LogIndex log) {
+  public static void check(ReplicaContext node, LogIndex log) {
     if (node.topology().repairsSites()
         && !node.replicas().isConnected(new ReplicaAddress(log.id().author(), ""))
         && log.listings().stream().anyMatch(one -> node.topology().isOfFleet(one.replica()))) {

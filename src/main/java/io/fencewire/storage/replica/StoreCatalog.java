@@ -21,7 +21,7 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Lists the local store for other nodes: once in pages, then only what has changed. */
-final class StoreCatalog {
+public final class StoreCatalog {
   /** A page ends after this many ranges. */
   private static final int PAGE_RANGES = 8 * SyncMessage.RANGES_MAX;
 
@@ -37,27 +37,27 @@ final class StoreCatalog {
   private long salt;
   private StoreKind kind = StoreKind.MEMORY;
 
-  StoreCatalog(long epoch) {
+  public StoreCatalog(long epoch) {
     this.epoch = epoch;
     this.store = epoch;
   }
 
   /** The node has the directory with this number. */
-  void setFolder(long number) {
+  public void setFolder(long number) {
     store = number;
     kind = StoreKind.FOLDER;
   }
 
-  long store() {
+  public long store() {
     return store;
   }
 
-  StoreKind kind() {
+  public StoreKind kind() {
     return kind;
   }
 
   /** The entry of a log has changed. It needs a new sequence number only if a page has had the last one. */
-  void changed(LogIndex log) {
+  public void changed(LogIndex log) {
     long number = log.sequence();
     if (number <= listedSequence) {
       byChange.remove(number);
@@ -68,13 +68,14 @@ final class StoreCatalog {
     log.catalogued(number);
   }
 
-  void remove(LogIndex log) {
+  public void remove(LogIndex log) {
     byChange.remove(log.sequence());
     byCreation.remove(log.createdTick());
   }
 
   /** Pages follow the order of creation, so a listing ends also under constant publishing. */
-  CatalogPage page(CatalogRequest request, Predicate<LogIndex> isWanted, boolean isToOwnJvm) {
+  public CatalogPage page(
+      CatalogRequest request, Predicate<LogIndex> isWanted, boolean isToOwnJvm) {
     long since = request.epoch() == epoch ? request.sequence() : 0;
     long after = request.epoch() == epoch ? request.after() : 0;
     listedSequence = sequence;
@@ -158,7 +159,7 @@ final class StoreCatalog {
   }
 
   /** One page with all stored batches of these logs. */
-  CatalogPage list(List<LogIndex> logs) {
+  public CatalogPage list(List<LogIndex> logs) {
     return page(
         0,
         logs.stream()

@@ -3,7 +3,7 @@ package io.fencewire.storage.replica;
 import io.fencewire.storage.journal.BatchStore;
 
 /** Has the disk apply each new policy, one sweep at a time. A failed sweep is retried. */
-final class StoreSweeper {
+public final class StoreSweeper {
   private static final long RETRY_MILLIS = 5_000;
 
   private final LocalStore store;
@@ -13,20 +13,20 @@ final class StoreSweeper {
   private boolean mayVoid;
   private boolean isRunning;
 
-  StoreSweeper(TaskScheduler clock, LocalStore store, ReplicationPort port) {
+  public StoreSweeper(TaskScheduler clock, LocalStore store, ReplicationPort port) {
     this.store = store;
     this.port = port;
     this.task = clock.task(this::run);
   }
 
-  void request(boolean isNarrower) {
+  public void request(boolean isNarrower) {
     isDue = true;
     mayVoid |= isNarrower;
     task.soon();
   }
 
   /** Whether the disk has yet to apply the present policy. */
-  boolean isBehind() {
+  public boolean isBehind() {
     return store.hasFolder() && (isDue || isRunning);
   }
 

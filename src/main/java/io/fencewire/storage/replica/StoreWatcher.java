@@ -3,7 +3,7 @@ package io.fencewire.storage.replica;
 import io.fencewire.peer.PeerId;
 
 /** What a catalog read tells the part that counts copies. */
-interface StoreWatcher {
+public interface StoreWatcher {
   /** Has a node confirm what it has acknowledged. It may have lost its directory, or restored it. */
   void checkStore(PeerId id);
 

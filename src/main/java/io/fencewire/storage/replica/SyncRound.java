@@ -9,9 +9,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** One comparison with the replicas that were present when it began. */
-final class SyncRound {
+public final class SyncRound {
   /** What a round is for. */
-  enum Purpose {
+  public enum Purpose {
     /** "Caught up". It waits for the first peer and the first search. */
     START,
     /** The start of {@code From.last}. */
@@ -24,7 +24,7 @@ final class SyncRound {
     HOLE
   }
 
-  final Purpose purpose;
+  public final Purpose purpose;
   final Set<String> topics = new LinkedHashSet<>();
 
   /** The authors of the logs with holes. */
@@ -51,18 +51,18 @@ final class SyncRound {
   }
 
   /** What it waits for. If it is not finished, the task runs when it is. */
-  CursorWait await(TaskScheduler.Task task) {
+  public CursorWait await(TaskScheduler.Task task) {
     if (!wait.isReady()) {
       waiters.add(task);
     }
     return wait;
   }
 
-  CursorWait currentWait() {
+  public CursorWait currentWait() {
     return wait;
   }
 
-  long begunTick() {
+  public long begunTick() {
     return begunTick;
   }
 
@@ -73,12 +73,12 @@ final class SyncRound {
   }
 
   /** Whether it finished before this time. */
-  boolean wasDoneBefore(long time) {
+  public boolean wasDoneBefore(long time) {
     return doneAt < time;
   }
 
   /** Whether a peer may have batches that no catalog has shown: it did not answer, or can't. */
-  boolean needsGossip(ReplicaSet replicas) {
+  public boolean needsGossip(ReplicaSet replicas) {
     return isPartial || replicas.hasGossipOnlyPeer();
   }
 

@@ -9,7 +9,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 
 /** What the catalog and the pulls need of an open table: which batches it covers, and how it takes in another node's table. */
-interface TableCoverage extends TopicCursor {
+public interface TableCoverage extends TopicCursor {
   /** The fingerprint of a log that has changed since the table's last summary. */
   long UNKNOWN = -1;
 

@@ -6,9 +6,9 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** The clock and the timers of replication. Time is in milliseconds since the start. */
-final class TaskScheduler {
+public final class TaskScheduler {
   /** A time long before the start. */
-  static final long NEVER = Long.MIN_VALUE / 4;
+  public static final long NEVER = Long.MIN_VALUE / 4;
 
   /** A timer that is this late shows that the process was suspended. */
   private static final long SUSPENDED_MILLIS = 5_000;
@@ -25,7 +25,7 @@ final class TaskScheduler {
   private long ticks;
 
   /** An action that is scheduled at most once at a time. It may run earlier than asked. */
-  final class Task {
+  public final class Task {
     private final Runnable action;
     private final long number = ++tasks;
     private long dueAt = Long.MAX_VALUE;
@@ -36,7 +36,7 @@ final class TaskScheduler {
     }
 
     /** Runs it at the end of this turn. */
-    void soon() {
+    public void soon() {
       if (!isReady) {
         isReady = true;
         ready.add(this);
@@ -44,7 +44,7 @@ final class TaskScheduler {
     }
 
     /** Runs it in a later turn, by this time. */
-    void at(long time) {
+    public void at(long time) {
       if (time < dueAt) {
         timers.remove(this);
         dueAt = Math.max(time, now + 1);
@@ -52,35 +52,35 @@ final class TaskScheduler {
       }
     }
 
-    void after(long millis) {
+    public void after(long millis) {
       at(now + millis);
     }
 
     /** Cancels its timer. */
-    void cancel() {
+    public void cancel() {
       timers.remove(this);
       dueAt = Long.MAX_VALUE;
     }
   }
 
-  TaskScheduler(long startNanos) {
+  public TaskScheduler(long startNanos) {
     this.startNanos = startNanos;
   }
 
-  Task task(Runnable action) {
+  public Task task(Runnable action) {
     return new Task(action);
   }
 
-  long now() {
+  public long now() {
     return now;
   }
 
   /** A rising number. It orders events, also within a millisecond. */
-  long tick() {
+  public long tick() {
     return ++ticks;
   }
 
-  void setNanos(long nanos) {
+  public void setNanos(long nanos) {
     now = toMillis(nanos);
     if (!timers.isEmpty() && now - timers.first().dueAt > SUSPENDED_MILLIS) {
       resumedAt = now;
@@ -93,17 +93,17 @@ final class TaskScheduler {
   }
 
   /** The time of this turn on the monotonic clock. */
-  long nanos() {
+  public long nanos() {
     return startNanos + MILLI * now;
   }
 
   /** A reading of the monotonic clock, as a time of this one. */
-  long toMillis(long nanos) {
+  public long toMillis(long nanos) {
     return Math.floorDiv(nanos - startNanos, MILLI);
   }
 
   /** Runs what is due, and what that schedules for this turn. */
-  void run() {
+  public void run() {
     while (!timers.isEmpty() && timers.first().dueAt <= now) {
       Task due = timers.first();
       due.cancel();
@@ -116,8 +116,7 @@ final class TaskScheduler {
   }
 
   /** When the next task is due, on the monotonic clock; null if there is none. */
-  @Nullable
-  Long deadlineNanos() {
+  public @Nullable Long deadlineNanos() {
     if (ready.isEmpty() && timers.isEmpty()) {
       return null;
     }

@@ -5,7 +5,7 @@ import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import java.util.List;
 
 /** What the store and the pulls need of a replay, a reader or a table. */
-interface TopicCursor extends HolderNeed {
+public interface TopicCursor extends HolderNeed {
   /** Whether it reads a topic of this name. */
   boolean matches(String topic);
 

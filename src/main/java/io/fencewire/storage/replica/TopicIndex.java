@@ -14,12 +14,12 @@ import java.util.Set;
  * The logs and cursors of one topic, and its arrival order. A pattern has one too, without logs. Its
  * cursors are also among those of each matching topic.
  */
-final class TopicIndex {
+public final class TopicIndex {
   private static final int LISTED_TABLES_MAX = 64;
 
-  final String name;
-  final Map<LogId, LogIndex> logs = new LinkedHashMap<>(2);
-  final List<TopicCursor> cursors = new ArrayList<>(0);
+  public final String name;
+  public final Map<LogId, LogIndex> logs = new LinkedHashMap<>(2);
+  public final List<TopicCursor> cursors = new ArrayList<>(0);
 
   /** The highest order key of earlier runs. */
   long restoredOrder;
@@ -47,18 +47,18 @@ final class TopicIndex {
   }
 
   /** An application may have seen the batch with this key. */
-  void expose(long order) {
+  public void expose(long order) {
     exposedOrder = Math.max(exposedOrder, order);
     highestOrder = Math.max(highestOrder, order);
   }
 
   /** Whether a cursor has asked for this very name. */
-  boolean hasOwnCursor() {
+  public boolean hasOwnCursor() {
     return cursors.stream().anyMatch(cursor -> cursor.topic() == this);
   }
 
   /** The open tables. */
-  List<TableCoverage> tables() {
+  public List<TableCoverage> tables() {
     return cursors.stream()
         .filter(TableCoverage.class::isInstance)
         .map(TableCoverage.class::cast)

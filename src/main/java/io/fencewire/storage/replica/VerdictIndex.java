@@ -49,7 +49,7 @@ public final class VerdictIndex {
   }
 
   /** Saves a batch's verdicts, if it has any. Returns false if the index is full. */
-  boolean save(Batch batch) {
+  public boolean save(Batch batch) {
     if (batch.verdicts().isEmpty()) {
       return true;
     }
@@ -134,7 +134,7 @@ public final class VerdictIndex {
   }
 
   /** The messages of a log's mixed batches. The caller must not change the result. */
-  RangeSet messages(LogId log) {
+  public RangeSet messages(LogId log) {
     return messages.get(log);
   }
 

@@ -1,7 +1,6 @@
 /**
- * Replication: synchronises this node's store with the replicas, and reads replays, readers and
- * tables from it. {@link io.fencewire.storage.replica.ReplicationEngine} is the entry point. It
- * runs on the event loop of the gossip verticle.
+ * Replication: the index of this node's store, the replicas with their catalogs, the pulls, and the
+ * search for the holders of missing batches. It knows cursors and copies only through interfaces.
  */
 @NullMarked
 package io.fencewire.storage.replica;

@@ -2,6 +2,8 @@ package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -9,14 +11,15 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 
 /** The surroundings of replication, for unit tests. Each call returns zero, false or null. */
-final class Fakes {
+public final class Fakes {
   private Fakes() {}
 
   /** A port that passes on its requests, and its reports of losses. */
   @SuppressWarnings("unchecked")
-  static ReplicationPort port(
+  public static ReplicationPort port(
       BiConsumer<SendRequest, Consumer<SyncReply>> requests, Consumer<String> losses) {
     return of(ReplicationPort.class, (method, arguments) -> {
       if (method.equals("send")) {
@@ -27,7 +30,7 @@ final class Fakes {
     });
   }
 
-  static <T> T of(Class<T> type) {
+  public static <T> T of(Class<T> type) {
     return of(type, (method, arguments) -> {});
   }
 
@@ -44,12 +47,12 @@ final class Fakes {
   }
 
   /** Gossip whose policy has removed these nodes. */
-  static GossipView gossip(Set<PeerId> expelled) {
+  public static GossipView gossip(Set<PeerId> expelled) {
     return gossip("isExpelled", arguments -> expelled.contains((PeerId) arguments[0]));
   }
 
   /** Gossip that has these links. */
-  static GossipView gossip(LinkView links) {
+  public static GossipView gossip(LinkView links) {
     return gossip("links", arguments -> links);
   }
 
@@ -63,9 +66,24 @@ final class Fakes {
             : method.invoke(plain, arguments));
   }
 
-  static PeerId peer(int number) {
+  public static PeerId peer(int number) {
     byte[] bytes = new byte[PeerId.SIZE];
     bytes[0] = (byte) number;
     return PeerId.of(bytes);
+  }
+
+  /** The index of a log that has these batches. */
+  public static LogIndex log(long... batches) {
+    LogIndex log = new LogIndex(new TopicIndex("orders"), new LogId(peer(0), 1), 0, 0);
+    LongStream.of(batches).forEach(number -> store(log, number));
+    return log;
+  }
+
+  /** Adds a batch of one message. */
+  public static void store(LogIndex log, long number) {
+    RangeSet one = new RangeSet();
+    one.add(number);
+    log.restored(one, false);
+    log.reached(number, number + 1);
   }
 }

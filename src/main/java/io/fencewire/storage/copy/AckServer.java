@@ -1,0 +1,233 @@
+package io.fencewire.storage.copy;
+
+import io.fencewire.bus.message.SyncMessage.AckMode;
+import io.fencewire.bus.message.SyncMessage.AckQuery;
+import io.fencewire.bus.message.SyncMessage.AckReply;
+import io.fencewire.bus.message.SyncMessage.AckRequest;
+import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.LogAck;
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.journal.LogFloor;
+import io.fencewire.storage.journal.RetentionClass;
+import io.fencewire.storage.replica.GossipView;
+import io.fencewire.storage.replica.LocalStore;
+import io.fencewire.storage.replica.LogIndex;
+import io.fencewire.storage.replica.ReplicaContext;
+import io.fencewire.storage.replica.ReplicationPort;
+import io.fencewire.storage.replica.StoreCatalog;
+import io.fencewire.storage.replica.TaskScheduler;
+import io.fencewire.storage.replica.TopicIndex;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+
+/** Acknowledges to an author which of its messages this store has received and fsynced. */
+public final class AckServer {
+  /** A request waits for its messages for no longer. */
+  private static final long HOLD_MILLIS = 2_000;
+
+  private static final int HELD_MAX = 4_096;
+  private static final int HELD_PER_PEER = 16;
+
+  private final TaskScheduler clock;
+  private final LocalStore store;
+  private final BacklogRegistry backlogs;
+  private final StoreCatalog catalog;
+  private final GossipView gossip;
+  private final ReplicationPort port;
+  private final Consumer<ReplicaAddress> onStall;
+  private final Map<PeerId, List<HeldRequest>> held = new HashMap<>();
+  private int heldCount;
+
+  /** {@code onStall} gets an author whose messages gossip has not brought in time. */
+  public AckServer(
+      ReplicaContext node,
+      BacklogRegistry backlogs,
+      StoreCatalog catalog,
+      Consumer<ReplicaAddress> onStall) {
+    this.clock = node.clock();
+    this.store = node.store();
+    this.backlogs = backlogs;
+    this.catalog = catalog;
+    this.gossip = node.gossip();
+    this.port = node.port();
+    this.onStall = onStall;
+  }
+
+  public void serve(ReplicaAddress from, AckRequest request, Consumer<SyncReply> reply) {
+    if (!request.logs().stream().allMatch(one -> one.log().author().equals(from.peer()))) {
+      reply.accept(new SyncFailure(FailureKind.TEMPORARY, "only an author gets acknowledgements"));
+    } else if (request.mode() == AckMode.NOW
+        || heldCount >= HELD_MAX
+        || held.getOrDefault(from.peer(), List.of()).size() >= HELD_PER_PEER) {
+      reply.accept(answer(request));
+    } else {
+      HeldRequest next = new HeldRequest(from, request, reply);
+      held.computeIfAbsent(from.peer(), none -> new ArrayList<>()).add(next);
+      heldCount++;
+      next.task.soon();
+    }
+  }
+
+  /** The store has a new batch of this log. */
+  public void added(LogIndex log) {
+    if (heldCount > 0) {
+      held.getOrDefault(log.id().author(), List.of()).forEach(one -> one.task.soon());
+    }
+  }
+
+  private final class HeldRequest {
+    private final ReplicaAddress from;
+    private final AckRequest request;
+    private final Consumer<SyncReply> reply;
+    private final long deadline = clock.now() + HOLD_MILLIS;
+    private final TaskScheduler.Task task = clock.task(this::check);
+    private boolean isAnswering;
+
+    private HeldRequest(ReplicaAddress from, AckRequest request, Consumer<SyncReply> reply) {
+      this.from = from;
+      this.request = request;
+      this.reply = reply;
+    }
+
+    private void check() {
+      if (isAnswering) {
+        return;
+      }
+      boolean hasNews = false;
+      boolean needsFsync = false;
+      boolean mayGetMore = false;
+      for (AckQuery query : request.logs()) {
+        RangeSet asked = served(query, MessageRanges.toSet(query.messages()));
+        BatchStore disk = store.disk();
+        LogIndex log = store.signedLog(query.log());
+        if (request.mode() == AckMode.RECEIVED) {
+          hasNews |= !asked.intersect(received(query)).isEmpty();
+          mayGetMore |= !isFinal(query);
+        } else if (disk != null && (request.mode() == AckMode.FSYNCED_NAMED || isRetained(query))) {
+          if (log != null) {
+            store.retryWrites(log);
+          }
+          RangeSet stored = asked.intersect(disk.storedMessages(query.log()));
+          hasNews |= !stored.isEmpty();
+          needsFsync |= !stored.minus(disk.fsyncedMessages(query.log())).isEmpty();
+          mayGetMore |= !isFinal(query);
+        }
+      }
+      isAnswering = hasNews || !mayGetMore || clock.now() >= deadline;
+      if (needsFsync) {
+        port.fsync(this::finish);
+      } else if (isAnswering) {
+        finish();
+        if (!hasNews && mayGetMore) {
+          onStall.accept(from);
+        }
+      } else {
+        task.at(deadline);
+      }
+    }
+
+    private void finish() {
+      task.cancel();
+      heldCount--;
+      List<HeldRequest> others = Objects.requireNonNull(held.get(from.peer()));
+      others.remove(this);
+      if (others.isEmpty()) {
+        held.remove(from.peer());
+      }
+      reply.accept(answer(request));
+    }
+  }
+
+  private AckReply answer(AckRequest request) {
+    return new AckReply(
+        catalog.store(),
+        catalog.kind(),
+        request.logs().stream()
+            .map(query -> backlogs.withFreed(query, answer(query, request.mode())))
+            .toList());
+  }
+
+  private LogAck answer(AckQuery query, AckMode mode) {
+    BatchStore disk = store.disk();
+    long first = query.messages().isEmpty() ? 1 : query.messages().get(0).from();
+    RangeSet fsynced = disk == null ? new RangeSet() : disk.fsyncedMessages(query.log());
+    boolean isWriting = disk != null
+        && !disk.storedMessages(query.log())
+            .intersect(MessageRanges.toSet(query.messages()))
+            .minus(fsynced)
+            .isEmpty();
+    // An author of release 3 or 4 closes as soon as its messages are listed as received.
+    RangeSet received = disk != null && mode == AckMode.RECEIVED && isDeferred(query)
+        ? disk.storedMessages(query.log())
+        : received(query);
+    return new LogAck(
+        isRetained(query),
+        isFinal(query) && !isWriting,
+        MessageRanges.toList(query.log(), served(query, received), first),
+        MessageRanges.toList(query.log(), served(query, fsynced), first),
+        disk != null && query.isConfirmation() ? retainedFrom(disk.floorOf(query.log())) : 0);
+  }
+
+  private static long retainedFrom(LogFloor floor) {
+    return floor.batch() > 0 && floor.message() == 0
+        ? 0
+        : Math.min(floor.message(), LogRange.NUMBER_MAX - 1) + 1;
+  }
+
+  /** A mixed batch is no copy, because no other node can get it from here. */
+  private RangeSet served(AckQuery query, RangeSet messages) {
+    return messages.minus(store.verdicts().messages(query.log()));
+  }
+
+  private boolean isRetained(AckQuery query) {
+    LogIndex log = store.signedLog(query.log());
+    String topic = log == null ? query.topic() : log.topic().name;
+    return store.disk() != null
+        && gossip.wants(topic)
+        && !backlogs.isOutbox(topic)
+        && gossip.retentionClass(topic) != RetentionClass.OTHERS;
+  }
+
+  private boolean isDeferred(AckQuery query) {
+    LogIndex log = store.signedLog(query.log());
+    return log != null && backlogs.isDeferred(log) && isRetained(query);
+  }
+
+  private RangeSet received(AckQuery query) {
+    BatchStore disk = store.disk();
+    LogIndex log = store.signedLog(query.log());
+    RangeSet numbers = disk == null ? new RangeSet() : disk.storedMessages(query.log());
+    if (log != null) {
+      numbers.addAll(log.received());
+    }
+    return numbers;
+  }
+
+  /** Whether each batch is stored, refused, or too old for this store. */
+  private boolean isFinal(AckQuery query) {
+    BatchStore disk = store.disk();
+    TopicIndex topic = store.findTopic(query.topic());
+    LogIndex log = topic == null ? null : topic.logs.get(query.log());
+    if (log == null) {
+      return disk != null && disk.floor(query.log()) >= query.lastBatch();
+    }
+    long expired = store.floor(log);
+    for (LogIndex.Listing listing : log.listings()) {
+      if (listing.replica().peer().equals(query.log().author())) {
+        expired = Math.max(expired, listing.tooOld());
+      }
+    }
+    return log.nextAwaited(expired + 1) > query.lastBatch()
+        && (disk == null || log.stored().minus(log.onDisk()).last() <= expired);
+  }
+}

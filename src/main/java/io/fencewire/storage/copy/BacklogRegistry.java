@@ -1,0 +1,261 @@
+package io.fencewire.storage.copy;
+
+import io.fencewire.bus.message.RuleStatus;
+import io.fencewire.bus.message.SyncMessage.AckQuery;
+import io.fencewire.bus.message.SyncMessage.LogAck;
+import io.fencewire.bus.message.SyncMessage.OffsetRequest;
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.SyncMessage.SendRequest;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.journal.Backpressure;
+import io.fencewire.storage.journal.JournalOptions;
+import io.fencewire.storage.journal.RetentionClass;
+import io.fencewire.storage.journal.StorageRules;
+import io.fencewire.storage.replica.BatchAdmission;
+import io.fencewire.storage.replica.LocalStore;
+import io.fencewire.storage.replica.LogIndex;
+import io.fencewire.storage.replica.ReplicaContext;
+import io.fencewire.storage.replica.ReplicationPort;
+import io.fencewire.storage.replica.TaskScheduler;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Backpressure: the {@link RuleBacklog} of each refusing rule, and the {@link OffsetServer} for those
+ * of other nodes.
+ */
+public final class BacklogRegistry implements BatchAdmission {
+  /** The name of its file in the directory. */
+  public static final String FILE = "backlog.state";
+
+  private static final long SAVE_MILLIS = 5_000;
+
+  private final PeerId self;
+  private final TaskScheduler clock;
+  private final Supplier<LocalStore> store;
+  private final ReplicationPort port;
+  private final OffsetServer server;
+  private final TaskScheduler.Task save;
+  private final Map<RetentionClass, RuleBacklog> backlogs = new LinkedHashMap<>();
+  private StorageRules rules = StorageRules.NONE;
+  private @Nullable LogRange published;
+  private boolean isDirty;
+  private long saveAt;
+
+  /** The store is created later, because it asks this class before each write. */
+  public BacklogRegistry(
+      PeerId self, TaskScheduler clock, Supplier<LocalStore> store, ReplicationPort port) {
+    this.self = self;
+    this.clock = clock;
+    this.store = store;
+    this.port = port;
+    this.server = new OffsetServer(store, port);
+    this.save = clock.task(this::save);
+  }
+
+  /** Starts the refusing rules, with the content of {@link #FILE} if there is one. */
+  public void open(
+      ReplicaContext node, CopyTracker copies, JournalOptions options, byte @Nullable [] content) {
+    rules = options.rules();
+    for (RetentionClass one : rules.retentionClasses()) {
+      if (one.refuses()) {
+        backlogs.put(
+            one,
+            new RuleBacklog(
+                self, node, copies, one, options.segmentBytes(one), this::send, this::changed));
+      }
+    }
+    if (content == null) {
+      return;
+    }
+    try {
+      BacklogFile file = BacklogFile.decode(content);
+      server.rules().putAll(file.rules());
+      for (OffsetClient client : clients()) {
+        file.readers()
+            .getOrDefault(client.reader, List.of())
+            .forEach(one -> client.reports.put(one.report().offset().log(), one));
+      }
+      remoteCoverage()
+          .forEach((key, coverage) -> file.coverage()
+              .getOrDefault(key, List.of())
+              .forEach(one -> coverage.answered(one.node(), one.selectors(), one.seenMillis())));
+    } catch (WireException damaged) {
+      port.report("read " + FILE, damaged.getMessage() + "; the readers are asked again");
+    }
+  }
+
+  private List<OffsetClient> clients() {
+    return backlogs.values().stream().flatMap(one -> one.readers.stream()).toList();
+  }
+
+  /** That of this node's readers is not saved, because a restart is when it changes. */
+  private Map<BacklogFile.RuleReader, ReaderCoverage> remoteCoverage() {
+    Map<BacklogFile.RuleReader, ReaderCoverage> all = new LinkedHashMap<>();
+    backlogs
+        .values()
+        .forEach(rule -> rule.readers.stream()
+            .filter(one -> !one.reader.node().isEmpty())
+            .forEach(one ->
+                all.put(new BacklogFile.RuleReader(rule.pattern(), one.reader), one.coverage)));
+    return all;
+  }
+
+  private @Nullable RuleBacklog of(String topic) {
+    return backlogs.isEmpty() ? null : backlogs.get(rules.retentionClass(topic));
+  }
+
+  // Publishes.
+
+  /** Whether so many bytes of own messages have space. */
+  public boolean fitsOwn(String topic, long bytes) {
+    RuleBacklog backlog = of(topic);
+    return backlog == null || backlog.fitsOwn(bytes);
+  }
+
+  /** Why they don't fit; null until a later turn, while space is being freed. */
+  public @Nullable String refusal(String topic, long bytes) {
+    return Objects.requireNonNull(of(topic)).refusal(bytes);
+  }
+
+  /** This batch comes next, and was admitted before it was signed. */
+  public void published(Batch batch) {
+    published = LogRange.of(batch);
+  }
+
+  // Batches.
+
+  @Override
+  public boolean admit(LogIndex log, Batch batch) {
+    RuleBacklog backlog = of(log.topic().name);
+    if (backlog != null && LogRange.of(batch).equals(published)) {
+      backlog.add(batch);
+      return true;
+    }
+    return backlog == null || backlog.admit(log, batch);
+  }
+
+  @Override
+  public boolean mayFetch(LogIndex log, long number) {
+    RuleBacklog backlog = of(log.topic().name);
+    return backlog == null || backlog.mayFetch(log, number);
+  }
+
+  @Override
+  public boolean refuses(String topic) {
+    return of(topic) != null;
+  }
+
+  @Override
+  public boolean isDeferred(LogIndex log) {
+    RuleBacklog backlog = of(log.topic().name);
+    return backlog != null && backlog.isDeferred(log);
+  }
+
+  /** Whether a topic's rule keeps only own messages, so that this node is no replica of it. */
+  boolean isOutbox(String topic) {
+    RuleBacklog backlog = of(topic);
+    return backlog != null && backlog.readers.isEmpty();
+  }
+
+  /**
+   * Adds to an acknowledgement what was freed because the readers had handled it. An author that
+   * was away meanwhile would otherwise keep it for ever.
+   */
+  LogAck withFreed(AckQuery query, LogAck ack) {
+    RuleBacklog backlog = of(query.topic());
+    if (backlog == null
+        || backlog.readers.isEmpty()
+        || query.isConfirmation()
+        || query.messages().isEmpty()
+        || Objects.requireNonNull(store.get().disk()).floorOf(query.log()).message()
+            < query.messages().get(0).from()) {
+      return ack;
+    }
+    RangeSet handled = backlog.handled(query.topic(), query.log());
+    if (handled == null) {
+      return new LogAck(ack.isRetained(), false, ack.received(), ack.fsynced());
+    }
+    return new LogAck(
+        ack.isRetained(),
+        ack.isFinal(),
+        union(query, ack.received(), handled),
+        union(query, ack.fsynced(), handled));
+  }
+
+  private static List<LogRange> union(AckQuery query, List<LogRange> ranges, RangeSet more) {
+    RangeSet all = MessageRanges.toSet(ranges);
+    all.addAll(more);
+    return MessageRanges.toList(query.log(), all, query.messages().get(0).from());
+  }
+
+  // Offsets.
+
+  public void connected(PeerId peer) {
+    clients().forEach(client -> client.connected(peer));
+  }
+
+  private void send(PeerId to, OffsetRequest request, Consumer<SyncReply> reply) {
+    if (to.equals(self)) {
+      serve(request, reply);
+    } else {
+      port.send(
+          new SendRequest(new ReplicaAddress(to, ""), 0, request, List.of(), List.of()), reply);
+    }
+  }
+
+  public void serve(OffsetRequest request, Consumer<SyncReply> reply) {
+    if (server.serve(request, reply)) {
+      changed();
+    }
+  }
+
+  @Override
+  public boolean isExpected(LogIndex log, long batch) {
+    return server.isExpected(log, batch);
+  }
+
+  private void changed() {
+    isDirty = store.get().hasFolder();
+    save.at(saveAt);
+  }
+
+  /** Writes the file if it is outdated. */
+  public void save() {
+    if (isDirty) {
+      isDirty = false;
+      Map<Backpressure.AwaitedReader, List<OffsetClient.NodeReport>> readers =
+          new LinkedHashMap<>();
+      clients()
+          .forEach(client -> readers
+              .computeIfAbsent(client.reader, none -> new ArrayList<>())
+              .addAll(client.reports.values()));
+      Map<BacklogFile.RuleReader, List<ReaderCoverage.NodeAnswer>> answers = new LinkedHashMap<>();
+      remoteCoverage().forEach((key, coverage) -> answers.put(key, coverage.answers()));
+      byte[] content = new BacklogFile(server.rules(), readers, answers).encode();
+      saveAt = clock.now() + SAVE_MILLIS + content.length / 100;
+      port.saveFile(FILE, content);
+    }
+  }
+
+  /** Adds the gauges of each rule and reader. */
+  public void addGauges(Map<String, Long> gauges) {
+    backlogs.values().forEach(backlog -> backlog.addGauges(gauges));
+  }
+
+  /** What each rule waits for. */
+  public List<RuleStatus> statuses() {
+    return backlogs.values().stream().map(RuleBacklog::status).toList();
+  }
+}

@@ -1,0 +1,439 @@
+package io.fencewire.storage.copy;
+
+import io.fencewire.bus.message.SyncMessage.AckQuery;
+import io.fencewire.bus.message.SyncMessage.AckReply;
+import io.fencewire.bus.message.SyncMessage.AckRequest;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.copy.OwnLogCopies.PeerCopy;
+import io.fencewire.storage.replica.LocalStore;
+import io.fencewire.storage.replica.LogIndex;
+import io.fencewire.storage.replica.ReplicaContext;
+import io.fencewire.storage.replica.ReplicaSet;
+import io.fencewire.storage.replica.ReplicationPort;
+import io.fencewire.storage.replica.TaskScheduler;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The logs of this node, and which of their messages other nodes have. */
+final class CopyLedger {
+  /** How long the acknowledgement of an evicted message may still be in flight. */
+  private static final long GRACE_MILLIS = 5_000;
+
+  private static final long GRACE_ALONE_MILLIS = 100;
+
+  /** A crash loses the last acknowledgements. The replicas get this long to repeat them. */
+  private static final long RECOVERY_MILLIS = 60_000;
+
+  private static final long SAVE_MILLIS = 10_000;
+  private static final long LOG_MILLIS = 10_000;
+  private static final int LOGS_PER_LINE = 20;
+
+  /** Logs of earlier runs that are remembered only for a loss that no flush has reported. */
+  private static final int EVICTED_LOGS_MAX = 1_024;
+
+  /** Beyond so many logs without a stored message, the oldest are only summarized. */
+  static final int EMPTY_LOGS_MAX = 4_096;
+
+  private static final int PEERS_MAX = 4_096;
+
+  private final TaskScheduler clock;
+  private final LocalStore store;
+  private final ReplicaSet replicas;
+  private final ReplicationPort port;
+  private final Consumer<OwnLogCopies> onLoss;
+  private final Map<LogId, OwnLogCopies> logs = new LinkedHashMap<>();
+  private final Set<OwnLogCopies> uncopied = new LinkedHashSet<>();
+  private final Set<OwnLogCopies> evicting = new LinkedHashSet<>();
+  private final Set<OwnLogCopies> empty = new LinkedHashSet<>();
+  private final ForgottenCopies forgotten = new ForgottenCopies();
+  private final Predicate<OwnLogCopies> isAwaited;
+  private final Map<PeerId, Long> stores = new BoundedMap<>(PEERS_MAX, true);
+  private final Map<PeerId, Map<OwnLogCopies, PeerCopy>> suspended = new HashMap<>();
+  private final TaskScheduler.Task evictionCheck;
+  private final TaskScheduler.Task save;
+  private final TaskScheduler.Task lossLog;
+  private final Map<OwnLogCopies, RangeSet> unlogged = new LinkedHashMap<>();
+  private long loggedAt = TaskScheduler.NEVER;
+  private Set<OwnLogCopies> recovering = Set.of();
+  private long recoveredAt;
+  private boolean isDirty;
+  private boolean expectsCopies;
+  private long lostCount;
+
+  /** {@code onLoss} gets a log of which messages were evicted without a copy. */
+  CopyLedger(
+      ReplicaContext node, Consumer<OwnLogCopies> onLoss, Predicate<OwnLogCopies> isAwaited) {
+    this.isAwaited = isAwaited;
+    this.clock = node.clock();
+    this.store = node.store();
+    this.replicas = node.replicas();
+    this.port = node.port();
+    this.onLoss = onLoss;
+    this.evictionCheck = clock.task(this::checkEvictions);
+    this.lossLog = clock.task(this::logLosses);
+    this.save = clock.task(this::save);
+  }
+
+  /** Takes over the own logs of the directory, and what was saved of their copies. */
+  void open(List<OwnLogCopies> saved) {
+    expectsCopies = true;
+    int evictedLogs = 0;
+    for (int i = saved.size() - 1; i >= 0; i--) {
+      OwnLogCopies log = saved.get(i);
+      if (store.signedLog(log.id) != null
+          || (!log.uncopied().isEmpty() && evictedLogs++ < EVICTED_LOGS_MAX)) {
+        logs.put(log.id, log);
+        log.copies.forEach((peer, copy) -> stores.put(peer, copy.store));
+      }
+    }
+    for (LogIndex index : store.logs()) {
+      if (store.isOwn(index)) {
+        OwnLogCopies log = obtain(index);
+        log.tracked.addAll(store.messages(log.id).minus(log.abandoned));
+      }
+    }
+    for (OwnLogCopies log : logs.values()) {
+      log.evicted = log.tracked.minus(store.messages(log.id));
+      RangeSet lost = log.evicted.intersect(log.uncopied()).minus(log.lost);
+      if (!lost.isEmpty() && stores.isEmpty()) {
+        recordLoss(log, lost);
+      } else if (!lost.isEmpty()) {
+        evicted(log.id);
+      }
+      update(log);
+    }
+    recovering = stores.isEmpty() ? Set.of() : new HashSet<>(uncopied);
+    recoveredAt = clock.now() + RECOVERY_MILLIS;
+  }
+
+  private OwnLogCopies obtain(LogIndex index) {
+    OwnLogCopies log =
+        logs.computeIfAbsent(index.id(), id -> new OwnLogCopies(id, index.topic().name));
+    log.lastBatch = Math.max(log.lastBatch, index.highest());
+    return log;
+  }
+
+  /** An own batch has entered the store. */
+  OwnLogCopies add(LogIndex index, Batch batch) {
+    OwnLogCopies log = obtain(index);
+    log.tracked.add(batch.first(), batch.first() + batch.count() - 1);
+    // A stop saves it, because the disk may evict what the cache still has.
+    isDirty |= store.disk() != null;
+    uncopied.add(log);
+    empty.remove(log);
+    return log;
+  }
+
+  ForgottenCopies forgotten() {
+    return forgotten;
+  }
+
+  @Nullable
+  OwnLogCopies find(LogId id) {
+    return logs.get(id);
+  }
+
+  Collection<OwnLogCopies> logs() {
+    return logs.values();
+  }
+
+  /** The logs with a message that has no copy. */
+  Set<OwnLogCopies> uncopiedLogs() {
+    return uncopied;
+  }
+
+  /** The application has asked for copies. From now on a loss is worth a warning. */
+  void expectCopies() {
+    expectsCopies = true;
+  }
+
+  /** Whether this peer has acknowledged anything. */
+  boolean knows(PeerId peer) {
+    return stores.containsKey(peer);
+  }
+
+  /** A peer's copies count for no caller until it confirms them. The newest logs come first. */
+  void suspend(PeerId peer) {
+    List<OwnLogCopies> all = new ArrayList<>(logs.values());
+    Collections.reverse(all);
+    for (OwnLogCopies log : all) {
+      PeerCopy copy = log.copies.get(peer);
+      if (copy != null && !copy.fsynced.isEmpty()) {
+        suspend(peer, log, copy);
+      }
+    }
+  }
+
+  private void suspend(PeerId peer, OwnLogCopies log, PeerCopy copy) {
+    copy.unconfirmedFrom = 1;
+    suspended.computeIfAbsent(peer, none -> new LinkedHashMap<>()).put(log, copy);
+  }
+
+  /** The same for one log of a topic, or of any. Returns whether that has changed anything. */
+  boolean suspendOne(PeerId peer, @Nullable String topic) {
+    for (OwnLogCopies log : logs.values()) {
+      PeerCopy copy = log.copies.get(peer);
+      if (copy != null
+          && (topic == null || log.topic.equals(topic))
+          && !copy.fsynced.intersect(log.tracked).isEmpty()) {
+        if (copy.isSuspended()) {
+          return false;
+        }
+        suspend(peer, log, copy);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  boolean isSuspended(PeerId peer) {
+    return suspended.containsKey(peer);
+  }
+
+  /** The next queries. They name batch 1, so "final" says whether the peer has had the log's start. */
+  List<AckQuery> toConfirm(PeerId peer) {
+    return suspended.getOrDefault(peer, Map.of()).entrySet().stream()
+        .limit(AckRequest.LOGS_MAX)
+        .map(one -> new AckQuery(
+            one.getKey().topic,
+            one.getKey().id,
+            1,
+            List.of(new LogRange(
+                one.getKey().id, one.getValue().unconfirmedFrom, LogRange.NUMBER_MAX))))
+        .toList();
+  }
+
+  /** Takes the answers to those. Returns the logs that may have more copies now. */
+  List<OwnLogCopies> confirm(PeerId peer, List<AckQuery> queries, AckReply reply) {
+    Map<OwnLogCopies, PeerCopy> open = suspended.getOrDefault(peer, new HashMap<>());
+    List<OwnLogCopies> done = new ArrayList<>();
+    for (int i = 0; i < queries.size(); i++) {
+      OwnLogCopies log = logs.get(queries.get(i).log());
+      PeerCopy copy = open.get(log);
+      if (log == null || copy == null) {
+        continue;
+      }
+      long before = copy.fsynced.count();
+      copy.confirm(reply.logs().get(i));
+      if (copy.fsynced.count() < before) {
+        forgotten.doubt(peer);
+        changed(log);
+        evicted(log.id);
+      }
+      if (!copy.isSuspended()) {
+        open.remove(log);
+        done.add(log);
+      }
+    }
+    if (open.isEmpty()) {
+      suspended.remove(peer);
+    }
+    return done;
+  }
+
+  /** The peer can't be asked, so its last answers count. Returns their logs. */
+  Set<OwnLogCopies> resume(PeerId peer) {
+    Map<OwnLogCopies, PeerCopy> open = Objects.requireNonNullElse(suspended.remove(peer), Map.of());
+    for (PeerCopy copy : open.values()) {
+      copy.unconfirmedFrom = 0;
+      copy.isAssumed = !copy.fsynced.isEmpty();
+    }
+    return open.keySet();
+  }
+
+  /** This store answers for a peer now. What its previous one acknowledged may be gone. */
+  void setStore(PeerId peer, long number) {
+    if (knows(peer)) {
+      recoveredAt = Math.min(recoveredAt, clock.now() + GRACE_MILLIS);
+    }
+    if (!Objects.equals(stores.put(peer, number), number)) {
+      for (OwnLogCopies log : logs.values()) {
+        PeerCopy copy = log.copies.get(peer);
+        if (copy != null && copy.store != number) {
+          if (!copy.fsynced.isEmpty()) {
+            forgotten.doubt(peer);
+          }
+          log.copies.remove(peer);
+          changed(log);
+        }
+      }
+    }
+  }
+
+  /** The peers that have answered. */
+  List<PeerId> peers() {
+    return List.copyOf(stores.keySet());
+  }
+
+  /** Forgets all that a peer has acknowledged. */
+  void drop(PeerId peer) {
+    stores.remove(peer);
+    suspended.remove(peer);
+    forgotten.drop(peer);
+    for (OwnLogCopies log : logs.values()) {
+      if (log.copies.remove(peer) != null) {
+        changed(log);
+        evicted(log.id);
+      }
+    }
+  }
+
+  /** The acknowledgements of a log have changed. */
+  void changed(OwnLogCopies log) {
+    expectsCopies |= log.copies.values().stream().anyMatch(one -> one.isRetained);
+    update(log);
+    if (store.disk() != null) {
+      isDirty = true;
+      save.after(SAVE_MILLIS + logs.size());
+    }
+  }
+
+  /** A publish has named its replicas. */
+  void name(OwnLogCopies log, List<PeerId> named) {
+    if (!named.isEmpty() && !named.equals(log.named)) {
+      log.named = named;
+      update(log);
+    }
+  }
+
+  /** A named replica has answered. If a crash lost that, any other node's copy would free a backlog. */
+  void markNamed(OwnLogCopies log, PeerCopy copy) {
+    if (!copy.wasNamed && store.backlogs().refuses(log.topic)) {
+      save.after(logs.size());
+    }
+    copy.wasNamed = true;
+  }
+
+  private void update(OwnLogCopies log) {
+    if (log.uncopied().isEmpty() || !log.equals(logs.get(log.id))) {
+      uncopied.remove(log);
+    } else {
+      uncopied.add(log);
+    }
+  }
+
+  /** No flush waits for these messages any more. */
+  void abandon(OwnLogCopies log, RangeSet messages) {
+    log.abandoned.addAll(messages);
+    log.tracked.removeAll(messages);
+    log.reported.removeAll(messages);
+    changed(log);
+  }
+
+  /** Batches of an own log have left the store. */
+  void evicted(LogId id) {
+    OwnLogCopies log = logs.get(id);
+    if (log != null && evicting.add(log)) {
+      scheduleCheck();
+    }
+  }
+
+  private void scheduleCheck() {
+    evictionCheck.after(replicas.hasLinks() ? GRACE_MILLIS : GRACE_ALONE_MILLIS);
+  }
+
+  /** A message is lost if it has no copy one grace period after it was seen to be evicted. */
+  private void checkEvictions() {
+    recovering = clock.now() < recoveredAt ? recovering : Set.of();
+    for (OwnLogCopies log :
+        evicting.stream().filter(one -> !recovering.contains(one)).toList()) {
+      RangeSet evicted = log.tracked.minus(store.messages(log.id));
+      RangeSet unsafe = evicted.intersect(log.uncopied()).minus(log.lost);
+      RangeSet lost = unsafe.intersect(log.evicted);
+      log.evicted = evicted;
+      if (unsafe.minus(lost).isEmpty()) {
+        evicting.remove(log);
+        if (evicted.count() == log.tracked.count() && store.messages(log.id).isEmpty()) {
+          empty.add(log);
+        }
+      }
+      if (!lost.isEmpty()) {
+        recordLoss(log, lost);
+        onLoss.accept(log);
+      }
+    }
+    forgetOldest();
+    if (!evicting.isEmpty()) {
+      scheduleCheck();
+    }
+  }
+
+  private void forgetOldest() {
+    for (Iterator<OwnLogCopies> all = empty.iterator();
+        all.hasNext() && empty.size() > EMPTY_LOGS_MAX; ) {
+      OwnLogCopies log = all.next();
+      // The summary is not saved, so it would hide a loss from a flush after a restart.
+      boolean isKeptLoss = uncopied.contains(log) && uncopied.size() <= EVICTED_LOGS_MAX;
+      if (!isKeptLoss && !isAwaited.test(log) && !evicting.contains(log)) {
+        all.remove();
+        logs.remove(log.id);
+        suspended.values().forEach(open -> open.remove(log));
+        forgotten.add(log);
+        changed(log);
+      }
+    }
+  }
+
+  private void recordLoss(OwnLogCopies log, RangeSet lost) {
+    log.lost.addAll(lost);
+    lostCount += lost.count();
+    changed(log);
+    if (expectsCopies) {
+      unlogged.computeIfAbsent(log, none -> new RangeSet()).addAll(lost);
+      lossLog.at(loggedAt + LOG_MILLIS);
+    }
+  }
+
+  /** Logs the losses since the last line. */
+  void logLosses() {
+    if (!unlogged.isEmpty()) {
+      int more = unlogged.size() - LOGS_PER_LINE;
+      port.reportLoss(unlogged.entrySet().stream()
+          .limit(LOGS_PER_LINE)
+          .map(one -> one.getKey().describe(one.getValue()))
+          .collect(Collectors.joining(
+              "; ", "", more > 0 ? "; and some of " + more + " more logs" : "")));
+      unlogged.clear();
+      loggedAt = clock.now();
+    }
+  }
+
+  /** Writes the file if it is outdated. An old one is safe: the peers are asked again. */
+  void save() {
+    if (isDirty) {
+      isDirty = false;
+      port.saveFile(CopyFile.NAME, CopyFile.encode(logs.values()));
+    }
+  }
+
+  /** How many stored messages have no copy. */
+  long uncopiedCount() {
+    return uncopied.stream()
+        .mapToLong(log -> log.uncopied().minus(log.lost).count())
+        .sum();
+  }
+
+  /** How many messages were evicted without a copy since the start. */
+  long lostCount() {
+    return lostCount;
+  }
+}

@@ -1,0 +1,256 @@
+package io.fencewire.storage.copy;
+
+import io.fencewire.bus.message.Receipt;
+import io.fencewire.bus.message.SyncMessage.AwaitCopies;
+import io.fencewire.bus.message.SyncMessage.CopyResult;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.replica.LocalStore;
+import io.fencewire.storage.replica.LogIndex;
+import io.fencewire.storage.replica.ReplicaContext;
+import io.fencewire.storage.replica.ReplicationPort;
+import io.fencewire.storage.replica.TaskScheduler;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Knows which own messages other nodes have. {@link AckClient} asks their {@link AckServer}s,
+ * {@link CopyLedger} keeps the answers, and {@link CopyWaitQueue} completes publishes and flushes.
+ */
+public final class CopyTracker {
+  private final PeerId self;
+  private final ReplicationPort port;
+  private final CopyLedger ledger;
+  private final CopyWaitQueue waiters;
+  private final AckClient client;
+  private final TaskScheduler clock;
+  private final LocalStore store;
+
+  private long openedAtMillis;
+
+  public CopyTracker(PeerId self, ReplicaContext node) {
+    this.self = self;
+    this.port = node.port();
+    this.clock = node.clock();
+    this.store = node.store();
+    this.ledger = new CopyLedger(node, this::lost, this::isAwaited);
+    this.waiters = new CopyWaitQueue(node, ledger, this::diagnose);
+    this.client = new AckClient(node, new HubSelector(self, node), ledger, waiters);
+  }
+
+  private boolean isAwaited(OwnLogCopies log) {
+    return waiters.awaits(log);
+  }
+
+  private void lost(OwnLogCopies log) {
+    waiters.lost(log);
+  }
+
+  private String diagnose(OwnLogCopies.Quorum quorum, Collection<OwnLogCopies> logs) {
+    return client.diagnose(quorum, logs);
+  }
+
+  /**
+   * Takes over the own logs of the directory, and the content of {@link CopyFile} if there is one.
+   */
+  public void open(byte @Nullable [] file) {
+    openedAtMillis = clock.now();
+    List<OwnLogCopies> saved = List.of();
+    try {
+      saved = file == null ? saved : CopyFile.decode(file);
+    } catch (WireException damaged) {
+      port.report("read " + CopyFile.NAME, damaged.getMessage() + "; the replicas are asked again");
+    }
+    ledger.open(saved.stream().filter(log -> log.id.author().equals(self)).toList());
+  }
+
+  @Nullable
+  OwnLogCopies find(LogId id) {
+    return ledger.find(id);
+  }
+
+  /** Copies at removed members no longer count. Neither may their catalogs permit an eviction. */
+  public void policyChanged(boolean hasOtherReplicas) {
+    BatchStore disk = store.disk();
+    if ((client.dropExpelled() || hasOtherReplicas) && disk != null) {
+      for (LogIndex log : store.logs().stream().filter(store::isOwn).toList()) {
+        disk.clearReplicated(log.id());
+        log.listings().stream()
+            .filter(one -> one.table() == null
+                && !one.replica().isExpelled()
+                && !one.replica().source().isMemoryOnly())
+            .forEach(one -> disk.markReplicated(log.id(), one.ranges().copy()));
+      }
+    }
+  }
+
+  /** Whether the application has named this node as a replica. */
+  boolean hasNamed(PeerId peer) {
+    return ledger.logs().stream()
+        .map(log -> log.copies.get(peer))
+        .anyMatch(copy -> copy != null && copy.wasNamed);
+  }
+
+  public AckClient client() {
+    return client;
+  }
+
+  public void added(LogIndex log, Batch batch) {
+    OwnLogCopies own = ledger.add(log, batch);
+    own.times = Objects.requireNonNullElseGet(own.times, PublishTimes::new);
+    own.times.add(batch.first(), clock.now(), () -> firstUncopied(own));
+    client.written(own);
+  }
+
+  /** Those of these own messages that a refusing rule keeps for lack of a copy. */
+  RangeSet withoutCopy(LogId id, RangeSet messages) {
+    OwnLogCopies log = ledger.find(id);
+    if (log == null) {
+      return messages;
+    }
+    if (!log.isInBacklog) {
+      log.isInBacklog = true;
+      ledger.changed(log);
+    }
+    return messages.intersect(log.uncopied());
+  }
+
+  /** Whether the application waits for copies of a log, or has named replicas for it. */
+  boolean wantsCopies(LogId id) {
+    OwnLogCopies log = ledger.find(id);
+    return log != null && (isAwaited(log) || log.hasNamedReplicas());
+  }
+
+  /** A work queue has handled and freed these own messages. That is no loss. */
+  void untrack(LogId id, RangeSet messages) {
+    OwnLogCopies log = ledger.find(id);
+    if (log != null && !log.tracked.intersect(messages).isEmpty()) {
+      ledger.abandon(log, messages);
+    }
+  }
+
+  /** Asks the peers about a log again. One that has space again sends no notice of that. */
+  void askAgain(LogId id) {
+    OwnLogCopies log = ledger.find(id);
+    if (log != null) {
+      client.written(log);
+    }
+  }
+
+  public void evicted(LogIndex log) {
+    ledger.evicted(log.id());
+  }
+
+  public void await(AwaitCopies command, Consumer<CopyResult> result) {
+    if (command.replicas().contains(self)) {
+      result.accept(new CopyResult("a node can't be its own replica", 0, 0, 0, List.of()));
+      return;
+    }
+    ledger.expectCopies();
+    if (command.messages() == null) {
+      client.checkFarStores(command.replicas());
+      if (!command.acceptsLoss()) {
+        command.replicas().forEach(id -> client.probe(id, command.topic()));
+      }
+    }
+    long doubtful = command.messages() == null ? ledger.forgotten().takeDoubtful(command) : 0;
+    waiters.await(
+        command, doubtful == 0 ? result : rest -> result.accept(withDoubtful(rest, doubtful)));
+    client.wake();
+  }
+
+  private static CopyResult withDoubtful(CopyResult rest, long count) {
+    String problem =
+        "up to " + count + " messages on idle topics were evicted here, and may lack copies";
+    return new CopyResult(
+        rest.problem().isEmpty() ? problem : rest.problem() + "; " + problem,
+        0,
+        rest.missing() + count,
+        rest.abandoned() + count,
+        List.of());
+  }
+
+  /** The application has deleted a topic, so it wants no copies of it. */
+  public void forget(String topic) {
+    Map<OwnLogCopies, RangeSet> purged = new LinkedHashMap<>();
+    ledger.logs().stream()
+        .filter(log -> log.topic.equals(topic) && !log.tracked.isEmpty())
+        .forEach(log -> purged.put(log, log.tracked.copy()));
+    waiters.abandon(purged, "were deleted by purge", true);
+  }
+
+  /** Starts or ends asking the peers whether they have received everything. */
+  public void setClosing(boolean isClosing) {
+    client.setClosing(isClosing);
+  }
+
+  /** Whether a connected peer may yet confirm a message that none has confirmed. */
+  public boolean isAwaitingReceipts() {
+    return client.isAwaitingReceipts();
+  }
+
+  /** Whether a peer is connected that acknowledges messages, as far as is known. */
+  public boolean hasAcknowledgingPeer() {
+    return client.hasAcknowledgingPeer();
+  }
+
+  /** What other nodes have confirmed of this own message. */
+  public Receipt receipt(LogId id, long number) {
+    OwnLogCopies log = ledger.find(id);
+    return log == null ? Receipt.NONE : log.receipt(number);
+  }
+
+  /** For each log, the own messages that no other node has confirmed. */
+  public List<String> unreceived() {
+    return ledger.logs().stream()
+        .filter(log -> !log.unreceived().isEmpty())
+        .map(log -> log.describe(log.unreceived()))
+        .toList();
+  }
+
+  /** Fails all who wait, and saves what is known. */
+  public void close() {
+    waiters.close();
+    ledger.logLosses();
+    ledger.save();
+  }
+
+  /** How many own messages in the store have no copy. */
+  public long uncopiedCount() {
+    return ledger.uncopiedCount();
+  }
+
+  /**
+   * The age of the oldest own message in the store that has no copy; 0 if there is none. Messages
+   * of earlier runs count from the start.
+   */
+  public long uncopiedAgeMillis() {
+    long oldest = clock.now();
+    for (OwnLogCopies log : ledger.uncopiedLogs()) {
+      long number = firstUncopied(log);
+      if (number != RangeSet.NONE) {
+        PublishTimes known = log.times;
+        oldest = Math.min(oldest, known == null ? openedAtMillis : known.timeOf(number));
+      }
+    }
+    return clock.now() - oldest;
+  }
+
+  private static long firstUncopied(OwnLogCopies log) {
+    return log.uncopied().minus(log.lost).next(0);
+  }
+
+  /** How many own messages were evicted without a copy since the start. */
+  public long lostCount() {
+    return ledger.lostCount();
+  }
+}

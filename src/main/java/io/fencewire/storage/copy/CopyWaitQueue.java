@@ -1,0 +1,350 @@
+package io.fencewire.storage.copy;
+
+import io.fencewire.bus.message.SyncMessage.AwaitCopies;
+import io.fencewire.bus.message.SyncMessage.CopyResult;
+import io.fencewire.common.RangeSet;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.copy.OwnLogCopies.Quorum;
+import io.fencewire.storage.replica.LocalStore;
+import io.fencewire.storage.replica.ReplicaContext;
+import io.fencewire.storage.replica.TaskScheduler;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+
+/** The publishes and flushes that wait for copies. */
+final class CopyWaitQueue {
+  private static final int FLUSHES_MAX = 4_096;
+
+  /**
+   * A replica that was not asked before has this long to acknowledge a message that counts as lost.
+   */
+  private static final long LOST_MILLIS = 3_000;
+
+  private final TaskScheduler clock;
+  private final LocalStore store;
+  private final CopyLedger ledger;
+  private final BiFunction<Quorum, Collection<OwnLogCopies>, String> diagnosis;
+  private final Map<OwnLogCopies, Map<Quorum, Demand>> demands = new LinkedHashMap<>();
+  private Set<Demand> added = new LinkedHashSet<>();
+  private final Set<Waiter> flushes = new LinkedHashSet<>();
+
+  /** The ranges of one log that wait for one quorum. */
+  static final class Demand {
+    final OwnLogCopies log;
+    final Quorum quorum;
+    private final TreeSet<Part> parts =
+        new TreeSet<>(Comparator.comparingLong(Part::from).thenComparingLong(Part::tick));
+
+    private Demand(OwnLogCopies log, Quorum quorum) {
+      this.log = log;
+      this.quorum = quorum;
+    }
+
+    /** The messages to ask for. */
+    RangeSet lacking() {
+      RangeSet lacking = log.tracked.minus(log.replicated(quorum));
+      lacking.remove(0, parts.first().from - 1);
+      return lacking;
+    }
+
+    /** When the first of them began to wait. */
+    long since() {
+      return Objects.requireNonNull(parts.first().waiter).since;
+    }
+  }
+
+  private record Part(
+      long from, long tick, long to, @Nullable Waiter waiter) {}
+
+  private final class Waiter {
+    private final AwaitCopies command;
+    private final Quorum quorum;
+    private final Consumer<CopyResult> result;
+    private final long since = clock.now();
+    private final TaskScheduler.Task timeout = clock.task(() -> timeOut(this));
+    private final Map<OwnLogCopies, List<Part>> open = new LinkedHashMap<>(2);
+
+    private Waiter(AwaitCopies command, Consumer<CopyResult> result) {
+      this.command = command;
+      this.quorum = new Quorum(
+          command.copies(),
+          new LinkedHashSet<>(command.replicas()),
+          isFlush() && !command.acceptsLoss() && !command.replicas().isEmpty());
+      this.result = result;
+    }
+
+    private boolean isFlush() {
+      return command.messages() == null;
+    }
+
+    private boolean covers(OwnLogCopies log) {
+      return command.topic() == null || log.topic.equals(command.topic());
+    }
+
+    private RangeSet awaited(OwnLogCopies log) {
+      RangeSet numbers = new RangeSet();
+      open.getOrDefault(log, List.of()).forEach(part -> numbers.add(part.from, part.to));
+      return numbers;
+    }
+
+    private RangeSet lacking(OwnLogCopies log) {
+      return awaited(log).minus(log.replicated(quorum));
+    }
+  }
+
+  /** {@code diagnosis} says why the peers give no more copies. */
+  CopyWaitQueue(
+      ReplicaContext node,
+      CopyLedger ledger,
+      BiFunction<Quorum, Collection<OwnLogCopies>, String> diagnosis) {
+    this.clock = node.clock();
+    this.store = node.store();
+    this.ledger = ledger;
+    this.diagnosis = diagnosis;
+  }
+
+  void await(AwaitCopies command, Consumer<CopyResult> result) {
+    Waiter waiter = new Waiter(command, result);
+    LogRange messages = command.messages();
+    if (messages == null) {
+      flushes.add(waiter);
+      for (OwnLogCopies log : ledger.logs()) {
+        if (waiter.covers(log)) {
+          if (command.acceptsLoss() && !log.reported.isEmpty()) {
+            ledger.abandon(log, log.reported.copy());
+          }
+          add(waiter, log, log.tracked);
+        }
+      }
+    } else {
+      OwnLogCopies log = ledger.find(messages.log());
+      if (log == null) {
+        result.accept(new CopyResult("its topic is not stored", 0, 0, 0, List.of()));
+        return;
+      }
+      ledger.name(log, command.replicas());
+      add(waiter, log, MessageRanges.toSet(List.of(messages)));
+    }
+    if (waiter.open.isEmpty()) {
+      succeed(waiter);
+    } else if (waiter.isFlush() && flushes.size() > FLUSHES_MAX) {
+      fail(waiter, "the limit of " + FLUSHES_MAX + " concurrent flushes is reached", 0);
+    } else {
+      waiter.timeout.after(command.timeoutMillis());
+      shortenIfLost(waiter);
+    }
+  }
+
+  /** A peer must confirm its copies. The flushes that have counted them wait for them again. */
+  void suspended() {
+    for (Waiter flush : flushes) {
+      for (OwnLogCopies log : ledger.logs()) {
+        if (flush.covers(log)) {
+          add(
+              flush,
+              log,
+              log.tracked
+                  .intersect(log.lastKnownReplicated(flush.quorum))
+                  .minus(flush.awaited(log)));
+        }
+      }
+    }
+  }
+
+  private void add(Waiter waiter, OwnLogCopies log, RangeSet messages) {
+    messages.minus(log.replicated(waiter.quorum)).all().forEach((from, to) -> {
+      Part part = new Part(from, clock.tick(), to, waiter);
+      waiter.open.computeIfAbsent(log, none -> new ArrayList<>(1)).add(part);
+      Demand demand = demands
+          .computeIfAbsent(log, none -> new LinkedHashMap<>())
+          .computeIfAbsent(waiter.quorum, quorum -> new Demand(log, quorum));
+      demand.parts.add(part);
+      added.add(demand);
+    });
+  }
+
+  /** All demands, or only those that have got a new range since the last call. */
+  List<Demand> takeDemands(boolean all) {
+    List<Demand> taken = all
+        ? demands.values().stream().flatMap(some -> some.values().stream()).toList()
+        : added.stream().filter(demand -> !demand.parts.isEmpty()).toList();
+    added = new LinkedHashSet<>(); // clearing would cost its largest size each time
+    return taken;
+  }
+
+  /** A peer has acknowledged more of a log. */
+  void acknowledged(OwnLogCopies log) {
+    List<Part> done = new ArrayList<>();
+    for (Demand demand : demands.getOrDefault(log, Map.of()).values()) {
+      log.replicated(demand.quorum)
+          .all()
+          .forEach((from, to) ->
+              demand.parts.subSet(new Part(from, 0, 0, null), new Part(to + 1, 0, 0, null)).stream()
+                  .filter(part -> part.to <= to)
+                  .forEach(done::add));
+    }
+    for (Part part : done) {
+      Waiter waiter = Objects.requireNonNull(part.waiter);
+      remove(waiter, log, part);
+      if (waiter.open.isEmpty()) {
+        succeed(waiter);
+      }
+    }
+  }
+
+  private void remove(Waiter waiter, OwnLogCopies log, Part part) {
+    waiter.open.computeIfPresent(log, (same, parts) -> {
+      parts.remove(part);
+      return parts.isEmpty() ? null : parts;
+    });
+    demands.computeIfPresent(log, (same, ofLog) -> {
+      ofLog.computeIfPresent(waiter.quorum, (quorum, demand) -> {
+        demand.parts.remove(part);
+        return demand.parts.isEmpty() ? null : demand;
+      });
+      return ofLog.isEmpty() ? null : ofLog;
+    });
+  }
+
+  boolean awaits(OwnLogCopies log) {
+    return demands.containsKey(log);
+  }
+
+  private Set<Waiter> waitersOf(OwnLogCopies log) {
+    return demands.getOrDefault(log, Map.of()).values().stream()
+        .flatMap(demand -> demand.parts.stream())
+        .map(part -> Objects.requireNonNull(part.waiter))
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  /** Messages of a log were evicted without a copy. */
+  void lost(OwnLogCopies log) {
+    waitersOf(log).forEach(this::shortenIfLost);
+  }
+
+  private void shortenIfLost(Waiter waiter) {
+    if (waiter.isFlush()
+        && !waiter.open.isEmpty()
+        && waiter.open.keySet().stream().anyMatch(log -> !lost(waiter, log).isEmpty())) {
+      waiter.timeout.after(LOST_MILLIS);
+    }
+  }
+
+  private static RangeSet lost(Waiter waiter, OwnLogCopies log) {
+    return waiter.lacking(log).intersect(log.lost).intersect(log.uncopied());
+  }
+
+  private void timeOut(Waiter waiter) {
+    long left = waiter.since + waiter.command.timeoutMillis() - clock.now();
+    if (left > 0
+        && waiter.open.keySet().stream().allMatch(log -> lost(waiter, log).isEmpty())) {
+      waiter.timeout.after(left);
+      return;
+    }
+    Map<OwnLogCopies, RangeSet> hopeless = new LinkedHashMap<>();
+    for (OwnLogCopies log : waiter.isFlush() ? waiter.open.keySet() : Set.<OwnLogCopies>of()) {
+      RangeSet some = left > 0 ? lost(waiter, log) : hopeless(waiter, log);
+      if (!some.isEmpty()) {
+        hopeless.put(log, some);
+      }
+    }
+    if (hopeless.isEmpty()) {
+      fail(
+          waiter,
+          "timed out after " + waiter.command.timeoutMillis() + " ms ("
+              + diagnosis.apply(waiter.quorum, waiter.open.keySet()) + "); replication continues",
+          0);
+    } else {
+      abandon(
+          hopeless, "were evicted here, or declined by the replicas", waiter.command.acceptsLoss());
+    }
+  }
+
+  /** What this node no longer has, or too many of the replicas will not take. */
+  private RangeSet hopeless(Waiter waiter, OwnLogCopies log) {
+    Quorum quorum = waiter.quorum;
+    List<RangeSet> declined = log.copies.entrySet().stream()
+        .filter(one -> quorum.counts(one.getKey(), one.getValue()))
+        .map(one -> one.getValue().declined.minus(one.getValue().fsynced))
+        .toList();
+    int replicas =
+        quorum.replicas().isEmpty() ? declined.size() : quorum.replicas().size();
+    RangeSet lacking = waiter.awaited(log).minus(log.lastKnownReplicated(quorum));
+    RangeSet hopeless = lacking.minus(store.messages(log.id));
+    if (replicas >= quorum.copies()) {
+      hopeless.addAll(
+          lacking.intersect(OwnLogCopies.inAtLeast(replicas - quorum.copies() + 1, declined)));
+    }
+    return hopeless;
+  }
+
+  /** Fails all who wait for these messages. Once the loss is accepted, flushes leave them out. */
+  void abandon(Map<OwnLogCopies, RangeSet> messages, String why, boolean isAccepted) {
+    Map<Waiter, Long> affected = new LinkedHashMap<>();
+    messages.forEach((log, numbers) -> waitersOf(log)
+        .forEach(waiter ->
+            affected.merge(waiter, waiter.lacking(log).intersect(numbers).count(), Long::sum)));
+    String cause = messages.entrySet().stream()
+        .limit(3)
+        .map(one -> one.getKey().describe(one.getValue()))
+        .collect(Collectors.joining("; ", "messages ", messages.size() > 3 ? " and others " : " "));
+    affected.forEach((waiter, count) -> {
+      if (count > 0) {
+        fail(waiter, cause + why, count);
+      }
+    });
+    messages.forEach(isAccepted ? ledger::abandon : (log, some) -> log.reported.addAll(some));
+  }
+
+  /** Fails all. */
+  void close() {
+    List.copyOf(demands.keySet())
+        .forEach(log -> waitersOf(log).forEach(one -> fail(one, "the node has closed", 0)));
+  }
+
+  private void succeed(Waiter waiter) {
+    finish(waiter, new CopyResult("", waiter.quorum.copies(), 0, 0, List.of()));
+  }
+
+  private void fail(Waiter waiter, String problem, long abandoned) {
+    int copies = waiter.quorum.copies() - 1;
+    long missing = 0;
+    List<LogRange> acknowledged = new ArrayList<>();
+    for (OwnLogCopies log : waiter.open.keySet()) {
+      RangeSet lacking = waiter.lacking(log);
+      List<RangeSet> fsynced = log.fsynced(waiter.quorum);
+      missing += lacking.count();
+      while (copies > 0
+          && !lacking.minus(OwnLogCopies.inAtLeast(copies, fsynced)).isEmpty()) {
+        copies--;
+      }
+      LogRange asked = waiter.command.messages();
+      if (asked != null) {
+        fsynced.forEach(one -> one.intersect(MessageRanges.toSet(List.of(asked)))
+            .all()
+            .forEach((from, to) -> acknowledged.add(new LogRange(log.id, from, to))));
+      }
+    }
+    finish(waiter, new CopyResult(problem, copies, missing, abandoned, acknowledged));
+  }
+
+  private void finish(Waiter waiter, CopyResult result) {
+    new LinkedHashMap<>(waiter.open)
+        .forEach((log, parts) -> List.copyOf(parts).forEach(part -> remove(waiter, log, part)));
+    waiter.timeout.cancel();
+    flushes.remove(waiter);
+    waiter.result.accept(result);
+  }
+}

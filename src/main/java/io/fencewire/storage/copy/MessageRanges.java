@@ -1,0 +1,35 @@
+package io.fencewire.storage.copy;
+
+import io.fencewire.bus.message.SyncMessage.AckRequest;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.LogRange;
+import java.util.List;
+
+/** Converts sets of message numbers to and from the lists in acknowledgements. */
+final class MessageRanges {
+  private MessageRanges() {}
+
+  static RangeSet toSet(List<LogRange> ranges) {
+    RangeSet numbers = new RangeSet();
+    ranges.forEach(range -> numbers.add(range.from(), range.to()));
+    return numbers;
+  }
+
+  /** The first ranges that reach up to {@code first}, as many as a message may have. */
+  static List<LogRange> toList(LogId log, RangeSet numbers, long first) {
+    return numbers.all().entrySet().stream()
+        .filter(range -> range.getValue() >= first)
+        .limit(AckRequest.RANGES_MAX)
+        .map(range ->
+            new LogRange(log, range.getKey(), Math.min(range.getValue(), LogRange.NUMBER_MAX)))
+        .toList();
+  }
+
+  /** A full list says nothing of the messages after its last range. */
+  static long lastCovered(List<LogRange> ranges) {
+    return ranges.size() < AckRequest.RANGES_MAX
+        ? LogRange.NUMBER_MAX
+        : ranges.get(ranges.size() - 1).to();
+  }
+}

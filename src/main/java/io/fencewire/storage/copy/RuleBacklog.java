@@ -1,0 +1,393 @@
+package io.fencewire.storage.copy;
+
+import io.fencewire.bus.message.RuleStatus;
+import io.fencewire.bus.message.SyncMessage.OffsetQuery;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.LogRunNumber;
+import io.fencewire.storage.journal.Backpressure;
+import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.journal.LogBacklog;
+import io.fencewire.storage.journal.RetentionClass;
+import io.fencewire.storage.journal.RetentionRule;
+import io.fencewire.storage.replica.LocalStore;
+import io.fencewire.storage.replica.LogIndex;
+import io.fencewire.storage.replica.ReplicaContext;
+import io.fencewire.storage.replica.TaskScheduler;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The space of one refusing rule. It admits batches while there is space, and has all but the backlog freed. Its
+ * {@link RuleWaitResolver} says what the backlog is.
+ */
+final class RuleBacklog {
+  private static final long SWEEP_MILLIS = 1_000;
+
+  /** A refusal rests on a sweep that is no older. */
+  private static final long FRESH_MILLIS = 50;
+
+  private static final int FORGOTTEN_MAX = 4_096;
+
+  final List<OffsetClient> readers;
+
+  private final PeerId self;
+  private final ReplicaContext node;
+  private final LocalStore store;
+  private final BatchStore disk;
+  private final CopyTracker copies;
+  private final RetentionClass retentionClass;
+  private final RetentionRule rule;
+  private final RuleQuota quota;
+  private final RuleWaitResolver waits;
+  private final RuleWaitReporter reporter;
+  private final Runnable onOffset;
+  private final TaskScheduler.Task sweep;
+  // The logs of which a batch has found no space, and its size.
+  private final Map<LogIndex, Long> deferred = new LinkedHashMap<>();
+  // Freed logs whose authors still ask for a copy, and their topics.
+  private final Map<LogId, String> forgotten = new BoundedMap<>(FORGOTTEN_MAX, true);
+  private boolean isSweeping;
+  private boolean isUrgent;
+  private boolean isOutdated = true;
+  private long addedBatches;
+  private long observedAt = TaskScheduler.NEVER;
+  // The number of own batches so far, and of those that the last finished sweep has seen.
+  private long ownBatches;
+  private long sweptOwnBatches;
+  private long sweptAt = TaskScheduler.NEVER;
+  private long sweptBytes;
+  private long pauseMillis;
+
+  RuleBacklog(
+      PeerId self,
+      ReplicaContext node,
+      CopyTracker copies,
+      RetentionClass retentionClass,
+      long segmentBytes,
+      OffsetClient.OffsetPort port,
+      Runnable onOffset) {
+    this.self = self;
+    this.node = node;
+    this.store = node.store();
+    this.disk = Objects.requireNonNull(store.disk());
+    this.copies = copies;
+    this.retentionClass = retentionClass;
+    this.onOffset = onOffset;
+    this.rule = Objects.requireNonNull(retentionClass.rule());
+    Backpressure backpressure = Objects.requireNonNull(rule.backpressure());
+
+    this.quota = new RuleQuota(rule.keepBytes(), segmentBytes, backpressure.authorBytes());
+    this.sweep = node.clock().task(this::sweep);
+    this.readers = backpressure.readers().stream()
+        .map(reader -> new OffsetClient(self, node, this, reader, port))
+        .toList();
+    this.waits = new RuleWaitResolver(node, copies, readers, backpressure.isWorkQueue());
+    this.reporter = new RuleWaitReporter(node, waits);
+    sweep.soon();
+  }
+
+  String pattern() {
+    return rule.topic();
+  }
+
+  boolean isHalfFull() {
+    return !deferred.isEmpty() || quota.percent() >= 50;
+  }
+
+  private List<LogIndex> logs() {
+    return store.logs(rule::matches);
+  }
+
+  private long usedBytes() {
+    return disk.usedBytes(retentionClass);
+  }
+
+  // Admission.
+
+  /** Whether a batch of another node may be stored now. If not, its log is retried. */
+  boolean admit(LogIndex log, Batch batch) {
+    long bytes = (long) batch.size() + BatchStore.BATCH_OVERHEAD;
+    if (deferred.containsKey(log) && firstUnwritten(log) < batch.number()) {
+      return false; // else a small batch would be acknowledged behind a hole
+    }
+    if (!fits(log, batch.number(), bytes)) {
+      if (deferred.put(log, bytes) == null) {
+        sweepSoon();
+      }
+      return false;
+    }
+    add(batch);
+    return true;
+  }
+
+  /** Whether a pull from this batch on would find space. */
+  boolean mayFetch(LogIndex log, long number) {
+    Long bytes = deferred.get(log);
+    return bytes == null || (number <= firstUnwritten(log) && fits(log, number, bytes));
+  }
+
+  boolean isDeferred(LogIndex log) {
+    return deferred.containsKey(log);
+  }
+
+  private boolean fits(LogIndex log, long number, long bytes) {
+    long used = usedBytes();
+    if (readers.isEmpty()) { // others' batches must not take the space of a publish
+      return used + bytes <= quota.limitBytes() - quota.marginBytes();
+    }
+    return (quota.fits(used, log.id().author(), bytes)
+            || (quota.fitsReserve(used, log.id().author()) && isAwaited(log, number)))
+        && (quota.fitsBehindHole(bytes) || !waits.isBehindHole(log, number));
+  }
+
+  /** The first batch that the disk lacks, and that memory or a reachable replica has. */
+  private long firstUnwritten(LogIndex log) {
+    long from = store.floor(log);
+    for (LogIndex.Listing listing : log.listings()) {
+      from = Math.max(from, listing.tooOld());
+    }
+    RangeSet available = log.listed();
+    available.addAll(log.stored());
+    available.removeAll(log.onDisk());
+    available.removeAll(log.unjudged());
+    long first = available.next(from + 1);
+    while (log.refused().containsKey(first)) {
+      first = available.next(first + 1);
+    }
+    return first;
+  }
+
+  /** Whether the readers need this batch first, before they can pass later ones of its author here. */
+  private boolean isAwaited(LogIndex log, long number) {
+    boolean hasLater = log.onDisk().last() > number;
+    for (LogIndex other : log.topic().logs.values()) {
+      if (other.id().author().equals(log.id().author())) {
+        if (LogRunNumber.isEarlier(other.id(), log.id())
+            && firstUnwritten(other) != RangeSet.NONE) {
+          return false;
+        }
+        hasLater |=
+            LogRunNumber.isEarlier(log.id(), other.id()) && !other.onDisk().isEmpty();
+      }
+    }
+    return hasLater && number <= firstUnwritten(log) && !waits.lacksBefore(log, number);
+  }
+
+  /** A batch is being stored. */
+  void add(Batch batch) {
+    quota.add(batch.log().author(), batch.size() + BatchStore.BATCH_OVERHEAD);
+    addedBatches++;
+    ownBatches += batch.log().author().equals(self) ? 1 : 0;
+    isOutdated = true;
+    if (usedBytes() > quota.limitBytes() - quota.marginBytes()) {
+      sweepSoon();
+    }
+  }
+
+  boolean fitsOwn(long bytes) {
+    return quota.fits(usedBytes(), self, bytes);
+  }
+
+  /** Why so many own bytes don't fit; null while a sweep may still free them. */
+  @Nullable
+  String refusal(long bytes) {
+    if (sweptOwnBatches < ownBatches || node.clock().now() - sweptAt > FRESH_MILLIS + pauseMillis) {
+      sweepSoon();
+      return null;
+    }
+    List<String> causes = reporter.causes(logs());
+    return (quota.fitsShare(self, bytes)
+            ? "retention rule '" + pattern() + "' is full (keep is " + rule.keepBytes() + " bytes)"
+            : "this node has used its keepPerAuthor of retention rule '" + pattern() + "'")
+        + (causes.isEmpty() ? "" : ": " + String.join("; ", causes));
+  }
+
+  private void untrackFreed() {
+    for (LogIndex log : logs()) {
+      RangeSet freed = waits.needsNoCopy(log) && disk.floor(log.id()) > 0
+          ? handled(log.topic().name, log.id())
+          : null;
+      if (freed != null) {
+        copies.untrack(log.id(), freed);
+      }
+    }
+  }
+
+  // Freeing.
+
+  void offsetChanged() {
+    isOutdated = true;
+    onOffset.run();
+    if (!deferred.isEmpty()) {
+      sweepSoon();
+    }
+  }
+
+  private void sweepSoon() {
+    isOutdated = true;
+    if (!isUrgent && !isSweeping) { // a second call would postpone a sweep that is due
+      sweep.at(sweptAt + pauseMillis);
+    }
+    isUrgent = true;
+  }
+
+  private void sweep() {
+    isUrgent = false;
+    if (node.clock().now() - observedAt >= SWEEP_MILLIS) {
+      observedAt = node.clock().now();
+      reporter.observe(waitingLogs());
+    }
+    if (!isOutdated && usedBytes() == sweptBytes && !disk.isFailing()) {
+      resume();
+      return;
+    }
+    isSweeping = true;
+    sweep.cancel();
+    isOutdated = false;
+    long seenOwnBatches = ownBatches;
+    Map<LogId, LogBacklog> backlogs = new HashMap<>();
+    for (LogIndex log : logs()) {
+      if (!log.onDisk().isEmpty()) {
+        LogBacklog backlog = waits.backlog(log);
+        backlogs.put(log.id(), backlog);
+        if (!backlog.uncopied().isEmpty()) {
+          isOutdated = true;
+          copies.askAgain(log.id());
+        }
+      }
+    }
+    long begunAt = node.clock().now();
+    long largest = deferred.values().stream().mapToLong(Long::longValue).max().orElse(0);
+    long targetBytes = Math.min(quota.targetBytes(), quota.limitBytes() - largest);
+    quota.beginMeasuring();
+    node.port()
+        .readDisk(
+            () -> disk.free(retentionClass, backlogs, targetBytes),
+            authors -> {
+              quota.measured(authors);
+              sweptOwnBatches = seenOwnBatches;
+              swept(Math.min(SWEEP_MILLIS, 10 + 2 * (node.clock().now() - begunAt)));
+            },
+            logged -> {
+              isOutdated = true;
+              swept(SWEEP_MILLIS);
+            });
+  }
+
+  private void swept(long pause) {
+    isSweeping = false;
+    sweptAt = node.clock().now();
+    sweptBytes = usedBytes();
+    pauseMillis = pause;
+    if (waits.isWorkQueue) {
+      untrackFreed();
+    }
+    store.applyRemovals();
+    resume();
+  }
+
+  /** Retries the deferred logs. Each goes first in its turn, so that a busy author starves none. */
+  private void resume() {
+    sweep.after(isUrgent ? pauseMillis : SWEEP_MILLIS + 4 * pauseMillis);
+    boolean isFirst = true;
+    for (LogIndex log : List.copyOf(deferred.keySet())) {
+      long first = firstUnwritten(log);
+      if (first == RangeSet.NONE) {
+        deferred.remove(log);
+      } else if (mayFetch(log, first)) {
+        if (isFirst) {
+          deferred.put(log, Objects.requireNonNull(deferred.remove(log)));
+        }
+        isFirst = false;
+        store.retryWrites(log);
+        node.pulls().resume(log);
+      }
+    }
+  }
+
+  // Readers.
+
+  /** The questions about some of its logs. */
+  List<OffsetQuery> queries(Predicate<LogIndex> filter) {
+    List<OffsetQuery> queries = new ArrayList<>();
+    forgotten.forEach((id, topic) -> queries.add(new OffsetQuery(
+        topic, id, List.of(new LogRange(id, 1, Math.max(1, disk.floor(id)))))));
+    for (LogIndex log : logs()) {
+      if (!forgotten.containsKey(log.id()) && filter.test(log)) {
+        queries.add(new OffsetQuery(
+            log.topic().name, log.id(), MessageRanges.toList(log.id(), waits.gone(log), 1)));
+      }
+    }
+    return queries;
+  }
+
+  /** The freed messages of a log that all readers have handled. Null until each has reported. */
+  @Nullable
+  RangeSet handled(String topic, LogId log) {
+    RangeSet handled = waits.handled(topic, log);
+    if (handled == null) {
+      forgotten.put(log, topic);
+    } else {
+      forgotten.remove(log);
+    }
+    return handled;
+  }
+
+  /** Whether it waits for this reader in a log's topic. */
+  boolean awaits(OffsetClient reader, LogIndex log) {
+    return waits.readersOf(log.topic().name).contains(reader);
+  }
+
+  /** Whether a report about this log is still of use. */
+  boolean knows(LogId id) {
+    LogIndex log = store.signedLog(id);
+    return forgotten.containsKey(id) || (log != null && rule.matches(log.topic().name));
+  }
+
+  long addedBatches() {
+    return addedBatches;
+  }
+
+  // Status.
+
+  /** The logs that take space, or wait for it. */
+  private List<LogIndex> waitingLogs() {
+    return logs().stream()
+        .filter(log -> !log.onDisk().isEmpty() || isDeferred(log))
+        .toList();
+  }
+
+  RuleStatus status() {
+    return reporter.status(pattern(), quota, !deferred.isEmpty(), waitingLogs());
+  }
+
+  /** Adds its gauges. After the dot come the rule, and after a line feed the reader. */
+  void addGauges(Map<String, Long> gauges) {
+    gauges.put("backlog_bytes." + pattern(), quota.backlogBytes());
+    gauges.put("backlog_percent." + pattern(), quota.percent());
+    gauges.put("backlog_deferred_logs." + pattern(), (long) deferred.size());
+    List<LogIndex> logs = logs();
+    for (OffsetClient one : readers) {
+      String labels = pattern() + "\n" + one.reader;
+      gauges.put(
+          "backlog_reader_lag." + labels,
+          logs.stream()
+              .filter(log -> one.lag(log) > 0 && awaits(one, log))
+              .mapToLong(one::lag)
+              .sum());
+      gauges.put("backlog_reader_dead_letters." + labels, one.deadLetters());
+      gauges.put("backlog_reader_report_age_seconds." + labels, one.silentMillis() / 1_000);
+    }
+  }
+}

@@ -1,0 +1,95 @@
+package io.fencewire.storage.copy;
+
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.WireLimits;
+import io.fencewire.storage.journal.Backpressure;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * The space of a refusing rule. New batches leave a reserve for those that a reader waits for. It is
+ * larger than the two open segments, which can't be freed.
+ */
+final class RuleQuota {
+  /** More than the batch of the longest message takes. */
+  private static final long BATCH_BYTES_MAX = WireLimits.PRIVATE_BODY_MAX + 4_096L;
+
+  private final long keepBytes;
+  private final long segmentBytes;
+  private final long authorBytes;
+  // Each author's backlog at the last measurement, plus what was added since that began.
+  private Map<PeerId, Long> authors = new HashMap<>();
+  private Map<PeerId, Long> added = new HashMap<>();
+  private long backlogBytes;
+  private boolean isMeasured;
+
+  RuleQuota(long keepBytes, long segmentBytes, long authorBytes) {
+    this.keepBytes = keepBytes;
+    this.segmentBytes = segmentBytes;
+    this.authorBytes = authorBytes;
+  }
+
+  /** The size up to which new batches are taken. */
+  long limitBytes() {
+    return keepBytes - segmentBytes * 9 / 4;
+  }
+
+  /** The size to free the rule down to, so that writes need not wait for that. */
+  long targetBytes() {
+    return limitBytes() - 3 * segmentBytes;
+  }
+
+  /** Half of the space between the target and the limit. */
+  long marginBytes() {
+    return (limitBytes() - targetBytes()) / 2;
+  }
+
+  boolean fits(long usedBytes, PeerId author, long bytes) {
+    return usedBytes + bytes <= limitBytes() && fitsShare(author, bytes);
+  }
+
+  /** An author without a backlog may add a batch of any size, or that one would never fit. */
+  boolean fitsShare(PeerId author, long bytes) {
+    long backlog = authors.getOrDefault(author, 0L);
+    return authorBytes == Backpressure.NO_SHARE
+        || (isMeasured
+            && (backlog + bytes <= authorBytes || (backlog == 0 && bytes <= BATCH_BYTES_MAX)));
+  }
+
+  /** Whether there is space for one more batch that a reader waits for. */
+  boolean fitsReserve(long usedBytes, PeerId author) {
+    return usedBytes < keepBytes && authors.getOrDefault(author, 0L) - segmentBytes < authorBytes;
+  }
+
+  /** Batches that no reader can reach yet leave half of the space to those that it can. */
+  boolean fitsBehindHole(long bytes) {
+    return isMeasured && backlogBytes + bytes <= limitBytes() / 2;
+  }
+
+  void add(PeerId author, long bytes) {
+    authors.merge(author, bytes, Long::sum);
+    added.merge(author, bytes, Long::sum);
+    backlogBytes += bytes;
+  }
+
+  void beginMeasuring() {
+    added = new HashMap<>();
+  }
+
+  void measured(Map<PeerId, Long> backlogs) {
+    authors = new HashMap<>(backlogs);
+    added.forEach((author, bytes) -> authors.merge(author, bytes, Long::sum));
+    backlogBytes = authors.values().stream().mapToLong(Long::longValue).sum();
+    isMeasured = true;
+  }
+
+  long backlogBytes() {
+    return backlogBytes;
+  }
+
+  /** The backlog in percent of the limit, or that of an author in percent of the share if it is more. */
+  long percent() {
+    long largest = authors.values().stream().mapToLong(Long::longValue).max().orElse(0);
+    return Math.min(100, Math.max(100 * backlogBytes / limitBytes(), 100 * largest / authorBytes));
+  }
+}

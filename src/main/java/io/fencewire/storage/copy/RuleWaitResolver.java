@@ -1,0 +1,221 @@
+package io.fencewire.storage.copy;
+
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.RuleStatus.Reason;
+import io.fencewire.bus.message.SyncMessage.OffsetReport;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.LogRunNumber;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.journal.LogBacklog;
+import io.fencewire.storage.replica.LocalStore;
+import io.fencewire.storage.replica.LogEndFetcher;
+import io.fencewire.storage.replica.LogIndex;
+import io.fencewire.storage.replica.ReplicaContext;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Answers one question: what does a refusing rule wait for in a log? Freeing, admission, acknowledgements, errors and
+ * health all use this answer. It has no state of its own.
+ *
+ * <ul>
+ *   <li>It waits for each reader that reads the log's topic, or has not started.
+ *   <li>If the topic is outside the patterns of all readers, it waits until one covers it.
+ *   <li>In an own log it also waits for a copy, unless the rule is a work queue.
+ * </ul>
+ */
+final class RuleWaitResolver {
+  final boolean isWorkQueue;
+  private final ReplicaContext node;
+  private final LocalStore store;
+  private final BatchStore disk;
+  private final CopyTracker copies;
+  private final List<OffsetClient> readers;
+
+  /**
+   * One thing that a log waits for.
+   *
+   * @param reader null for a copy, and for an uncovered topic
+   * @param first the first message that waits
+   */
+  record LogWait(
+      LogIndex log, Reason reason, @Nullable OffsetClient reader, long first, long messages) {}
+
+  RuleWaitResolver(
+      ReplicaContext node, CopyTracker copies, List<OffsetClient> readers, boolean isWorkQueue) {
+    this.node = node;
+    this.store = node.store();
+    this.disk = Objects.requireNonNull(store.disk());
+    this.copies = copies;
+    this.readers = readers;
+    this.isWorkQueue = isWorkQueue;
+  }
+
+  // Readers and copies.
+
+  /** The readers whose offsets count in a topic. If none covers it, all count, and none of them advances. */
+  List<OffsetClient> readersOf(String topic) {
+    List<OffsetClient> covering = readers.size() <= 1
+        ? readers
+        : readers.stream().filter(one -> !one.coverage.isOutside(topic)).toList();
+    return covering.isEmpty() ? readers : covering;
+  }
+
+  /** What must stay of a log. */
+  LogBacklog backlog(LogIndex log) {
+    List<Position> offsets = new ArrayList<>(List.of(log.end())); // what comes during a sweep stays
+    RangeSet missed = new RangeSet();
+    for (OffsetClient reader : readersOf(log.topic().name)) {
+      OffsetReport report = reader.report(log.id());
+      offsets.add(report.offset());
+      missed.addAll(MessageRanges.toSet(report.missed()));
+    }
+    return new LogBacklog(offsets, missed, uncopied(log));
+  }
+
+  /** Why that must stay. */
+  List<LogWait> waits(LogIndex log) {
+    List<LogWait> waits = new ArrayList<>(0);
+    for (OffsetClient reader : TopicMessage.isInternal(log.topic().name)
+        ? List.<OffsetClient>of()
+        : readersOf(log.topic().name)) {
+      OffsetReport report = reader.report(log.id());
+      long late = report.missed().isEmpty()
+          ? 0
+          : MessageRanges.toSet(report.missed()).intersect(log.onDisk()).count();
+      long messages = reader.lag(log) + late;
+      if (messages > 0 && reader.coverage.isOutside(log.topic().name)) {
+        waits.add(new LogWait(log, Reason.UNCOVERED_TOPIC, null, 1, messages));
+        break;
+      } else if (messages > 0) {
+        waits.add(new LogWait(
+            log, Reason.READER, reader, late > 0 ? 1 : report.offset().message(), messages));
+      }
+    }
+    RangeSet uncopied = uncopied(log);
+    if (!uncopied.isEmpty()) {
+      waits.add(new LogWait(log, Reason.COPY, null, uncopied.next(0), uncopied.count()));
+    }
+    return waits;
+  }
+
+  /** The freed messages of a log that its readers have handled. Null until each has reported. */
+  @Nullable
+  RangeSet handled(String topic, LogId log) {
+    RangeSet handled = upTo(disk.floorOf(log).message());
+    for (OffsetClient reader : readersOf(topic)) {
+      if (!reader.reports.containsKey(log)) {
+        return null;
+      }
+      OffsetReport report = reader.report(log);
+      handled = handled
+          .intersect(upTo(report.offset().message() - 1))
+          .minus(MessageRanges.toSet(report.gaps()));
+    }
+    return handled;
+  }
+
+  /** Whether it is an own log that only the readers keep. */
+  boolean needsNoCopy(LogIndex log) {
+    return isWorkQueue && store.isOwn(log) && !copies.wantsCopies(log.id());
+  }
+
+  /** Whether only the rule wants a copy of an own log, though it has readers. */
+  boolean isCopyOptional(LogIndex log) {
+    return !readers.isEmpty() && !copies.wantsCopies(log.id());
+  }
+
+  private RangeSet uncopied(LogIndex log) {
+    return store.isOwn(log) && !needsNoCopy(log)
+        ? copies.withoutCopy(log.id(), disk.storedMessages(log.id()))
+        : new RangeSet();
+  }
+
+  // Holes.
+
+  /** Whether a reader waits at an earlier batch that this node lacks. It may be listed only later. */
+  boolean lacksBefore(LogIndex log, long number) {
+    return firstLacking(log, new RangeSet()) < number;
+  }
+
+  /** Whether the readers first need a batch of this author that no reachable node has. */
+  boolean isBehindHole(LogIndex log, long number) {
+    return firstLacking(log, log.listed()) < number
+        || log.topic().logs.values().stream()
+            .anyMatch(other -> other.id().author().equals(log.id().author())
+                && LogRunNumber.isEarlier(other.id(), log.id())
+                && readersOf(log.topic().name).stream().anyMatch(reader -> reader.lag(other) > 0)
+                && firstLacking(other, other.listed()) <= other.highest());
+  }
+
+  /** Whether a reader stands at such a batch. Its offset may still name the batch before. */
+  boolean isAtHole(OffsetClient reader, LogIndex log) {
+    long hole = firstLacking(log, log.listed());
+    long batch = reader.report(log.id()).offset().batch();
+    return hole <= log.highest() && (hole == batch || hole == batch + 1);
+  }
+
+  /** From the slowest reader on, the first batch that is not here, not gone for good, and not among those to come. */
+  private long firstLacking(LogIndex log, RangeSet coming) {
+    long from = readersOf(log.topic().name).stream()
+        .mapToLong(one -> one.report(log.id()).offset().batch())
+        .min()
+        .orElse(LogRange.NUMBER_MAX);
+    for (LogIndex.Listing listing : log.listings()) {
+      from = Math.max(from, listing.tooOld() + 1);
+    }
+    RangeSet settled = gone(log);
+    settled.addAll(log.stored());
+    settled.addAll(coming);
+    settled.addAll(log.unjudged());
+    return settled.nextAbsent(Math.max(1, from));
+  }
+
+  /** The batches that were freed or refused here, or that their author no longer has. */
+  RangeSet gone(LogIndex log) {
+    PeerId author = log.id().author();
+    long last =
+        store.isOwn(log) || node.gossip().isExpelled(author) ? log.highest() : store.floor(log);
+    RangeSet expected = log.stored().copy();
+    for (LogIndex.Listing listing : log.listings()) {
+      if (listing.table() == null && listing.replica().peer().equals(author)) {
+        last = Math.max(last, listing.ranges().last());
+        expected.addAll(listing.ranges());
+      }
+    }
+    expected.removeAll(upTo(store.floor(log)).minus(log.stored()));
+    RangeSet gone = upTo(last).minus(expected);
+    if (log.lastKnown() > last && hasEnded(log)) { // a crash has cut off what the author had sent
+      gone.addAll(upTo(log.lastKnown()).minus(expected).minus(log.listed()));
+    }
+    log.refused().keySet().forEach(gone::add);
+    gone.addAll(log.stored().minus(log.served(false)));
+    return gone;
+  }
+
+  /** Whether its end was evicted somewhere, and its author lists a later run. */
+  private static boolean hasEnded(LogIndex log) {
+    PeerId author = log.id().author();
+    return (log.endPublishedAt() != Long.MAX_VALUE
+            || log.listings().stream().anyMatch(one -> LogEndFetcher.TABLE.equals(one.table())))
+        && log.topic().logs.values().stream()
+            .filter(other ->
+                other.id().author().equals(author) && LogRunNumber.isEarlier(log.id(), other.id()))
+            .flatMap(other -> other.listings().stream())
+            .anyMatch(one -> one.replica().peer().equals(author));
+  }
+
+  private static RangeSet upTo(long last) {
+    RangeSet numbers = new RangeSet();
+    if (last > 0) {
+      numbers.add(1, last);
+    }
+    return numbers;
+  }
+}

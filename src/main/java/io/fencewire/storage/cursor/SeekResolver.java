@@ -1,0 +1,98 @@
+package io.fencewire.storage.cursor;
+
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.bus.message.SyncMessage.AskOffsets;
+import io.fencewire.bus.message.SyncMessage.AskOffsetsAtTime;
+import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.LogEnds;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import io.fencewire.storage.replica.ReplicaContext;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the offsets of a reader's seek among the stored batches, so that its lag is right at once. */
+public final class SeekResolver {
+  private final ReplicaContext node;
+  private final Consumer<SyncMessage> reply;
+
+  /** Reads the first batch of a log from a number on, in memory or on disk. */
+  private interface BatchSource<E extends Exception> {
+    @Nullable
+    StoredBatch from(LogId log, long number) throws E;
+  }
+
+  public SeekResolver(ReplicaContext node, Consumer<SyncMessage> reply) {
+    this.node = node;
+    this.reply = reply;
+  }
+
+  public void find(AskOffsets ask) {
+    ReplayStart.at(
+        node, ask.topic(), ask.id(), starts -> refine(starts, stored -> false), this::failed);
+  }
+
+  public void find(AskOffsetsAtTime ask) {
+    refine(
+        node.store().select(ask.topic()).stream()
+            .map(log -> new Position(log.id(), 1, 1))
+            .toList(),
+        stored -> stored.age() > ask.ageMillis() && stored.batch().time() < ask.time());
+  }
+
+  private void refine(List<Position> starts, Predicate<StoredBatch> isOld) {
+    List<Position> inMemory = passOld(starts, isOld, node.gossip()::heldFrom);
+    BatchStore disk = node.store().disk();
+    if (disk == null) {
+      reply.accept(new LogEnds(inMemory));
+      return;
+    }
+    BatchSource<IOException> source = (log, number) ->
+        disk.read(List.of(new LogRange(log, number, LogRange.NUMBER_MAX)), 1).stream()
+            .findFirst()
+            .orElse(null);
+    node.port().readDisk(() -> new LogEnds(passOld(inMemory, isOld, source)), reply, this::failed);
+  }
+
+  private static <E extends Exception> List<Position> passOld(
+      List<Position> starts, Predicate<StoredBatch> isOld, BatchSource<E> source) throws E {
+    List<Position> moved = new ArrayList<>();
+    for (Position start : starts) {
+      moved.add(passOld(start, isOld, source));
+    }
+    return moved;
+  }
+
+  /** An exponential search. It also fills in a message number that is unknown. */
+  private static <E extends Exception> Position passOld(
+      Position start, Predicate<StoredBatch> isOld, BatchSource<E> source) throws E {
+    Position at = start;
+    for (long step = 1; step > 0; ) {
+      long number = Math.max(1, at.batch()) + step - 1;
+      StoredBatch stored = number > LogRange.NUMBER_MAX ? null : source.from(at.log(), number);
+      if (stored != null && isOld.test(stored)) {
+        Batch batch = stored.batch();
+        at = new Position(at.log(), batch.number() + 1, batch.first() + batch.count());
+        step *= 2;
+      } else if (stored != null && at.message() == 0 && stored.batch().number() == at.batch()) {
+        return new Position(at.log(), at.batch(), stored.batch().first());
+      } else {
+        step /= 2;
+      }
+    }
+    return at;
+  }
+
+  private void failed(String cause) {
+    reply.accept(new SyncFailure(FailureKind.TEMPORARY, cause));
+  }
+}

@@ -1,0 +1,96 @@
+package io.fencewire.storage.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fencewire.bus.message.SyncMessage.LogAck;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.WireException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** The file of acknowledgements, and how copies are counted. */
+class CopyFileTest {
+  private static final Path SAMPLE = Path.of("src/test/resources/released/files/copies.state");
+  private static final LogId LOG = new LogId(peer(1), 7);
+
+  private static PeerId peer(int number) {
+    byte[] bytes = new byte[PeerId.SIZE];
+    Arrays.fill(bytes, (byte) number);
+    return PeerId.of(bytes);
+  }
+
+  private static OwnLogCopies sample() {
+    OwnLogCopies log = new OwnLogCopies(LOG, "orders");
+    log.lastBatch = 5;
+    log.abandoned.add(1, 2);
+    log.tracked.add(3, 20);
+    List<LogRange> fsynced = List.of(new LogRange(LOG, 3, 8), new LogRange(LOG, 11, 12));
+    log.acknowledge(
+        peer(2), -9, new LogAck(true, false, List.of(new LogRange(LOG, 3, 15)), fsynced));
+    log.acknowledge(
+            peer(3), 4, new LogAck(false, false, List.of(), List.of(new LogRange(LOG, 19, 99))))
+        .wasNamed = true;
+    return log;
+  }
+
+  @Test
+  void theFirstFormatIsRead() throws IOException, WireException {
+    byte[] file = Files.readAllBytes(SAMPLE);
+    OwnLogCopies log = CopyFile.decode(file).get(0);
+    assertThat(log.uncopied().all()).isEqualTo(Map.of(9L, 10L, 13L, 18L));
+    RangeSet unreceived = log.tracked.copy();
+    log.copies.values().forEach(one -> unreceived.removeAll(one.received));
+    assertThat(unreceived.all()).isEqualTo(Map.of(16L, 20L));
+    assertThat(CopyFile.encode(List.of(log)))
+        .isEqualTo(file)
+        .isEqualTo(CopyFile.encode(List.of(sample())));
+  }
+
+  @Test
+  void aDamagedOrTruncatedFileIsRefused() {
+    byte[] file = CopyFile.encode(List.of(sample()));
+    for (int at = 0; at < file.length; at++) {
+      byte[] damaged = file.clone();
+      damaged[at] ^= 1;
+      byte[] truncated = Arrays.copyOf(file, at);
+      assertThatThrownBy(() -> CopyFile.decode(damaged)).isInstanceOf(WireException.class);
+      assertThatThrownBy(() -> CopyFile.decode(truncated)).isInstanceOf(WireException.class);
+    }
+  }
+
+  @Test
+  void aPeerCannotAcknowledgeWhatIsPublishedLater() {
+    OwnLogCopies log = sample();
+    log.tracked.add(21, 30);
+    assertThat(log.uncopied().has(21)).isTrue();
+  }
+
+  @Test
+  void copiesAreCountedForEachMessage() {
+    for (long seed = 0; seed < 200; seed++) {
+      Random random = new Random(seed);
+      List<RangeSet> sets =
+          Stream.generate(RangeSet::new).limit(random.nextInt(6)).toList();
+      sets.forEach(set -> random.longs(20, 1, 30).forEach(set::add));
+      int copies = 1 + random.nextInt(4);
+      RangeSet enough = OwnLogCopies.inAtLeast(copies, sets);
+      for (long message = 0; message <= 30; message++) {
+        long number = message;
+        assertThat(enough.has(number))
+            .as("seed %d, message %d", seed, number)
+            .isEqualTo(sets.stream().filter(set -> set.has(number)).count() >= copies);
+      }
+    }
+  }
+}
