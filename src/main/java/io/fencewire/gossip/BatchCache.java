@@ -99,10 +99,12 @@ final class BatchCache {
     advanced(log);
     counters.accepted(batch, use);
     port.accepted(batch);
-    entry.setOrder(store.addLive(
-        batch,
-        usage.retention(log.topic(), now),
-        log.introducer() == null || isSubscribed.test(log.topic())));
+    entry.setOrder(store
+        .writer()
+        .addLive(
+            batch,
+            usage.retention(log.topic(), now),
+            log.introducer() == null || isSubscribed.test(log.topic())));
     return entry;
   }
 
@@ -114,7 +116,7 @@ final class BatchCache {
 
   /** A message of this batch has no verdict. Unless that is final, cursors wait for a retry. */
   void unjudged(Batch batch, boolean isFinal) {
-    store.addUnjudged(batch, batch.age(), isFinal);
+    store.writer().addUnjudged(batch, batch.age(), isFinal);
   }
 
   /** Restores a batch that this node stored before it started. */
@@ -410,7 +412,7 @@ final class BatchCache {
     release(oldest);
     oldest.log().drop(oldest);
     if (!oldest.isHandedOver()) {
-      store.markUnsent(oldest.log().id(), oldest.number());
+      store.writer().markUnsent(oldest.log().id(), oldest.number());
     }
     store.evict(oldest.log().id(), oldest.number());
     if (!oldest.log().isHeld()) {

@@ -33,7 +33,7 @@ final class UnsentBatchGuard {
     // No peer has the batches in flight. They precede the unsent ones, so eviction keeps that
     // distance.
     long inFlight = links.stream().mapToLong(GossipLink::undeliveredBytes).max().orElse(0);
-    RangeMap<LogId> leavingDisk = store.planOwnWrite(retention, bytes + inFlight);
+    RangeMap<LogId> leavingDisk = store.writer().planOwnWrite(retention, bytes + inFlight);
     if (leavingDisk == null) {
       return false;
     }

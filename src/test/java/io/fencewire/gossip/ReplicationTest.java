@@ -301,6 +301,7 @@ class ReplicationTest {
         author
             .replication()
             .store()
+            .writer()
             .addLive(
                 signed(new LogId(author.id, run), "dead", author), RetentionClass.WANTED, false);
       }

@@ -31,7 +31,6 @@ import io.fencewire.storage.replica.StoreWatcher;
 import io.fencewire.storage.replica.TaskScheduler;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -47,19 +46,11 @@ import org.jspecify.annotations.Nullable;
  * node, and in the background for own messages without a copy.
  */
 public final class AckClient implements StoreWatcher {
-  /** Replicas fsync once a second, so a background request that waits this long finds it done. */
-  private static final long BACKGROUND_MILLIS = 1_200;
 
   private static final long BACKGROUND_MAX_MILLIS = 60_000;
 
   /** A request that brought nothing is repeated no sooner. */
   private static final long REPEAT_MILLIS = 1_000;
-
-  /** Replicas without a connection are asked if the peers have not helped by then. */
-  private static final long FAR_MILLIS = 250;
-
-  /** Further peers are asked if the primary ones have not helped by then. */
-  private static final long SPARE_MILLIS = 1_500;
 
   /** How often a closing node checks whether a new peer's filter has arrived. */
   private static final long FILTER_MILLIS = 20;
@@ -74,6 +65,7 @@ public final class AckClient implements StoreWatcher {
 
   private final ReplicaContext node;
   private final HubSelector hubs;
+  private final CopyReplicaSelector selector;
   private final TaskScheduler clock;
   private final LocalStore store;
   private final ReplicaSet replicas;
@@ -82,13 +74,13 @@ public final class AckClient implements StoreWatcher {
   private final ReplicationPort port;
   private final CopyLedger ledger;
   private final CopyWaitQueue waiters;
-  private final Map<PeerId, PeerState> peers = new BoundedMap<>(PEERS_MAX, true);
-  private final Set<PeerState> inBackground = new LinkedHashSet<>();
+  private final Map<PeerId, AckPeerState> peers = new BoundedMap<>(PEERS_MAX, true);
+  private final Set<AckPeerState> inBackground = new LinkedHashSet<>();
   private final Set<OwnLogCopies> written = new LinkedHashSet<>();
 
   // What callers wait for, and has not fitted into a request yet. A scan replaces it.
-  private final Map<PeerState, Map<OwnLogCopies, RangeSet>> forNamed = new LinkedHashMap<>();
-  private final Map<PeerState, Map<OwnLogCopies, RangeSet>> forOthers = new LinkedHashMap<>();
+  private final Map<AckPeerState, Map<OwnLogCopies, RangeSet>> forNamed = new LinkedHashMap<>();
+  private final Map<AckPeerState, Map<OwnLogCopies, RangeSet>> forOthers = new LinkedHashMap<>();
 
   private final TaskScheduler.Task task;
   private final TaskScheduler.Task announce;
@@ -99,38 +91,6 @@ public final class AckClient implements StoreWatcher {
   private boolean isAwaitingReceipts;
   private boolean hasSeenStore;
   private long scanAt;
-
-  private static final class PeerState {
-    private final PeerId id;
-    private @Nullable StoreKind kind;
-    private boolean isUnsupported;
-
-    /** Whether it has shown interest in history. Others are not asked in the background. */
-    private boolean mayStore;
-
-    private String failure = "";
-    private int failures;
-    private long retryAt;
-    private int requests;
-
-    /** Counts the checks of its store. Only the latest one confirms. */
-    private long check;
-
-    private final Map<OwnLogCopies, RangeSet> asked = new HashMap<>();
-
-    // The background: logs to ask about now, and when to ask about all without a copy.
-    private final Set<OwnLogCopies> due = new LinkedHashSet<>();
-    private long sweepAt = Long.MAX_VALUE;
-    private long sweepDelay = BACKGROUND_MILLIS;
-
-    private PeerState(PeerId id) {
-      this.id = id;
-    }
-
-    private boolean mayHaveFolder() {
-      return !isUnsupported && kind != StoreKind.MEMORY;
-    }
-  }
 
   AckClient(ReplicaContext node, HubSelector hubs, CopyLedger ledger, CopyWaitQueue waiters) {
     this.node = node;
@@ -144,16 +104,12 @@ public final class AckClient implements StoreWatcher {
     this.ledger = ledger;
     this.waiters = waiters;
     this.task = replicas.onChange(this::run);
+    this.selector = new CopyReplicaSelector(node, hubs, task);
     this.announce = clock.task(this::queueWritten);
   }
 
-  private PeerState peer(PeerId id) {
-    return peers.computeIfAbsent(id, PeerState::new);
-  }
-
-  /** A gateway may evict a message before a hub has it. So its copy frees no backlog. */
-  private boolean isOnlyCache(PeerId peer, OwnLogCopies log) {
-    return topology.isCache(peer) && store.backlogs().refuses(log.topic);
+  private AckPeerState peer(PeerId id) {
+    return peers.computeIfAbsent(id, AckPeerState::new);
   }
 
   // Events.
@@ -166,7 +122,7 @@ public final class AckClient implements StoreWatcher {
   /** An own log has a new batch. */
   void written(OwnLogCopies log) {
     if (hasSeenStore && written.add(log)) {
-      announce.after(BACKGROUND_MILLIS);
+      announce.after(AckPeerState.BACKGROUND_MILLIS);
     }
     if (closing != null
         && !replicas.hasSiblings()) { // other JVMs go on publishing, and replicating
@@ -177,7 +133,7 @@ public final class AckClient implements StoreWatcher {
 
   /** A peer has connected. It may have restarted, with another directory or release. */
   public void connected(PeerId id) {
-    PeerState old = peers.remove(id);
+    AckPeerState old = peers.remove(id);
     if (old != null) {
       inBackground.remove(old);
       old.check++;
@@ -196,7 +152,7 @@ public final class AckClient implements StoreWatcher {
     expelled.forEach(ledger::drop);
     written.addAll(ledger.uncopiedLogs());
     announce.soon();
-    peers.values().forEach(peer -> peer.sweepDelay = BACKGROUND_MILLIS);
+    peers.values().forEach(peer -> peer.sweepDelay = AckPeerState.BACKGROUND_MILLIS);
     if (closing != null) {
       setClosing(true);
     }
@@ -207,7 +163,7 @@ public final class AckClient implements StoreWatcher {
   /** No reconnect shows the restart of a replica that is no peer. So a flush asks it first. */
   void checkFarStores(List<PeerId> named) {
     for (PeerId id :
-        named.isEmpty() ? folders().stream().map(ReplicaState::peer).toList() : named) {
+        named.isEmpty() ? selector.folders().stream().map(ReplicaState::peer).toList() : named) {
       if (replicas.isConnected(new ReplicaAddress(id, "")) || ledger.isSuspended(id)) {
         continue;
       }
@@ -224,14 +180,14 @@ public final class AckClient implements StoreWatcher {
   void probe(PeerId id, @Nullable String topic) {
     boolean isChecking = ledger.isSuspended(id);
     if (replicas.hasLinks() && ledger.suspendOne(id, topic) && !isChecking) {
-      PeerState peer = peer(id);
+      AckPeerState peer = peer(id);
       confirm(peer, ++peer.check);
     }
   }
 
   @Override
   public void checkStore(PeerId id) {
-    PeerState known = peers.get(id);
+    AckPeerState known = peers.get(id);
     if (known != null) {
       known.kind = null;
       known.isUnsupported = false;
@@ -239,12 +195,12 @@ public final class AckClient implements StoreWatcher {
     if (ledger.knows(id)) {
       ledger.suspend(id);
       waiters.suspended();
-      PeerState peer = peer(id);
+      AckPeerState peer = peer(id);
       confirm(peer, ++peer.check);
     }
   }
 
-  private void confirm(PeerState peer, long check) {
+  private void confirm(AckPeerState peer, long check) {
     List<AckQuery> queries = ledger.toConfirm(peer.id);
     AckRequest request = new AckRequest(AckMode.NOW, queries);
     port.send(
@@ -266,14 +222,14 @@ public final class AckClient implements StoreWatcher {
         });
   }
 
-  private void continueCheck(PeerState peer, long check) {
+  private void continueCheck(AckPeerState peer, long check) {
     if (peer.check == check && ledger.isSuspended(peer.id)) {
       confirm(peer, check);
     }
   }
 
   /** The check goes on while the peer is connected. Otherwise its last answers count again. */
-  private void retryCheck(PeerState peer, long check) {
+  private void retryCheck(AckPeerState peer, long check) {
     if (replicas.isConnected(new ReplicaAddress(peer.id, "")) && !peer.isUnsupported) {
       clock.task(() -> continueCheck(peer, check)).at(peer.retryAt);
     } else {
@@ -283,13 +239,13 @@ public final class AckClient implements StoreWatcher {
 
   @Override
   public void sawStore(PeerId id) {
-    PeerState peer = peer(id);
+    AckPeerState peer = peer(id);
     peer.mayStore = true;
     hasSeenStore = true;
     sweep(peer);
   }
 
-  private void sweep(PeerState peer) {
+  private void sweep(AckPeerState peer) {
     if (peer.mayStore && peer.mayHaveFolder() && !ledger.uncopiedLogs().isEmpty()) {
       peer.sweepAt = Math.min(peer.sweepAt, clock.now() + peer.sweepDelay);
       inBackground.add(peer);
@@ -300,14 +256,16 @@ public final class AckClient implements StoreWatcher {
   /** Other peers than the primary ones are asked later, if a message still has no copy. */
   private void queueWritten() {
     written.retainAll(ledger.uncopiedLogs());
-    List<ReplicaState> stores = (written.isEmpty() ? List.<ReplicaState>of() : otherNodes())
+    List<ReplicaState> stores = (written.isEmpty()
+            ? List.<ReplicaState>of()
+            : selector.otherNodes())
         .stream()
             .filter(one -> {
-              PeerState peer = peers.get(one.peer());
+              AckPeerState peer = peers.get(one.peer());
               return peer != null && peer.mayStore && peer.mayHaveFolder() && one.isConnected();
             })
             .toList();
-    boolean hasPrimary = stores.stream().anyMatch(this::isPrimary);
+    boolean hasPrimary = stores.stream().anyMatch(selector::isPrimary);
     for (OwnLogCopies log : written) {
       if (store.backlogs().refuses(log.topic)) {
         topology.storesBehindCaches().forEach(hub -> queue(peer(hub), log));
@@ -315,11 +273,11 @@ public final class AckClient implements StoreWatcher {
       int spares = 0;
       for (ReplicaState replica : stores) {
         if (!topology.receives(replica.peer(), log.topic)
-            || (!isPrimary(replica) && spares++ >= ReplicaSet.PARTNERS_MAX)) {
+            || (!selector.isPrimary(replica) && spares++ >= ReplicaSet.PARTNERS_MAX)) {
           continue;
         }
-        PeerState peer = peer(replica.peer());
-        if (hasPrimary && !isPrimary(replica)) {
+        AckPeerState peer = peer(replica.peer());
+        if (hasPrimary && !selector.isPrimary(replica)) {
           sweep(peer);
         } else {
           queue(peer, log);
@@ -329,7 +287,7 @@ public final class AckClient implements StoreWatcher {
     written.clear();
   }
 
-  private void queue(PeerState peer, OwnLogCopies log) {
+  private void queue(AckPeerState peer, OwnLogCopies log) {
     peer.due.add(log);
     inBackground.add(peer);
     task.soon();
@@ -355,15 +313,8 @@ public final class AckClient implements StoreWatcher {
 
   // Requests.
 
-  private List<ReplicaState> otherNodes() {
-    return replicas.all().stream()
-        .filter(one -> one.origin() == ReplicaState.Origin.NODE && one.isActive())
-        .filter(one -> one.isUsable() && one.source().acknowledgesCopies())
-        .toList();
-  }
-
-  private List<PeerState> connectedPeers() {
-    return otherNodes().stream()
+  private List<AckPeerState> connectedPeers() {
+    return selector.otherNodes().stream()
         .filter(ReplicaState::isConnected)
         .map(one -> peer(one.peer()))
         .filter(one -> !one.isUnsupported)
@@ -373,7 +324,7 @@ public final class AckClient implements StoreWatcher {
   private void run() {
     askForWaiters();
     askForReceipts();
-    for (PeerState peer : List.copyOf(inBackground)) {
+    for (AckPeerState peer : List.copyOf(inBackground)) {
       askInBackground(peer);
     }
   }
@@ -388,13 +339,13 @@ public final class AckClient implements StoreWatcher {
     } else {
       task.at(scanAt);
     }
-    List<ReplicaState> folders = demands.isEmpty() ? List.of() : folders();
-    Set<PeerState> unconfirmed = new LinkedHashSet<>();
+    List<ReplicaState> folders = demands.isEmpty() ? List.of() : selector.folders();
+    Set<AckPeerState> unconfirmed = new LinkedHashSet<>();
     for (Demand demand : demands) {
       boolean isNamed = !demand.quorum.replicas().isEmpty();
       RangeSet lacking = demand.lacking();
-      for (PeerId id : isNamed ? demand.quorum.replicas() : candidates(demand, folders)) {
-        PeerState peer = peer(id);
+      for (PeerId id : isNamed ? demand.quorum.replicas() : selector.candidates(demand, folders)) {
+        AckPeerState peer = peer(id);
         PeerCopy copy = demand.log.copies.get(id);
         boolean counts = copy != null && demand.quorum.counts(id, copy);
         if (copy != null && demand.quorum.awaitsConfirmation(copy)) {
@@ -410,82 +361,13 @@ public final class AckClient implements StoreWatcher {
         }
       }
     }
-    for (PeerState peer : unconfirmed) {
+    for (AckPeerState peer : unconfirmed) {
       if (replicas.hasLinks() && !ledger.isSuspended(peer.id) && mayAsk(peer)) {
         checkStore(peer.id);
       }
     }
     forNamed.forEach((peer, wanted) -> ask(peer, AckMode.FSYNCED_NAMED, wanted));
     forOthers.forEach((peer, wanted) -> ask(peer, AckMode.FSYNCED, wanted));
-  }
-
-  /** The reachable nodes that may have a directory. */
-  private List<ReplicaState> folders() {
-    return otherNodes().stream()
-        .filter(one -> !one.source().isMemoryOnly() && !one.isDown())
-        .toList();
-  }
-
-  /** Asks no more nodes than needed: first the primary peers, then the others, then far replicas. */
-  private Set<PeerId> candidates(Demand demand, List<ReplicaState> folders) {
-    List<ReplicaState> connected = folders.stream()
-        .filter(one -> one.isConnected() && topology.receives(one.peer(), demand.log.topic))
-        .toList();
-    List<ReplicaState> chosen =
-        new ArrayList<>(connected.stream().filter(this::isPrimary).toList());
-    if (chosen.size() < connected.size()
-        && (!suffice(chosen, demand) || hasWaited(demand, SPARE_MILLIS))) {
-      connected.stream()
-          .filter(one -> !isPrimary(one) && !one.isUnresponsive())
-          .limit(Math.max(ReplicaSet.PARTNERS_MAX, demand.quorum.copies()))
-          .forEach(chosen::add);
-    }
-    boolean hasHubs = !topology.copyHubs().isEmpty();
-    if (!hasHubs || !suffice(chosen, demand)) { // a slow hub is no reason for more connections
-      if (hasHubs) {
-        task.at(node.rounds().findCopies(demand.log.topic));
-      }
-      int far = 0;
-      for (ReplicaState replica : folders) {
-        PeerCopy copy = demand.log.copies.get(replica.peer());
-        if (!replica.isConnected()
-            && ((copy != null && copy.isRetained)
-                || (hasWaited(demand, FAR_MILLIS) && far++ < ReplicaSet.PARTNERS_MAX))) {
-          chosen.add(replica);
-        }
-      }
-    }
-    return chosen.stream()
-        .map(ReplicaState::peer)
-        .collect(Collectors.toCollection(LinkedHashSet::new));
-  }
-
-  private boolean isPrimary(ReplicaState replica) {
-    return topology.isFirstForCopies(replica) && !hubs.isStandby(replica.peer());
-  }
-
-  private boolean hasWaited(Demand demand, long millis) {
-    if (clock.now() < demand.since() + millis) {
-      task.at(demand.since() + millis);
-    }
-    return clock.now() >= demand.since() + millis;
-  }
-
-  /** Whether these can give the copies, as far as their answers show. */
-  private boolean suffice(List<ReplicaState> some, Demand demand) {
-    return some.stream()
-            .map(one -> demand.log.copies.get(one.peer()))
-            .filter(copy -> copy == null
-                || (copy.isRetained
-                    && demand
-                        .lacking()
-                        .minus(copy.fsynced)
-                        .intersect(copy.declined)
-                        .isEmpty()
-                    && (copy.answeredAt < demand.since() + SPARE_MILLIS
-                        || demand.lacking().intersect(copy.unsynced).isEmpty())))
-            .count()
-        >= demand.quorum.copies();
   }
 
   private void askForReceipts() {
@@ -495,7 +377,7 @@ public final class AckClient implements StoreWatcher {
       return;
     }
     // A hub that can't be asked is like a lost uplink: then its gateway keeps the messages.
-    Set<PeerState> asked = topology.storesBehindCaches().stream()
+    Set<AckPeerState> asked = topology.storesBehindCaches().stream()
         .filter(this::isAwaitedHub)
         .map(this::peer)
         .filter(hub -> hub.failures == 0 || clock.now() > hub.retryAt + BACKOFF_MAX)
@@ -504,7 +386,7 @@ public final class AckClient implements StoreWatcher {
     logs.entrySet()
         .removeIf(log -> log.getKey().unreceived(countsGateways).next(0) > log.getValue());
     asked.addAll(connectedPeers());
-    for (PeerState peer : asked) {
+    for (AckPeerState peer : asked) {
       if (!logs.isEmpty() && topology.awaitsTopicsOf(peer.id)) {
         isAwaitingReceipts = true;
         task.after(FILTER_MILLIS);
@@ -534,7 +416,7 @@ public final class AckClient implements StoreWatcher {
     return !store.hasFolder() && topology.storesBehindCaches().contains(peer);
   }
 
-  private void askInBackground(PeerState peer) {
+  private void askInBackground(AckPeerState peer) {
     if (clock.now() >= peer.sweepAt) {
       peer.sweepAt = Long.MAX_VALUE;
       peer.sweepDelay = Math.min(BACKGROUND_MAX_MILLIS, 2 * peer.sweepDelay);
@@ -566,12 +448,12 @@ public final class AckClient implements StoreWatcher {
     }
   }
 
-  private boolean mayAsk(PeerState peer) {
+  private boolean mayAsk(AckPeerState peer) {
     return mayAsk(peer, Map.of());
   }
 
   /** A replica holds the requests about a deferred log. So as many are reserved for logs without an open one. */
-  private boolean mayAsk(PeerState peer, Map<OwnLogCopies, RangeSet> wanted) {
+  private boolean mayAsk(AckPeerState peer, Map<OwnLogCopies, RangeSet> wanted) {
     if (clock.now() < peer.retryAt) {
       task.at(peer.retryAt);
     }
@@ -584,7 +466,7 @@ public final class AckClient implements StoreWatcher {
   }
 
   /** Asks for what no open request to this peer covers, and removes that from {@code wanted}. */
-  private void ask(PeerState peer, AckMode mode, Map<OwnLogCopies, RangeSet> wanted) {
+  private void ask(AckPeerState peer, AckMode mode, Map<OwnLogCopies, RangeSet> wanted) {
     Iterator<Map.Entry<OwnLogCopies, RangeSet>> all = wanted.entrySet().iterator();
     while (all.hasNext() && mayAsk(peer, wanted)) {
       Map<OwnLogCopies, RangeSet> some = new LinkedHashMap<>();
@@ -603,7 +485,7 @@ public final class AckClient implements StoreWatcher {
     }
   }
 
-  private void send(PeerState peer, AckMode mode, Map<OwnLogCopies, RangeSet> wanted) {
+  private void send(AckPeerState peer, AckMode mode, Map<OwnLogCopies, RangeSet> wanted) {
     List<OwnLogCopies> logs = List.copyOf(wanted.keySet());
     List<AckQuery> queries = new ArrayList<>();
     wanted.forEach((log, numbers) -> {
@@ -641,7 +523,7 @@ public final class AckClient implements StoreWatcher {
         });
   }
 
-  private void release(PeerState peer, List<OwnLogCopies> logs, List<AckQuery> queries) {
+  private void release(AckPeerState peer, List<OwnLogCopies> logs, List<AckQuery> queries) {
     for (int i = 0; i < logs.size(); i++) {
       RangeSet numbers = MessageRanges.toSet(queries.get(i).messages());
       peer.asked.computeIfPresent(logs.get(i), (log, asked) -> {
@@ -654,7 +536,7 @@ public final class AckClient implements StoreWatcher {
 
   /** Returns whether the reply acknowledges something that was asked for. */
   private boolean take(
-      PeerState peer, AckRequest request, List<OwnLogCopies> logs, AckReply reply) {
+      AckPeerState peer, AckRequest request, List<OwnLogCopies> logs, AckReply reply) {
     answered(peer, reply);
     boolean hasProgress = false;
     for (int i = 0; i < logs.size(); i++) {
@@ -662,7 +544,7 @@ public final class AckClient implements StoreWatcher {
       LogAck ack = reply.logs().get(i);
       RangeSet asked = MessageRanges.toSet(request.logs().get(i).messages());
       PeerCopy copy = log.acknowledge(peer.id, reply.store(), ack);
-      copy.isRetained &= !isOnlyCache(peer.id, log);
+      copy.isRetained &= !CopyFailureExplainer.isOnlyCache(node, peer.id, log);
       copy.isGateway = topology.isCache(peer.id);
       copy.isAwaitedHub |= isAwaitedHub(peer.id);
       if (request.mode() == AckMode.FSYNCED_NAMED) {
@@ -714,7 +596,7 @@ public final class AckClient implements StoreWatcher {
           peer.due.add(log); // the lists were full, so there is another page
           inBackground.add(peer);
         }
-        peer.sweepDelay = isNews ? BACKGROUND_MILLIS : peer.sweepDelay;
+        peer.sweepDelay = isNews ? AckPeerState.BACKGROUND_MILLIS : peer.sweepDelay;
         if (isNews || !rest.intersect(copy.received).minus(copy.declined).isEmpty()) {
           sweep(peer); // an fsync causes no change notice
         }
@@ -739,7 +621,7 @@ public final class AckClient implements StoreWatcher {
     }
   }
 
-  private void answered(PeerState peer, AckReply reply) {
+  private void answered(AckPeerState peer, AckReply reply) {
     peer.kind = reply.kind();
     peer.isUnsupported = false;
     peer.failures = 0;
@@ -747,7 +629,7 @@ public final class AckClient implements StoreWatcher {
     ledger.setStore(peer.id, reply.store());
   }
 
-  private void failed(PeerState peer, @Nullable SyncFailure failure) {
+  private void failed(AckPeerState peer, @Nullable SyncFailure failure) {
     peer.isUnsupported = failure != null && failure.kind() == FailureKind.UNSUPPORTED;
     peer.failure = failure == null ? "its reply does not match the request" : failure.cause();
     peer.retryAt = clock.now() + Math.min(BACKOFF_MAX, BACKOFF_MIN << Math.min(peer.failures++, 8));
@@ -761,53 +643,14 @@ public final class AckClient implements StoreWatcher {
   /** Why the peers that could count have not given enough copies. */
   String diagnose(Quorum quorum, Collection<OwnLogCopies> logs) {
     Collection<PeerId> ids = quorum.replicas().isEmpty()
-        ? folders().stream().map(one -> one.peer()).toList()
+        ? selector.folders().stream().map(one -> one.peer()).toList()
         : quorum.replicas();
     if (ids.isEmpty()) {
       return "no reachable node has a storage.directory and acknowledges messages";
     }
     return ids.stream()
         .limit(8)
-        .map(id -> id.brief() + ": " + diagnose(peer(id), quorum, logs))
+        .map(id -> id.brief() + ": " + CopyFailureExplainer.explain(node, peer(id), quorum, logs))
         .collect(Collectors.joining("; "));
-  }
-
-  private String diagnose(PeerState peer, Quorum quorum, Collection<OwnLogCopies> logs) {
-    if (gossip.isExpelled(peer.id)) {
-      return "it is a removed member";
-    }
-    if (!peer.failure.isEmpty()) {
-      return peer.failure;
-    }
-    if (peer.kind == StoreKind.MEMORY) {
-      return "it has no storage.directory";
-    }
-    for (OwnLogCopies log : logs) {
-      PeerCopy copy = log.copies.get(peer.id);
-      if (gossip.isDenied(peer.id, log.topic)) {
-        return "its role may not read '" + log.topic + "'";
-      }
-      if (!topology.receives(peer.id, log.topic)) {
-        return "it is an edge node that does not want '" + log.topic + "'";
-      }
-      if (copy == null || quorum.awaitsConfirmation(copy)) {
-        return "it has not answered";
-      }
-      if (!quorum.counts(peer.id, copy)) {
-        return isOnlyCache(peer.id, log)
-            ? "a gateway is no copy under a refusing rule"
-            : "it neither uses '" + log.topic
-                + "' nor has retention for it (name it as a replica, or give it a rule in gossip.retention)";
-      }
-      RangeSet rest = log.tracked.minus(copy.fsynced);
-      if (!rest.isEmpty()) {
-        return copy.declined.has(rest.last())
-            ? "its validator or its retention has declined messages"
-            : copy.received.has(rest.last())
-                ? "it has not fsynced all messages"
-                : "it has not received all messages";
-      }
-    }
-    return "it has all messages";
   }
 }

@@ -115,7 +115,7 @@ public final class AckServer {
           mayGetMore |= !isFinal(query);
         } else if (disk != null && (request.mode() == AckMode.FSYNCED_NAMED || isRetained(query))) {
           if (log != null) {
-            store.retryWrites(log);
+            store.writer().retryWrites(log);
           }
           RangeSet stored = asked.intersect(disk.storedMessages(query.log()));
           hasNews |= !stored.isEmpty();

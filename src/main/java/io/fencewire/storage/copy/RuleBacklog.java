@@ -310,7 +310,7 @@ final class RuleBacklog {
           deferred.put(log, Objects.requireNonNull(deferred.remove(log)));
         }
         isFirst = false;
-        store.retryWrites(log);
+        store.writer().retryWrites(log);
         node.pulls().resume(log);
       }
     }

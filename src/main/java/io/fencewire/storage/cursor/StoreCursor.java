@@ -1,7 +1,6 @@
 package io.fencewire.storage.cursor;
 
 import io.fencewire.bus.message.CursorEvent;
-import io.fencewire.bus.message.CursorEvent.StatusChanged;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.GossipCommand.Took;
@@ -50,7 +49,6 @@ abstract class StoreCursor implements TopicCursor {
   /** A waiting log holds back the others for no longer without progress. */
   private static final long HOLD_MILLIS = 45_000;
 
-  private static final long ERROR_INTERVAL_MILLIS = 400;
   static final int PREFETCH_LOGS = 64;
 
   final ReplicaContext node;
@@ -58,6 +56,7 @@ abstract class StoreCursor implements TopicCursor {
   final TopicIndex topic;
   final TopicSelector selector;
   final ReadBuffer buffer;
+  final CursorReporter reporter;
   final long openedAt;
 
   /** Looks at all waiting logs again. */
@@ -90,13 +89,8 @@ abstract class StoreCursor implements TopicCursor {
   private boolean isCaughtUp;
   private CursorWait repairWait = CursorWait.READY;
   private CursorWait rightsWait = CursorWait.READY;
-  private @Nullable String rightsCause;
-  private long rightsCauseAt;
   private boolean isClosed;
   private boolean isThrottled;
-  private long errorAt = TaskScheduler.NEVER;
-  private SyncStatus nodeStatus = SyncStatus.ALONE;
-  private @Nullable SyncStatus reported;
 
   StoreCursor(ReplicaContext node, Subscribe asked) {
     this.node = node;
@@ -110,6 +104,7 @@ abstract class StoreCursor implements TopicCursor {
     this.buffer = new ReadBuffer(node.clock(), node.store(), this::loaded, this::report);
     this.task = node.clock().task(this::advance);
     this.recheck = node.clock().task(this::recheckWaiting);
+    this.reporter = new CursorReporter(node, this);
   }
 
   // What a subclass decides.
@@ -217,7 +212,7 @@ abstract class StoreCursor implements TopicCursor {
   }
 
   void setNodeStatus(SyncStatus status) {
-    nodeStatus = status;
+    reporter.setNodeStatus(status);
     recheck.soon();
   }
 
@@ -246,24 +241,9 @@ abstract class StoreCursor implements TopicCursor {
       return false;
     }
     rightsWait = wait;
-    rightsCause = null;
+    reporter.reportLater(null, 0);
     rightsChanged();
     return true;
-  }
-
-  /** Tells the subscriber the cause of that wait, if it lasts until this time. */
-  void reportRightsWait(String cause, long at) {
-    rightsCause = cause;
-    rightsCauseAt = at;
-  }
-
-  private void reportRightsIfDue() {
-    if (rightsCause != null && node.clock().now() < rightsCauseAt) {
-      recheck.at(rightsCauseAt);
-    } else if (rightsCause != null) {
-      send(Delivery.Part.ofError(rightsCause));
-      rightsCause = null;
-    }
   }
 
   /** What "caught up" and gaps wait for because of that. */
@@ -347,10 +327,7 @@ abstract class StoreCursor implements TopicCursor {
 
   @Override
   public void report(String error) {
-    if (node.clock().now() - errorAt >= ERROR_INTERVAL_MILLIS) {
-      errorAt = node.clock().now();
-      send(Delivery.Part.ofError(error));
-    }
+    reporter.report(error);
   }
 
   private void loaded(LogId id) {
@@ -574,7 +551,7 @@ abstract class StoreCursor implements TopicCursor {
     if (isClosed) {
       return;
     }
-    reportRightsIfDue();
+    reporter.reportIfDue();
     SyncRound round = Objects.requireNonNull(startRound);
     if (!isCaughtUp
         && round.purpose == SyncRound.Purpose.START
@@ -585,7 +562,7 @@ abstract class StoreCursor implements TopicCursor {
     }
     if (comparedAt < 0 && round.await(recheck).isReady()) {
       comparedAt = node.clock().now();
-      reportUnlistedTopics();
+      reporter.reportUnlistedTopics();
       byRun.forEach(track -> targets.put(track, track.log.lastKnown()));
     }
     boolean isReached =
@@ -602,18 +579,6 @@ abstract class StoreCursor implements TopicCursor {
       recheck.after(POLL_MILLIS + waiting.size() / 10);
     }
     out.flush();
-  }
-
-  private void reportUnlistedTopics() {
-    for (ReplicaState replica :
-        TopicSelector.isPattern(topic.name) ? node.replicas().all() : List.<ReplicaState>of()) {
-      if (replica.source().isByTopic() && !replica.isDown()) {
-        String cause = replica.peer() + " runs a release that lists no topics, so pattern '"
-            + TopicSelector.text(topic.name) + "' misses those that only it stores";
-        node.port().report("find a pattern's topics", cause);
-        report(cause);
-      }
-    }
   }
 
   /** Delivers while the oldest batch is known. Returns whether all targets are passed. */
@@ -763,23 +728,8 @@ abstract class StoreCursor implements TopicCursor {
 
   private void reportStatus() {
     boolean lacks = !missing.isEmpty() || lacksUnreachable();
-    SyncStatus.State state = nodeStatus.state() == SyncStatus.State.IN_SYNC
-            && (lacks || !isCaughtUp || !rightsWait.isReady())
-        ? SyncStatus.State.SYNCING
-        : nodeStatus.state();
-    SyncStatus last = reported;
-    if (last == null
-        || last.state() != state
-        || last.replicas() != nodeStatus.replicas()
-        || (last.missingBatches() > 0) != lacks) {
-      SyncStatus status = new SyncStatus(
-          state,
-          nodeStatus.replicas(),
-          lacks ? (long) Math.max(1, missingBatches() + unservedBatches()) : 0);
-      reported = status;
-      send(new StatusChanged(status));
-      node.replicas().changed();
-    }
+    reporter.reportStatus(
+        lacks, !isCaughtUp || !rightsWait.isReady(), () -> missingBatches() + unservedBatches());
   }
 
   /** How many listed batches it is waiting for. */

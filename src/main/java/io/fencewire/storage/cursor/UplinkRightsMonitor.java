@@ -93,7 +93,7 @@ public final class UplinkRightsMonitor {
       boolean isAlone = isAlone();
       CursorWait wait = CompletenessPolicy.forUplinkRight(firstUplink(), isAlone, cursor.openedAt);
       if (cursor.setRightsWait(wait) && !(isAlone && cursor.isCaughtUp())) {
-        cursor.reportRightsWait(
+        cursor.reporter.reportLater(
             cause(topic), isAlone ? wait.until() : node.clock().now() + graceMillis());
       }
     }

@@ -1,8 +1,6 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.StoreMessage.TopicSize;
-import io.fencewire.bus.message.SyncMessage.AgedBatch;
-import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
@@ -12,13 +10,11 @@ import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.BatchStore;
-import io.fencewire.storage.journal.BatchStore.AddResult;
 import io.fencewire.storage.journal.BatchStore.Inventory;
 import io.fencewire.storage.journal.BatchStore.LogSummary;
 import io.fencewire.storage.journal.BatchStore.RefusedBatch;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
-import io.fencewire.storage.journal.RetentionClass;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -36,21 +32,19 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The index of all batches that this node has, in memory and on disk. */
+/** The index of all batches that this node has, in memory and on disk. {@link StoreWriter} adds them. */
 public final class LocalStore {
   /** Logs without a batch or a listing whose end is remembered. */
   private static final int EMPTY_MAX = 65_536;
 
   private static final int REFUSED_MAX = 65_536;
 
-  /** Makes the order key of an evicted batch negative. */
-  private static final long EVICTED_OFFSET = 1L << 60;
-
   private final TaskScheduler clock;
   private final ReplicationPort port;
   private final GossipView gossip;
   private final PeerId self;
   private final Observer observer;
+  private final StoreWriter writer;
   private final ReadCache cache;
   private final VerdictIndex verdicts;
   private final BatchAdmission backlogs;
@@ -98,6 +92,7 @@ public final class LocalStore {
     this.gossip = gossip;
     this.self = self;
     this.observer = observer;
+    this.writer = new StoreWriter(clock, this, port, gossip, observer);
     this.cache = new ReadCache(clock, this);
     this.verdicts = new VerdictIndex(clock, this);
     this.backlogs = backlogs;
@@ -115,6 +110,7 @@ public final class LocalStore {
   /** Takes over what the directory holds. */
   public void open(BatchStore folder, Inventory inventory) {
     disk = folder;
+    writer.open(folder);
     inventory.logs().forEach(summary -> addStored(summary, summary.batches()));
     inventory.refused().forEach(this::restoreVerdicts);
     inventory.lost().forEach(this::restoreLostEnd);
@@ -197,6 +193,11 @@ public final class LocalStore {
     return disk;
   }
 
+  /** It adds new batches. */
+  public StoreWriter writer() {
+    return writer;
+  }
+
   public VerdictIndex verdicts() {
     return verdicts;
   }
@@ -255,7 +256,7 @@ public final class LocalStore {
     for (TopicIndex topic : selectTopics(cursor.topic().name)) {
       topic.cursors.add(cursor);
       if (topic.cursors.size() == 1) {
-        writeEvictedFromMemory(topic);
+        writer.writeEvictedFromMemory(topic);
       }
     }
   }
@@ -460,193 +461,6 @@ public final class LocalStore {
 
   // Changes.
 
-  /**
-   * Gossip has accepted a batch into memory. Returns its order key.
-   *
-   * @param isExposed whether an application sees it without a cursor
-   */
-  public long addLive(Batch batch, RetentionClass retentionClass, boolean isExposed) {
-    applyRemovals();
-    LogIndex log = prove(batch);
-    sleeps.arrived(batch);
-    if (log == null || batch.verdicts().hasFailed()) {
-      return 0;
-    }
-    long order = disk != null && batch.number() <= floor(log)
-        ? writeEvicted(disk, log, batch, batch.age())
-        : writeNew(log, batch, retentionClass);
-    if (isExposed) {
-      log.topic().expose(order);
-    }
-    log.arrivedLive(clock.now());
-    log.holesChanged(clock.tick());
-    add(log, batch);
-    gossip.added(batch, false);
-    return order;
-  }
-
-  private long writeNew(LogIndex log, Batch batch, RetentionClass retentionClass) {
-    long order = log.topic().nextOrder(port.wallMillis(), batch.age());
-    if (verdicts.save(batch)
-        && disk != null
-        && !log.onDisk().has(batch.number())
-        && backlogs.admit(log, batch)
-        && disk.addLive(batch, order, retentionClass, isOwn(log))) {
-      log.written(batch.number());
-    }
-    return order;
-  }
-
-  /**
-   * After a restart, gossip takes again what the disk has evicted or purged. It is stored like a
-   * fetched batch: only for a cursor, and never in place of another.
-   */
-  private long writeEvicted(BatchStore folder, LogIndex log, Batch batch, long age) {
-    long order = publishOrder(age);
-    RetentionClass retentionClass = gossip.retentionClass(batch.topic());
-    if (!verdicts.save(batch)
-        || log.topic().cursors.isEmpty()
-        || folder.addIfSpare(new StoredBatch(batch, age, order), retentionClass)
-            != AddResult.STORED) {
-      return order - EVICTED_OFFSET;
-    }
-    log.written(batch.number());
-    return order;
-  }
-
-  /** Stores a topic's evicted batches that are back in memory. A cursor would not fetch them. */
-  private void writeEvictedFromMemory(TopicIndex topic) {
-    for (LogIndex log : topic.logs.values()) {
-      long floor = floor(log);
-      RangeSet unwritten =
-          disk == null || floor == 0 ? new RangeSet() : log.stored().minus(log.onDisk());
-      for (long number = unwritten.next(0); number <= floor; number = unwritten.next(number + 1)) {
-        StoredBatch held = inMemory(log.id(), number);
-        if (disk != null && held != null) {
-          writeEvicted(disk, log, held.batch(), held.age());
-        }
-      }
-    }
-  }
-
-  private long publishOrder(long age) {
-    return Math.max(0, port.wallMillis() - age) * BatchStore.ORDER_PER_MILLI;
-  }
-
-  private void add(LogIndex log, Batch batch) {
-    revocations.accepted(batch);
-    if (log.arriving(batch, () -> floor(log))) {
-      resumes.refetched(log.topic());
-    }
-    update(log, false, () -> log.added(batch));
-    observer.added(log, batch);
-  }
-
-  /** Queues the batches that are only in memory, because the disk was behind or full when they came. */
-  public void retryWrites(LogIndex log) {
-    RangeSet unwritten = log.stored().minus(log.onDisk());
-    for (long number = unwritten.next(floor(log) + 1);
-        disk != null && number != RangeSet.NONE;
-        number = unwritten.next(number + 1)) {
-      StoredBatch held = inMemory(log.id(), number);
-      if (held != null && !verdicts.save(held.batch())) {
-        continue;
-      }
-      if (held == null
-          || !backlogs.admit(log, held.batch())
-          || !disk.addLive(
-              held.batch(), held.order(), gossip.retentionClass(log.topic().name), false)) {
-        return;
-      }
-      log.written(number);
-      observer.written(log);
-    }
-  }
-
-  private AddResult addIfAdmitted(BatchStore folder, LogIndex log, StoredBatch stored) {
-    if (backlogs.isDeferred(log)) {
-      retryWrites(log); // earlier batches go first
-    }
-    return backlogs.admit(log, stored.batch())
-        ? folder.addFetched(stored, gossip.retentionClass(log.topic().name))
-        : AddResult.LATER;
-  }
-
-  /**
-   * Stores a validated batch if there is space, and offers it to the cursors in any case.
-   *
-   * @param keepsHistory if not, an old batch takes only spare space, like one that the background has declined
-   */
-  AddResult addFetched(AgedBatch fetched, boolean keepsHistory) {
-    applyRemovals();
-    Batch batch = fetched.batch();
-    LogIndex log = prove(batch);
-    if (log == null || log.stored().has(batch.number())) {
-      return AddResult.STORED;
-    }
-    if (batch.verdicts().hasFailed()) {
-      addUnjudged(batch, fetched.age(), true);
-      return AddResult.STORED; // the replica and the disk are not at fault
-    }
-    sleeps.arrived(batch);
-    boolean wasEvicted = batch.number() <= floor(log); // then it is no new arrival
-    long order = wasEvicted
-        ? publishOrder(fetched.age())
-        : log.topic().nextOrder(port.wallMillis(), fetched.age());
-    StoredBatch stored = new StoredBatch(batch, fetched.age(), order);
-    AddResult result = !verdicts.save(batch) || disk == null
-        ? AddResult.TOO_OLD
-        : wasEvicted || log.isTooOld(batch.number()) || (!keepsHistory && disk.isHistory(stored))
-            ? disk.addIfSpare(stored, gossip.retentionClass(batch.topic()))
-            : addIfAdmitted(disk, log, stored);
-    if (result == AddResult.STORED) {
-      log.written(batch.number());
-      add(log, batch);
-      gossip.added(batch.aged(fetched.age()), true);
-      log.resume().markFetched(batch.number(), order);
-    }
-    // What was evicted came before all that is stored.
-    StoredBatch offered = result != AddResult.STORED && wasEvicted
-        ? new StoredBatch(batch, fetched.age(), order - EVICTED_OFFSET)
-        : stored;
-    log.topic().cursors.forEach(cursor -> cursor.offer(log, offered));
-    return result;
-  }
-
-  /**
-   * A message of this batch has no verdict, so nothing of it is saved.
-   *
-   * @param isFinal whether its retry time is over. Cursors then get it as it is, and the background tries it again later
-   */
-  public void addUnjudged(Batch batch, long age, boolean isFinal) {
-    LogIndex log = prove(batch);
-    if (log == null || log.stored().has(batch.number())) {
-      return;
-    }
-    sleeps.arrived(batch);
-    if (isFinal) {
-      deferValidation(log, batch.number());
-      StoredBatch offered =
-          new StoredBatch(batch, age, log.topic().nextOrder(port.wallMillis(), age));
-      log.topic().cursors.forEach(cursor -> cursor.offer(log, offered));
-    }
-    log.holesChanged(clock.tick());
-    touch(log);
-  }
-
-  private void deferValidation(LogIndex log, long number) {
-    long millis = log.deferValidation(number);
-    if (millis > 0) {
-      clock
-          .task(() -> {
-            log.retryValidation();
-            observer.retry(log);
-            touch(log);
-          })
-          .after(millis);
-    }
-  }
-
   /** Remembers the validator's verdict on a correctly signed batch. */
   public void refuse(Batch batch) {
     RefusedBatch refused = RefusedBatch.of(batch);
@@ -692,33 +506,6 @@ public final class LocalStore {
   /** Whether it stores batches on disk. */
   public boolean hasFolder() {
     return disk != null;
-  }
-
-  /**
-   * The own batches without a replica that leave the disk if so many bytes are written. Null if the
-   * bytes don't fit, or would evict the last copy of an unsent batch.
-   */
-  public @Nullable RangeMap<LogId> planOwnWrite(RetentionClass retentionClass, long bytes) {
-    applyRemovals();
-    RangeMap<LogId> victims =
-        disk == null ? new RangeMap<>() : disk.unreplicatedVictims(retentionClass, bytes);
-    return victims == null
-            || victims.keys().stream().anyMatch(log -> hasUnsent(log, victims.get(log)))
-        ? null
-        : victims;
-  }
-
-  private boolean hasUnsent(LogId id, RangeSet batches) {
-    LogIndex log = signed.get(id);
-    return log != null && !log.unsent().intersect(batches).isEmpty();
-  }
-
-  /** A batch leaves memory, and has gone to no peer. */
-  public void markUnsent(LogId id, long number) {
-    LogIndex log = signed.get(id);
-    if (log != null && isOwn(log) && log.onDisk().has(number)) {
-      log.markUnsent(number);
-    }
   }
 
   /** A batch has left memory. */
@@ -809,7 +596,9 @@ public final class LocalStore {
     }
   }
 
-  private @Nullable LogIndex prove(Batch batch) {
+  /** A signed batch shows how far its log reaches. Null if the log has another topic, or is not stored. */
+  @Nullable
+  LogIndex prove(Batch batch) {
     LogIndex log = batch.topic().startsWith(TopicMessage.OF_NODES)
         ? null
         : prove(
@@ -840,7 +629,8 @@ public final class LocalStore {
     return log;
   }
 
-  private void update(LogIndex log, boolean hasLost, Runnable change) {
+  /** Applies a change of the stored batches, and tells all who follow the log. */
+  void update(LogIndex log, boolean hasLost, Runnable change) {
     unstoredLogs -= log.stored().isEmpty() ? 1 : 0;
     change.run();
     unstoredLogs += log.stored().isEmpty() ? 1 : 0;

@@ -413,7 +413,7 @@ final class PullTransfer {
     } else if (table != null) {
       table.merge(log, batch, masks.getOrDefault(rangeOf(one), FromSnapshot.WHOLE));
     } else {
-      AddResult result = store.addFetched(one, topology.keepsHistory());
+      AddResult result = store.writer().addFetched(one, topology.keepsHistory());
       if (result == AddResult.LATER) {
         lackedSpace.add(log.id());
       } else if (result == AddResult.TOO_OLD) {

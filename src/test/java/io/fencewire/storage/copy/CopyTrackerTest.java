@@ -454,7 +454,7 @@ class CopyTrackerTest {
     LogId id = new LogId(SELF, log);
     Batch batch =
         Batch.signed(filler, id, number, number, 0, topic, List.of(filler), any -> filler);
-    engine.store().addLive(batch, RetentionClass.OTHERS, false);
+    engine.store().writer().addLive(batch, RetentionClass.OTHERS, false);
     if (number == 1) {
       await(new LogRange(id, 1, 1));
     }
@@ -485,7 +485,7 @@ class CopyTrackerTest {
     LogId log = new LogId(SELF, ++topics);
     Bytes filler = Bytes.wrap(new byte[64]);
     Batch batch = Batch.signed(filler, log, 1, 1, 0, "t" + topics, List.of(filler), any -> filler);
-    engine.store().addLive(batch, RetentionClass.OTHERS, false);
+    engine.store().writer().addLive(batch, RetentionClass.OTHERS, false);
     await(new LogRange(log, 1, 1));
   }
 

@@ -97,7 +97,7 @@ class StatusMonitorTest {
     Bytes filler = Bytes.wrap(new byte[64]);
     Batch batch =
         Batch.signed(filler, id(log), number, number, 0, "t" + log, List.of(filler), any -> filler);
-    engine.store().addLive(batch, RetentionClass.OTHERS, false);
+    engine.store().writer().addLive(batch, RetentionClass.OTHERS, false);
     engine.run();
   }
 

@@ -1,0 +1,111 @@
+package io.fencewire.storage.copy;
+
+import io.fencewire.peer.PeerId;
+import io.fencewire.storage.copy.CopyWaitQueue.Demand;
+import io.fencewire.storage.copy.OwnLogCopies.PeerCopy;
+import io.fencewire.storage.replica.ReplicaContext;
+import io.fencewire.storage.replica.ReplicaSet;
+import io.fencewire.storage.replica.ReplicaState;
+import io.fencewire.storage.replica.TaskScheduler;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Chooses the nodes that are asked for a copy, if the caller has named none. */
+final class CopyReplicaSelector {
+  /** Replicas without a connection are asked if the peers have not helped by then. */
+  private static final long FAR_MILLIS = 250;
+
+  /** Further peers are asked if the primary ones have not helped by then. */
+  private static final long SPARE_MILLIS = 1_500;
+
+  private final ReplicaContext node;
+  private final HubSelector hubs;
+  private final TaskScheduler.Task task;
+
+  /** The task runs when more nodes are due to be asked. */
+  CopyReplicaSelector(ReplicaContext node, HubSelector hubs, TaskScheduler.Task task) {
+    this.node = node;
+    this.hubs = hubs;
+    this.task = task;
+  }
+
+  /** The nodes that acknowledge messages. */
+  List<ReplicaState> otherNodes() {
+    return node.replicas().all().stream()
+        .filter(one -> one.origin() == ReplicaState.Origin.NODE && one.isActive())
+        .filter(one -> one.isUsable() && one.source().acknowledgesCopies())
+        .toList();
+  }
+
+  /** The reachable nodes that may have a directory. */
+  List<ReplicaState> folders() {
+    return otherNodes().stream()
+        .filter(one -> !one.source().isMemoryOnly() && !one.isDown())
+        .toList();
+  }
+
+  /** Asks no more nodes than needed: first the primary peers, then the others, then far node.replicas(). */
+  Set<PeerId> candidates(Demand demand, List<ReplicaState> folders) {
+    List<ReplicaState> connected = folders.stream()
+        .filter(one -> one.isConnected() && node.topology().receives(one.peer(), demand.log.topic))
+        .toList();
+    List<ReplicaState> chosen =
+        new ArrayList<>(connected.stream().filter(this::isPrimary).toList());
+    if (chosen.size() < connected.size()
+        && (!suffice(chosen, demand) || hasWaited(demand, SPARE_MILLIS))) {
+      connected.stream()
+          .filter(one -> !isPrimary(one) && !one.isUnresponsive())
+          .limit(Math.max(ReplicaSet.PARTNERS_MAX, demand.quorum.copies()))
+          .forEach(chosen::add);
+    }
+    boolean hasHubs = !node.topology().copyHubs().isEmpty();
+    if (!hasHubs || !suffice(chosen, demand)) { // a slow hub is no reason for more connections
+      if (hasHubs) {
+        task.at(node.rounds().findCopies(demand.log.topic));
+      }
+      int far = 0;
+      for (ReplicaState replica : folders) {
+        PeerCopy copy = demand.log.copies.get(replica.peer());
+        if (!replica.isConnected()
+            && ((copy != null && copy.isRetained)
+                || (hasWaited(demand, FAR_MILLIS) && far++ < ReplicaSet.PARTNERS_MAX))) {
+          chosen.add(replica);
+        }
+      }
+    }
+    return chosen.stream()
+        .map(ReplicaState::peer)
+        .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  boolean isPrimary(ReplicaState replica) {
+    return node.topology().isFirstForCopies(replica) && !hubs.isStandby(replica.peer());
+  }
+
+  private boolean hasWaited(Demand demand, long millis) {
+    if (node.clock().now() < demand.since() + millis) {
+      task.at(demand.since() + millis);
+    }
+    return node.clock().now() >= demand.since() + millis;
+  }
+
+  /** Whether these can give the copies, as far as their answers show. */
+  private boolean suffice(List<ReplicaState> some, Demand demand) {
+    return some.stream()
+            .map(one -> demand.log.copies.get(one.peer()))
+            .filter(copy -> copy == null
+                || (copy.isRetained
+                    && demand
+                        .lacking()
+                        .minus(copy.fsynced)
+                        .intersect(copy.declined)
+                        .isEmpty()
+                    && (copy.answeredAt < demand.since() + SPARE_MILLIS
+                        || demand.lacking().intersect(copy.unsynced).isEmpty())))
+            .count()
+        >= demand.quorum.copies();
+  }
+}

@@ -1,0 +1,256 @@
+package io.fencewire.storage.replica;
+
+import io.fencewire.bus.message.SyncMessage.AgedBatch;
+import io.fencewire.common.RangeMap;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.journal.BatchStore.AddResult;
+import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import io.fencewire.storage.journal.RetentionClass;
+import org.jspecify.annotations.Nullable;
+
+/** Adds batches to the {@link LocalStore}. It gives each its order key, and decides whether it goes to the disk. */
+public final class StoreWriter {
+  /** Makes the order key of an evicted batch negative. */
+  private static final long EVICTED_OFFSET = 1L << 60;
+
+  private final TaskScheduler clock;
+  private final LocalStore store;
+  private final ReplicationPort port;
+  private final GossipView gossip;
+  private final LocalStore.Observer observer;
+  private @Nullable BatchStore disk;
+
+  StoreWriter(
+      TaskScheduler clock,
+      LocalStore store,
+      ReplicationPort port,
+      GossipView gossip,
+      LocalStore.Observer observer) {
+    this.clock = clock;
+    this.store = store;
+    this.port = port;
+    this.gossip = gossip;
+    this.observer = observer;
+  }
+
+  void open(BatchStore folder) {
+    disk = folder;
+  }
+
+  /**
+   * Gossip has accepted a batch into memory. Returns its order key.
+   *
+   * @param isExposed whether an application sees it without a cursor
+   */
+  public long addLive(Batch batch, RetentionClass retentionClass, boolean isExposed) {
+    store.applyRemovals();
+    LogIndex log = store.prove(batch);
+    store.sleeps().arrived(batch);
+    if (log == null || batch.verdicts().hasFailed()) {
+      return 0;
+    }
+    long order = disk != null && batch.number() <= store.floor(log)
+        ? writeEvicted(disk, log, batch, batch.age())
+        : writeNew(log, batch, retentionClass);
+    if (isExposed) {
+      log.topic().expose(order);
+    }
+    log.arrivedLive(clock.now());
+    log.holesChanged(clock.tick());
+    add(log, batch);
+    gossip.added(batch, false);
+    return order;
+  }
+
+  private long writeNew(LogIndex log, Batch batch, RetentionClass retentionClass) {
+    long order = log.topic().nextOrder(port.wallMillis(), batch.age());
+    if (store.verdicts().save(batch)
+        && disk != null
+        && !log.onDisk().has(batch.number())
+        && store.backlogs().admit(log, batch)
+        && disk.addLive(batch, order, retentionClass, store.isOwn(log))) {
+      log.written(batch.number());
+    }
+    return order;
+  }
+
+  /**
+   * After a restart, gossip takes again what the disk has evicted or purged. It is stored like a
+   * fetched batch: only for a cursor, and never in place of another.
+   */
+  private long writeEvicted(BatchStore folder, LogIndex log, Batch batch, long age) {
+    long order = publishOrder(age);
+    RetentionClass retentionClass = gossip.retentionClass(batch.topic());
+    if (!store.verdicts().save(batch)
+        || log.topic().cursors.isEmpty()
+        || folder.addIfSpare(new StoredBatch(batch, age, order), retentionClass)
+            != AddResult.STORED) {
+      return order - EVICTED_OFFSET;
+    }
+    log.written(batch.number());
+    return order;
+  }
+
+  /** Stores a topic's evicted batches that are back in memory. A cursor would not fetch them. */
+  void writeEvictedFromMemory(TopicIndex topic) {
+    for (LogIndex log : topic.logs.values()) {
+      long floor = store.floor(log);
+      RangeSet unwritten =
+          disk == null || floor == 0 ? new RangeSet() : log.stored().minus(log.onDisk());
+      for (long number = unwritten.next(0); number <= floor; number = unwritten.next(number + 1)) {
+        StoredBatch held = store.inMemory(log.id(), number);
+        if (disk != null && held != null) {
+          writeEvicted(disk, log, held.batch(), held.age());
+        }
+      }
+    }
+  }
+
+  private long publishOrder(long age) {
+    return Math.max(0, port.wallMillis() - age) * BatchStore.ORDER_PER_MILLI;
+  }
+
+  private void add(LogIndex log, Batch batch) {
+    store.revocations().accepted(batch);
+    if (log.arriving(batch, () -> store.floor(log))) {
+      store.resumes().refetched(log.topic());
+    }
+    store.update(log, false, () -> log.added(batch));
+    observer.added(log, batch);
+  }
+
+  /** Queues the batches that are only in memory, because the disk was behind or full when they came. */
+  public void retryWrites(LogIndex log) {
+    RangeSet unwritten = log.stored().minus(log.onDisk());
+    for (long number = unwritten.next(store.floor(log) + 1);
+        disk != null && number != RangeSet.NONE;
+        number = unwritten.next(number + 1)) {
+      StoredBatch held = store.inMemory(log.id(), number);
+      if (held != null && !store.verdicts().save(held.batch())) {
+        continue;
+      }
+      if (held == null
+          || !store.backlogs().admit(log, held.batch())
+          || !disk.addLive(
+              held.batch(), held.order(), gossip.retentionClass(log.topic().name), false)) {
+        return;
+      }
+      log.written(number);
+      observer.written(log);
+    }
+  }
+
+  private AddResult addIfAdmitted(BatchStore folder, LogIndex log, StoredBatch stored) {
+    if (store.backlogs().isDeferred(log)) {
+      retryWrites(log); // earlier batches go first
+    }
+    return store.backlogs().admit(log, stored.batch())
+        ? folder.addFetched(stored, gossip.retentionClass(log.topic().name))
+        : AddResult.LATER;
+  }
+
+  /**
+   * Stores a validated batch if there is space, and offers it to the cursors in any case.
+   *
+   * @param keepsHistory if not, an old batch takes only spare space, like one that the background has declined
+   */
+  AddResult addFetched(AgedBatch fetched, boolean keepsHistory) {
+    store.applyRemovals();
+    Batch batch = fetched.batch();
+    LogIndex log = store.prove(batch);
+    if (log == null || log.stored().has(batch.number())) {
+      return AddResult.STORED;
+    }
+    if (batch.verdicts().hasFailed()) {
+      addUnjudged(batch, fetched.age(), true);
+      return AddResult.STORED; // the replica and the disk are not at fault
+    }
+    store.sleeps().arrived(batch);
+    boolean wasEvicted = batch.number() <= store.floor(log); // then it is no new arrival
+    long order = wasEvicted
+        ? publishOrder(fetched.age())
+        : log.topic().nextOrder(port.wallMillis(), fetched.age());
+    StoredBatch stored = new StoredBatch(batch, fetched.age(), order);
+    AddResult result = !store.verdicts().save(batch) || disk == null
+        ? AddResult.TOO_OLD
+        : wasEvicted || log.isTooOld(batch.number()) || (!keepsHistory && disk.isHistory(stored))
+            ? disk.addIfSpare(stored, gossip.retentionClass(batch.topic()))
+            : addIfAdmitted(disk, log, stored);
+    if (result == AddResult.STORED) {
+      log.written(batch.number());
+      add(log, batch);
+      gossip.added(batch.aged(fetched.age()), true);
+      log.resume().markFetched(batch.number(), order);
+    }
+    // What was evicted came before all that is stored.
+    StoredBatch offered = result != AddResult.STORED && wasEvicted
+        ? new StoredBatch(batch, fetched.age(), order - EVICTED_OFFSET)
+        : stored;
+    log.topic().cursors.forEach(cursor -> cursor.offer(log, offered));
+    return result;
+  }
+
+  /**
+   * A message of this batch has no verdict, so nothing of it is saved.
+   *
+   * @param isFinal whether its retry time is over. Cursors then get it as it is, and the background tries it again later
+   */
+  public void addUnjudged(Batch batch, long age, boolean isFinal) {
+    LogIndex log = store.prove(batch);
+    if (log == null || log.stored().has(batch.number())) {
+      return;
+    }
+    store.sleeps().arrived(batch);
+    if (isFinal) {
+      deferValidation(log, batch.number());
+      StoredBatch offered =
+          new StoredBatch(batch, age, log.topic().nextOrder(port.wallMillis(), age));
+      log.topic().cursors.forEach(cursor -> cursor.offer(log, offered));
+    }
+    log.holesChanged(clock.tick());
+    store.touch(log);
+  }
+
+  private void deferValidation(LogIndex log, long number) {
+    long millis = log.deferValidation(number);
+    if (millis > 0) {
+      clock
+          .task(() -> {
+            log.retryValidation();
+            observer.retry(log);
+            store.touch(log);
+          })
+          .after(millis);
+    }
+  }
+
+  /**
+   * The own batches without a replica that leave the disk if so many bytes are written. Null if the
+   * bytes don't fit, or would evict the last copy of an unsent batch.
+   */
+  public @Nullable RangeMap<LogId> planOwnWrite(RetentionClass retentionClass, long bytes) {
+    store.applyRemovals();
+    RangeMap<LogId> victims =
+        disk == null ? new RangeMap<>() : disk.unreplicatedVictims(retentionClass, bytes);
+    return victims == null
+            || victims.keys().stream().anyMatch(log -> hasUnsent(log, victims.get(log)))
+        ? null
+        : victims;
+  }
+
+  private boolean hasUnsent(LogId id, RangeSet batches) {
+    LogIndex log = store.signedLog(id);
+    return log != null && !log.unsent().intersect(batches).isEmpty();
+  }
+
+  /** A batch leaves memory, and has gone to no peer. */
+  public void markUnsent(LogId id, long number) {
+    LogIndex log = store.signedLog(id);
+    if (log != null && store.isOwn(log) && log.onDisk().has(number)) {
+      log.markUnsent(number);
+    }
+  }
+}
