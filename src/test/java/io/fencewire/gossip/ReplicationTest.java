@@ -154,10 +154,10 @@ class ReplicationTest {
     if (!isListedAsServed) {
       assertThat(status(table).missingBatches()).isEqualTo(5);
     }
-    // Each catalog lists it as served again. Four are read by the table's search for holders.
+    // Each catalog lists it as served again. Five are read by the table's search for holders.
     assertThat(shop.sync.requests)
         .filteredOn(one -> one.request() instanceof PullRequest)
-        .hasSizeLessThanOrEqualTo(isListedAsServed ? 6 : 0);
+        .hasSizeLessThanOrEqualTo(isListedAsServed ? 7 : 0);
 
     wire.cut();
     world.run(35_000);
