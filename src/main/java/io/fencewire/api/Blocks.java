@@ -1,6 +1,6 @@
 package io.fencewire.api;
 
-import static io.fencewire.api.PeerNetwork.given;
+import static io.fencewire.api.ArgumentCheck.given;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.ApplicationQuestion.PeerAsks;

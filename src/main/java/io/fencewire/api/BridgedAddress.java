@@ -110,7 +110,7 @@ final class BridgedAddress {
           "Messages for the address '{}' may be lost ({} so far): {}",
           name,
           total,
-          Topic.printable(cause.toString()));
+          LogText.printable(cause.toString()));
     }
     VertxInternals.dispatch(
         network.vertx().getOrCreateContext(),

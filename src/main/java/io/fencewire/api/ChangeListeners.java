@@ -89,7 +89,7 @@ final class ChangeListeners<C> {
         hasWarned = true;
         LOG.warn(
             "a listener of the table of '{}' is {} changes behind; until it catches up, it gets only each key's last change",
-            Topic.printable(topic),
+            LogText.printable(topic),
             ChangeBacklog.QUEUED_MAX);
       }
     }

@@ -27,7 +27,7 @@ public interface Codec<T> {
    *     {@code com.fasterxml.jackson.core:jackson-databind}
    */
   static <T> Codec<T> json(Class<T> type) {
-    PeerNetwork.given(type, "type");
+    ArgumentCheck.given(type, "type");
     if (Json.CODEC.getClass() == JacksonCodec.class) {
       throw new IllegalStateException("Codec.json(" + type.getSimpleName() + ".class) needs"
           + " com.fasterxml.jackson.core:jackson-databind on the class path; Codec.json() does"
@@ -44,13 +44,13 @@ public interface Codec<T> {
    */
   static <T> Codec<T> lenientJson(Class<T> type) {
     return of(
-        Json::encodeToBuffer, LenientJsonDecoder.of(Json.CODEC, PeerNetwork.given(type, "type")));
+        Json::encodeToBuffer, LenientJsonDecoder.of(Json.CODEC, ArgumentCheck.given(type, "type")));
   }
 
   /** Creates a codec from two functions. */
   static <T> Codec<T> of(Function<T, Buffer> encoder, Function<Buffer, T> decoder) {
-    PeerNetwork.given(encoder, "encoder");
-    PeerNetwork.given(decoder, "decoder");
+    ArgumentCheck.given(encoder, "encoder");
+    ArgumentCheck.given(decoder, "decoder");
     return new Codec<>() {
       @Override
       public Buffer encode(T value) {

@@ -69,7 +69,7 @@ public final class ConfiguredTable extends VerticleBase {
   @Override
   public Future<?> start() {
     Latest<Buffer> opened = PeerNetwork.of(vertx, node)
-        .latest(topic, name, PeerNetwork.BYTES, message -> key(message.body()), null);
+        .latest(topic, name, EnvelopeCodec.BYTES, message -> key(message.body()), null);
     table = opened;
     opened.serveOnlyWhole();
     opened.setKeyField(keyField);

@@ -31,8 +31,8 @@ public final class ConsumerOptions {
    * share no offsets, so a group that is configured on two handles each message twice.
    */
   public ConsumerOptions setHubs(PeerId... identities) {
-    hubs = Stream.of(PeerNetwork.given(identities, "hubs"))
-        .map(one -> PeerNetwork.given(one, "hub"))
+    hubs = Stream.of(ArgumentCheck.given(identities, "hubs"))
+        .map(one -> ArgumentCheck.given(one, "hub"))
         .distinct()
         .toList();
     return this;
@@ -40,20 +40,20 @@ public final class ConsumerOptions {
 
   /** Runs up to this many handler calls at a time, 1 to 1,024. The default is 1. */
   public ConsumerOptions setConcurrency(int calls) {
-    concurrency = ReaderOptions.count(calls, ReaderOptions.CONCURRENCY_MAX, "concurrency");
+    concurrency = ArgumentCheck.count(calls, ReaderOptions.CONCURRENCY_MAX, "concurrency");
     return this;
   }
 
   /** The most messages in one call of a {@linkplain Topic#consumeBatch batch handler}, 1 to 10,000. The default is 500. */
   public ConsumerOptions setMaxBatchSize(int messages) {
-    maxBatchSize = ReaderOptions.count(messages, ReaderOptions.BATCH_SIZE_MAX, "maxBatchSize");
+    maxBatchSize = ArgumentCheck.count(messages, ReaderOptions.BATCH_SIZE_MAX, "maxBatchSize");
     return this;
   }
 
   /** How long a message waits for others to fill its batch. The default is zero: a batch takes what is queued. */
   public ConsumerOptions setMaxBatchWait(Duration wait) {
     maxBatchWaitMillis =
-        Duration.ZERO.equals(wait) ? 0 : ReaderOptions.millis(wait, "maximum batch wait");
+        Duration.ZERO.equals(wait) ? 0 : ArgumentCheck.millis(wait, "maximum batch wait");
     return this;
   }
 
@@ -62,7 +62,7 @@ public final class ConsumerOptions {
    * available, and an {@link IllegalStateException} that all refuse. The instance keeps trying. Without a handler, they are logged.
    */
   public ConsumerOptions setExceptionHandler(Handler<Throwable> handler) {
-    exceptionHandler = PeerNetwork.given(handler, "handler");
+    exceptionHandler = ArgumentCheck.given(handler, "handler");
     return this;
   }
 
@@ -84,8 +84,8 @@ public final class ConsumerOptions {
   }
 
   GroupMessage.Join toJoin(String group, String selector, boolean isBatched) {
-    int length = PeerNetwork.given(group, "group name").getBytes(StandardCharsets.UTF_8).length;
-    ReaderOptions.count(length, TopicMessage.TOPIC_MAX, "the length of a group name");
+    int length = ArgumentCheck.given(group, "group name").getBytes(StandardCharsets.UTF_8).length;
+    ArgumentCheck.count(length, TopicMessage.TOPIC_MAX, "the length of a group name");
     return new GroupMessage.Join(
         group, selector, isBatched ? maxBatchSize : 1, isBatched ? maxBatchWaitMillis : 0);
   }

@@ -34,7 +34,7 @@ public final class DeadLetter {
 
   /** The message as it was published, also after it has expired from the node's store. */
   public Message<Buffer> message() {
-    return message(PeerNetwork.BYTES);
+    return message(EnvelopeCodec.BYTES);
   }
 
   /** The same with its headers and its key. */

@@ -15,9 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Envelope<T> {
 
-  /** The age of a message stops at 49 days. */
-  static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(30);
-
   private final T value;
   private final List<Map.Entry<String, String>> reserved = new ArrayList<>(0);
   private @Nullable MultiMap headers;
@@ -28,7 +25,7 @@ public final class Envelope<T> {
 
   /** An envelope without headers. */
   public static <T> Envelope<T> of(T value) {
-    return new Envelope<>(PeerNetwork.given(value, "value"));
+    return new Envelope<>(ArgumentCheck.given(value, "value"));
   }
 
   static <T> Envelope<T> of(T value, List<Map.Entry<String, String>> received) {
@@ -61,8 +58,8 @@ public final class Envelope<T> {
 
   /** Adds a header. A name may have several values. */
   public Envelope<T> addHeader(String name, String text) {
-    checkName(PeerNetwork.given(name, "header name"));
-    headers().add(name, PeerNetwork.given(text, "header value"));
+    checkName(ArgumentCheck.given(name, "header name"));
+    headers().add(name, ArgumentCheck.given(text, "header value"));
     return this;
   }
 
@@ -93,7 +90,8 @@ public final class Envelope<T> {
   /** Subscribers and readers don't handle a message that is older than this: 1 ms to 30 days. Null removes it. */
   public Envelope<T> setTimeToLive(@Nullable Duration time) {
     if (time != null
-        && (time.compareTo(Duration.ofMillis(1)) < 0 || time.compareTo(TIME_TO_LIVE_MAX) > 0)) {
+        && (time.compareTo(Duration.ofMillis(1)) < 0
+            || time.compareTo(EnvelopeCodec.TIME_TO_LIVE_MAX) > 0)) {
       throw new IllegalArgumentException("the time to live must be 1 ms to 30 days, not " + time);
     }
     return setReserved(

@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
@@ -15,8 +16,14 @@ final class EnvelopeCodec {
   /** Bodies as they travel. */
   static final Codec<Buffer> RAW = Codec.of(Function.identity(), Function.identity());
 
+  /** Bytes without headers. */
+  static final Codec<Buffer> BYTES = bare(RAW);
+
   /** The application's bytes, with their headers. */
   static final Codec<Envelope<Buffer>> ENVELOPES = withHeaders(RAW);
+
+  /** The age of a message stops at 49 days. */
+  static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(30);
 
   private static final byte[] PLAIN = {};
 
@@ -31,8 +38,8 @@ final class EnvelopeCodec {
 
   static <T> Codec<Envelope<T>> withHeaders(Codec<T> codec) {
     return Codec.of(
-        envelope ->
-            wrap(PeerNetwork.given(envelope, "envelope").toSend(), codec.encode(envelope.value())),
+        envelope -> wrap(
+            ArgumentCheck.given(envelope, "envelope").toSend(), codec.encode(envelope.value())),
         body -> {
           EnvelopeFormat.Head head = head(body);
           return Envelope.of(codec.decode(rest(body, head)), head.headers());
@@ -44,8 +51,8 @@ final class EnvelopeCodec {
     String encoded = "encoded " + what;
     String decoded = "decoded " + what;
     return Codec.of(
-        value -> PeerNetwork.given(codec.encode(PeerNetwork.given(value, what)), encoded),
-        bytes -> PeerNetwork.given(codec.decode(bytes), decoded));
+        value -> ArgumentCheck.given(codec.encode(ArgumentCheck.given(value, what)), encoded),
+        bytes -> ArgumentCheck.given(codec.decode(bytes), decoded));
   }
 
   static EnvelopeFormat.Head head(Buffer body) {

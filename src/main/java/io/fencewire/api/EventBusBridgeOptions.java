@@ -39,7 +39,7 @@ public final class EventBusBridgeOptions {
   }
 
   private static String checked(String address) {
-    if (PeerNetwork.given(address, "address").isBlank() || address.contains("*")) {
+    if (ArgumentCheck.given(address, "address").isBlank() || address.contains("*")) {
       throw new IllegalArgumentException(
           "can't bridge '" + address + "': list each address by its exact name");
     }
@@ -58,13 +58,13 @@ public final class EventBusBridgeOptions {
    * That of a body must also be registered with both event buses.
    */
   public <T> EventBusBridgeOptions addCodec(Class<T> type, MessageCodec<T, T> codec) {
-    format = format.with(PeerNetwork.given(type, "type"), PeerNetwork.given(codec, "codec"));
+    format = format.with(ArgumentCheck.given(type, "type"), ArgumentCheck.given(codec, "codec"));
     return this;
   }
 
   /** Limits the time of each send and request, to at most an hour. By default a request has its sender's timeout, and a send has 29 s. */
   public EventBusBridgeOptions setTimeout(Duration timeout) {
-    RequestClient.check(EventBusFormat.topic(""), PeerNetwork.given(timeout, "timeout"));
+    RequestClient.check(EventBusFormat.topic(""), ArgumentCheck.given(timeout, "timeout"));
     this.timeout = timeout;
     return this;
   }
@@ -80,7 +80,7 @@ public final class EventBusBridgeOptions {
 
   /** Sets a handler for each send or publish that may be lost, and each gap. It gets the address and the cause, on an event loop. */
   public EventBusBridgeOptions setLossHandler(BiConsumer<String, Throwable> handler) {
-    lossHandler = PeerNetwork.given(handler, "loss handler");
+    lossHandler = ArgumentCheck.given(handler, "loss handler");
     return this;
   }
 

@@ -98,7 +98,7 @@ final class EventBusFormat {
 
   /** Adds a type before its supertypes. */
   <T> EventBusFormat with(Class<T> type, MessageCodec<T, T> codec) {
-    String name = CUSTOM + PeerNetwork.given(codec.name(), "the codec's name");
+    String name = CUSTOM + ArgumentCheck.given(codec.name(), "the codec's name");
     if (types.stream().anyMatch(old -> old.name.equals(name) || old.type.equals(type))) {
       throw new IllegalArgumentException("the bridge already has a codec named '" + codec.name()
           + "', or one for " + type.getName());
@@ -144,7 +144,7 @@ final class EventBusFormat {
         return new Decoded(body, options);
       }
     }
-    throw unlisted(Topic.printable(name));
+    throw unlisted(LogText.printable(name));
   }
 
   private static IllegalArgumentException unlisted(String type) {
@@ -168,7 +168,7 @@ final class EventBusFormat {
   static ReplyException toReplyException(String address, Throwable problem) {
     Failure failure = problem instanceof PeerException failed
         ? failed.failure()
-        : problem instanceof RequestClient.NotDelivered ? Failure.NO_HANDLER : Failure.REFUSED;
+        : problem instanceof UndeliveredRequestException ? Failure.NO_HANDLER : Failure.REFUSED;
     ReplyFailure type = switch (failure) {
       case NO_HANDLER, NOT_CONNECTED -> ReplyFailure.NO_HANDLERS;
       case TIMEOUT -> ReplyFailure.TIMEOUT;

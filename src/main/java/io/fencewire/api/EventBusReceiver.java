@@ -228,7 +228,7 @@ final class EventBusReceiver {
   private <T> Future<T> noConsumer() {
     lacksConsumer = true;
     return Future.failedFuture(
-        new RequestClient.NotDelivered(NodeBus.ABSENT, "no consumer of '" + address.name + "'"));
+        new UndeliveredRequestException(NodeBus.ABSENT, "no consumer of '" + address.name + "'"));
   }
 
   private @Nullable String mark(Decoded message) {

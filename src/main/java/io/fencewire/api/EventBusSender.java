@@ -210,7 +210,7 @@ final class EventBusSender {
   }
 
   private void failedLocally(Outgoing one, Throwable problem) {
-    if (problem instanceof RequestClient.NotDelivered) {
+    if (problem instanceof UndeliveredRequestException) {
       queue.enqueue(one);
       advanceSoon();
     } else {

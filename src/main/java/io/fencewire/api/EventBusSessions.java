@@ -114,7 +114,7 @@ final class EventBusSessions {
   }
 
   private static Throwable handedBack() {
-    return new RequestClient.NotDelivered(NodeBus.BUSY, DrainNotice.HANDED_BACK);
+    return new UndeliveredRequestException(NodeBus.BUSY, DrainNotice.HANDED_BACK);
   }
 
   /** Lets the transfers follow that wait for this publish, in a later task. */
@@ -306,7 +306,7 @@ final class EventBusSessions {
               () -> deliver(call))
           : VertxInternals.callAs(transfer.trace, () -> deliver(call));
       delivered.onComplete(end -> address.network.bus().run(context, () -> {
-        if (end.cause() instanceof RequestClient.NotDelivered refusal) {
+        if (end.cause() instanceof UndeliveredRequestException refusal) {
           if (!transfer.isBatch) {
             transfer.receipt.fail(refusal); // the load balancer tries another node
           }
@@ -329,7 +329,7 @@ final class EventBusSessions {
         return receiver.deliver(call.body(), timeout);
       }
       if (!requests.hasRoom(sender.peer) || replyBytes.usedBy(sender.peer) >= REPLY_BYTES_BUSY) {
-        return Future.failedFuture(new RequestClient.NotDelivered(
+        return Future.failedFuture(new UndeliveredRequestException(
             NodeBus.BUSY, "'" + address.name + "' has too many open requests"));
       }
       job = job == null ? jobs.begin(context) : job;

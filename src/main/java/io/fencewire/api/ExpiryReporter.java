@@ -89,7 +89,7 @@ final class ExpiryReporter {
           "{}: message {} of '{}' is past its time to live. Its consumer has no expired handler, and has skipped {} so far",
           node,
           message.id(),
-          Topic.printable(message.topic()),
+          LogText.printable(message.topic()),
           count);
     }
   }

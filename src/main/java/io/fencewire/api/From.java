@@ -38,7 +38,7 @@ public final class From {
    * stream before you open the next.
    */
   public static From after(MessageId message) {
-    return new From(0, PeerNetwork.given(message, "message id"));
+    return new From(0, ArgumentCheck.given(message, "message id"));
   }
 
   int last() {

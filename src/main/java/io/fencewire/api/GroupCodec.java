@@ -197,7 +197,7 @@ final class GroupCodec {
     int length = in.u16("text length");
     return length == 0
         ? ""
-        : Topic.printable(new String(in.array(length, "text"), StandardCharsets.UTF_8));
+        : LogText.printable(new String(in.array(length, "text"), StandardCharsets.UTF_8));
   }
 
   private static long within(long value, long min, long max, String field) throws WireException {

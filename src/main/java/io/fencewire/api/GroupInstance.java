@@ -133,7 +133,7 @@ final class GroupInstance<T> implements Subscription {
 
   /** Completes after the first attempt to join. Fails if all hubs refuse. */
   Future<Subscription> start() {
-    return bus.call(() -> HandlerRegistration.drainOnUndeploy(vertx, this, jobs))
+    return bus.call(() -> VerticleHandlers.drainOnUndeploy(vertx, this, jobs))
         .compose(guarded -> {
           bus.run(context, () -> {
             vertx.setPeriodic(GroupMessage.TICK_MILLIS, this::tick);
@@ -353,7 +353,7 @@ final class GroupInstance<T> implements Subscription {
     }
     endDelegate.accept(
         () -> call.session.hasEnded() || now() - call.since >= call.session.timeoutMillis);
-    return PeerNetwork.given(handler.apply(decoded), "the handler's future");
+    return ArgumentCheck.given(handler.apply(decoded), "the handler's future");
   }
 
   private CallResult failure(HandlerCall call, Throwable problem) {
@@ -364,7 +364,7 @@ final class GroupInstance<T> implements Subscription {
       return call.result(CallEnd.HANDED_BACK, "");
     }
     if (problem instanceof ReaderHandler.DecodeFailure undecodable) {
-      String why = Topic.printable(String.valueOf(problem.getMessage()));
+      String why = LogText.printable(String.valueOf(problem.getMessage()));
       LOG.warn(
           "an instance of group '{}' can't decode a message: {}", client.join().group(), why);
       return new CallResult(call.content.id(), CallEnd.UNDECODABLE, undecodable.index(), why);

@@ -1,7 +1,6 @@
 package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
-import io.fencewire.bus.DrainVerticle;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.VertxInternals;
@@ -12,8 +11,6 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.function.Function;
 
 /**
@@ -49,27 +46,13 @@ final class HandlerRegistration implements Subscription {
   }
 
   Future<Subscription> start() {
-    return bus.call(() -> drainOnUndeploy(vertx, this, jobs))
+    return bus.call(() -> VerticleHandlers.drainOnUndeploy(vertx, this, jobs))
         .compose(guarded -> RequestClient.listen(bus, topic, this::arrived))
         .<Subscription>map(consumer -> {
           consumers = new MessageConsumer<?>[] {consumer};
           return this;
         })
         .onFailure(problem -> jobs.cancel());
-  }
-
-  /** Cancels a handler before the calling verticle stops. */
-  static Future<String> drainOnUndeploy(
-      Vertx vertx, Subscription handler, JobRegistry.Handler jobs) {
-    Context context = vertx.getOrCreateContext();
-    if (!VertxInternals.isDeployment(context)) {
-      return Future.succeededFuture();
-    }
-    VerticleHandlers all = (VerticleHandlers) VertxInternals.contextData(context)
-        .computeIfAbsent(VerticleHandlers.class, none -> new VerticleHandlers(vertx));
-    all.add(handler);
-    jobs.whenRemoved().onComplete(removed -> all.remove(handler));
-    return all.deployed;
   }
 
   /** Each job has its own duplicate of the context, by which it is recognised. */
@@ -107,28 +90,5 @@ final class HandlerRegistration implements Subscription {
     Future<Void> drained = jobs.cancel();
     Future<Void> unregistered = bus.stop(consumers);
     return isOwnJob ? unregistered : drained.compose(done -> unregistered);
-  }
-
-  /** The handlers of one verticle instance. A child verticle drains them before that stops. */
-  private static final class VerticleHandlers {
-    private final List<Subscription> all = new ArrayList<>();
-    private final Future<String> deployed;
-
-    private VerticleHandlers(Vertx vertx) {
-      deployed = vertx.deployVerticle(new DrainVerticle(
-          () -> Future.join(list().stream().map(Subscription::cancel).toList())));
-    }
-
-    private synchronized void add(Subscription handler) {
-      all.add(handler);
-    }
-
-    private synchronized void remove(Subscription handler) {
-      all.remove(handler);
-    }
-
-    private synchronized List<Subscription> list() {
-      return List.copyOf(all);
-    }
   }
 }

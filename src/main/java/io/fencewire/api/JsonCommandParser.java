@@ -194,7 +194,7 @@ final class JsonCommandParser {
       QuantityParser.durationWarning(text).ifPresent(why -> {
         throw new IllegalArgumentException(why);
       });
-      ReaderOptions.millis(duration, "duration");
+      ArgumentCheck.millis(duration, "duration");
       return duration;
     });
   }
@@ -227,7 +227,7 @@ final class JsonCommandParser {
   Envelope<Buffer> message() {
     Envelope<Buffer> envelope = envelope().setKey(hasValue("key") ? text("key") : null);
     Duration time =
-        hasValue("timeToLive") ? duration("timeToLive", Envelope.TIME_TO_LIVE_MAX) : null;
+        hasValue("timeToLive") ? duration("timeToLive", EnvelopeCodec.TIME_TO_LIVE_MAX) : null;
     return field("timeToLive", () -> envelope.setTimeToLive(time));
   }
 

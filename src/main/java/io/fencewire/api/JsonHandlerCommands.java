@@ -83,16 +83,16 @@ final class JsonHandlerCommands {
         .recover(problem -> {
           if (NodeBus.isDiscarded(problem)) {
             return Future.failedFuture(
-                new RequestClient.NotDelivered(NodeBus.BUSY, DrainNotice.HANDED_BACK));
+                new UndeliveredRequestException(NodeBus.BUSY, DrainNotice.HANDED_BACK));
           }
           String why = String.valueOf(problem.getMessage());
           if (NodeBus.isAbsence(problem)) {
             end(handler).onFailure(bus.reporter());
-            return Future.failedFuture(new RequestClient.NotDelivered(NodeBus.ABSENT, why));
+            return Future.failedFuture(new UndeliveredRequestException(NodeBus.ABSENT, why));
           }
           return Future.failedFuture(
               JsonBus.code(problem) == NodeBus.BUSY
-                  ? new RequestClient.NotDelivered(NodeBus.BUSY, why)
+                  ? new UndeliveredRequestException(NodeBus.BUSY, why)
                   : problem);
         });
   }

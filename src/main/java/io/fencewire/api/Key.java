@@ -12,7 +12,7 @@ public final class Key {
   private final boolean isRemoved;
 
   private Key(String text, boolean isRemoved) {
-    if (PeerNetwork.given(text, "key").length() > LENGTH_MAX) {
+    if (ArgumentCheck.given(text, "key").length() > LENGTH_MAX) {
       throw new IllegalArgumentException(
           "a key has at most " + LENGTH_MAX + " characters, not " + text.length());
     }

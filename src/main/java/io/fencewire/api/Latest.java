@@ -87,12 +87,12 @@ public final class Latest<T> {
 
   /** The latest value of a key; null if there is none. */
   public @Nullable T get(String key) {
-    return permitted().get(PeerNetwork.given(key, "key"));
+    return permitted().get(ArgumentCheck.given(key, "key"));
   }
 
   /** The message that holds the value of a key; null if there is none. */
   public @Nullable Message<T> message(String key) {
-    return permitted().message(PeerNetwork.given(key, "key"));
+    return permitted().message(ArgumentCheck.given(key, "key"));
   }
 
   /** The keys that have a value, sorted. */
@@ -165,7 +165,7 @@ public final class Latest<T> {
 
   /** Adds a listener for the current {@link #status} and each change, on the caller's context. */
   public Latest<T> onStatus(Consumer<SyncStatus> listener) {
-    session.onStatus(PeerNetwork.given(listener, "listener"));
+    session.onStatus(ArgumentCheck.given(listener, "listener"));
     return this;
   }
 
@@ -194,7 +194,7 @@ public final class Latest<T> {
 
   /** Adds a listener for each current value, and then each change, on the caller's context. If it is 100,000 changes behind, it gets only each key's last one. */
   public Latest<T> onChange(Consumer<Change<T>> listener) {
-    session.onChange(PeerNetwork.given(listener, "listener"));
+    session.onChange(ArgumentCheck.given(listener, "listener"));
     return this;
   }
 

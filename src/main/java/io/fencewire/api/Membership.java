@@ -50,7 +50,7 @@ public final class Membership {
 
   /** That of a peer, a pinned node, or the author of a recent message that did not come through a group. */
   public MemberStatus status(PeerId node) {
-    PeerNetwork.given(node, "node");
+    ArgumentCheck.given(node, "node");
     PolicyState state = bus.policy();
     return state == null
         ? MemberStatus.UNKNOWN
@@ -60,7 +60,7 @@ public final class Membership {
   /** Adds a listener for this node's {@link #status}, once it is known, and for each change. */
   public Subscription onChange(Consumer<MemberStatus> listener) {
     return UndeployHook.listenUnlessUndeployed(bus, () -> {
-      StatusWatcher watcher = new StatusWatcher(PeerNetwork.given(listener, "listener"));
+      StatusWatcher watcher = new StatusWatcher(ArgumentCheck.given(listener, "listener"));
       Context context = vertx.getOrCreateContext();
       var consumer = bus.listen(bus.addresses().membership(), message -> watcher.check());
       bus.run(context, watcher::check);
@@ -95,7 +95,7 @@ public final class Membership {
   public Subscription onInvalidated(Consumer<MessageId> listener) {
     return UndeployHook.listenUnlessUndeployed(bus, () -> {
       InvalidationQueue queue = new InvalidationQueue(
-          vertx.getOrCreateContext(), PeerNetwork.given(listener, "listener"));
+          vertx.getOrCreateContext(), ArgumentCheck.given(listener, "listener"));
       var consumer = bus.listen(bus.addresses().membership(), message -> {
         if (message.body() instanceof Invalidated invalidated) {
           invalidated.messages().forEach(queue::add);

@@ -572,7 +572,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
       LOG.warn(
           "{}: a stream of '{}' has no gapHandler, and has missed {}",
           bus.addresses().node(),
-          Topic.printable(lost.topic),
+          LogText.printable(lost.topic),
           lost.gap);
     }
   }

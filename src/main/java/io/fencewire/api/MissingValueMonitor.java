@@ -92,7 +92,7 @@ final class MissingValueMonitor {
           "{} copies from a table whose key is only the field '{}'. It is incomplete while it lacks"
               + " what that has dropped. Correct the key in tables.definitions{}",
           session.label(),
-          Topic.printable(field),
+          LogText.printable(field),
           source.mergesAuthors() ? ", or raise that node's tables.maxBytes" : "");
     }
   }

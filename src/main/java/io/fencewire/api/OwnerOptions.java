@@ -22,7 +22,7 @@ public final class OwnerOptions {
 
   /** Sets further addresses to dial, besides the network's bootstrap addresses. */
   public OwnerOptions setPeers(String... addresses) {
-    peers = List.of(PeerNetwork.given(addresses, "addresses"));
+    peers = List.of(ArgumentCheck.given(addresses, "addresses"));
     peers.forEach(DialTarget::parse);
     return this;
   }
@@ -74,7 +74,7 @@ public final class OwnerOptions {
 
   /** Lets a recovery start from the network's policy, whose fingerprint an earlier attempt has shown. */
   public OwnerOptions setApproval(String fingerprint) {
-    approval = PeerNetwork.given(fingerprint, "fingerprint").strip();
+    approval = ArgumentCheck.given(fingerprint, "fingerprint").strip();
     return this;
   }
 
@@ -85,7 +85,7 @@ public final class OwnerOptions {
 
   /** Sets the handler for effects of a command that its caller may not expect. By default they are logged. */
   public OwnerOptions setWarningHandler(Handler<String> handler) {
-    warningHandler = PeerNetwork.given(handler, "handler");
+    warningHandler = ArgumentCheck.given(handler, "handler");
     return this;
   }
 

@@ -1,5 +1,8 @@
 package io.fencewire.api;
 
+import static io.fencewire.api.ArgumentCheck.given;
+import static io.fencewire.api.EnvelopeCodec.BYTES;
+
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.TableService;
@@ -59,8 +62,6 @@ public final class PeerNetwork {
 
   /** Deleting a topic rewrites every file that has it. */
   private static final long PURGE_MILLIS = 60_000;
-
-  static final Codec<Buffer> BYTES = EnvelopeCodec.bare(EnvelopeCodec.RAW);
 
   private final Vertx vertx;
   private final NodeBus bus;
@@ -768,13 +769,5 @@ public final class PeerNetwork {
   /** Turns an exception into a failed future. */
   <T> Future<T> call(Supplier<Future<T>> call) {
     return bus.call(call);
-  }
-
-  /** Returns an argument or a handler's result, or throws if it is null. */
-  static <T> T given(@Nullable T value, String what) {
-    if (value == null) {
-      throw new IllegalArgumentException(what + " must not be null");
-    }
-    return value;
   }
 }

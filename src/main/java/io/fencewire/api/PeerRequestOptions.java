@@ -18,7 +18,7 @@ public sealed class PeerRequestOptions permits Asking {
    * request also stays queued that long while all nodes are busy.
    */
   public PeerRequestOptions setTimeout(Duration timeout) {
-    this.timeout = PeerNetwork.given(timeout, "timeout");
+    this.timeout = ArgumentCheck.given(timeout, "timeout");
     return this;
   }
 
@@ -33,7 +33,7 @@ public sealed class PeerRequestOptions permits Asking {
 
   /** Sets a listener that is called with each node that the request is sent to. */
   public PeerRequestOptions setTried(Consumer<PeerId> listener) {
-    tried = PeerNetwork.given(listener, "listener");
+    tried = ArgumentCheck.given(listener, "listener");
     return this;
   }
 

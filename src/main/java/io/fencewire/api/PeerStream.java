@@ -431,7 +431,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   @Override
   public Future<Void> write(Buffer data) {
     return bus.call(() -> {
-      Writing one = new Writing(PeerNetwork.given(data, "data"));
+      Writing one = new Writing(ArgumentCheck.given(data, "data"));
       waiting.addAndGet(data.length());
       inTurn(() -> {
         if (over != null || ending) {

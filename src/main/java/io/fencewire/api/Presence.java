@@ -84,7 +84,7 @@ public final class Presence {
 
   /** The state of a node. It is unknown until a witness has reported it, and after {@link #close}. */
   public NodePresence get(PeerId node) {
-    PeerNetwork.given(node, "node");
+    ArgumentCheck.given(node, "node");
     synchronized (view) {
       return isClosed
           ? new NodePresence(node, NodePresence.State.UNKNOWN, null, null, 0)

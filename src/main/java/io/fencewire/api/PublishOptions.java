@@ -43,13 +43,13 @@ public final class PublishOptions {
 
   /** Names the nodes whose copies count. With none, all count that retain the topic. */
   public PublishOptions setReplicas(PeerId... nodes) {
-    return setReplicas(Arrays.asList(PeerNetwork.given(nodes, "replicas")));
+    return setReplicas(Arrays.asList(ArgumentCheck.given(nodes, "replicas")));
   }
 
   /** See {@link #setReplicas(PeerId...)}. */
   public PublishOptions setReplicas(Collection<PeerId> nodes) {
-    List<PeerId> distinct = PeerNetwork.given(nodes, "replicas").stream()
-        .map(node -> PeerNetwork.given(node, "replica"))
+    List<PeerId> distinct = ArgumentCheck.given(nodes, "replicas").stream()
+        .map(node -> ArgumentCheck.given(node, "replica"))
         .distinct()
         .toList();
     if (distinct.size() > COPIES_MAX) {
@@ -62,7 +62,7 @@ public final class PublishOptions {
 
   /** Sets the timeout for the copies, 1 ms to 1 h. Replication continues after it. */
   public PublishOptions setTimeout(Duration limit) {
-    if (PeerNetwork.given(limit, "timeout").compareTo(Duration.ofMillis(1)) < 0
+    if (ArgumentCheck.given(limit, "timeout").compareTo(Duration.ofMillis(1)) < 0
         || limit.compareTo(TIMEOUT_MAX) > 0) {
       throw new IllegalArgumentException("the timeout for copies must be 1ms to 1h, not " + limit);
     }

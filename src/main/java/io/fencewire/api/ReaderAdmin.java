@@ -83,7 +83,7 @@ public final class ReaderAdmin {
    * @return fails with an {@link IllegalArgumentException} for a time in the future
    */
   public Future<Void> seek(Instant time) {
-    return count(() -> new ReaderCommand.SeekToTime(millis(PeerNetwork.given(time, "time"))))
+    return count(() -> new ReaderCommand.SeekToTime(millis(ArgumentCheck.given(time, "time"))))
         .mapEmpty();
   }
 
@@ -104,7 +104,7 @@ public final class ReaderAdmin {
   }
 
   private static MessageId given(MessageId id) {
-    return PeerNetwork.given(id, "message id");
+    return ArgumentCheck.given(id, "message id");
   }
 
   private Future<Integer> count(Supplier<ReaderCommand> command) {

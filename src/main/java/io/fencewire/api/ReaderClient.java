@@ -137,7 +137,7 @@ final class ReaderClient {
 
   private static void check(String topic, String name) {
     TopicMessage.check(topic);
-    int length = PeerNetwork.given(name, "reader name").getBytes(StandardCharsets.UTF_8).length;
+    int length = ArgumentCheck.given(name, "reader name").getBytes(StandardCharsets.UTF_8).length;
     if (length < 1 || length > NAME_MAX) {
       throw new IllegalArgumentException(
           "the name of a reader has 1 to " + NAME_MAX + " bytes of UTF-8, not " + length);

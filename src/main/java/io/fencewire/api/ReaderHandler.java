@@ -80,7 +80,7 @@ record ReaderHandler<T>(
 
     Message<Buffer> first = messages.get(0);
     Supplier<Future<Void>> call = () -> {
-      Future<Void> done = PeerNetwork.given(handler.apply(decoded), "the handler's future");
+      Future<Void> done = ArgumentCheck.given(handler.apply(decoded), "the handler's future");
       return policy.timeoutMillis() == 0
               || done.isComplete()
               || dispatch.target().isRemote()
@@ -147,7 +147,7 @@ record ReaderHandler<T>(
             + ", which its codec can't decode, and keeps it as a dead letter");
       } else {
         bookmark.logSkip("messages " + gap.from() + " to " + gap.to() + " of " + gap.log()
-            + (source.topic().isEmpty() ? "" : " on '" + Topic.printable(source.topic()) + "'")
+            + (source.topic().isEmpty() ? "" : " on '" + LogText.printable(source.topic()) + "'")
             + ": " + gap.reason());
       }
       return Future.succeededFuture();

@@ -15,7 +15,6 @@ import org.jspecify.annotations.Nullable;
 public sealed class ReaderOptions permits Reading {
   static final int CONCURRENCY_MAX = 1_024;
   static final int BATCH_SIZE_MAX = 10_000;
-  private static final Duration DURATION_MAX = Duration.ofDays(365);
 
   private @Nullable Consumer<Predicate<Envelope<?>>> expiryDelegate;
   private boolean isFromNow;
@@ -46,13 +45,13 @@ public sealed class ReaderOptions permits Reading {
    * Sets the handler for gaps: messages that will not be delivered. Called in the author's order.
    */
   public ReaderOptions setGapHandler(Handler<Gap> handler) {
-    PeerNetwork.given(handler, "handler");
+    ArgumentCheck.given(handler, "handler");
     return setTopicGapHandler((topic, gap) -> handler.handle(gap));
   }
 
   /** Replaces the {@linkplain #setGapHandler gap handler} with one that also gets the gap's topic. */
   public ReaderOptions setTopicGapHandler(BiConsumer<String, Gap> handler) {
-    gaps = PeerNetwork.given(handler, "handler");
+    gaps = ArgumentCheck.given(handler, "handler");
     return this;
   }
 
@@ -61,7 +60,7 @@ public sealed class ReaderOptions permits Reading {
    * in place of an attempt, which fails if it throws. Without a handler, they are logged.
    */
   public ReaderOptions setExpiredHandler(Handler<Message<Envelope<Buffer>>> handler) {
-    expiredHandler = PeerNetwork.given(handler, "handler");
+    expiredHandler = ArgumentCheck.given(handler, "handler");
     return this;
   }
 
@@ -70,13 +69,13 @@ public sealed class ReaderOptions permits Reading {
    * offsets, and continues when it can. Without a handler, they are logged.
    */
   public ReaderOptions setExceptionHandler(Handler<Throwable> handler) {
-    exceptionHandler = PeerNetwork.given(handler, "handler");
+    exceptionHandler = ArgumentCheck.given(handler, "handler");
     return this;
   }
 
   /** Sets a handler for the consumer's sync status. Called at the start, and with each change. */
   public ReaderOptions setStatusHandler(Handler<SyncStatus> handler) {
-    statusHandler = PeerNetwork.given(handler, "handler");
+    statusHandler = ArgumentCheck.given(handler, "handler");
     return this;
   }
 
@@ -94,8 +93,8 @@ public sealed class ReaderOptions permits Reading {
 
   /** The delay after the first failed attempt. It doubles up to the maximum. The defaults are 1 s and 5 min. */
   public ReaderOptions setBackoff(Duration first, Duration max) {
-    long firstMillis = millis(first, "backoff");
-    long maxMillis = millis(max, "maximum backoff");
+    long firstMillis = ArgumentCheck.millis(first, "backoff");
+    long maxMillis = ArgumentCheck.millis(max, "maximum backoff");
     if (maxMillis < firstMillis) {
       throw new IllegalArgumentException(
           "the maximum backoff must be at least the first one, " + first + ", not " + max);
@@ -110,7 +109,7 @@ public sealed class ReaderOptions permits Reading {
    * The handler is not interrupted, and its late success does not count. By default there is no timeout.
    */
   public ReaderOptions setHandlerTimeout(Duration timeout) {
-    timeoutMillis = millis(timeout, "handler timeout");
+    timeoutMillis = ArgumentCheck.millis(timeout, "handler timeout");
     return this;
   }
 
@@ -128,27 +127,21 @@ public sealed class ReaderOptions permits Reading {
    * author's messages without a key count as one key. By default {@code read} runs one call for each author, and {@code readBatch} one in all.
    */
   public ReaderOptions setConcurrency(int calls) {
-    concurrency = count(calls, CONCURRENCY_MAX, "concurrency");
+    concurrency = ArgumentCheck.count(calls, CONCURRENCY_MAX, "concurrency");
     return this;
   }
 
   /** The most messages in one call of a {@linkplain Topic#readBatch batch handler}, 1 to 10,000. The default is 500. */
   public ReaderOptions setMaxBatchSize(int messages) {
-    maxBatchSize = count(messages, BATCH_SIZE_MAX, "maxBatchSize");
+    maxBatchSize = ArgumentCheck.count(messages, BATCH_SIZE_MAX, "maxBatchSize");
     return this;
   }
 
   /** How long a message waits for others to fill its batch. The default is zero: a batch takes what is queued. */
   public ReaderOptions setMaxBatchWait(Duration wait) {
-    maxBatchWaitMillis = Duration.ZERO.equals(wait) ? 0 : millis(wait, "maximum batch wait");
+    maxBatchWaitMillis =
+        Duration.ZERO.equals(wait) ? 0 : ArgumentCheck.millis(wait, "maximum batch wait");
     return this;
-  }
-
-  static int count(int count, int max, String what) {
-    if (count < 1 || count > max) {
-      throw new IllegalArgumentException(what + " must be 1 to " + max + ", not " + count);
-    }
-    return count;
   }
 
   DispatchPolicy dispatchPolicy(boolean isBatched) {
@@ -163,15 +156,6 @@ public sealed class ReaderOptions permits Reading {
         DispatchPolicy.READ_AHEAD_MIN,
         Math.min(DispatchPolicy.READ_AHEAD_MAX, calls * limit.size()));
     return new DispatchPolicy(() -> limit, isBatched, calls, concurrency > 0, readAhead);
-  }
-
-  static long millis(Duration duration, String what) {
-    if (PeerNetwork.given(duration, what).compareTo(Duration.ofMillis(1)) < 0
-        || duration.compareTo(DURATION_MAX) > 0) {
-      throw new IllegalArgumentException(
-          "the " + what + " must be 1 ms to 365 days, not " + duration);
-    }
-    return duration.toMillis();
   }
 
   RetryPolicy retryPolicy() {

@@ -20,7 +20,6 @@ import io.vertx.core.Handler;
 import io.vertx.core.MultiMap;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
-import io.vertx.core.VertxException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
@@ -80,8 +79,8 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
   /** Adapts a handler without headers to encoded bodies. */
   static Function<PeerRequest, Future<Buffer>> bare(Function<PeerRequest, Future<Buffer>> handler) {
     return request -> encoded(
-        handler.apply(withBody(request, PeerNetwork.BYTES.decode(request.body()))),
-        PeerNetwork.BYTES);
+        handler.apply(withBody(request, EnvelopeCodec.BYTES.decode(request.body()))),
+        EnvelopeCodec.BYTES);
   }
 
   /** The same for one with headers. */
@@ -100,7 +99,7 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
   }
 
   private static <T> Future<Buffer> encoded(Future<T> reply, Codec<T> codec) {
-    return PeerNetwork.given(reply, "the handler's future")
+    return ArgumentCheck.given(reply, "the handler's future")
         .map(value -> value == null ? null : codec.encode(value));
   }
 
@@ -262,22 +261,10 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
 
   /** A job that has begun is never called unprocessed, whatever it fails with. */
   private static int code(String topic, Throwable problem) {
-    if (problem instanceof NotDelivered undelivered) {
-      return undelivered.code;
+    if (problem instanceof UndeliveredRequestException undelivered) {
+      return undelivered.code();
     }
     return TopicMessage.isInternal(topic) && NodeBus.isAbsence(problem) ? NodeBus.ABSENT : 500;
-  }
-
-  /** The JSON gateway could not give a job to its consumer. */
-  static final class NotDelivered extends VertxException {
-    private static final long serialVersionUID = 1;
-
-    private final int code;
-
-    NotDelivered(int code, String message) {
-      super(message, true);
-      this.code = code;
-    }
   }
 
   private static String why(Throwable problem) {
@@ -301,14 +288,14 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
     Handler<Throwable> reporter = bus.reporter(); // the peer gets the error, but the bug is local
     Future<Buffer> answer;
     try {
-      answer = PeerNetwork.given(handler.apply(request), "the handler's future");
+      answer = ArgumentCheck.given(handler.apply(request), "the handler's future");
     } catch (Throwable problem) { // an error, too: else the peer would wait for nothing
       reporter.handle(problem);
       return Future.failedFuture(problem);
     }
     return answer.compose(bytes -> Future.succeededFuture(bytes)
-        .map(given ->
-            Handled.of(PeerNetwork.given(given, "the reply (use Buffer.buffer() for an empty one)")
+        .map(given -> Handled.of(
+            ArgumentCheck.given(given, "the reply (use Buffer.buffer() for an empty one)")
                 .getBytes()))
         .onFailure(reporter));
   }

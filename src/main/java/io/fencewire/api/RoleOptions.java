@@ -20,12 +20,12 @@ public final class RoleOptions {
 
   /** A role without a read list, and without other rights. */
   public RoleOptions(String name) {
-    this.name = PeerNetwork.given(name, "name");
+    this.name = ArgumentCheck.given(name, "name");
   }
 
   /** A role with these rights, and without a read list. */
   public static RoleOptions of(RoleRights rights) {
-    RoleOptions role = new RoleOptions(PeerNetwork.given(rights, "rights").name());
+    RoleOptions role = new RoleOptions(ArgumentCheck.given(rights, "rights").name());
     role.publish.addAll(rights.publish());
     role.handle.addAll(rights.handle());
     role.request.addAll(rights.request());
@@ -34,32 +34,32 @@ public final class RoleOptions {
 
   /** Adds topics on which its members may publish. */
   public RoleOptions addPublish(String... patterns) {
-    publish.addAll(List.of(PeerNetwork.given(patterns, "patterns")));
+    publish.addAll(List.of(ArgumentCheck.given(patterns, "patterns")));
     return this;
   }
 
   /** Adds topics whose requests and streams they may receive. */
   public RoleOptions addHandle(String... patterns) {
-    handle.addAll(List.of(PeerNetwork.given(patterns, "patterns")));
+    handle.addAll(List.of(ArgumentCheck.given(patterns, "patterns")));
     return this;
   }
 
   /** Adds topics on which they may send requests and open streams. */
   public RoleOptions addRequest(String... patterns) {
-    request.addAll(List.of(PeerNetwork.given(patterns, "patterns")));
+    request.addAll(List.of(ArgumentCheck.given(patterns, "patterns")));
     return this;
   }
 
   /** Adds topics that they may read. */
   public RoleOptions addRead(String... patterns) {
     List<String> all = new ArrayList<>(read == null ? List.of() : read);
-    all.addAll(List.of(PeerNetwork.given(patterns, "patterns")));
+    all.addAll(List.of(ArgumentCheck.given(patterns, "patterns")));
     return setRead(all);
   }
 
   /** Replaces the read list. With an empty one they may read nothing. */
   public RoleOptions setRead(List<String> patterns) {
-    read = List.copyOf(PeerNetwork.given(patterns, "patterns"));
+    read = List.copyOf(ArgumentCheck.given(patterns, "patterns"));
     return this;
   }
 

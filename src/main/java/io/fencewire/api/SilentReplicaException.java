@@ -8,8 +8,8 @@ public final class SilentReplicaException extends IllegalStateException {
 
   /** With the report of the change. */
   public SilentReplicaException(String message, OwnerReport report) {
-    super(PeerNetwork.given(message, "message"));
-    this.report = PeerNetwork.given(report, "report");
+    super(ArgumentCheck.given(message, "message"));
+    this.report = ArgumentCheck.given(report, "report");
   }
 
   /** What was done, and who was silent. */

@@ -80,7 +80,7 @@ final class TableDecoder<T> {
 
   /** Why the codec has failed last. */
   String lastFailure() {
-    return Topic.printable(lastFailure);
+    return LogText.printable(lastFailure);
   }
 
   /**

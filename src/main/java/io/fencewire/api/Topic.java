@@ -31,9 +31,6 @@ public final class Topic<T> {
    */
   static final int AUTHORS_MAX = 100;
 
-  /** The longest reason in the log, in characters. It may come from an untrusted peer. */
-  private static final int REASON_MAX = 300;
-
   private final PeerNetwork network;
   private final String name;
   private final Codec<T> codec;
@@ -72,7 +69,7 @@ public final class Topic<T> {
   /** Like {@link PeerNetwork#publish(String, Buffer, PublishOptions)}. */
   public Future<MessageId> publish(T body, PublishOptions options) {
     return network.call(() -> network.publish(
-        name, codec.encode(body), values == null, PeerNetwork.given(options, "options")));
+        name, codec.encode(body), values == null, ArgumentCheck.given(options, "options")));
   }
 
   /** Like {@link PeerNetwork#flush()}, for this topic. */
@@ -97,7 +94,7 @@ public final class Topic<T> {
 
   /** Like {@link PeerNetwork#replay(String, From)}. */
   public MessageStream<T> replay(From from) {
-    return network.stream(name, PeerNetwork.given(from, "from"), codec)
+    return network.stream(name, ArgumentCheck.given(from, "from"), codec)
         .whenUnreadable(this::report);
   }
 
@@ -140,7 +137,7 @@ public final class Topic<T> {
         codec,
         how,
         false,
-        PeerNetwork.given(handler, "handler").compose(one -> one.get(0))));
+        ArgumentCheck.given(handler, "handler").compose(one -> one.get(0))));
   }
 
   /** Like {@link #consume}, with the batches of {@link #readBatch}. */
@@ -175,7 +172,7 @@ public final class Topic<T> {
    * @param rule the greater message wins; on a tie, the later one
    */
   public Latest<T> latest(String table, Function<T, Key> read, Comparator<Message<T>> rule) {
-    return table(table, byBody(read), PeerNetwork.given(rule, "rule"));
+    return table(table, byBody(read), ArgumentCheck.given(rule, "rule"));
   }
 
   /**
@@ -189,13 +186,13 @@ public final class Topic<T> {
   }
 
   private Function<Message<T>, Key> byBody(Function<T, Key> read) {
-    return PeerNetwork.given(read, "key function").compose(Message::body);
+    return ArgumentCheck.given(read, "key function").compose(Message::body);
   }
 
   private Latest<T> table(
       String table, Function<Message<T>, Key> read, @Nullable Comparator<Message<T>> rule) {
     PermissionCheck.requireToRead(network.bus(), name);
-    return network.latest(name, PeerNetwork.given(table, "table name"), codec, read, rule);
+    return network.latest(name, ArgumentCheck.given(table, "table name"), codec, read, rule);
   }
 
   /** Like {@link PeerNetwork#validate}. */
@@ -214,7 +211,7 @@ public final class Topic<T> {
   }
 
   private static <A> Codec<A> replies(Codec<A> answer) {
-    return EnvelopeCodec.nonNull(PeerNetwork.given(answer, "codec"), "reply");
+    return EnvelopeCodec.nonNull(ArgumentCheck.given(answer, "codec"), "reply");
   }
 
   /** Logs once per author: one with a newer program would otherwise flood the log. */
@@ -228,13 +225,7 @@ public final class Topic<T> {
           "Skipping undecodable messages of {} on topic '{}': {}",
           author,
           TopicSelector.text(name),
-          printable(String.valueOf(problem)));
+          LogText.printable(String.valueOf(problem)));
     }
-  }
-
-  /** A peer's text as one short line for the log. */
-  static String printable(String text) {
-    String line = text.replaceAll("\\p{Cntrl}+", " ");
-    return line.length() > REASON_MAX ? line.substring(0, REASON_MAX) + "…" : line;
   }
 }

@@ -91,7 +91,7 @@ final class ValidatorRegistration<T> {
     }
 
     return Future.succeededFuture(new Message<>(id, topic, time, body))
-        .compose(message -> PeerNetwork.given(validate.apply(message), "the validator's future"))
-        .map(judgement -> PeerNetwork.given(judgement, "the validator's result"));
+        .compose(message -> ArgumentCheck.given(validate.apply(message), "the validator's future"))
+        .map(judgement -> ArgumentCheck.given(judgement, "the validator's result"));
   }
 }

@@ -27,7 +27,7 @@ public final class Work<Q, A> {
   /** Like {@link PeerNetwork#handle(String, int, Function)}. */
   public Future<Subscription> handle(int atOnce, Function<Q, Future<A>> handler) {
     return network.call(() -> {
-      Function<Q, Future<A>> given = PeerNetwork.given(handler, "handler");
+      Function<Q, Future<A>> given = ArgumentCheck.given(handler, "handler");
       return handle(atOnce, (caller, body) -> given.apply(body));
     });
   }
@@ -35,11 +35,11 @@ public final class Work<Q, A> {
   /** Like {@link #handle(int, Function)}, but the handler also gets the caller's identity. */
   public Future<Subscription> handle(int atOnce, BiFunction<PeerId, Q, Future<A>> handler) {
     return network.call(() -> {
-      BiFunction<PeerId, Q, Future<A>> given = PeerNetwork.given(handler, "handler");
+      BiFunction<PeerId, Q, Future<A>> given = ArgumentCheck.given(handler, "handler");
       return network.handleEncoded(
           topic,
           atOnce,
-          request -> PeerNetwork.given(
+          request -> ArgumentCheck.given(
                   given.apply(request.from(), question.decode(request.body())),
                   "the handler's future")
               .map(answer::encode));

@@ -209,7 +209,7 @@ class MessageStreamTest {
     AtomicLong clock = new AtomicLong(Long.MIN_VALUE + 1);
     answered();
     loop.turn(
-        () -> new MessageStream<>(vertx, bus, "t", null, PeerNetwork.BYTES, null, 7, clock::get));
+        () -> new MessageStream<>(vertx, bus, "t", null, EnvelopeCodec.BYTES, null, 7, clock::get));
     answered();
 
     clock.addAndGet(5_000_000_000L);
@@ -229,7 +229,7 @@ class MessageStreamTest {
       Ear thatInstance = Ear.at(remote, remote.addresses().instance(source));
       AtomicLong clock = new AtomicLong(100);
       streams.add(new MessageStream<>(
-          local, new NodeBus(local, "alpha"), "t", null, PeerNetwork.BYTES, null, 7, clock::get));
+          local, new NodeBus(local, "alpha"), "t", null, EnvelopeCodec.BYTES, null, 7, clock::get));
 
       var question = anyInstance.message(AskInstance.class, any -> true);
       clock.addAndGet(30);

@@ -13,6 +13,6 @@ public final class SimStream {
   public static MessageStream<Buffer> of(Vertx vertx, NodeBus bus, String topic, Actor actor) {
     long id = actor.world().generator().nextLong();
     return new MessageStream<>(
-        vertx, bus, topic, null, PeerNetwork.BYTES, null, id, actor::nanoTime);
+        vertx, bus, topic, null, EnvelopeCodec.BYTES, null, id, actor::nanoTime);
   }
 }

@@ -1,0 +1,20 @@
+package io.fencewire.api;
+
+import io.vertx.core.VertxException;
+
+/** The JSON gateway or the bridge could not give a request to its consumer. */
+final class UndeliveredRequestException extends VertxException {
+  private static final long serialVersionUID = 1;
+
+  private final int code;
+
+  UndeliveredRequestException(int code, String message) {
+    super(message, true);
+    this.code = code;
+  }
+
+  /** The failure code that the caller gets. */
+  int code() {
+    return code;
+  }
+}
