@@ -15,6 +15,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Envelope<T> {
 
+  static {
+    ApiAccess.install(new ApiAccessProvider());
+  }
+
   private final T value;
   private final List<Map.Entry<String, String>> reserved = new ArrayList<>(0);
   private @Nullable MultiMap headers;

@@ -39,10 +39,11 @@ final class EnvelopeCodec {
   static <T> Codec<Envelope<T>> withHeaders(Codec<T> codec) {
     return Codec.of(
         envelope -> wrap(
-            ArgumentCheck.given(envelope, "envelope").toSend(), codec.encode(envelope.value())),
+            ApiAccess.get().headersToSend(ArgumentCheck.given(envelope, "envelope")),
+            codec.encode(envelope.value())),
         body -> {
           EnvelopeFormat.Head head = head(body);
-          return Envelope.of(codec.decode(rest(body, head)), head.headers());
+          return ApiAccess.get().envelope(codec.decode(rest(body, head)), head.headers());
         });
   }
 

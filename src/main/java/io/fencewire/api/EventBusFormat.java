@@ -81,7 +81,7 @@ final class EventBusFormat {
     Envelope<Buffer> encode(Object body) {
       Buffer out = Buffer.buffer();
       writer.accept(out, type.cast(body));
-      return Envelope.of(out).setReserved(TYPE, name);
+      return ApiAccess.get().setReserved(Envelope.of(out), TYPE, name);
     }
   }
 
@@ -118,7 +118,7 @@ final class EventBusFormat {
 
   Envelope<Buffer> encode(@Nullable Object body) {
     if (body == null) {
-      return Envelope.of(Buffer.buffer()).setReserved(TYPE, NULL);
+      return ApiAccess.get().setReserved(Envelope.of(Buffer.buffer()), TYPE, NULL);
     }
     for (BodyType<?> one : types) {
       if (one.type.isInstance(body)) {
@@ -130,7 +130,7 @@ final class EventBusFormat {
 
   /** A body without a type is a buffer: its sender is no bridge. */
   Decoded decode(Envelope<Buffer> envelope) {
-    String name = Objects.requireNonNullElse(envelope.reserved(TYPE), "buffer");
+    String name = Objects.requireNonNullElse(ApiAccess.get().reserved(envelope, TYPE), "buffer");
     DeliveryOptions options = new DeliveryOptions().setHeaders(envelope.headers());
     if (name.equals(NULL)) {
       return new Decoded(null, options);

@@ -141,7 +141,7 @@ final class EventBusReceiver {
   }
 
   private Future<Void> publish(PeerId author, Envelope<Buffer> envelope) {
-    if (address.origin.equals(envelope.reserved(EventBusFormat.ORIGIN))) {
+    if (address.origin.equals(ApiAccess.get().reserved(envelope, EventBusFormat.ORIGIN))) {
       return Future.succeededFuture();
     }
     sessions.published(author, envelope);
@@ -157,7 +157,7 @@ final class EventBusReceiver {
       Decoded message = address.options.format.decode(envelope);
       message.options().setSendTimeout(timeout.toMillis());
       return mayHaveConsumer()
-          ? attempt(message, envelope.reserved(EventBusFormat.SEND) != null, 1)
+          ? attempt(message, ApiAccess.get().reserved(envelope, EventBusFormat.SEND) != null, 1)
           : noConsumer();
     });
   }

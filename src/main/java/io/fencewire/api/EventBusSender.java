@@ -121,7 +121,8 @@ final class EventBusSender {
         fail(
             message,
             write,
-            new PeerException(Failure.NO_HANDLER, "a localOnly message has missed its consumer"));
+            ApiAccess.get()
+                .peerException(Failure.NO_HANDLER, "a localOnly message has missed its consumer"));
       }
       return;
     }
@@ -153,12 +154,10 @@ final class EventBusSender {
     Kind kind = !message.isSend()
         ? Kind.PUBLISH
         : message.replyAddress() == null ? Kind.SEND : Kind.REQUEST;
-    Envelope<Buffer> envelope = address
-        .options
-        .format
-        .encode(message.body(), message.headers())
-        .setReserved(EventBusFormat.SEND, kind == Kind.SEND ? "" : null)
-        .setReserved(EventBusFormat.ORIGIN, kind == Kind.PUBLISH ? address.origin : null);
+    Envelope<Buffer> envelope = address.options.format.encode(message.body(), message.headers());
+    ApiAccess.get().setReserved(envelope, EventBusFormat.SEND, kind == Kind.SEND ? "" : null);
+    ApiAccess.get()
+        .setReserved(envelope, EventBusFormat.ORIGIN, kind == Kind.PUBLISH ? address.origin : null);
     return new Outgoing(
         ++lastId,
         kind,
@@ -174,8 +173,8 @@ final class EventBusSender {
   }
 
   private void expire(Outgoing one) {
-    Throwable late = new PeerException(
-        Failure.TIMEOUT, "no reply came within " + one.timeout.toMillis() + " ms");
+    Throwable late = ApiAccess.get()
+        .peerException(Failure.TIMEOUT, "no reply came within " + one.timeout.toMillis() + " ms");
     if (queue.withdraw(one)) {
       one.result.tryFail(late);
     } else { // its transfer times out now too, and knows the cause
@@ -303,8 +302,8 @@ final class EventBusSender {
   private Future<Buffer> request(
       Transfer<Outgoing> transfer, Buffer body, Duration timeout, int attempt) {
     if (transfer.first().queuedAt - absentAt < 0) {
-      return Future.failedFuture(
-          new PeerException(Failure.NO_HANDLER, "none was found while the message was queued"));
+      return Future.failedFuture(ApiAccess.get()
+          .peerException(Failure.NO_HANDLER, "none was found while the message was queued"));
     }
     long began = address.nanoTime();
     PeerRequestOptions how = new PeerRequestOptions().setTimeout(timeout).setTried(peer -> {

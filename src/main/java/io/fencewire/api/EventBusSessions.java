@@ -119,8 +119,8 @@ final class EventBusSessions {
 
   /** Lets the transfers follow that wait for this publish, in a later task. */
   void published(PeerId author, Envelope<Buffer> message) {
-    String origin = message.reserved(EventBusFormat.ORIGIN);
-    String order = message.reserved(TransferFormat.ORDER);
+    String origin = ApiAccess.get().reserved(message, EventBusFormat.ORIGIN);
+    String order = ApiAccess.get().reserved(message, TransferFormat.ORDER);
     if (origin != null && order != null) {
       Session session = session(author, origin);
       session.sequencer.published(TransferOrder.parse(order).number(), address.nanoTime());

@@ -35,7 +35,7 @@ record GroupClient(PeerNetwork network, List<PeerId> hubs, Join join, LongSuppli
         String both = earlier.getMessage() + "; " + later.getMessage();
         return Future.failedFuture(
             earlier instanceof PeerException || later instanceof PeerException
-                ? new PeerException(Failure.NOT_CONNECTED, both)
+                ? ApiAccess.get().peerException(Failure.NOT_CONNECTED, both)
                 : new IllegalStateException(both));
       }));
     }
@@ -59,9 +59,9 @@ record GroupClient(PeerNetwork network, List<PeerId> hubs, Join join, LongSuppli
     if (reply.result() instanceof Rejected rejected) {
       return Future.failedFuture(
           switch (rejected.kind()) {
-            case UNAVAILABLE -> new PeerException(Failure.BUSY, what + rejected.why());
+            case UNAVAILABLE -> ApiAccess.get().peerException(Failure.BUSY, what + rejected.why());
             case MISMATCH -> new IllegalStateException(what + rejected.why());
-            case DENIED -> new PermissionDeniedException(what + rejected.why());
+            case DENIED -> ApiAccess.get().permissionDenied(what + rejected.why());
           });
     }
     Failure failure =
@@ -70,9 +70,13 @@ record GroupClient(PeerNetwork network, List<PeerId> hubs, Join join, LongSuppli
         failure == Failure.NO_HANDLER || failure == Failure.UNSUPPORTED
             ? new IllegalStateException(
                 what + "it has no key 'groups', or runs a release without consumer groups")
-            : new PeerException(
-                failure,
-                what + (reply.failed() ? reply.cause().getMessage() : "its reply is malformed")));
+            : ApiAccess.get()
+                .peerException(
+                    failure,
+                    what
+                        + (reply.failed()
+                            ? reply.cause().getMessage()
+                            : "its reply is malformed")));
   }
 
   Future<GroupMessage> send(GroupSession session, Poll poll) {

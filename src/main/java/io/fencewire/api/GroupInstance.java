@@ -155,11 +155,12 @@ final class GroupInstance<T> implements Subscription {
       if (isOver || now - call.since >= call.session.timeoutMillis) {
         boolean hasBegun = call.isTaken.getAndSet(true);
         if (unconfirmed.remove(call)) {
-          report(new PeerException(
-              Failure.TIMEOUT,
-              "group '" + client.join().group()
-                  + "' can't begin a call: a round trip to its hub must take less than "
-                  + GroupMessage.START_MILLIS + " ms"));
+          report(ApiAccess.get()
+              .peerException(
+                  Failure.TIMEOUT,
+                  "group '" + client.join().group()
+                      + "' can't begin a call: a round trip to its hub must take less than "
+                      + GroupMessage.START_MILLIS + " ms"));
         }
         finish(
             call,

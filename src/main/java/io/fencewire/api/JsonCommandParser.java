@@ -220,7 +220,9 @@ final class JsonCommandParser {
   /** The body with its optional headers. */
   Envelope<Buffer> envelope() {
     Buffer body = Buffer.buffer(body());
-    return field("headers", () -> Envelope.of(body, JsonMapper.headers(json.getValue("headers"))));
+    return field(
+        "headers",
+        () -> ApiAccess.get().envelope(body, JsonMapper.headers(json.getValue("headers"))));
   }
 
   /** The same with an optional key and time to live. Null means none. */

@@ -100,7 +100,10 @@ public final class JsonCommands {
     // Without headers it gets no trace either: a released consumer would see that in the body.
     return network
         .call(() -> network.publish(
-            topic, EnvelopeCodec.ENVELOPES.encode(envelope), !envelope.toSend().isEmpty(), options))
+            topic,
+            EnvelopeCodec.ENVELOPES.encode(envelope),
+            !ApiAccess.get().headersToSend(envelope).isEmpty(),
+            options))
         .map(id -> new JsonObject().put("id", id.toString()));
   }
 
@@ -239,7 +242,8 @@ public final class JsonCommands {
             topic, body, new PeerRequestOptions().setTimeout(timeout).setIdempotent(isRepeatable))
         : network.requestWithHeaders(peer, topic, body, timeout);
     return answer.map(given -> JsonMapper.withHeaders(
-        JsonMapper.withBody(new JsonObject(), given.value().getBytes()), given.toSend()));
+        JsonMapper.withBody(new JsonObject(), given.value().getBytes()),
+        ApiAccess.get().headersToSend(given)));
   }
 
   private Future<JsonObject> peers(JsonCommandParser request) {
@@ -301,7 +305,7 @@ public final class JsonCommands {
     Envelope<Buffer> envelope = message.body();
     return JsonMapper.withHeaders(
         message(new Message<>(message.id(), message.topic(), message.time(), envelope.value())),
-        envelope.toSend());
+        ApiAccess.get().headersToSend(envelope));
   }
 
   /** The notice of an expired message. It has a gap's fields and no id, so no client takes it for a message. */

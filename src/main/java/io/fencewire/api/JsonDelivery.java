@@ -118,7 +118,7 @@ final class JsonDelivery {
       return;
     }
     if (isVoid.getAsBoolean()) {
-      reply.fail(new PermissionDeniedException("the message has become void"));
+      reply.fail(ApiAccess.get().permissionDenied("the message has become void"));
       return;
     }
     JsonObject notice = expiry.get();

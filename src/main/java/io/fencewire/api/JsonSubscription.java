@@ -67,7 +67,7 @@ final class JsonSubscription {
 
   private static int size(Envelope<Buffer> envelope) {
     int size = envelope.value().length();
-    for (Map.Entry<String, String> header : envelope.toSend()) {
+    for (Map.Entry<String, String> header : ApiAccess.get().headersToSend(envelope)) {
       size += header.getKey().length() + header.getValue().length();
     }
     return size;

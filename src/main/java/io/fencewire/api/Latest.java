@@ -67,7 +67,9 @@ public final class Latest<T> {
 
   private Future<Void> ifPermitted(Supplier<Future<Void>> call) {
     String denial = guard.denial();
-    return denial == null ? call.get() : Future.failedFuture(new PermissionDeniedException(denial));
+    return denial == null
+        ? call.get()
+        : Future.failedFuture(ApiAccess.get().permissionDenied(denial));
   }
 
   /** Loads the saved table, and then subscribes to newer messages. */

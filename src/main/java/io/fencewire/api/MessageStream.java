@@ -275,7 +275,7 @@ public final class MessageStream<T> implements ReadStream<Message<T>> {
     } else if (part.event() instanceof GapTopic named) {
       nextGapTopic = named.topic();
     } else if (part.event() instanceof CursorEvent.UplinkDenied denied) {
-      reportDenial(new PermissionDeniedException(denied.cause()));
+      reportDenial(ApiAccess.get().permissionDenied(denied.cause()));
     }
     // Without a handler, the node's own log line and counter report an error.
     if (part.error() != null && exceptionHandler != null) {

@@ -17,7 +17,7 @@ final class PermissionCheck {
     String denial =
         state == null || state.current().policy() == null ? null : state.denial(right, topic);
     if (denial != null) {
-      throw new PermissionDeniedException(denial);
+      throw ApiAccess.get().permissionDenied(denial);
     }
   }
 
@@ -53,6 +53,6 @@ final class PermissionCheck {
             && failed.failure() == Failure.NO_HANDLER
         ? state.handlerDenial(peer, topic)
         : null;
-    return denial == null ? problem : new PeerException(Failure.NO_HANDLER, denial);
+    return denial == null ? problem : ApiAccess.get().peerException(Failure.NO_HANDLER, denial);
   }
 }

@@ -42,7 +42,7 @@ final class ReadGuard {
   void require() {
     String denial = denial();
     if (denial != null) {
-      throw new PermissionDeniedException(denial);
+      throw ApiAccess.get().permissionDenied(denial);
     }
   }
 }

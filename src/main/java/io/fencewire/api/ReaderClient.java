@@ -131,7 +131,7 @@ final class ReaderClient {
     return bus.call(call)
         .recover(problem -> Future.failedFuture(
             problem instanceof ReaderOffsets.NoNodeException
-                ? new NodeNotRunningException(String.valueOf(problem.getMessage()))
+                ? ApiAccess.get().nodeNotRunning(String.valueOf(problem.getMessage()))
                 : problem));
   }
 

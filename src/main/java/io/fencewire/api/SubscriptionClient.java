@@ -142,7 +142,7 @@ final class SubscriptionClient {
     unsubscribe(source);
     source = null;
     if (denial == null) {
-      PermissionDeniedException problem = new PermissionDeniedException(why);
+      PermissionDeniedException problem = ApiAccess.get().permissionDenied(why);
       denial = problem;
       detachListener.run();
       denialListener.accept(problem);

@@ -38,7 +38,8 @@ final class TransferFormat {
   record Receipt(int taken, List<Result> errors) {}
 
   static boolean hasRoomForOrder(Envelope<Buffer> message) {
-    List<Map.Entry<String, String>> headers = new ArrayList<>(message.toSend());
+    List<Map.Entry<String, String>> headers =
+        new ArrayList<>(ApiAccess.get().headersToSend(message));
     headers.addAll(RESERVE);
     return EnvelopeFormat.fits(headers, message.value().length());
   }
@@ -51,16 +52,19 @@ final class TransferFormat {
           .appendInt(call.timeoutMillis)
           .appendInt(call.body.length())
           .appendBuffer(call.body));
-      envelope = Envelope.of(out).setReserved(EventBusFormat.TYPE, "batch");
+      envelope = ApiAccess.get().setReserved(Envelope.of(out), EventBusFormat.TYPE, "batch");
     } else {
       Call call = calls.get(0);
-      envelope = EnvelopeCodec.ENVELOPES
-          .decode(call.body)
+      envelope = EnvelopeCodec.ENVELOPES.decode(call.body);
+      ApiAccess.get()
           .setReserved(
-              CALL, order.mode() == Mode.PUBLISH ? null : call.id + " " + call.timeoutMillis);
+              envelope,
+              CALL,
+              order.mode() == Mode.PUBLISH ? null : call.id + " " + call.timeoutMillis);
     }
-    return EnvelopeCodec.ENVELOPES.encode(
-        envelope.setReserved(EventBusFormat.ORIGIN, origin).setReserved(ORDER, order.text()));
+    ApiAccess.get().setReserved(envelope, EventBusFormat.ORIGIN, origin);
+    ApiAccess.get().setReserved(envelope, ORDER, order.text());
+    return EnvelopeCodec.ENVELOPES.encode(envelope);
   }
 
   static List<Call> readCalls(Buffer in) {

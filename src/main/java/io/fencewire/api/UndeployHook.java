@@ -37,8 +37,8 @@ final class UndeployHook implements Closeable {
    */
   static <T> Future<T> refuseLateCall(Vertx vertx, String topic) {
     Promise<T> refused = VertxInternals.promise(vertx.getOrCreateContext());
-    PeerException why =
-        new PeerException(Failure.NOT_SENT, "'" + topic + "': its verticle was undeployed");
+    PeerException why = ApiAccess.get()
+        .peerException(Failure.NOT_SENT, "'" + topic + "': its verticle was undeployed");
     VertxInternals.createEventLoopContext(vertx) // the verticle's own timers have ended
         .runOnContext(turn -> vertx.setTimer(REFUSAL_MILLIS, due -> refused.fail(why)));
     return refused.future();

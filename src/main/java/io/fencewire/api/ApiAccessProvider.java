@@ -1,0 +1,45 @@
+package io.fencewire.api;
+
+import io.fencewire.peer.Failure;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link ApiAccess} in the package of the members that it reaches. */
+final class ApiAccessProvider extends ApiAccess {
+
+  @Override
+  public <T> Envelope<T> envelope(T value, List<Map.Entry<String, String>> headers) {
+    return Envelope.of(value, headers);
+  }
+
+  @Override
+  public List<Map.Entry<String, String>> headersToSend(Envelope<?> envelope) {
+    return envelope.toSend();
+  }
+
+  @Override
+  public @Nullable String reserved(Envelope<?> envelope, String name) {
+    return envelope.reserved(name);
+  }
+
+  @Override
+  public <T> Envelope<T> setReserved(Envelope<T> envelope, String name, @Nullable String text) {
+    return envelope.setReserved(name, text);
+  }
+
+  @Override
+  public PeerException peerException(Failure failure, String message) {
+    return new PeerException(failure, message);
+  }
+
+  @Override
+  public PermissionDeniedException permissionDenied(String denial) {
+    return new PermissionDeniedException(denial);
+  }
+
+  @Override
+  public NodeNotRunningException nodeNotRunning(String message) {
+    return new NodeNotRunningException(message);
+  }
+}
