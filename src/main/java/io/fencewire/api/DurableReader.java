@@ -56,7 +56,7 @@ final class DurableReader<T> {
 
   private final Context context;
 
-  private final MessageStream<Buffer> stream;
+  private final MessageSubscription<Buffer> stream;
   private final ReaderHandler<T> handler;
   private final DispatchPolicy policy;
   private final Bookmark bookmark;
@@ -85,7 +85,7 @@ final class DurableReader<T> {
   DurableReader(
       Context context,
       NodeBus bus,
-      MessageStream<Buffer> stream,
+      MessageSubscription<Buffer> stream,
       Bookmark bookmark,
       ReaderHandler<T> handler,
       BooleanSupplier hasClaim) {

@@ -69,9 +69,10 @@ final class EventBusReceiver {
 
   Future<?> start() {
 
-    MessageStream<Envelope<Buffer>> stream = address
+    MessageSubscription<Envelope<Buffer>> stream = address
         .network
-        .streamWhenPermitted(address.topic, null, EnvelopeCodec.ENVELOPES)
+        .subscriptions()
+        .openWhenPermitted(address.topic, null, EnvelopeCodec.ENVELOPES)
         .exceptionHandler(problem -> LOG.warn(
             "The inbound address '{}' gets no publishes for now: {}",
             address.name,

@@ -10,12 +10,10 @@ public final class From {
 
   private static final From BEGINNING = new From(0, null);
 
-  private final int last;
-  private final @Nullable MessageId after;
+  private final SubscriptionStart start;
 
   private From(int last, @Nullable MessageId after) {
-    this.last = last;
-    this.after = after;
+    this.start = new SubscriptionStart(last, after);
   }
 
   /** Starts at the oldest message that this node or a reachable replica retains. */
@@ -41,12 +39,7 @@ public final class From {
     return new From(0, ArgumentCheck.given(message, "message id"));
   }
 
-  int last() {
-    return last;
-  }
-
-  @Nullable
-  MessageId after() {
-    return after;
+  SubscriptionStart start() {
+    return start;
   }
 }

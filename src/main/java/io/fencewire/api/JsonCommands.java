@@ -132,11 +132,11 @@ public final class JsonCommands {
     if (request.has("last") && request.has("after")) {
       throw new JsonCommandParser.Fault("last", "last and after can't be combined");
     }
-    From from = request.has("last")
-        ? From.last((int) request.number("last", 1, From.LAST_MAX))
+    SubscriptionStart from = request.has("last")
+        ? new SubscriptionStart((int) request.number("last", 1, From.LAST_MAX), null)
         : request.has("after")
-            ? From.after(request.text("after", MessageId::parse))
-            : From.beginning();
+            ? new SubscriptionStart(0, request.text("after", MessageId::parse))
+            : SubscriptionStart.BEGINNING;
     request.end();
     Promise<JsonObject> answer = Promise.promise();
     JsonArray messages = new JsonArray();
@@ -146,7 +146,8 @@ public final class JsonCommands {
     Runnable full = () -> answer.tryComplete(page.put("isAll", false));
     JsonArray expired = new JsonArray();
     Map<LogId, JsonObject> lastExpired = new HashMap<>();
-    MessageStream<Envelope<Buffer>> stream = network.stream(topic, from, EnvelopeCodec.ENVELOPES);
+    MessageSubscription<Envelope<Buffer>> stream =
+        network.subscriptions().open(topic, from, EnvelopeCodec.ENVELOPES);
     stream
         .expiredHandler(message -> {
           if (answer.future().isComplete()) {
@@ -281,10 +282,7 @@ public final class JsonCommands {
    */
   public static MessageStream<Buffer> stream(
       PeerNetwork network, String topic, @Nullable From from) {
-    MessageStream<Buffer> stream =
-        from == null ? network.subscribe(topic) : network.replay(topic, from);
-    stream.setCredit(STREAM_CREDIT);
-    return stream;
+    return remoteStream(network, topic, from, EnvelopeCodec.BYTES);
   }
 
   /** A command's topic, or the reserved name of its pattern. Throws unless it has one valid field of the two. */
@@ -295,9 +293,14 @@ public final class JsonCommands {
   /** Like {@link #stream}, with headers. */
   public static MessageStream<Envelope<Buffer>> streamWithHeaders(
       PeerNetwork network, String topic, @Nullable From from) {
-    MessageStream<Envelope<Buffer>> stream = network.stream(topic, from, EnvelopeCodec.ENVELOPES);
+    return remoteStream(network, topic, from, EnvelopeCodec.ENVELOPES);
+  }
+
+  private static <T> MessageStream<T> remoteStream(
+      PeerNetwork network, String topic, @Nullable From from, Codec<T> codec) {
+    MessageSubscription<T> stream = network.stream(topic, from, codec);
     stream.setCredit(STREAM_CREDIT);
-    return stream;
+    return new MessageStream<>(stream);
   }
 
   /** Converts a message to JSON, with its headers, key and time to live. */

@@ -21,7 +21,7 @@ final class JsonSubscription {
   /** A smaller message counts as this much of the window. */
   private static final int MESSAGE_BYTES_MIN = 1024;
 
-  private final MessageStream<Envelope<Buffer>> stream;
+  private final MessageSubscription<Envelope<Buffer>> stream;
   private final String topic;
   private final int windowBytes;
   private final JsonDelivery delivery;
@@ -55,7 +55,9 @@ final class JsonSubscription {
     this.windowBytes = windowBytes;
     this.delivery = delivery;
     this.onFailure = onFailure;
-    this.stream = network.stream(topic, null, EnvelopeCodec.ENVELOPES)
+    this.stream = network
+        .subscriptions()
+        .open(topic, null, EnvelopeCodec.ENVELOPES)
         .delegateExpiry(delivery::setExpiryCheck);
     stream.exceptionHandler(onReadError);
     stream.setCredit(windowBytes);

@@ -29,7 +29,7 @@ final class JsonSubscriptionCommands {
   private final JsonBus json;
   private final PeerNetwork network;
   private final String id;
-  private final Map<String, MessageStream<Envelope<Buffer>>> shared = new HashMap<>();
+  private final Map<String, MessageSubscription<Envelope<Buffer>>> shared = new HashMap<>();
   private final Map<String, JsonSubscription> named = new HashMap<>(); // by address
   private final Map<String, Set<String>> clients = new HashMap<>(); // of each named one
 
@@ -72,7 +72,9 @@ final class JsonSubscriptionCommands {
     String address = sharedAddress(topic);
     shared.computeIfAbsent(
         topic,
-        none -> network.stream(topic, null, EnvelopeCodec.ENVELOPES)
+        none -> network
+            .subscriptions()
+            .open(topic, null, EnvelopeCodec.ENVELOPES)
             .exceptionHandler(JsonCommands.denialAnnouncer(bus, address, topic))
             .expiredHandler(message -> bus.announce(address, JsonCommands.expired(message)))
             .handler(message -> bus.announce(address, toJson(message)))
@@ -158,7 +160,7 @@ final class JsonSubscriptionCommands {
       return Future.succeededFuture(false);
     }
     ofBus.remove(topic);
-    MessageStream<Envelope<Buffer>> stream = shared.remove(topic);
+    MessageSubscription<Envelope<Buffer>> stream = shared.remove(topic);
     return stream == null ? Future.succeededFuture(false) : stream.cancel().map(true);
   }
 

@@ -65,7 +65,7 @@ public final class PeerNetwork {
 
   private final Vertx vertx;
   private final NodeBus bus;
-  private final ResumeCache resumes = new ResumeCache();
+  private final SubscriptionFactory subscriptions;
   private final ServerDirectory servers;
   private final DialClient dialer;
   private final PublishClient publisher;
@@ -78,6 +78,7 @@ public final class PeerNetwork {
   private PeerNetwork(Vertx vertx, NodeBus bus) {
     this.vertx = vertx;
     this.bus = bus;
+    this.subscriptions = new SubscriptionFactory(vertx, bus);
     this.readers = new ReaderClient(vertx, bus);
     LongSupplier nanoTime = RuntimeEnvironment.of(vertx).nanoTime();
     Context owner = bus.loops().clientContext(bus.addresses().node());
@@ -195,7 +196,7 @@ public final class PeerNetwork {
    * May be called before the node starts.
    */
   public MessageStream<Buffer> subscribe(String topic) {
-    return stream(topic, null, BYTES);
+    return new MessageStream<>(stream(topic, null, BYTES));
   }
 
   /** Like {@link #subscribe}, but starts at the oldest retained message. */
@@ -208,7 +209,7 @@ public final class PeerNetwork {
    * from the folders of other nodes.
    */
   public MessageStream<Buffer> replay(String topic, From from) {
-    return stream(topic, given(from, "from"), BYTES);
+    return new MessageStream<>(stream(topic, given(from, "from"), BYTES));
   }
 
   /**
@@ -411,27 +412,12 @@ public final class PeerNetwork {
     return purge(topic);
   }
 
-  <T> MessageStream<T> stream(String topic, @Nullable From from, Codec<T> codec) {
-    TopicMessage.check(topic);
-    PermissionCheck.requireToRead(bus, topic);
-    return streamWhenPermitted(topic, from, codec);
+  <T> MessageSubscription<T> stream(String topic, @Nullable From from, Codec<T> codec) {
+    return subscriptions.open(topic, from == null ? null : from.start(), codec);
   }
 
-  /** Without the right to read, the stream reports that, and waits for it. */
-  <T> MessageStream<T> streamWhenPermitted(String topic, @Nullable From from, Codec<T> codec) {
-    boolean isPattern = TopicSelector.isPattern(topic);
-    if (isPattern && from != null && (from.last() > 0 || from.after() != null)) {
-      throw new IllegalArgumentException("pattern '" + TopicSelector.text(topic)
-          + "' can be replayed only from the beginning, because its topics have no common order;"
-          + " to resume, use a durable reader");
-    }
-    MessageStream<T> stream = bus.loops()
-        .asCaller(
-            () -> new MessageStream<>(vertx, bus, topic, from, codec, isPattern ? null : resumes));
-    if (UndeployHook.reportIfLate()) {
-      stream.cancel().onFailure(bus.reporter());
-    }
-    return stream;
+  SubscriptionFactory subscriptions() {
+    return subscriptions;
   }
 
   /**

@@ -76,7 +76,8 @@ final class ReaderClient {
               (context, bookmark) -> new DurableReader<>(
                   context,
                   bus,
-                  new MessageStream<>(vertx, bus, topic, From.beginning(), EnvelopeCodec.RAW)
+                  new MessageSubscription<>(
+                          vertx, bus, topic, SubscriptionStart.BEGINNING, EnvelopeCodec.RAW)
                       .exceptionHandler(exceptionHandler)
                       .expiredHandler(expiredHandler)
                       .delegateExpiry(how.expiryDelegate())

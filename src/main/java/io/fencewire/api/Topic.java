@@ -84,7 +84,7 @@ public final class Topic<T> {
 
   /** Like {@link PeerNetwork#subscribe}. */
   public MessageStream<T> subscribe() {
-    return network.stream(name, null, codec).whenUnreadable(this::report);
+    return new MessageStream<>(network.stream(name, null, codec).whenUnreadable(this::report));
   }
 
   /** Like {@link PeerNetwork#replay}. */
@@ -94,8 +94,8 @@ public final class Topic<T> {
 
   /** Like {@link PeerNetwork#replay(String, From)}. */
   public MessageStream<T> replay(From from) {
-    return network.stream(name, ArgumentCheck.given(from, "from"), codec)
-        .whenUnreadable(this::report);
+    return new MessageStream<>(network.stream(name, ArgumentCheck.given(from, "from"), codec)
+        .whenUnreadable(this::report));
   }
 
   /** Like {@link PeerNetwork#read(String, String, Function)}. */

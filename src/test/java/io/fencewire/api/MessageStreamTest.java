@@ -49,11 +49,12 @@ class MessageStreamTest {
   private final Ear role = Ear.at(bus, bus.addresses().role(Role.GOSSIP));
   private final Ear gossip = Ear.at(bus, bus.addresses().instance(instance));
   private final OneContext loop = new OneContext(vertx);
-  private final List<MessageStream<Buffer>> streams = new ArrayList<>();
+  private final List<MessageSubscription<Buffer>> streams = new ArrayList<>();
 
   @BeforeEach
   void subscribe() {
-    loop.turn(() -> streams.add(PeerNetwork.of(vertx, "alpha").subscribe("t")));
+    loop.turn(() ->
+        streams.add(new SubscriptionFactory(vertx, bus).open("t", null, EnvelopeCodec.BYTES)));
   }
 
   @AfterEach
@@ -208,8 +209,8 @@ class MessageStreamTest {
   void aSubscriberSaysThatItIsThereAlsoWhereTheClockBeginsFarBelowZero() {
     AtomicLong clock = new AtomicLong(Long.MIN_VALUE + 1);
     answered();
-    loop.turn(
-        () -> new MessageStream<>(vertx, bus, "t", null, EnvelopeCodec.BYTES, null, 7, clock::get));
+    loop.turn(() ->
+        new MessageSubscription<>(vertx, bus, "t", null, EnvelopeCodec.BYTES, null, 7, clock::get));
     answered();
 
     clock.addAndGet(5_000_000_000L);
@@ -228,7 +229,7 @@ class MessageStreamTest {
       Ear anyInstance = Ear.at(remote, remote.addresses().role(Role.GOSSIP));
       Ear thatInstance = Ear.at(remote, remote.addresses().instance(source));
       AtomicLong clock = new AtomicLong(100);
-      streams.add(new MessageStream<>(
+      streams.add(new MessageSubscription<>(
           local, new NodeBus(local, "alpha"), "t", null, EnvelopeCodec.BYTES, null, 7, clock::get));
 
       var question = anyInstance.message(AskInstance.class, any -> true);
@@ -267,7 +268,7 @@ class MessageStreamTest {
   @Test
   void theOffsetOfAGapDoesNotPassTheMessagesAfterIt() {
     Subscribe asked = answered();
-    MessageStream<Buffer> stream = streams.get(0);
+    MessageSubscription<Buffer> stream = streams.get(0);
     List<Long> offsets = new ArrayList<>();
     loop.turn(() -> stream.gapHandler(gap -> offsets.add(stream.batch())).handler(any -> {}));
     deliver(asked, 1, 1, 1);

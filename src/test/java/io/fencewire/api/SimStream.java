@@ -12,7 +12,7 @@ public final class SimStream {
   /** The real stream, on simulated ground. */
   public static MessageStream<Buffer> of(Vertx vertx, NodeBus bus, String topic, Actor actor) {
     long id = actor.world().generator().nextLong();
-    return new MessageStream<>(
-        vertx, bus, topic, null, EnvelopeCodec.BYTES, null, id, actor::nanoTime);
+    return new MessageStream<>(new MessageSubscription<>(
+        vertx, bus, topic, null, EnvelopeCodec.BYTES, null, id, actor::nanoTime));
   }
 }

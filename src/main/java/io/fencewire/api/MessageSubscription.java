@@ -1,0 +1,757 @@
+package io.fencewire.api;
+
+import io.fencewire.bus.EventLoopBudget;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.VertxInternals;
+import io.fencewire.bus.message.CursorEvent;
+import io.fencewire.bus.message.CursorEvent.BatchesMissed;
+import io.fencewire.bus.message.CursorEvent.GapTopic;
+import io.fencewire.bus.message.CursorEvent.PublishTime;
+import io.fencewire.bus.message.CursorEvent.StartMoved;
+import io.fencewire.bus.message.CursorEvent.StatusChanged;
+import io.fencewire.bus.message.CursorOptions;
+import io.fencewire.bus.message.Delivery;
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.FinishedRuns;
+import io.fencewire.bus.message.GossipCommand.Subscribe;
+import io.fencewire.bus.message.OffsetArchive;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.peer.Gap;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.SyncStatus;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.TopicSelector;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.BiConsumer;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Implements a {@link MessageStream}, whose methods have the contracts. It queues what gossip delivers, and calls the
+ * handlers on the context that created it. Readers, the bridge and JSON use it directly.
+ */
+final class MessageSubscription<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(MessageStream.class);
+
+  /** Queued after the last message of a replay's history. */
+  private static final Object ALL = new Object();
+
+  /** Logs whose offsets a replay remembers. A log whose offset is evicted would be redelivered. */
+  private static final int REPLAY_LOGS_MAX = 1 << 20;
+
+  /** Limits the offsets of a live subscription, and the item ids for deduplication. */
+  private static final int REMEMBERED_MAX = 65_536;
+
+  private final NodeBus bus;
+  private final Context context;
+  // The name of a TopicSelector.
+  private final String topic;
+  private String nextGapTopic;
+  private final @Nullable SubscriptionStart from;
+  private final Codec<T> codec;
+  private final long id;
+  private final long begun;
+  private final SubscriptionClient feed;
+  private final ExpiryReporter expiry;
+  private final UndeployHook hook;
+  private final Map<LogId, Position> positions;
+  private final Map<LogId, Position> starts = new BoundedMap<>(REPLAY_LOGS_MAX);
+
+  // For a live subscription: the first message of each log that it has had, or had a gap for.
+  private final Map<LogId, Long> firsts = new BoundedMap<>(REMEMBERED_MAX);
+  private final DispatchQueue<Object> waiting;
+  private final Consumer<Runnable> nextTask;
+  private final @Nullable ResumeCache resumes;
+  private @Nullable DeliveryHistory history;
+
+  // Ids of received transactions and solutions: several nodes may publish the same one, each in its
+  // own log. Null for other topics.
+  private final @Nullable Map<Long, MessageId> items;
+  private @Nullable Handler<Message<T>> handler;
+  private @Nullable Consumer<Message<BodySlice>> reader;
+  private @Nullable BiConsumer<String, Gap> gapHandler;
+  private @Nullable Handler<Void> endHandler;
+  private @Nullable Handler<Throwable> exceptionHandler;
+  private @Nullable Handler<Void> caughtUpHandler;
+  private @Nullable Handler<SyncStatus> statusHandler;
+  private volatile SyncStatus status = SubscriptionClient.ATTACHING;
+  private Consumer<Position> startListener = start -> {};
+  private Runnable syncListener = () -> {};
+  private CursorOptions cursor = CursorOptions.NONE;
+  private OffsetArchive archive = new OffsetArchive(FinishedRuns.NONE);
+  private @Nullable Long credit;
+  private BiConsumer<PeerId, Throwable> unreadable = (author, problem) -> {};
+  private long demand = Long.MAX_VALUE;
+  private long batch;
+  private long publishedAt;
+  private @Nullable LogRange gapBatches;
+  private @Nullable Batch source;
+  private @Nullable PolicyState policy;
+  private volatile boolean over;
+  private boolean hasCaughtUp;
+
+  // For From.last: buffers the candidates until the replay has caught up.
+  private @Nullable LastMessagesBuffer<Object> newest;
+
+  /**
+   * Starts a subscription or a replay.
+   *
+   * @param from null for live messages only
+   */
+  MessageSubscription(
+      Vertx vertx, NodeBus bus, String topic, @Nullable SubscriptionStart from, Codec<T> codec) {
+    this(vertx, bus, topic, from, codec, null);
+  }
+
+  /** The same for an application, which may resume it by a message id. */
+  MessageSubscription(
+      Vertx vertx,
+      NodeBus bus,
+      String topic,
+      @Nullable SubscriptionStart from,
+      Codec<T> codec,
+      @Nullable ResumeCache resumes) {
+    this(
+        vertx,
+        bus,
+        topic,
+        from,
+        codec,
+        resumes,
+        RuntimeEnvironment.of(vertx).random().nextLong(),
+        RuntimeEnvironment.of(vertx).nanoTime());
+  }
+
+  MessageSubscription(
+      Vertx vertx,
+      NodeBus bus,
+      String topic,
+      @Nullable SubscriptionStart from,
+      Codec<T> codec,
+      @Nullable ResumeCache resumes,
+      long id,
+      LongSupplier nanoTime) {
+    this.resumes = resumes;
+    this.id = id;
+    this.begun = nanoTime.getAsLong();
+    this.bus = bus;
+    this.context = vertx.getOrCreateContext();
+    this.topic = topic;
+    this.nextGapTopic = topic;
+    this.from = from;
+    this.positions = new BoundedMap<>(from == null ? REMEMBERED_MAX : REPLAY_LOGS_MAX, true);
+    this.newest = from != null && from.last() > 0 ? new LastMessagesBuffer<>(from.last()) : null;
+    this.codec = codec;
+    this.items = TopicMessage.isItem(topic) || TopicSelector.isPattern(topic)
+        ? new BoundedMap<>(REMEMBERED_MAX, true)
+        : null;
+    this.feed =
+        new SubscriptionClient(bus, context, id, this::subscribeCommand, this::take, nanoTime);
+    this.expiry = new ExpiryReporter(
+        bus.addresses().node(), RuntimeEnvironment.of(vertx)::elapsedNanos, feed::countExpired);
+    this.nextTask = task -> bus.run(context, task);
+    // A slow handler must not keep the node from its sockets. A reader checks before each call
+    // itself.
+
+    this.waiting = new DispatchQueue<>(
+        () -> (handler != null || reader != null) && demand > 0 && !over,
+        this::dispatch,
+        handled -> (reader == null || handled % 64 == 0) && EventLoopBudget.isSpent(context),
+        rest -> EventLoopBudget.run(context, rest),
+        feed::grantCredit);
+    this.hook = new UndeployHook(context, () -> {
+      over = true;
+      feed.abandon();
+      return Future.succeededFuture();
+    });
+    MessageId after = from == null ? null : from.after();
+    if (resumes != null && after != null) {
+      starts.putAll(Objects.requireNonNullElse(resumes.after(topic, after), Map.of()));
+    }
+    hook.add();
+    feed.onDetach(() -> setStatus(SubscriptionClient.detached(status)));
+    feed.setGuard(new ReadGuard(bus, topic), this::reportDenial);
+    feed.begin();
+  }
+
+  /**
+   * A message for the application. The last one of a batch has the bytes of the whole batch.
+   *
+   * @param source its batch, if a policy may make that void; else null
+   */
+  private record Waiting(
+      String topic,
+      MessageId name,
+      long batch,
+      Instant time,
+      BodySlice body,
+      int bytes,
+      @Nullable Batch source,
+      long publishedAt) {}
+
+  /** A queued gap, the first unread batch before it, and its batches. */
+  private record WaitingGap(
+      String topic, Gap gap, long batch, @Nullable LogRange batches) {}
+
+  // From the node.
+
+  private Subscribe subscribeCommand(long attempt) {
+    if (from != null && newest != null) { // publish times of two attempts can't be compared
+      newest = new LastMessagesBuffer<>(from.last());
+      positions.clear();
+      starts.clear();
+      if (items != null) {
+        items.clear();
+      }
+    }
+    List<Position> offsets = new ArrayList<>();
+    firsts.forEach((log, first) -> {
+      if (first > 1 && positions.containsKey(log)) {
+        offsets.add(new Position(log, 1, first));
+      }
+    });
+    offsets.addAll(positions.values());
+    if (from == null) {
+      return Subscribe.live(id, attempt, bus.jvm(), topic, offsets, begun, credit);
+    }
+    CursorOptions start = cursor.startingAt(cursor.ageMax(), List.copyOf(starts.values()));
+    return Subscribe.replay(
+        id, attempt, bus.jvm(), topic, offsets, from.last(), from.after(), start, begun, credit);
+  }
+
+  private void take(List<Delivery.Part> parts) {
+    policy = bus.policy();
+    for (Delivery.Part part : parts) {
+      if (!over && !feed.isDiscarding()) {
+        take(part);
+      }
+    }
+    waiting.drain();
+  }
+
+  private void take(Delivery.Part part) {
+    if (part.gap() != null) {
+      take(part.gap(), part.event() instanceof BatchesMissed missed ? missed.batches() : null);
+    }
+    if (part.batch() != null) {
+      take(
+          part.batch(),
+          part.event() instanceof PublishTime published ? published.time() : Long.MAX_VALUE,
+          feed.publishedAt(part));
+    }
+    if (part.event() instanceof StartMoved moved) {
+      starts.put(moved.start().log(), moved.start());
+      startListener.accept(moved.start());
+    } else if (part.event() instanceof StatusChanged changed) {
+      setStatus(changed.status());
+    } else if (part.event() instanceof GapTopic named) {
+      nextGapTopic = named.topic();
+    } else if (part.event() instanceof CursorEvent.UplinkDenied denied) {
+      reportDenial(ApiAccess.get().permissionDenied(denied.cause()));
+    }
+    // Without a handler, the node's own log line and counter report an error.
+    if (part.error() != null && exceptionHandler != null) {
+      VertxInternals.dispatch(
+          context,
+          new IOException("stored messages of '" + TopicSelector.text(topic)
+              + "' could not be read: " + part.error()),
+          exceptionHandler);
+    }
+    if (part.kind() == Delivery.Part.Kind.CAUGHT_UP) {
+      if (newest != null) {
+        waiting.addAll(newest.result());
+        newest = null;
+      }
+      waiting.add(ALL);
+    }
+  }
+
+  private void reportDenial(PermissionDeniedException problem) {
+    if (exceptionHandler == null) {
+      VertxInternals.reportException(context, problem);
+    } else {
+      VertxInternals.dispatch(context, problem, exceptionHandler);
+    }
+  }
+
+  private void setStatus(SyncStatus next) {
+    if (!next.equals(status) && !over) {
+      status = next;
+      if (next.state() == SyncStatus.State.IN_SYNC) {
+        syncListener.run();
+      }
+      if (statusHandler != null) {
+        VertxInternals.dispatch(context, next, statusHandler);
+      }
+    }
+  }
+
+  private void take(Gap gap, @Nullable LogRange batches) {
+    LogId log = gap.log();
+    positions.computeIfAbsent(log, archive::get);
+    Position before = positions.getOrDefault(log, starts.get(log));
+    if (from == null) {
+      long start = firsts.getOrDefault(log, 0L);
+      firsts.merge(log, gap.from(), Math::min);
+      if (gap.to() < start) { // the log's start has turned up after later messages
+        waiting.add(new WaitingGap(nextGapTopic, gap, 1, null));
+        return;
+      }
+    }
+    long first = Math.max(gap.from(), firstWanted(log, before));
+    if (first > gap.to()) {
+      return;
+    }
+    long unread = before == null ? 1 : before.batch();
+    if (before != null || from != null) { // a live subscriber must not go back to batch 1
+      positions.put(log, new Position(log, unread, gap.to() + 1));
+    }
+    queue(
+        new WaitingGap(nextGapTopic, new Gap(log, first, gap.to(), gap.reason()), unread, batches));
+  }
+
+  /** Queues a gap for the messages without a verdict that end at this index. */
+  private void takeUnjudged(Batch batch, long firstWanted, int last) {
+    int first = last;
+    while (first > 0 && batch.verdicts().isFailed(first - 1)) {
+      first--;
+    }
+    Gap gap = new Gap(
+        batch.log(),
+        Math.max(firstWanted, batch.first() + first),
+        batch.first() + last,
+        Gap.Reason.LOST);
+    queue(new WaitingGap(batch.topic(), gap, batch.number(), LogRange.of(batch)));
+  }
+
+  private void queue(WaitingGap lost) {
+    if (newest != null) {
+      newest.addGap(lost, lost.gap.log());
+    } else {
+      waiting.add(lost);
+    }
+  }
+
+  private void take(Batch batch, long publishTime, long publishedAt) {
+    Position before = positions.computeIfAbsent(batch.log(), archive::get);
+    if (before != null && batch.number() < before.batch()) {
+      feed.took(batch.size());
+      return; // a duplicate from another instance
+    }
+    if (before == null && from == null) {
+      firsts.merge(batch.log(), batch.first(), Math::min);
+    }
+    int last = batch.count() - 1;
+    long first = firstWanted(batch.log(), before != null ? before : starts.get(batch.log()));
+    positions.put(
+        batch.log(),
+        new Position(
+            batch.log(), batch.number() + 1, Math.max(first, batch.first() + batch.count())));
+    Instant time = Instant.ofEpochMilli(batch.time());
+    Batch judged = policy == null ? null : batch;
+    for (int i = 0; i <= last; i++) {
+      MessageId name = new MessageId(batch.log(), batch.first() + i);
+      BodySlice body = batch.message(i, BodySlice::new);
+      int bytes = i == last ? batch.size() : 0;
+      if (name.number() >= first
+          && batch.verdicts().isFailed(i)
+          && (i == last || !batch.verdicts().isFailed(i + 1))) {
+        takeUnjudged(batch, first, i);
+      }
+      if (name.number() < first
+          || !batch.verdicts().isAccepted(i)
+          || isRepeat(batch.topic(), name, body)) {
+        feed.took(bytes);
+      } else if (newest != null) {
+        feed.took(bytes);
+        body.detach();
+        newest.add(
+            new Waiting(batch.topic(), name, batch.number(), time, body, 0, judged, publishedAt),
+            batch.log(),
+            publishTime,
+            body.length());
+      } else {
+        waiting.add(new Waiting(
+            batch.topic(), name, batch.number(), time, body, bytes, judged, publishedAt));
+      }
+    }
+  }
+
+  /** Whether another message had this body. A message that is read again is no repeat of itself. */
+  private boolean isRepeat(String itemTopic, MessageId name, BodySlice body) {
+    if (items == null || !TopicMessage.isItem(itemTopic) || feed.keepsRepeats()) {
+      return false;
+    }
+    MessageId first = items.putIfAbsent(
+        TopicMessage.solutionId(Bytes.wrap(body.toArray())) ^ itemTopic.hashCode(), name);
+    boolean isRepeat = first != null && !first.equals(name);
+    if (isRepeat) {
+      feed.countRepeat(itemTopic);
+    }
+    return isRepeat;
+  }
+
+  /** The first message of a log that is neither before the offset nor before the replay's start. */
+  private long firstWanted(LogId log, @Nullable Position offset) {
+    MessageId after = from == null ? null : from.after();
+    return Math.max(
+        offset == null ? 0 : offset.message(),
+        after != null && after.log().equals(log) ? after.number() + 1 : 0);
+  }
+
+  // Towards the application.
+
+  /** Skips old messages, and reports how far; to be called before it begins. */
+  void startAt(CursorOptions start, Consumer<Position> listener, Runnable inSync) {
+    syncListener = inSync;
+    cursor = start;
+    archive = new OffsetArchive(start.finished());
+    start.starts().forEach(one -> starts.put(one.log(), one));
+    startListener = listener;
+  }
+
+  /** A reader's offsets in finished runs, when it began. */
+  OffsetArchive archive() {
+    return archive;
+  }
+
+  /** Limits the bytes that are queued while it is paused. Must be called before the stream starts. */
+  void setCredit(long bytes) {
+    credit = bytes;
+    feed.reportAfter(bytes / 4);
+  }
+
+  /** Sets the offsets to resume from. Must be called before the stream starts. */
+  void goTo(Collection<Position> offsets) {
+    offsets.forEach(offset -> positions.put(offset.log(), offset));
+  }
+
+  /** Rewinds these logs. Their queued messages are dropped, because they will be redelivered. */
+  void readAgain(Map<LogId, Position> from) {
+    for (Iterator<Object> all = waiting.iterator(); all.hasNext(); ) {
+      Object next = all.next();
+      LogId log = next instanceof Waiting message
+          ? message.name.log()
+          : next instanceof WaitingGap lost ? lost.gap.log() : null;
+      if (log != null && from.containsKey(log)) {
+        feed.took(next instanceof Waiting message ? message.bytes : 0);
+        all.remove();
+      }
+    }
+    positions.putAll(from);
+    feed.resubscribe();
+  }
+
+  /** For some logs by topic and id, the offset of its first queued message or gap. */
+  Map<LogId, Position> waiting(BiPredicate<String, LogId> isWanted) {
+    Map<LogId, Position> first = new LinkedHashMap<>();
+    for (Object next : waiting) {
+      if (next instanceof Waiting message && isWanted.test(message.topic, message.name.log())) {
+        MessageId name = message.name;
+        first.putIfAbsent(name.log(), new Position(name.log(), message.batch, name.number()));
+      } else if (next instanceof WaitingGap lost && isWanted.test(lost.topic, lost.gap.log())) {
+        first.putIfAbsent(
+            lost.gap.log(), new Position(lost.gap.log(), lost.batch, lost.gap.from()));
+      }
+    }
+    return first;
+  }
+
+  /** The batch number of the message or gap that is being delivered. */
+  long batch() {
+    return batch;
+  }
+
+  /** When the message that is being delivered was published, on the monotonic clock. */
+  long publishedAt() {
+    return publishedAt;
+  }
+
+  /** See {@link ExpiryReporter#setDelegate}. Must be called before the stream starts. */
+  MessageSubscription<T> delegateExpiry(@Nullable Consumer<Predicate<Envelope<?>>> taker) {
+    expiry.setDelegate(taker);
+    return this;
+  }
+
+  ExpiryReporter expiry() {
+    return expiry;
+  }
+
+  /** The batch of the message that is being delivered, if a policy may make that void. */
+  @Nullable
+  Batch source() {
+    return source;
+  }
+
+  /** Whether a policy has made this batch void since the node delivered it. */
+  boolean isVoid(@Nullable Batch delivered) {
+    return delivered != null && policy != null && policy.current().isVoid(delivered);
+  }
+
+  /** The batches of the gap that is being delivered, if they are known. */
+  @Nullable
+  LogRange gapBatches() {
+    return gapBatches;
+  }
+
+  /** Records what a replay is about to deliver. */
+  private void record(Object next, SubscriptionStart start) {
+    if (history == null) {
+      Map<LogId, Position> offsets = new HashMap<>(starts);
+      offsets.putAll(positions);
+      offsets.putAll(waiting((anyTopic, log) -> true));
+      if (next instanceof Waiting message) {
+        offsets.put(
+            message.name.log(),
+            new Position(message.name.log(), message.batch, message.name.number()));
+      } else if (next instanceof WaitingGap lost) {
+        offsets.put(lost.gap.log(), new Position(lost.gap.log(), lost.batch, lost.gap.from()));
+      }
+      history = new DeliveryHistory(offsets, start.after());
+    }
+    if (next instanceof Waiting message && !isVoid(message.source)) {
+      history.addMessage(message.name, message.batch);
+    } else if (next instanceof WaitingGap lost) {
+      history.addGap(new Position(lost.gap.log(), lost.batch, lost.gap.to() + 1));
+    }
+  }
+
+  private void saveHistory() {
+    DeliveryHistory ended = firsts.isEmpty() ? history : DeliveryHistory.ofLive(firsts, positions);
+    if (resumes != null && ended != null && !over) {
+      resumes.add(topic, ended);
+    }
+    history = null;
+  }
+
+  private void dispatch(Object next) {
+    if (from != null && resumes != null) {
+      record(next, from);
+    }
+    if (next == ALL) {
+      catchUp();
+    } else if (next instanceof Waiting message && isVoid(message.source)) {
+      // Not skipped: a valid batch may have its number, and a later policy may permit it.
+      LogId log = message.name.log();
+      readAgain(Map.of(log, new Position(log, message.batch, message.name.number())));
+    } else if (next instanceof Waiting message) {
+      deliver(message);
+    } else if (next instanceof WaitingGap lost && gapHandler != null) {
+      batch = lost.batch;
+      gapBatches = lost.batches;
+      report(lost.topic, lost.gap, gapHandler);
+    } else if (next instanceof WaitingGap lost) {
+      LOG.warn(
+          "{}: a stream of '{}' has no gapHandler, and has missed {}",
+          bus.addresses().node(),
+          LogText.printable(lost.topic),
+          lost.gap);
+    }
+  }
+
+  private void catchUp() {
+    if (!hasCaughtUp) {
+      hasCaughtUp = true;
+      if (caughtUpHandler != null) {
+        VertxInternals.dispatch(context, null, caughtUpHandler);
+      }
+    }
+  }
+
+  /** Decodes only on delivery, so that a queued message takes no more memory than its bytes. */
+  private void deliver(Waiting next) {
+    feed.took(next.bytes);
+    batch = next.batch;
+    source = next.source;
+    publishedAt = next.publishedAt;
+    if (reader != null) {
+      reader.accept(new Message<>(next.name, next.topic, next.time, next.body));
+      return;
+    }
+
+    Handler<Message<T>> taker = Objects.requireNonNull(handler);
+    Buffer bytes = next.body.toBuffer();
+    if (expiry.isExpired(bytes, publishedAt)) {
+      VertxInternals.dispatch(
+          context, new Message<>(next.name, next.topic, next.time, bytes), expiry::report);
+      return;
+    }
+    T body;
+    try {
+      body = codec.decode(bytes);
+    } catch (Throwable problem) { // in Kotlin it may be any
+      reportUndecodable(next.topic, next.name, problem);
+      return;
+    }
+    demand -= demand == Long.MAX_VALUE ? 0 : 1;
+    // If the handler throws, that is logged, and delivery continues.
+    Message<T> message = new Message<>(next.name, next.topic, next.time, body);
+    MessageTracer.deliver(context, topic, message, bytes, taker);
+  }
+
+  private void report(String gapTopic, Gap gap, BiConsumer<String, Gap> taker) {
+    VertxInternals.dispatch(context, gap, same -> taker.accept(gapTopic, gap));
+  }
+
+  private void reportUndecodable(String gapTopic, MessageId name, Throwable problem) {
+    if (gapHandler != null) {
+      long number = name.number();
+      report(gapTopic, new Gap(name.log(), number, number, Gap.Reason.UNREADABLE), gapHandler);
+    } else {
+      unreadable.accept(name.log().author(), problem);
+    }
+  }
+
+  /** Takes the place of a handler. A reader decodes, traces and checks the time to live at each attempt. */
+  void setReader(Consumer<Message<BodySlice>> taker) {
+    inTurn(() -> reader = taker);
+  }
+
+  /** Sets the listener for undecodable messages, used if there is no {@link #gapHandler}. */
+  MessageSubscription<T> whenUnreadable(BiConsumer<PeerId, Throwable> listener) {
+    return inTurn(() -> unreadable = listener);
+  }
+
+  MessageSubscription<T> handler(@Nullable Handler<Message<T>> taker) {
+    return inTurn(() -> handler = taker);
+  }
+
+  MessageSubscription<T> gapHandler(@Nullable Handler<Gap> taker) {
+    return topicGapHandler(taker == null ? null : (gapTopic, gap) -> taker.handle(gap));
+  }
+
+  MessageSubscription<T> topicGapHandler(@Nullable BiConsumer<String, Gap> taker) {
+    return inTurn(() -> gapHandler = taker);
+  }
+
+  MessageSubscription<T> expiredHandler(@Nullable Handler<Message<Envelope<Buffer>>> taker) {
+    expiry.setHandler(taker);
+    return this;
+  }
+
+  MessageSubscription<T> caughtUpHandler(@Nullable Handler<Void> taker) {
+    return inTurn(() -> {
+      caughtUpHandler = taker;
+      if (hasCaughtUp && taker != null) {
+        VertxInternals.dispatch(context, null, taker);
+      }
+    });
+  }
+
+  SyncStatus status() {
+    requireReplay();
+    return status;
+  }
+
+  MessageSubscription<T> statusHandler(@Nullable Handler<SyncStatus> taker) {
+    requireReplay();
+    bus.run(context, () -> {
+      statusHandler = over ? null : taker;
+      if (statusHandler != null) {
+        VertxInternals.dispatch(context, status, statusHandler);
+      }
+    });
+    return this;
+  }
+
+  private void requireReplay() {
+    if (from == null) {
+      throw new IllegalStateException(
+          "a live subscription has no sync status; use replay, or PeerNetwork.syncStatus");
+    }
+  }
+
+  MessageSubscription<T> exceptionHandler(@Nullable Handler<Throwable> taker) {
+    return inTurn(() -> {
+      PermissionDeniedException missed = exceptionHandler == null ? feed.denial() : null;
+      exceptionHandler = taker;
+      if (missed != null && taker != null) {
+        reportDenial(missed);
+      }
+    });
+  }
+
+  MessageSubscription<T> endHandler(@Nullable Handler<Void> taker) {
+    return inTurn(() -> endHandler = taker);
+  }
+
+  MessageSubscription<T> pause() {
+    return inTurn(() -> demand = 0);
+  }
+
+  MessageSubscription<T> resume() {
+    return fetch(Long.MAX_VALUE);
+  }
+
+  MessageSubscription<T> fetch(long amount) {
+    if (amount < 0) {
+      throw new IllegalArgumentException("fetch amount must be 0 or more, not " + amount);
+    }
+    return inTurn(() -> demand = demand + amount < 0 ? Long.MAX_VALUE : demand + amount);
+  }
+
+  Future<Void> cancel() {
+    hook.remove();
+    inTurn(() -> {
+      saveHistory();
+      over = true;
+      waiting.clear();
+      feed.end();
+      if (endHandler != null) {
+        VertxInternals.dispatch(context, null, endHandler);
+      }
+      handler = null; // a stream that is kept does not keep these
+      reader = null;
+      gapHandler = null;
+      expiry.setHandler(null);
+      caughtUpHandler = null;
+      statusHandler = null;
+      endHandler = null;
+      exceptionHandler = null;
+    });
+    return bus.toCaller(feed.stop());
+  }
+
+  /**
+   * Runs immediately on the stream's thread, so that a handler can pause the stream. Contexts can't
+   * be compared: each event-bus delivery has its own.
+   */
+  private MessageSubscription<T> inTurn(Runnable change) {
+    if (VertxInternals.inThread(context)) {
+      change.run();
+      waiting.schedule(nextTask); // the caller may not be ready for a message yet
+    } else {
+      bus.run(context, () -> {
+        change.run();
+        waiting.drain();
+      });
+    }
+    return this;
+  }
+}
