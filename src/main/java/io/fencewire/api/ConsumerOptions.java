@@ -40,13 +40,13 @@ public final class ConsumerOptions {
 
   /** Runs up to this many handler calls at a time, 1 to 1,024. The default is 1. */
   public ConsumerOptions setConcurrency(int calls) {
-    concurrency = ArgumentCheck.count(calls, ReaderOptions.CONCURRENCY_MAX, "concurrency");
+    concurrency = ArgumentCheck.count(calls, DispatchPolicy.CONCURRENCY_MAX, "concurrency");
     return this;
   }
 
   /** The most messages in one call of a {@linkplain Topic#consumeBatch batch handler}, 1 to 10,000. The default is 500. */
   public ConsumerOptions setMaxBatchSize(int messages) {
-    maxBatchSize = ArgumentCheck.count(messages, ReaderOptions.BATCH_SIZE_MAX, "maxBatchSize");
+    maxBatchSize = ArgumentCheck.count(messages, DispatchPolicy.BATCH_SIZE_MAX, "maxBatchSize");
     return this;
   }
 

@@ -3,7 +3,6 @@ package io.fencewire.api;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.peer.MessageId;
 import io.vertx.core.buffer.Buffer;
-import java.time.Instant;
 
 /**
  * A message that a durable consumer has skipped, and keeps for a retry. See {@link ReaderAdmin}.
@@ -23,7 +22,7 @@ public final class DeadLetter {
   }
 
   DeadLetter(String topic, Letter letter) {
-    this.topic = letter.topic().isEmpty() ? topic : letter.topic();
+    this.topic = DeadLetterDecoder.topic(topic, letter);
     this.letter = letter;
   }
 
@@ -34,20 +33,12 @@ public final class DeadLetter {
 
   /** The message as it was published, also after it has expired from the node's store. */
   public Message<Buffer> message() {
-    return message(EnvelopeCodec.BYTES);
+    return DeadLetterDecoder.message(topic, letter, EnvelopeCodec.BYTES);
   }
 
   /** The same with its headers and its key. */
   public Message<Envelope<Buffer>> messageWithHeaders() {
-    return message(EnvelopeCodec.ENVELOPES);
-  }
-
-  <T> Message<T> message(Codec<T> codec) {
-    return new Message<>(
-        letter.id(),
-        topic,
-        Instant.ofEpochMilli(letter.time()),
-        codec.decode(Buffer.buffer(letter.body().toArray())));
+    return DeadLetterDecoder.message(topic, letter, EnvelopeCodec.ENVELOPES);
   }
 
   /** The reason of the last failure. */

@@ -218,7 +218,7 @@ final class DeadLetterRetrier {
     handler
         .voidDelegate()
         .accept(() -> new DeadLetterFilter(bus.policy()).isVoid(letter, handler.topic()));
-    Message<Buffer> message = new DeadLetter(handler.topic(), letter).message(EnvelopeCodec.RAW);
+    Message<Buffer> message = DeadLetterDecoder.message(handler.topic(), letter, EnvelopeCodec.RAW);
     boolean isExpired = runner.isExpired(message, publishedAt(letter));
     then(runner.attempt(message, publishedAt(letter)), end -> {
       calledAt.remove(letter.id());

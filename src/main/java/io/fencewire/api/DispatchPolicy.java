@@ -13,8 +13,24 @@ record DispatchPolicy(
   static final DispatchPolicy BY_AUTHOR =
       new DispatchPolicy(() -> BatchLimit.SINGLE, false, Integer.MAX_VALUE, false, 1);
 
+  static final int CONCURRENCY_MAX = 1_024;
+  static final int BATCH_SIZE_MAX = 10_000;
   static final int READ_AHEAD_MIN = 1_024;
   static final int READ_AHEAD_MAX = 16_384;
+
+  /** The policy for these options. A concurrency of 0 was not set. */
+  static DispatchPolicy of(
+      boolean isBatched, int concurrency, int maxBatchSize, long maxBatchWaitMillis) {
+    if (!isBatched && concurrency == 0) {
+      return BY_AUTHOR;
+    }
+    BatchLimit limit = isBatched
+        ? new BatchLimit(maxBatchSize, ReaderQueue.WINDOW_BYTES, maxBatchWaitMillis)
+        : BatchLimit.SINGLE;
+    int calls = Math.max(1, concurrency);
+    int readAhead = Math.max(READ_AHEAD_MIN, Math.min(READ_AHEAD_MAX, calls * limit.size()));
+    return new DispatchPolicy(() -> limit, isBatched, calls, concurrency > 0, readAhead);
+  }
 
   boolean isLimited() {
     return concurrency < Integer.MAX_VALUE;

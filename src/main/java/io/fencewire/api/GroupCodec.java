@@ -72,7 +72,7 @@ final class GroupCodec {
         new Join(
             TopicMessage.decode(in),
             TopicMessage.decode(in),
-            (int) within(in.u16("batch size"), 1, ReaderOptions.BATCH_SIZE_MAX, "batch size"),
+            (int) within(in.u16("batch size"), 1, DispatchPolicy.BATCH_SIZE_MAX, "batch size"),
             within(in.u64("batch wait"), 0, 1L << 40, "batch wait"),
             in.remaining() > 0 && in.flag("revocations"));
       case 2 ->
@@ -80,7 +80,7 @@ final class GroupCodec {
             TopicMessage.decode(in),
             in.u64("session"),
             in.constant(Intent.values(), "intent"),
-            (int) within(in.u16("capacity"), 0, ReaderOptions.CONCURRENCY_MAX, "capacity"),
+            (int) within(in.u16("capacity"), 0, DispatchPolicy.CONCURRENCY_MAX, "capacity"),
             within(in.u64("received"), 0, Long.MAX_VALUE, "received"),
             readResults(in));
       case 3 -> new Joined(in.u64("session"), within(in.u64("timeout"), 1, 1L << 40, "timeout"));
@@ -169,7 +169,7 @@ final class GroupCodec {
     List<Message<Buffer>> messages = new ArrayList<>();
     LogId log = null;
     String topic = "";
-    for (long left = within(in.u16("count"), 1, ReaderOptions.BATCH_SIZE_MAX, "count");
+    for (long left = within(in.u16("count"), 1, DispatchPolicy.BATCH_SIZE_MAX, "count");
         left > 0;
         left--) {
       if (in.flag("new log")) {

@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.GroupRoster.Seat;
+import io.fencewire.api.ReaderTarget.NotDeliveredException;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
@@ -61,7 +62,7 @@ final class GroupDispatcher implements ReaderTarget {
   private final RuntimeEnvironment environment;
   private final PeerId self;
   private final GroupAccess access;
-  private final ReaderOptions options;
+  private final ReaderSettings options;
   private final JobRegistry.Handler jobs;
   private final Map<PeerId, Integer> heldByNode;
   private final Map<Seat, HeldFetch> held = new LinkedHashMap<>();
@@ -81,7 +82,7 @@ final class GroupDispatcher implements ReaderTarget {
       PeerNetwork network,
       PeerId self,
       GroupAccess access,
-      ReaderOptions options,
+      ReaderSettings options,
       JobRegistry.Handler jobs,
       Map<PeerId, Integer> heldByNode) {
     this.network = network;

@@ -14,7 +14,6 @@ import io.fencewire.protocol.wire.GroupMessage.ToHub;
 import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
-import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.json.JsonArray;
@@ -65,7 +64,7 @@ public final class GroupHub extends VerticleBase {
     bus = network.bus();
     configured
         .keySet()
-        .forEach(group -> selectors(vertx).put(key(node, group.name()), group.selector()));
+        .forEach(group -> GroupReaderRegistry.add(vertx, node, group.selector(), group.name()));
     jobs = JobRegistry.register(vertx, node, "groups/*", () -> {});
     vertx.setPeriodic(
         GroupMessage.TICK_MILLIS, timer -> groups.values().forEach(GroupDispatcher::tick));
@@ -89,7 +88,8 @@ public final class GroupHub extends VerticleBase {
 
   private Future<?> start(
       PeerNetwork network, GroupAccess access, ReaderOptions options, List<KnownReader> known) {
-    GroupDispatcher group = new GroupDispatcher(network, self, access, options, jobs, heldByNode);
+    GroupDispatcher group =
+        new GroupDispatcher(network, self, access, options.toSettings(), jobs, heldByNode);
     groups.put(access.name(), group);
     List<String> earlier = known.stream()
         .filter(one -> one.name().equals(access.name()))
@@ -128,28 +128,12 @@ public final class GroupHub extends VerticleBase {
   @Override
   public Future<?> stop() {
     groups.values().forEach(GroupDispatcher::close);
-    configured.keySet().forEach(group -> selectors(vertx).remove(key(node, group.name())));
+    configured.keySet().forEach(group -> GroupReaderRegistry.remove(vertx, node, group.name()));
     return jobs.cancel()
         .compose(drained ->
             Future.join(readers.stream().map(PeerNetwork.Subscription::cancel).toList()))
         .onFailure(bus.reporter())
         .otherwiseEmpty();
-  }
-
-  private static Map<String, String> selectors(Vertx vertx) {
-    return vertx.sharedData().getLocalMap("fencewire.groups");
-  }
-
-  private static String key(String node, String group) {
-    return node + "/" + group;
-  }
-
-  /** Throws if a group of this JVM has this reader. As a standby, another would take its messages after a seek. */
-  static void requireNoGroup(Vertx vertx, String node, String selector, String reader) {
-    if (selector.equals(selectors(vertx).get(key(node, reader)))) {
-      throw new IllegalStateException(
-          "reader '" + reader + "' belongs to a consumer group; use consume, or another name");
-    }
   }
 
   private Future<GroupMessage> route(PeerId peer, ToHub request) {

@@ -85,9 +85,9 @@ final class JsonGroupCommands {
 
   private static ConsumerOptions options(JsonCommandParser request, boolean isBatched) {
     ConsumerOptions how = new ConsumerOptions()
-        .setConcurrency((int) request.number("concurrency", 1, ReaderOptions.CONCURRENCY_MAX, 1));
+        .setConcurrency((int) request.number("concurrency", 1, DispatchPolicy.CONCURRENCY_MAX, 1));
     if (isBatched) {
-      how.setMaxBatchSize((int) request.number("maxBatchSize", 1, ReaderOptions.BATCH_SIZE_MAX));
+      how.setMaxBatchSize((int) request.number("maxBatchSize", 1, DispatchPolicy.BATCH_SIZE_MAX));
     }
     if (request.has("maxBatchWait")) {
       if (!isBatched) {

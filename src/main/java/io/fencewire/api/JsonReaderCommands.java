@@ -39,14 +39,14 @@ final class JsonReaderCommands {
     if (request.has("timeout")) {
       how.setHandlerTimeout(request.duration("timeout"));
     }
-    RetryPolicy usual = how.retryPolicy();
+
     Duration first = request.has("backoff") ? request.duration("backoff") : null;
     Duration max = request.has("maxBackoff")
         ? request.duration("maxBackoff")
         : Duration.ofMillis(
-            Math.max(usual.maxBackoffMillis(), first == null ? 0 : first.toMillis()));
+            Math.max(RetryPolicy.DEFAULT_MAX_BACKOFF_MILLIS, first == null ? 0 : first.toMillis()));
     if (first == null) {
-      first = Duration.ofMillis(Math.min(usual.firstBackoffMillis(), max.toMillis()));
+      first = Duration.ofMillis(Math.min(RetryPolicy.DEFAULT_FIRST_BACKOFF_MILLIS, max.toMillis()));
     } else if (first.compareTo(max) > 0) {
       throw new JsonCommandParser.Fault("maxBackoff", "maxBackoff must not be less than backoff");
     }

@@ -259,8 +259,8 @@ public final class PeerNetwork {
             name,
             codec,
             unreadable,
-            how,
-            given(how, "reader options").dispatchPolicy(false),
+            given(how, "reader options").toSettings(),
+            how.dispatchPolicy(false),
             given(handler, "handler").compose(one -> one.get(0))));
   }
 
@@ -278,8 +278,8 @@ public final class PeerNetwork {
             name,
             codec,
             unreadable,
-            how,
-            given(how, "reader options").dispatchPolicy(true),
+            given(how, "reader options").toSettings(),
+            how.dispatchPolicy(true),
             given(handler, "handler")));
   }
 
@@ -305,7 +305,7 @@ public final class PeerNetwork {
 
   /** Administers the dead letters and the offsets of a durable consumer. */
   public ReaderAdmin reader(String topic, String name) {
-    return readers.admin(topic, name);
+    return new ReaderAdmin(topic, readers.admin(topic, name));
   }
 
   /** Lists this node's durable consumers, running or not. */

@@ -11,12 +11,9 @@ import io.fencewire.bus.message.ReaderMessage.KnownReaders;
 import io.fencewire.bus.message.ReaderMessage.ReaderCall;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.PeerId;
-import io.fencewire.peer.SyncStatus;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.Future;
-import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.function.BiConsumer;
@@ -41,7 +38,7 @@ final class ReaderClient {
       String name,
       Codec<T> codec,
       BiConsumer<PeerId, Throwable> unreadable,
-      ReaderOptions how,
+      ReaderSettings how,
       DispatchPolicy dispatch,
       Function<List<Message<T>>, Future<Void>> handler) {
     return bus.call(() -> {
@@ -50,12 +47,8 @@ final class ReaderClient {
       // A group waits for its right. Only a running hub can get the policy that grants it.
       if (!dispatch.target().isRemote()) {
         PermissionCheck.requireToRead(bus, topic);
-        GroupHub.requireNoGroup(vertx, bus.addresses().node(), topic, name);
+        GroupReaderRegistry.requireNoGroup(vertx, bus.addresses().node(), topic, name);
       }
-      Handler<Throwable> exceptionHandler = how.exceptionHandler();
-      boolean isFromNow = how.isFromNow();
-      Handler<SyncStatus> statusHandler = how.statusHandler();
-      Handler<Message<Envelope<Buffer>>> expiredHandler = how.expiredHandler();
       ReaderHandler<T> application = new ReaderHandler<>(
           topic,
           name,
@@ -71,17 +64,17 @@ final class ReaderClient {
       return new ReaderRegistration(
               vertx,
               claims,
-              timeoutMillis -> callNode(
-                  () -> ReaderOffsets.of(vertx, bus).open(topic, name, isFromNow, timeoutMillis)),
+              timeoutMillis -> callNode(() ->
+                  ReaderOffsets.of(vertx, bus).open(topic, name, how.isFromNow(), timeoutMillis)),
               (context, bookmark) -> new DurableReader<>(
                   context,
                   bus,
                   new MessageSubscription<>(
                           vertx, bus, topic, SubscriptionStart.BEGINNING, EnvelopeCodec.RAW)
-                      .exceptionHandler(exceptionHandler)
-                      .expiredHandler(expiredHandler)
+                      .exceptionHandler(how.exceptionHandler())
+                      .expiredHandler(how.expiredHandler())
                       .delegateExpiry(how.expiryDelegate())
-                      .statusHandler(statusHandler),
+                      .statusHandler(how.statusHandler()),
                   bookmark,
                   application,
                   claims::hasClaim))
@@ -116,9 +109,10 @@ final class ReaderClient {
         .map(reply -> ((ReaderMessage.Done) reply).count() > 0);
   }
 
-  ReaderAdmin admin(String topic, String name) {
+  /** The function with which a {@link ReaderAdmin} sends its commands. */
+  Function<Supplier<ReaderCommand>, Future<ReaderMessage>> admin(String topic, String name) {
     check(topic, name);
-    return new ReaderAdmin(topic, command -> call(topic, name, command));
+    return command -> call(topic, name, command);
   }
 
   private Future<ReaderMessage> call(String topic, String name, Supplier<ReaderCommand> command) {

@@ -13,15 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Options of a durable consumer (a named reader). By default it starts at the oldest message. */
 public sealed class ReaderOptions permits Reading {
-  static final int CONCURRENCY_MAX = 1_024;
-  static final int BATCH_SIZE_MAX = 10_000;
 
   private @Nullable Consumer<Predicate<Envelope<?>>> expiryDelegate;
   private boolean isFromNow;
   private boolean retriesLate;
   private int maxAttempts = RetryPolicy.UNLIMITED;
-  private long backoffMillis = 1_000;
-  private long maxBackoffMillis = 300_000;
+  private long backoffMillis = RetryPolicy.DEFAULT_FIRST_BACKOFF_MILLIS;
+  private long maxBackoffMillis = RetryPolicy.DEFAULT_MAX_BACKOFF_MILLIS;
   private long timeoutMillis;
   private int concurrency;
   private int maxBatchSize = 500;
@@ -127,13 +125,13 @@ public sealed class ReaderOptions permits Reading {
    * author's messages without a key count as one key. By default {@code read} runs one call for each author, and {@code readBatch} one in all.
    */
   public ReaderOptions setConcurrency(int calls) {
-    concurrency = ArgumentCheck.count(calls, CONCURRENCY_MAX, "concurrency");
+    concurrency = ArgumentCheck.count(calls, DispatchPolicy.CONCURRENCY_MAX, "concurrency");
     return this;
   }
 
   /** The most messages in one call of a {@linkplain Topic#readBatch batch handler}, 1 to 10,000. The default is 500. */
   public ReaderOptions setMaxBatchSize(int messages) {
-    maxBatchSize = ArgumentCheck.count(messages, BATCH_SIZE_MAX, "maxBatchSize");
+    maxBatchSize = ArgumentCheck.count(messages, DispatchPolicy.BATCH_SIZE_MAX, "maxBatchSize");
     return this;
   }
 
@@ -145,17 +143,19 @@ public sealed class ReaderOptions permits Reading {
   }
 
   DispatchPolicy dispatchPolicy(boolean isBatched) {
-    if (!isBatched && concurrency == 0) {
-      return DispatchPolicy.BY_AUTHOR;
-    }
-    BatchLimit limit = isBatched
-        ? new BatchLimit(maxBatchSize, ReaderQueue.WINDOW_BYTES, maxBatchWaitMillis)
-        : BatchLimit.SINGLE;
-    int calls = Math.max(1, concurrency);
-    int readAhead = Math.max(
-        DispatchPolicy.READ_AHEAD_MIN,
-        Math.min(DispatchPolicy.READ_AHEAD_MAX, calls * limit.size()));
-    return new DispatchPolicy(() -> limit, isBatched, calls, concurrency > 0, readAhead);
+    return DispatchPolicy.of(isBatched, concurrency, maxBatchSize, maxBatchWaitMillis);
+  }
+
+  ReaderSettings toSettings() {
+    return new ReaderSettings(
+        isFromNow,
+        retryPolicy(),
+        gaps,
+        expiredHandler,
+        statusHandler,
+        exceptionHandler,
+        voidDelegate,
+        expiryDelegate);
   }
 
   RetryPolicy retryPolicy() {
@@ -163,46 +163,13 @@ public sealed class ReaderOptions permits Reading {
         maxAttempts, backoffMillis, maxBackoffMillis, timeoutMillis, retriesLate);
   }
 
-  @Nullable
-  Handler<SyncStatus> statusHandler() {
-    return statusHandler;
-  }
-
-  @Nullable
-  Handler<Throwable> exceptionHandler() {
-    return exceptionHandler;
-  }
-
-  boolean isFromNow() {
-    return isFromNow;
-  }
-
-  @Nullable
-  BiConsumer<String, Gap> gaps() {
-    return gaps;
-  }
-
-  @Nullable
-  Handler<Message<Envelope<Buffer>>> expiredHandler() {
-    return expiredHandler;
-  }
-
-  /** See {@link ExpiryReporter#setDelegate}. */
+  /** See {@link ReaderSettings#expiryDelegate}. */
   void setExpiryDelegate(Consumer<Predicate<Envelope<?>>> taker) {
     expiryDelegate = taker;
-  }
-
-  @Nullable
-  Consumer<Predicate<Envelope<?>>> expiryDelegate() {
-    return expiryDelegate;
   }
 
   /** For a handler that may send a message again. Before each attempt it gets a check whether that is void. */
   void setVoidDelegate(Consumer<BooleanSupplier> taker) {
     voidDelegate = taker;
-  }
-
-  Consumer<BooleanSupplier> voidDelegate() {
-    return voidDelegate;
   }
 }

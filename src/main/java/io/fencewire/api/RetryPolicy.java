@@ -12,6 +12,8 @@ record RetryPolicy(
     long timeoutMillis,
     boolean retriesLate) {
   static final int UNLIMITED = Integer.MAX_VALUE;
+  static final long DEFAULT_FIRST_BACKOFF_MILLIS = 1_000;
+  static final long DEFAULT_MAX_BACKOFF_MILLIS = 300_000;
 
   /** The delay after so many failed attempts. */
   long backoffMillis(int attempts) {

@@ -39,11 +39,11 @@ class OldOptionNamesTest {
         .setHandlerTimeout(Duration.ofMillis(5))
         .setDeliverLate(true);
 
-    assertThat(how.isFromNow()).isTrue();
+    assertThat(how.toSettings().isFromNow()).isTrue();
     Gap gap = new Gap(new LogId(PeerId.of(new byte[32]), 1), 1, 1, Gap.Reason.LOST);
-    how.gaps().accept("orders", gap);
+    how.toSettings().gaps().accept("orders", gap);
     assertThat(gaps).containsExactly(gap);
-    assertThat(how.statusHandler()).isSameAs(status);
+    assertThat(how.toSettings().statusHandler()).isSameAs(status);
     assertThat(how.retryPolicy()).isEqualTo(new RetryPolicy(2, 3, 4, 5, true));
   }
 }

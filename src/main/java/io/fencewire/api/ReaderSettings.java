@@ -1,0 +1,27 @@
+package io.fencewire.api;
+
+import io.fencewire.peer.Gap;
+import io.fencewire.peer.SyncStatus;
+import io.vertx.core.Handler;
+import io.vertx.core.buffer.Buffer;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values of a {@link ReaderOptions} when a reader starts, except those of its {@link DispatchPolicy}.
+ *
+ * @param voidDelegate before each attempt it gets a check whether the message is void
+ * @param expiryDelegate see {@link MessageSubscription#delegateExpiry}
+ */
+record ReaderSettings(
+    boolean isFromNow,
+    RetryPolicy retryPolicy,
+    @Nullable BiConsumer<String, Gap> gaps,
+    @Nullable Handler<Message<Envelope<Buffer>>> expiredHandler,
+    @Nullable Handler<SyncStatus> statusHandler,
+    @Nullable Handler<Throwable> exceptionHandler,
+    Consumer<BooleanSupplier> voidDelegate,
+    @Nullable Consumer<Predicate<Envelope<?>>> expiryDelegate) {}
