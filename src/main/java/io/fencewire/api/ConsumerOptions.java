@@ -66,21 +66,13 @@ public final class ConsumerOptions {
     return this;
   }
 
-  List<PeerId> hubs() {
+  InstanceSettings toSettings() {
     if (hubs.isEmpty()) {
       throw new IllegalArgumentException(
           "an instance of a group needs its hub's identity: call setHubs");
     }
-    return hubs;
-  }
-
-  int concurrency() {
-    return concurrency;
-  }
-
-  @Nullable
-  Handler<Throwable> exceptionHandler() {
-    return exceptionHandler;
+    return new InstanceSettings(
+        hubs, concurrency, exceptionHandler, endDelegate, revocationDelegate);
   }
 
   GroupMessage.Join toJoin(String group, String selector, boolean isBatched) {
@@ -95,16 +87,8 @@ public final class ConsumerOptions {
     endDelegate = delegate;
   }
 
-  Consumer<BooleanSupplier> endDelegate() {
-    return endDelegate;
-  }
-
   /** The delegate gets the numbers of the group's revoked messages. */
   void setRevocationDelegate(Consumer<List<LogRange>> delegate) {
     revocationDelegate = delegate;
-  }
-
-  Consumer<List<LogRange>> revocationDelegate() {
-    return revocationDelegate;
   }
 }

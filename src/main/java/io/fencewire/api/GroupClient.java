@@ -20,7 +20,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 
 /** Sends an instance's requests to its hubs, of which one may be its own node. */
-record GroupClient(PeerNetwork network, List<PeerId> hubs, Join join, LongSupplier millis) {
+record GroupClient(NetworkPort network, List<PeerId> hubs, Join join, LongSupplier millis) {
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration REPORT_TIMEOUT = Duration.ofMillis(GroupMessage.START_MILLIS);
 
@@ -90,13 +90,13 @@ record GroupClient(PeerNetwork network, List<PeerId> hubs, Join join, LongSuppli
   private Future<GroupMessage> ask(PeerId hub, boolean isLocal, ToHub request, Duration timeout) {
     NodeBus bus = network.bus();
     return bus.call(() -> isLocal
-        ? GroupHub.ask(bus, bus.addresses().groups(hub), hub, request)
+        ? GroupExchange.ask(bus, bus.addresses().groups(hub), hub, request)
         : network
             .requestEncoded(
                 hub,
                 GroupMessage.TOPIC,
                 Buffer.buffer(GroupCodec.encode(request).unwrap()),
                 timeout)
-            .compose(reply -> GroupHub.decode(Bytes.wrap(VertxInternals.takeBytes(reply)))));
+            .compose(reply -> GroupExchange.decode(Bytes.wrap(VertxInternals.takeBytes(reply)))));
   }
 }

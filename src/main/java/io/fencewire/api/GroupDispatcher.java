@@ -57,6 +57,7 @@ final class GroupDispatcher implements ReaderTarget {
       new Rejected(Rejection.UNAVAILABLE, "the group's reader does not run yet");
 
   private final PeerNetwork network;
+  private final ReaderClient readers;
   private final NodeBus bus;
   private final Context context;
   private final RuntimeEnvironment environment;
@@ -79,13 +80,15 @@ final class GroupDispatcher implements ReaderTarget {
   private record HeldFetch(long since, Promise<GroupMessage> reply) {}
 
   GroupDispatcher(
-      PeerNetwork network,
+      NetworkPort network,
+      ReaderClient readers,
       PeerId self,
       GroupAccess access,
       ReaderSettings options,
       JobRegistry.Handler jobs,
       Map<PeerId, Integer> heldByNode) {
-    this.network = network;
+    this.network = network.network();
+    this.readers = readers;
     this.bus = network.bus();
     this.context = network.vertx().getOrCreateContext();
     this.environment = RuntimeEnvironment.of(network.vertx());
@@ -101,17 +104,15 @@ final class GroupDispatcher implements ReaderTarget {
   /** Runs the reader until the verticle is undeployed. */
   Future<PeerNetwork.Subscription> start(boolean isNew) {
     isFirstRun = isNew;
-    return network
-        .readerClient()
-        .read(
-            access.selector(),
-            access.name(),
-            EnvelopeCodec.RAW,
-            (author, problem) -> {},
-            options,
-            new DispatchPolicy(
-                this, true, DispatchPolicy.READ_AHEAD_MAX, true, DispatchPolicy.READ_AHEAD_MAX),
-            this::call);
+    return readers.read(
+        access.selector(),
+        access.name(),
+        EnvelopeCodec.RAW,
+        (author, problem) -> {},
+        options,
+        new DispatchPolicy(
+            this, true, DispatchPolicy.READ_AHEAD_MAX, true, DispatchPolicy.READ_AHEAD_MAX),
+        this::call);
   }
 
   private long now() {
@@ -141,7 +142,7 @@ final class GroupDispatcher implements ReaderTarget {
         now());
     isFirstRun = false;
     consumers = new MessageConsumer<?>[] {
-      GroupHub.listen(
+      GroupExchange.listen(
           bus,
           bus.addresses().group(access.name()),
           this::answer,
@@ -376,7 +377,7 @@ final class GroupDispatcher implements ReaderTarget {
 
   private JsonArray members() {
     return new JsonArray(roster.members().stream()
-        .map(one -> GroupStatus.Member.encode(
+        .map(one -> GroupExchange.encodeMember(
             one.peer, applied.member(one.peer, one.issuer).name(), one.inFlight(), one.handled()))
         .toList());
   }

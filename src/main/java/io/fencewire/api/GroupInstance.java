@@ -96,20 +96,19 @@ final class GroupInstance<T> implements Subscription {
 
   /** An instance whose handler runs on the caller's context. */
   GroupInstance(
-      PeerNetwork network,
+      NetworkPort network,
       Join join,
-      ConsumerOptions options,
       Codec<T> codec,
       boolean isBatched,
-      Function<List<Message<T>>, Future<Void>> handler) {
+      Function<List<Message<T>>, Future<Void>> handler,
+      InstanceSettings options) {
     this.vertx = network.vertx();
     this.bus = network.bus();
     // Sleep counts: the hub has ended the lease meanwhile, and a waiting call may have expired.
     RuntimeEnvironment clocks = RuntimeEnvironment.of(vertx);
     this.context = bus.loops().newInternalContext();
     // The caller's API may have its state on a worker's context.
-    PeerNetwork own = VertxInternals.callAs(
-        context, () -> PeerNetwork.of(vertx, bus.addresses().node()));
+    NetworkPort own = VertxInternals.callAs(context, network::reopen);
     this.client =
         new GroupClient(own, options.hubs(), join, () -> clocks.elapsedNanos() / 1_000_000);
     this.application = vertx.getOrCreateContext();

@@ -3,7 +3,6 @@ package io.fencewire.api;
 import io.fencewire.bus.message.ReaderMessage.KnownReader;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.TopicSelector;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
@@ -24,10 +23,6 @@ public final class GroupStatus {
     members = json.getJsonArray("members").stream()
         .map(one -> new Member((JsonObject) one))
         .toList();
-  }
-
-  static JsonObject encode(GroupAccess group, JsonArray members) {
-    return JsonObject.of("name", group.name(), "selector", group.selector(), "members", members);
   }
 
   /** Its name, which is also that of its reader. */
@@ -75,11 +70,6 @@ public final class GroupStatus {
 
     private Member(JsonObject json) {
       this.json = json;
-    }
-
-    static JsonObject encode(PeerId identity, String name, int inFlight, long handled) {
-      return JsonObject.of(
-          "identity", identity.toString(), "name", name, "inFlight", inFlight, "handled", handled);
     }
 
     /** The identity of its node. */

@@ -200,7 +200,7 @@ public final class JsonCommands {
 
   private Future<JsonObject> readers(JsonCommandParser request) {
     request.end();
-    return network.readerClient().known().map(all -> {
+    return new ReaderClient(network.vertx(), network.bus()).known().map(all -> {
       JsonArray readers = new JsonArray();
       all.forEach(one -> readers.add(JsonMapper.ofSelector(one.topic())
           .put("topic", one.topic())

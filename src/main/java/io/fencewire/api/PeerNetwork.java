@@ -34,6 +34,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
+import io.vertx.core.json.JsonObject;
 import io.vertx.core.spi.tracing.SpanKind;
 import java.time.Duration;
 import java.util.Comparator;
@@ -313,13 +314,14 @@ public final class PeerNetwork {
     return readers.list();
   }
 
-  ReaderClient readerClient() {
-    return readers;
-  }
-
   /** The consumer groups of which this node is the hub. {@link #reader} manages their dead letters and offsets. */
   public Future<List<GroupStatus>> groups() {
-    return bus.call(() -> readers.known().compose(known -> GroupHub.list(bus, known)));
+    return bus.call(() -> readers
+        .known()
+        .compose(known -> GroupExchange.list(bus)
+            .map(all -> all.stream()
+                .map(one -> new GroupStatus((JsonObject) one, known))
+                .toList())));
   }
 
   <T> Future<Subscription> consume(
@@ -332,12 +334,12 @@ public final class PeerNetwork {
     return register(
         topic,
         () -> new GroupInstance<>(
-                this,
+                new NetworkAdapter(this),
                 given(how, "consumer options").toJoin(group, topic, isBatched),
-                how,
                 codec,
                 isBatched,
-                given(handler, "handler"))
+                given(handler, "handler"),
+                how.toSettings())
             .start());
   }
 

@@ -57,7 +57,7 @@ class GroupStrangerTest {
   private static GroupMessage send(Node from, Node to, GroupMessage message) {
     return await(from.network()
         .request(to.identity(), GroupMessage.TOPIC, bytes(message))
-        .compose(reply -> GroupHub.decode(Bytes.wrap(reply.getBytes()))));
+        .compose(reply -> GroupExchange.decode(Bytes.wrap(reply.getBytes()))));
   }
 
   @Test

@@ -1,0 +1,22 @@
+package io.fencewire.api;
+
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.LogRange;
+import io.vertx.core.Handler;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The values of a {@link ConsumerOptions} when an instance starts, except those that it sends to its hub.
+ *
+ * @param endDelegate before each call it gets the check whether that call has timed out or lost its session
+ * @param revocationDelegate gets the numbers of the group's revoked messages
+ */
+record InstanceSettings(
+    List<PeerId> hubs,
+    int concurrency,
+    @Nullable Handler<Throwable> exceptionHandler,
+    Consumer<BooleanSupplier> endDelegate,
+    Consumer<List<LogRange>> revocationDelegate) {}
