@@ -1,34 +1,15 @@
 package io.fencewire.api;
 
-import io.fencewire.storage.table.LastValueMap;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
-import io.vertx.core.Vertx;
-import io.vertx.core.buffer.Buffer;
-import io.vertx.core.shareddata.LocalMap;
-import io.vertx.core.shareddata.Shareable;
-import java.util.Comparator;
-import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps one table of {@code tables.definitions} open for other nodes to copy. The node deploys it. It keeps
  * every message in which it finds no key, because an application may find one.
  */
 public final class ConfiguredTable extends VerticleBase {
-  private static final Logger LOG = LoggerFactory.getLogger(ConfiguredTable.class);
-
   private final String node;
-  private final String topic;
-  private final String name;
-  private final String keyField;
-  private final String removedField;
-  private @Nullable Latest<Buffer> table;
-  private long unknownKeys;
-  private long nextWarning = 1;
-
-  private record Open(ConfiguredTable owner, Latest<Buffer> table) implements Shareable {}
+  private final ConfiguredTableRunner runner;
 
   /**
    * Creates a table of the node with this name.
@@ -38,79 +19,17 @@ public final class ConfiguredTable extends VerticleBase {
   public ConfiguredTable(
       String node, String topic, String name, String keyField, String removedField) {
     this.node = node;
-    this.topic = topic;
-    this.name = name;
-    this.keyField = keyField;
-    this.removedField = removedField;
-  }
-
-  private static LocalMap<String, Open> all(Vertx vertx, String node) {
-    return vertx.sharedData().getLocalMap("fencewire.configured-tables." + node);
-  }
-
-  /** The node's table in this JVM with these fields, and with this name unless that is null. */
-  static @Nullable Latest<Buffer> find(
-      Vertx vertx, String node, String topic, @Nullable String name, String key, String removed) {
-    return all(vertx, node).values().stream()
-        .filter(open -> open.owner.topic.equals(topic)
-            && (name == null || open.owner.name.equals(name))
-            && open.owner.keyField.equals(key)
-            && open.owner.removedField.equals(removed))
-        .min(Comparator.comparing(open -> open.owner.name))
-        .map(Open::table)
-        .orElse(null);
-  }
-
-  private String id() {
-    return topic + "\0" + name;
+    this.runner = new ConfiguredTableRunner(node, topic, name, keyField, removedField);
   }
 
   /** Waits until the table is listed: a peer that came earlier would take its absence as final. */
   @Override
   public Future<?> start() {
-    Latest<Buffer> opened = PeerNetwork.of(vertx, node)
-        .latest(topic, name, EnvelopeCodec.BYTES, message -> key(message.body()), null);
-    table = opened;
-    opened.serveOnlyWhole();
-    opened.setKeyField(keyField);
-    all(vertx, node).put(id(), new Open(this, opened));
-    return opened
-        .attached()
-        .onFailure(problem -> all(vertx, node).remove(id()))
-        .recover(problem -> Future.failedFuture(new IllegalStateException(
-            "tables.definitions: table '" + name + "' of '" + topic + "' can't be opened: "
-                + problem,
-            problem)));
+    return runner.start(vertx, PeerNetwork.of(vertx, node).bus());
   }
 
   @Override
   public Future<?> stop() {
-    all(vertx, node).remove(id());
-    // The node logs and counts a failed save.
-    return table == null ? Future.succeededFuture() : table.close().otherwiseEmpty();
-  }
-
-  private Key key(Buffer message) {
-    try {
-      Key key = JsonTableCommands.key(message, keyField, removedField);
-      return key.text().startsWith(LastValueMap.UNKNOWN_PREFIX) ? unknown() : key;
-    } catch (RuntimeException noKey) {
-      return unknown();
-    }
-  }
-
-  /** Warns at the first such message, the tenth, the hundredth and so on. */
-  private Key unknown() {
-    if (++unknownKeys == nextWarning) {
-      nextWarning *= 10;
-      LOG.warn(
-          "tables.definitions: table '{}' of '{}' got a message that is not a JSON object with a key in the"
-              + " field '{}' ({} so far). It keeps them all, within tables.maxBytes",
-          name,
-          topic,
-          keyField,
-          unknownKeys);
-    }
-    return Key.UNKNOWN;
+    return runner.stop(vertx);
   }
 }

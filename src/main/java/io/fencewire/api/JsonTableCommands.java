@@ -33,7 +33,7 @@ final class JsonTableCommands {
   private final Vertx vertx;
   private final String node;
   private final PeerNetwork network;
-  private final Map<Name, Latest<Buffer>> tables =
+  private final Map<Name, TableHandle<Buffer>> tables =
       new LinkedHashMap<>(16, 0.75f, true); // by last use
   // A timeout ends a query on another thread.
   private final Map<Name, Integer> waitingQueries = new ConcurrentHashMap<>();
@@ -63,7 +63,7 @@ final class JsonTableCommands {
       String of = request.has("of") ? request.text("of") : null;
       boolean dismisses = request.flag("dismissMissing");
       request.end();
-      Latest<Buffer> table = table(name);
+      TableHandle<Buffer> table = table(name);
       waitingQueries.merge(name, 1, Integer::sum);
       return readable(name, table)
           .compose(done -> dismisses ? table.dismissMissing() : Future.<Void>succeededFuture())
@@ -83,7 +83,7 @@ final class JsonTableCommands {
     }
   }
 
-  private Future<Void> readable(Name name, Latest<Buffer> table) {
+  private Future<Void> readable(Name name, TableHandle<Buffer> table) {
     return table.readable().timeout(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS).recover(problem -> {
       if (problem instanceof TimeoutException) {
         return Future.succeededFuture();
@@ -94,7 +94,7 @@ final class JsonTableCommands {
   }
 
   private void close(Name name) {
-    Latest<Buffer> table = tables.remove(name);
+    TableHandle<Buffer> table = tables.remove(name);
     if (table != null) {
       table.close(); // the node logs and counts a failed save
     }
@@ -110,23 +110,28 @@ final class JsonTableCommands {
             + "': the gateway is at its limit of " + TABLES_MAX + " tables, and all are loading"));
   }
 
-  private Latest<Buffer> table(Name name) {
-    Latest<Buffer> configured = name.isByAuthor
+  private TableHandle<Buffer> table(Name name) {
+    TableHandle<Buffer> configured = name.isByAuthor
         ? null
-        : ConfiguredTable.find(vertx, node, name.topic, name.table, name.key, name.removed);
-    Latest<Buffer> table = configured != null ? configured : tables.get(name);
+        : ConfiguredTableRunner.find(vertx, node, name.topic, name.table, name.key, name.removed);
+    TableHandle<Buffer> table = configured != null ? configured : tables.get(name);
     if (table == null) {
       if (tables.size() >= TABLES_MAX) {
         close(idlest(name.topic));
       }
-      table = network
-          .topic(name.topic, EnvelopeCodec.RAW)
-          .latestByMessage(
-              name.table != null
-                  ? name.table
-                  : (name.isByAuthor ? "json-by-author " : "json ") + name.key + " " + name.removed,
-              message -> key(message.body(), name.key, name.removed)
-                  .withPrefix(name.isByAuthor ? message.author() + "/" : ""));
+      PermissionCheck.requireToRead(network.bus(), name.topic);
+      table = new TableHandle<>(
+          new Object(),
+          vertx,
+          network.bus(),
+          name.topic,
+          name.table != null
+              ? name.table
+              : (name.isByAuthor ? "json-by-author " : "json ") + name.key + " " + name.removed,
+          EnvelopeCodec.BYTES,
+          message -> TableKey.ofField(message.body(), name.key, name.removed)
+              .withPrefix(name.isByAuthor ? message.author() + "/" : ""),
+          null);
       if (!name.isByAuthor) {
         table.setKeyField(name.key);
       }
@@ -135,18 +140,7 @@ final class JsonTableCommands {
     return table;
   }
 
-  /** Throws if the message is no JSON object, or lacks the key field. */
-  static Key key(Buffer message, String keyField, String removedField) {
-    JsonObject json = new JsonObject(message);
-    Object keyValue = json.getValue(keyField);
-    if (keyValue == null) {
-      throw new IllegalArgumentException("the message has no field '" + keyField + "'");
-    }
-    String key = keyValue.toString();
-    return Boolean.TRUE.equals(json.getValue(removedField)) ? Key.removed(key) : Key.of(key);
-  }
-
-  private static JsonObject values(Latest<Buffer> table, Stream<String> keys, int most) {
+  private static JsonObject values(TableHandle<Buffer> table, Stream<String> keys, int most) {
     JsonObject values = new JsonObject();
     boolean isAll = true;
     JsonPage page = new JsonPage(most);

@@ -25,14 +25,14 @@ final class KeyFieldProbe {
   /** One comparison decodes changed copies of this many bytes at most. */
   private static final long BYTES_MAX = 1 << 20;
 
-  private final BiFunction<Version, Buffer, @Nullable Key> keyFunction;
+  private final BiFunction<Version, Buffer, @Nullable TableKey> keyFunction;
   private final @Nullable Version leftOut;
   private final Predicate<Version> usesPosition;
   private long bytesLeft = BYTES_MAX;
 
   /** The function gets a message with another body. It returns null for a message without a key, such as {@code leftOut}. */
   KeyFieldProbe(
-      BiFunction<Version, Buffer, @Nullable Key> keyFunction,
+      BiFunction<Version, Buffer, @Nullable TableKey> keyFunction,
       Predicate<Version> usesPosition,
       @Nullable Version leftOut) {
     this.usesPosition = usesPosition;
@@ -154,7 +154,7 @@ final class KeyFieldProbe {
       Buffer copy = EnvelopeCodec.wrap(headers, message.toBuffer());
       setter.accept(value);
       bytesLeft -= copy.length();
-      Key other = keyFunction.apply(sample, copy);
+      TableKey other = keyFunction.apply(sample, copy);
       if (other != null) {
         return !other.text().equals(sample.key());
       }

@@ -1,17 +1,14 @@
 package io.fencewire.api;
 
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.TableService;
 import io.fencewire.peer.SyncStatus;
-import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -25,9 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <p>While the node's role may not read the topic, reads fail with a {@link PermissionDeniedException}.
  */
 public final class Latest<T> {
-  private final TableSession<T> session;
-
-  private final ReadGuard guard;
+  private final TableHandle<T> table;
 
   /**
    * A change of a key's value.
@@ -37,80 +32,34 @@ public final class Latest<T> {
   public record Change<V>(String key, @Nullable V value) {}
 
   Latest(
+      Vertx vertx,
       NodeBus bus,
-      Context context,
       String topic,
       String name,
       Codec<T> codec,
       Function<Message<T>, Key> reader,
-      @Nullable Comparator<Message<T>> rule,
-      Supplier<@Nullable TableService> localNode,
-      LongSupplier wallMillis) {
-
-    this.guard = new ReadGuard(bus, topic);
-    this.session = new TableSession<>(
-        this,
-        bus,
-        context,
-        topic,
-        name,
-        new TableDecoder<>(topic, codec, reader),
-        rule,
-        localNode,
-        wallMillis);
-  }
-
-  private TableSession<T> permitted() {
-    guard.require();
-    return session;
-  }
-
-  private Future<Void> ifPermitted(Supplier<Future<Void>> call) {
-    String denial = guard.denial();
-    return denial == null
-        ? call.get()
-        : Future.failedFuture(ApiAccess.get().permissionDenied(denial));
-  }
-
-  /** Loads the saved table, and then subscribes to newer messages. */
-  void begin() {
-    session.begin();
-  }
-
-  /** While it lacks a message for want of space, other tables don't copy it and are incomplete. */
-  void serveOnlyWhole() {
-    session.serveOnlyWhole();
-  }
-
-  /** Tells other nodes' tables that this JSON field is the key. */
-  void setKeyField(String field) {
-    session.setKeyField(field);
+      @Nullable Comparator<Message<T>> rule) {
+    this.table = new TableHandle<>(this, vertx, bus, topic, name, codec, Key.adapt(reader), rule);
   }
 
   /** The latest value of a key; null if there is none. */
   public @Nullable T get(String key) {
-    return permitted().get(ArgumentCheck.given(key, "key"));
+    return table.get(key);
   }
 
   /** The message that holds the value of a key; null if there is none. */
   public @Nullable Message<T> message(String key) {
-    return permitted().message(ArgumentCheck.given(key, "key"));
+    return table.message(key);
   }
 
   /** The keys that have a value, sorted. */
   public Set<String> keys() {
-    return permitted().keys();
-  }
-
-  /** The next key that has a value; null after the last. */
-  @Nullable
-  String keyAfter(String key) {
-    return permitted().keyAfter(key);
+    return table.keys();
   }
 
   /** How many keys have a value. */
   public int size() {
-    return permitted().size();
+    return table.size();
   }
 
   /**
@@ -120,17 +69,7 @@ public final class Latest<T> {
    * only tables with stale keys have; {@link #isComplete} is false then.
    */
   public Future<Void> complete() {
-    return ifPermitted(session::complete);
-  }
-
-  /** Completes when its file is loaded and the node lists it for other nodes. */
-  Future<Void> attached() {
-    return session.attached();
-  }
-
-  /** Completes when the saved table is loaded, or else when the table has caught up. */
-  Future<Void> readable() {
-    return ifPermitted(session::readable);
+    return table.complete();
   }
 
   /**
@@ -139,7 +78,7 @@ public final class Latest<T> {
    * if it is full, or if it has stale keys or {@link #missingValues}.
    */
   public boolean isComplete() {
-    return guard.denial() == null && session.isComplete();
+    return table.isComplete();
   }
 
   /**
@@ -147,7 +86,7 @@ public final class Latest<T> {
    * table applies each when it can. {@link #complete} does not wait for them.
    */
   public MissingValues missingValues() {
-    return session.missingValues();
+    return new MissingValues(table.missingValues());
   }
 
   /**
@@ -157,23 +96,23 @@ public final class Latest<T> {
    * @return completes when the table is saved
    */
   public Future<Void> dismissMissing() {
-    return session.dismissMissing();
+    return table.dismissMissing();
   }
 
   /** The sync status: how the table compares with the replicas. */
   public SyncStatus status() {
-    return session.status();
+    return table.status();
   }
 
   /** Adds a listener for the current {@link #status} and each change, on the caller's context. */
   public Latest<T> onStatus(Consumer<SyncStatus> listener) {
-    session.onStatus(ArgumentCheck.given(listener, "listener"));
+    table.onStatus(listener);
     return this;
   }
 
   /** The batches that neither a log nor another node's table has supplied. They apply if they turn up. */
   public List<BatchRange> uncovered() {
-    return session.uncovered();
+    return table.uncovered();
   }
 
   /**
@@ -181,7 +120,7 @@ public final class Latest<T> {
    * space. While there are any, the table is incomplete, and other nodes can't copy it.
    */
   public Set<String> staleKeys() {
-    return session.staleKeys();
+    return table.staleKeys();
   }
 
   /**
@@ -191,17 +130,17 @@ public final class Latest<T> {
    * @return fails with an {@link IllegalStateException} if stale keys remain
    */
   public Future<Void> rebuild() {
-    return ifPermitted(session::rebuild);
+    return table.rebuild();
   }
 
   /** Adds a listener for each current value, and then each change, on the caller's context. If it is 100,000 changes behind, it gets only each key's last one. */
   public Latest<T> onChange(Consumer<Change<T>> listener) {
-    session.onChange(ArgumentCheck.given(listener, "listener"));
+    table.onChange(listener);
     return this;
   }
 
   /** Stops updating the table. Its values can still be read. */
   public Future<Void> close() {
-    return session.close();
+    return table.close();
   }
 }

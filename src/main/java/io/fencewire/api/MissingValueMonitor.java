@@ -47,9 +47,9 @@ final class MissingValueMonitor {
     this.timer = timer;
   }
 
-  MissingValues values() {
+  MissingValueCounts values() {
     synchronized (lock) {
-      return new MissingValues(
+      return new MissingValueCounts(
           replica.table().undecodableCount(),
           replica.table().deferredCount(),
           replica.lacking().ranges().stream()

@@ -8,10 +8,10 @@ public final class MissingValues {
   private final int deferred;
   private final List<BatchRange> batches;
 
-  MissingValues(int undecodable, int deferred, List<BatchRange> batches) {
-    this.undecodable = undecodable;
-    this.deferred = deferred;
-    this.batches = batches;
+  MissingValues(MissingValueCounts counts) {
+    this.undecodable = counts.undecodable();
+    this.deferred = counts.deferred();
+    this.batches = counts.batches();
   }
 
   /** How many messages the table keeps until its codec can decode them. */

@@ -5,7 +5,6 @@ import static io.fencewire.api.EnvelopeCodec.BYTES;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
-import io.fencewire.bus.TableService;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.HistoryMessage.Forget;
 import io.fencewire.bus.message.RoleAnswer.Taken;
@@ -290,18 +289,7 @@ public final class PeerNetwork {
       Codec<T> codec,
       Function<Message<T>, Key> read,
       @Nullable Comparator<Message<T>> rule) {
-    Latest<T> table = new Latest<>(
-        bus,
-        bus.loops().callerContext(),
-        topic,
-        name,
-        codec,
-        given(read, "key function"),
-        rule,
-        () -> TableService.all(vertx).get(bus.addresses().node()),
-        RuntimeEnvironment.of(vertx).wallMillis());
-    table.begin();
-    return table;
+    return new Latest<>(vertx, bus, topic, name, codec, given(read, "key function"), rule);
   }
 
   /** Administers the dead letters and the offsets of a durable consumer. */

@@ -36,12 +36,12 @@ final class TableDecoder<T> {
 
   private final String topic;
   private final Codec<T> codec;
-  private final Function<Message<T>, Key> reader;
+  private final Function<Message<T>, @Nullable TableKey> reader;
   private String lastFailure = "";
   // The last message for which the function has returned null.
   private @Nullable Version leftOut;
 
-  TableDecoder(String topic, Codec<T> codec, Function<Message<T>, Key> reader) {
+  TableDecoder(String topic, Codec<T> codec, Function<Message<T>, @Nullable TableKey> reader) {
     this.topic = topic;
     this.codec = codec;
     this.reader = reader;
@@ -160,7 +160,7 @@ final class TableDecoder<T> {
     return version == null ? null : new Mark(index, version.key(), version.isRemoved());
   }
 
-  /** Null if the message has no key. One of {@link Key#UNKNOWN} gets its id, so nothing replaces it. */
+  /** Null if the message has no key. One of {@link TableKey#UNKNOWN} gets its id, so nothing replaces it. */
   @Nullable
   Version version(Batch batch, int index) {
     T value;
@@ -170,7 +170,7 @@ final class TableDecoder<T> {
       lastFailure = problem.toString();
       return new Version(LastValueMap.UNDECODABLE, false, batch, index);
     }
-    Key key;
+    TableKey key;
     try {
       key = reader.apply(message(batch, index, value));
     } catch (Throwable noKey) { // it is no part of the table
@@ -201,7 +201,7 @@ final class TableDecoder<T> {
   private boolean usesPosition(Version sample, boolean withAuthor) {
     LogId log = sample.batch().log();
     try {
-      Key key = reader.apply(new Message<>(
+      TableKey key = reader.apply(new Message<>(
           new MessageId(
               new LogId(withAuthor ? PROBE_AUTHOR : log.author(), log.run() + 1),
               sample.number() + 1),
@@ -214,7 +214,7 @@ final class TableDecoder<T> {
     }
   }
 
-  private @Nullable Key keyOfCopy(Version original, Buffer body) {
+  private @Nullable TableKey keyOfCopy(Version original, Buffer body) {
     try {
       return reader.apply(message(original.batch(), original.index(), codec.decode(body)));
     } catch (Throwable invalid) {

@@ -622,7 +622,7 @@ final class TableSession<T> {
     }
   }
 
-  MissingValues missingValues() {
+  MissingValueCounts missingValues() {
     return missing.values();
   }
 

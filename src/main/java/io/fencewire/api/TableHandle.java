@@ -1,0 +1,153 @@
+package io.fencewire.api;
+
+import io.fencewire.api.Latest.Change;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.TableService;
+import io.fencewire.peer.SyncStatus;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/** Implements a {@link Latest}, whose methods have the contracts. It checks the right to read before it asks its session. */
+final class TableHandle<T> {
+  private final TableSession<T> session;
+
+  private final ReadGuard guard;
+
+  /**
+   * Opens a table: it loads the saved one, and then subscribes to newer messages.
+   *
+   * @param lock guards the table's state
+   */
+  TableHandle(
+      Object lock,
+      Vertx vertx,
+      NodeBus bus,
+      String topic,
+      String name,
+      Codec<T> codec,
+      Function<Message<T>, @Nullable TableKey> reader,
+      @Nullable Comparator<Message<T>> rule) {
+    Context context = bus.loops().callerContext();
+    this.guard = new ReadGuard(bus, topic);
+    this.session = new TableSession<>(
+        lock,
+        bus,
+        context,
+        topic,
+        name,
+        new TableDecoder<>(topic, codec, reader),
+        rule,
+        () -> TableService.all(vertx).get(bus.addresses().node()),
+        RuntimeEnvironment.of(vertx).wallMillis());
+    session.begin();
+  }
+
+  private TableSession<T> permitted() {
+    guard.require();
+    return session;
+  }
+
+  private Future<Void> ifPermitted(Supplier<Future<Void>> call) {
+    String denial = guard.denial();
+    return denial == null
+        ? call.get()
+        : Future.failedFuture(ApiAccess.get().permissionDenied(denial));
+  }
+
+  /** While it lacks a message for want of space, other tables don't copy it and are incomplete. */
+  void serveOnlyWhole() {
+    session.serveOnlyWhole();
+  }
+
+  /** Tells other nodes' tables that this JSON field is the key. */
+  void setKeyField(String field) {
+    session.setKeyField(field);
+  }
+
+  @Nullable
+  T get(String key) {
+    return permitted().get(ArgumentCheck.given(key, "key"));
+  }
+
+  @Nullable
+  Message<T> message(String key) {
+    return permitted().message(ArgumentCheck.given(key, "key"));
+  }
+
+  Set<String> keys() {
+    return permitted().keys();
+  }
+
+  /** The next key that has a value; null after the last. */
+  @Nullable
+  String keyAfter(String key) {
+    return permitted().keyAfter(key);
+  }
+
+  int size() {
+    return permitted().size();
+  }
+
+  Future<Void> complete() {
+    return ifPermitted(session::complete);
+  }
+
+  /** Completes when its file is loaded and the node lists it for other nodes. */
+  Future<Void> attached() {
+    return session.attached();
+  }
+
+  /** Completes when the saved table is loaded, or else when the table has caught up. */
+  Future<Void> readable() {
+    return ifPermitted(session::readable);
+  }
+
+  boolean isComplete() {
+    return guard.denial() == null && session.isComplete();
+  }
+
+  MissingValueCounts missingValues() {
+    return session.missingValues();
+  }
+
+  Future<Void> dismissMissing() {
+    return session.dismissMissing();
+  }
+
+  SyncStatus status() {
+    return session.status();
+  }
+
+  void onStatus(Consumer<SyncStatus> listener) {
+    session.onStatus(ArgumentCheck.given(listener, "listener"));
+  }
+
+  List<BatchRange> uncovered() {
+    return session.uncovered();
+  }
+
+  Set<String> staleKeys() {
+    return session.staleKeys();
+  }
+
+  Future<Void> rebuild() {
+    return ifPermitted(session::rebuild);
+  }
+
+  void onChange(Consumer<Change<T>> listener) {
+    session.onChange(ArgumentCheck.given(listener, "listener"));
+  }
+
+  Future<Void> close() {
+    return session.close();
+  }
+}
