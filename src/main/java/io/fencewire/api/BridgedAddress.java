@@ -21,8 +21,9 @@ final class BridgedAddress {
   private static final Logger LOG = LoggerFactory.getLogger(EventBusBridge.class);
   private static final long LOG_INTERVAL_NANOS = 1_000_000_000L;
 
-  final PeerNetwork network;
-  final EventBusBridgeOptions options;
+  final NetworkPort network;
+  final SubscriptionFactory subscriptions;
+  final BridgeSettings options;
   final String name;
   final String topic;
   final String origin;
@@ -38,13 +39,15 @@ final class BridgedAddress {
   private @Nullable EventBusSender sender;
 
   BridgedAddress(
-      PeerNetwork network,
-      EventBusBridgeOptions options,
+      NetworkPort network,
+      SubscriptionFactory subscriptions,
+      BridgeSettings options,
       String name,
       Map<PeerId, Integer> pollsByPeer) {
     this.pollsByPeer = pollsByPeer;
     RuntimeEnvironment environment = RuntimeEnvironment.of(network.vertx());
     this.network = network;
+    this.subscriptions = subscriptions;
     this.options = options;
     this.name = name;
     this.topic = EventBusFormat.topic(name);
@@ -64,8 +67,8 @@ final class BridgedAddress {
             problem)))
         .compose(held -> {
           lock = held;
-          receiver = options.inbound.contains(name) ? new EventBusReceiver(this, context) : null;
-          if (options.outbound.contains(name)) {
+          receiver = options.inbound().contains(name) ? new EventBusReceiver(this, context) : null;
+          if (options.outbound().contains(name)) {
             EventBusInterceptor interceptor = new EventBusInterceptor(name, context, receiver);
             interceptors.put(name, interceptor);
             sender = new EventBusSender(this, context, interceptor, receiver);
@@ -115,6 +118,6 @@ final class BridgedAddress {
     VertxInternals.dispatch(
         network.vertx().getOrCreateContext(),
         cause,
-        problem -> options.lossHandler.accept(name, problem));
+        problem -> options.lossHandler().accept(name, problem));
   }
 }

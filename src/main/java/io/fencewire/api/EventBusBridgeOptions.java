@@ -1,27 +1,22 @@
 package io.fencewire.api;
 
 import io.fencewire.protocol.wire.TopicMessage;
-import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.MessageCodec;
 import java.time.Duration;
 import java.util.LinkedHashSet;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The addresses, codecs and limits of an {@link EventBusBridge}. They are copied when it starts. */
 public final class EventBusBridgeOptions {
-  /** Just under a caller's default, so that it learns the cause. */
-  static final Duration DEFAULT_TIMEOUT =
-      Duration.ofMillis(DeliveryOptions.DEFAULT_TIMEOUT).minusSeconds(1);
 
-  final Set<String> inbound = new LinkedHashSet<>();
-  final Set<String> outbound = new LinkedHashSet<>();
-  EventBusFormat format = EventBusFormat.BUILT_IN;
+  private final Set<String> inbound = new LinkedHashSet<>();
+  private final Set<String> outbound = new LinkedHashSet<>();
+  private EventBusFormat format = EventBusFormat.BUILT_IN;
   private @Nullable Duration timeout;
-  long maxQueuedBytes = 16L << 20;
-  BiConsumer<String, Throwable> lossHandler = (address, cause) -> {};
+  private long maxQueuedBytes = 16L << 20;
+  private BiConsumer<String, Throwable> lossHandler = (address, cause) -> {};
 
   /** Creates options without any address. */
   public EventBusBridgeOptions() {}
@@ -84,21 +79,17 @@ public final class EventBusBridgeOptions {
     return this;
   }
 
-  EventBusBridgeOptions copy() {
-    EventBusBridgeOptions copy = new EventBusBridgeOptions();
-    copy.inbound.addAll(inbound);
-    copy.outbound.addAll(outbound);
-    copy.format = format;
-    copy.timeout = timeout;
-    return copy.setMaxQueuedBytes(maxQueuedBytes).setLossHandler(lossHandler);
+  boolean isEmpty() {
+    return inbound.isEmpty() && outbound.isEmpty();
   }
 
-  /** The timeout of a message, given that of its sender if it is known. */
-  Duration timeout(@Nullable Duration ofSender) {
-    if (ofSender == null) {
-      return Objects.requireNonNullElse(timeout, DEFAULT_TIMEOUT);
-    }
-    Duration limit = Objects.requireNonNullElse(timeout, Duration.ofHours(1));
-    return ofSender.compareTo(limit) < 0 ? ofSender : limit;
+  BridgeSettings toSettings() {
+    return new BridgeSettings(
+        new LinkedHashSet<>(inbound),
+        new LinkedHashSet<>(outbound),
+        format,
+        timeout,
+        maxQueuedBytes,
+        lossHandler);
   }
 }

@@ -63,15 +63,14 @@ final class EventBusReceiver {
     this.address = address;
     this.context = context;
     this.bus = context.owner().eventBus();
-    this.isTwoWay = address.options.outbound.contains(address.name);
+    this.isTwoWay = address.options.outbound().contains(address.name);
     this.sessions = new EventBusSessions(address, this, context);
   }
 
   Future<?> start() {
 
     MessageSubscription<Envelope<Buffer>> stream = address
-        .network
-        .subscriptions()
+        .subscriptions
         .openWhenPermitted(address.topic, null, EnvelopeCodec.ENVELOPES)
         .exceptionHandler(problem -> LOG.warn(
             "The inbound address '{}' gets no publishes for now: {}",
@@ -146,7 +145,7 @@ final class EventBusReceiver {
       return Future.succeededFuture();
     }
     sessions.published(author, envelope);
-    Decoded message = address.options.format.decode(envelope);
+    Decoded message = address.options.format().decode(envelope);
     mark(message);
     return bus.publisher(address.name, message.options()).write(message.body());
   }
@@ -155,7 +154,7 @@ final class EventBusReceiver {
   Future<Delivery> deliver(Buffer body, Duration timeout) {
     return address.network.call(() -> {
       Envelope<Buffer> envelope = EnvelopeCodec.ENVELOPES.decode(body);
-      Decoded message = address.options.format.decode(envelope);
+      Decoded message = address.options.format().decode(envelope);
       message.options().setSendTimeout(timeout.toMillis());
       return mayHaveConsumer()
           ? attempt(message, ApiAccess.get().reserved(envelope, EventBusFormat.SEND) != null, 1)
@@ -216,9 +215,9 @@ final class EventBusReceiver {
           reply.reply(
               new ReplyException(ReplyFailure.ERROR, "the bridge carries no reply to a reply"));
           return Future.succeededFuture(
-              address.options.format.encode(reply.body(), reply.headers()));
+              address.options.format().encode(reply.body(), reply.headers()));
         },
-        failure -> Future.succeededFuture(address.options.format.encode(failure)));
+        failure -> Future.succeededFuture(address.options.format().encode(failure)));
   }
 
   private static boolean isNoHandlers(@Nullable Throwable problem) {

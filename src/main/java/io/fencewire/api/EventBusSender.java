@@ -100,7 +100,7 @@ final class EventBusSender {
     this.local = local;
     this.absentAt = address.nanoTime();
     this.stallLoggedAt = absentAt - STALL_LOG_NANOS;
-    this.queue = new OutboundQueue<>(address.options.maxQueuedBytes);
+    this.queue = new OutboundQueue<>(address.options.maxQueuedBytes());
     this.removeCheck = address
         .network
         .bus()
@@ -154,7 +154,7 @@ final class EventBusSender {
     Kind kind = !message.isSend()
         ? Kind.PUBLISH
         : message.replyAddress() == null ? Kind.SEND : Kind.REQUEST;
-    Envelope<Buffer> envelope = address.options.format.encode(message.body(), message.headers());
+    Envelope<Buffer> envelope = address.options.format().encode(message.body(), message.headers());
     ApiAccess.get().setReserved(envelope, EventBusFormat.SEND, kind == Kind.SEND ? "" : null);
     ApiAccess.get()
         .setReserved(envelope, EventBusFormat.ORIGIN, kind == Kind.PUBLISH ? address.origin : null);
@@ -278,7 +278,7 @@ final class EventBusSender {
       return address.request(context, peer, body, Duration.ofMillis(millis));
     }
     // A long search ends a second early, so that the caller learns the cause.
-    int margin = first.timeout.compareTo(EventBusBridgeOptions.DEFAULT_TIMEOUT) > 0 ? 1_000 : 0;
+    int margin = first.timeout.compareTo(BridgeSettings.DEFAULT_TIMEOUT) > 0 ? 1_000 : 0;
     return request(
         transfer, body, Duration.ofMillis(Math.max(1, first.millisLeft(now) - margin)), 1);
   }
@@ -391,7 +391,7 @@ final class EventBusSender {
     }
     try {
       EventBusFormat.Decoded reply =
-          address.options.format.decode(EnvelopeCodec.ENVELOPES.decode(end.result()));
+          address.options.format().decode(EnvelopeCodec.ENVELOPES.decode(end.result()));
       if (message.replyAddress() == null && reply.body() instanceof ReplyException failure) {
         lose(write, failure);
       } else {
