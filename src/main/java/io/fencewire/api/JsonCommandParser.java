@@ -2,6 +2,8 @@ package io.fencewire.api;
 
 import io.fencewire.bus.JsonMapper;
 import io.fencewire.common.QuantityParser;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -209,12 +211,17 @@ final class JsonCommandParser {
   /** A topic or a pattern, as the name of its selector. */
   String selector() {
     if (!has("pattern")) {
-      return text("topic", JsonCommands::topic);
+      return text("topic", JsonCommandParser::topic);
     }
     if (has("topic")) {
       throw new Fault("pattern", "topic and pattern can't be combined");
     }
-    return text("pattern", TopicPattern::of).name();
+    return text("pattern", TopicSelector::ofPattern).name();
+  }
+
+  static String topic(String text) {
+    TopicMessage.check(text);
+    return text;
   }
 
   /** The body with its optional headers. */

@@ -27,6 +27,7 @@ final class JsonConsumerCommands {
   private final Vertx vertx;
   private final NodeBus bus;
   private final JsonBus json;
+  private final JsonPort port;
   private final PeerNetwork network;
   private final Map<Name, JsonReader> byName = new HashMap<>();
   private final Map<String, JsonReader> byAddress = new HashMap<>();
@@ -47,11 +48,12 @@ final class JsonConsumerCommands {
     }
   }
 
-  JsonConsumerCommands(Vertx vertx, NodeBus bus, JsonBus json, PeerNetwork network) {
+  JsonConsumerCommands(Vertx vertx, NodeBus bus, JsonBus json, JsonPort port) {
     this.vertx = vertx;
     this.bus = bus;
     this.json = json;
-    this.network = network;
+    this.port = port;
+    this.network = port.network();
   }
 
   /** Starts a reader. One that runs is restarted, so that unacknowledged messages come again. */
@@ -63,10 +65,10 @@ final class JsonConsumerCommands {
     JsonReader reader = byName.computeIfAbsent(name, this::create);
     reader.clients.add(client);
     how.setTopicGapHandler(
-        (topic, gap) -> bus.announce(reader.address, JsonCommands.gap(topic, gap)));
-    how.setExceptionHandler(JsonCommands.denialAnnouncer(bus, reader.address, name.topic));
-    boolean isLimited = how.retryPolicy().maxAttempts() != RetryPolicy.UNLIMITED;
-    long given = how.retryPolicy().timeoutMillis();
+        (topic, gap) -> bus.announce(reader.address, JsonFormat.gap(topic, gap)));
+    how.setExceptionHandler(JsonFormat.denialAnnouncer(bus, reader.address, name.topic));
+    boolean isLimited = port.retryPolicy(how).maxAttempts() != RetryPolicy.UNLIMITED;
+    long given = port.retryPolicy(how).timeoutMillis();
     long timeoutMillis = given == 0 ? JsonDelivery.TIMEOUT_MILLIS : given + MARGIN_MILLIS;
     return tasks
         .run(
@@ -75,8 +77,8 @@ final class JsonConsumerCommands {
               JsonDelivery delivery =
                   new JsonDelivery(vertx, json, reader.address, timeoutMillis, isLimited);
 
-              how.setVoidDelegate(delivery::setVoidCheck);
-              how.setExpiryDelegate(delivery::setExpiryCheck);
+              port.setVoidDelegate(how, delivery::setVoidCheck);
+              port.setExpiryDelegate(how, delivery::setExpiryCheck);
               if (!acknowledgesExpired) { // other clients handle all that expects a reply
                 delivery.setNoticeSender(
                     notice -> sendNotice(client, reader.address, notice, timeoutMillis));
@@ -123,7 +125,7 @@ final class JsonConsumerCommands {
   private Future<Void> deliver(
       JsonReader reader, JsonDelivery delivery, Message<Envelope<Buffer>> message) {
     return delivery
-        .deliver(JsonCommands.messageWithHeaders(message), delivery.expiryOf(message))
+        .deliver(JsonFormat.messageWithHeaders(message), delivery.expiryOf(message))
         .transform(reply -> {
           if (reply.succeeded()) {
             return JsonDelivery.acknowledgement(reply.result());

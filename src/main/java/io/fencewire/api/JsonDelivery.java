@@ -75,7 +75,7 @@ final class JsonDelivery {
     Predicate<Envelope<?>> check = expiryCheck;
     return message.body().timeToLive() == null
         ? () -> null
-        : () -> check.test(message.body()) ? JsonCommands.expired(message) : null;
+        : () -> check.test(message.body()) ? JsonFormat.expired(message) : null;
   }
 
   /** Completes with the consumer's reply. Any reply to a notice of expiry acknowledges it. A void message fails as denied. */

@@ -1,14 +1,8 @@
 package io.fencewire.api;
 
-import io.fencewire.bus.JsonBus;
-import io.fencewire.bus.JsonMapper;
-import io.fencewire.bus.NodeBus;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
-import io.vertx.core.Vertx;
-import io.vertx.core.eventbus.Message;
-import io.vertx.core.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 public final class JsonGateway extends VerticleBase {
   private final String node;
   private final @Nullable PeerId hub;
-  private @Nullable CommandRouter router;
+  private @Nullable JsonCommandRouter router;
 
   /** The gateway of the node with this name. */
   public JsonGateway(String node) {
@@ -34,119 +28,16 @@ public final class JsonGateway extends VerticleBase {
 
   @Override
   public Future<?> start() {
-    router = new CommandRouter(vertx, node, hub);
+    router =
+        new JsonCommandRouter(vertx, node, new NetworkAdapter(PeerNetwork.of(vertx, node)), hub);
     return router.listen();
   }
 
   @Override
   public Future<?> stop() {
     if (router != null) {
-      router.subscriptions.announceStop();
+      router.announceStop();
     }
     return Future.succeededFuture();
-  }
-
-  /** Takes each command to the class that holds its state. */
-  private static final class CommandRouter {
-    private final NodeBus bus;
-    private final JsonBus json;
-    private final JsonCommands commands;
-    private final JsonSubscriptionCommands subscriptions;
-    private final JsonConsumerCommands readers;
-    private final JsonGroupCommands groups;
-    private final JsonTableCommands tables;
-    private final JsonHandlerCommands handlers;
-
-    private CommandRouter(Vertx vertx, String node, @Nullable PeerId hub) {
-      PeerNetwork network = PeerNetwork.of(vertx, node);
-      this.bus = new NodeBus(vertx, node);
-      this.json = new JsonBus(vertx, bus);
-      this.commands = new JsonCommands(network);
-      this.subscriptions = new JsonSubscriptionCommands(vertx, bus, json, network);
-      this.readers = new JsonConsumerCommands(vertx, bus, json, network);
-      this.groups = new JsonGroupCommands(vertx, bus, json, network, hub);
-      this.tables = new JsonTableCommands(vertx, node, network);
-      this.handlers = new JsonHandlerCommands(vertx, bus, network);
-    }
-
-    private Future<?> listen() {
-      return Future.all(
-          bus.listenInJson(json.gateway(bus.jvm()), this::onEnd).completion(),
-          groups.serveMetrics(),
-          bus.listenInJson(this::onCommand).completion());
-    }
-
-    private void onCommand(Message<Object> message) {
-      bus.call(() -> execute(message.body(), JsonBus.client(message)))
-          .otherwise(JsonCommands::error)
-          .onSuccess(message::reply);
-    }
-
-    private Future<JsonObject> execute(@Nullable Object body, String client) {
-      if (!(body instanceof JsonObject command)) {
-        return commands.execute(body);
-      }
-      JsonCommandParser request = JsonCommandParser.of(command);
-      String verb = String.valueOf(command.getValue("do"));
-      return switch (verb) {
-        case "subscribe" -> Future.succeededFuture(subscriptions.subscribe(request, client));
-        case "continue" -> readers.start(request, client);
-        case "consume" -> groups.consume(request, client);
-        case "leave" -> groups.leaveEverywhere(request, client);
-        case "latest" -> tables.read(command);
-        case "handle" -> handlers.handle(request, client);
-        case "unsubscribe", "cancel", "drain" -> endEverywhere(verb, request, client);
-        case "release" ->
-          client.equals(JsonBus.NO_CLIENT)
-              ? commands.execute(command)
-              : release(request.text("address"), client);
-        default -> commands.execute(command);
-      };
-    }
-
-    /** Only the WebSocket bridge sends this: a client has left an address. */
-    private Future<JsonObject> release(String address, String client) {
-      handlers.release(address, client);
-      return Future.all(
-              readers.release(address, client),
-              subscriptions.release(address, client),
-              groups.release(address))
-          .map(done -> new JsonObject());
-    }
-
-    /** In a cluster, another gateway may have got the command that started it. */
-    private Future<JsonObject> endEverywhere(
-        String verb, JsonCommandParser request, String client) {
-      String topic =
-          verb.equals("drain") ? request.text("topic", JsonCommands::topic) : request.selector();
-      JsonObject reply = JsonMapper.ofSelector(topic);
-      if (verb.equals("cancel") || (verb.equals("unsubscribe") && request.has("as"))) {
-        reply.put("as", request.text("as"));
-      }
-      request.end();
-      return json.askAll(reply.copy().put("topic", topic).put("do", verb).put("client", client))
-          .map(isFound -> {
-            if (verb.equals("drain") && !isFound) {
-              throw new JsonCommandParser.Fault(
-                  "topic", "can't drain '" + topic + "': it has no JSON handler");
-            }
-            return reply;
-          });
-    }
-
-    private void onEnd(Message<Object> message) {
-      JsonObject command = (JsonObject) message.body();
-      String topic = command.getString("topic");
-      bus.call(() -> switch (command.getString("do")) {
-            case "drain" -> handlers.drain(topic);
-            case "leave" -> groups.leave(command.getString("address"), command.getString("client"));
-            case "cancel" -> readers.cancel(topic, command.getString("as"));
-            default ->
-              subscriptions.unsubscribe(
-                  topic, command.getString("as"), command.getString("client"));
-          })
-          .onSuccess(message::reply)
-          .onFailure(problem -> NodeBus.fail(message, 500, String.valueOf(problem.getMessage())));
-    }
   }
 }

@@ -8,6 +8,7 @@ import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleQuestion.AskStats;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -26,6 +27,7 @@ final class JsonGroupCommands {
   private final Vertx vertx;
   private final NodeBus bus;
   private final JsonBus json;
+  private final JsonPort port;
   private final PeerNetwork network;
   private final @Nullable PeerId hub;
   private final Map<String, Registration> byAddress = new LinkedHashMap<>();
@@ -33,13 +35,13 @@ final class JsonGroupCommands {
   private record Registration(
       String client, JsonGroupInstance instance, Future<Subscription> started) {}
 
-  JsonGroupCommands(
-      Vertx vertx, NodeBus bus, JsonBus json, PeerNetwork network, @Nullable PeerId hub) {
+  JsonGroupCommands(Vertx vertx, NodeBus bus, JsonBus json, JsonPort port, @Nullable PeerId hub) {
     this.hub = hub;
     this.vertx = vertx;
     this.bus = bus;
     this.json = json;
-    this.network = network;
+    this.port = port;
+    this.network = port.network();
   }
 
   /** Replies with the address at which messages arrive. */
@@ -62,12 +64,12 @@ final class JsonGroupCommands {
         + Long.toHexString(RuntimeEnvironment.of(vertx).random().nextLong());
     JsonGroupInstance instance = new JsonGroupInstance(
         vertx, json, address, timeoutMillis, () -> release(address).onFailure(bus.reporter()));
-    how.setEndDelegate(instance::setEndCheck);
+    port.setEndDelegate(how, instance::setEndCheck);
     if (wantsInvalidated) {
-      how.setRevocationDelegate(instance::sendInvalidated);
+      port.setRevocationDelegate(how, instance::sendInvalidated);
     }
     how.setExceptionHandler(problem ->
-        instance.report(JsonCommands.error(problem).put("group", group)).onFailure(bus.reporter()));
+        instance.report(JsonFormat.error(problem).put("group", group)).onFailure(bus.reporter()));
     Topic<Envelope<Buffer>> topic = network.topic(selector).withHeaders();
     Future<Subscription> started = (named.isEmpty() ? ownHub(group) : Future.succeededFuture(named))
         .map(hubs -> how.setHubs(hubs.toArray(PeerId[]::new)))
@@ -180,7 +182,7 @@ final class JsonGroupCommands {
   }
 
   static String selector(GroupStatus group) {
-    return group.pattern().map(TopicPattern::name).orElse(group.topic());
+    return group.pattern().map(pattern -> TopicSelector.MARK + pattern).orElse(group.topic());
   }
 
   /** On a hub, reports the list as gauges. A name is the measure, a dot and the group. */

@@ -40,7 +40,7 @@ final class JsonGroupInstance {
   }
 
   Future<Void> deliver(Message<Envelope<Buffer>> message) {
-    return send(JsonCommands.messageWithHeaders(message), true, endCheck);
+    return send(JsonFormat.messageWithHeaders(message), true, endCheck);
   }
 
   /** As JSON a batch may have seven times its size. It is then sent in parts, each after the last one's acknowledgement. */
@@ -53,7 +53,7 @@ final class JsonGroupInstance {
     JsonPage page = new JsonPage(batch.size());
     JsonArray part = new JsonArray();
     for (Message<Envelope<Buffer>> message : batch) {
-      JsonObject json = JsonCommands.messageWithHeaders(message);
+      JsonObject json = JsonFormat.messageWithHeaders(message);
       if (!page.add(json)) {
         break;
       }

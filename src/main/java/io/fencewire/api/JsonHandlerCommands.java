@@ -29,7 +29,7 @@ final class JsonHandlerCommands {
 
   private final Vertx vertx;
   private final NodeBus bus;
-  private final PeerNetwork network;
+  private final JsonPort port;
   private final Map<String, JsonHandler> byAddress = new HashMap<>();
   private final Map<String, Future<Void>> drained = new LinkedHashMap<>();
   private final KeyedTaskQueue<String> tasks = new KeyedTaskQueue<>();
@@ -44,7 +44,7 @@ final class JsonHandlerCommands {
     private JsonHandler(String topic) {
       this.topic = topic;
       this.started = tasks.run(
-          topic, () -> network.handleEncoded(topic, limiter, request -> forward(this, request)));
+          topic, () -> port.handleEncoded(topic, limiter, request -> forward(this, request)));
     }
 
     private void updateLimit() {
@@ -53,15 +53,15 @@ final class JsonHandlerCommands {
     }
   }
 
-  JsonHandlerCommands(Vertx vertx, NodeBus bus, PeerNetwork network) {
+  JsonHandlerCommands(Vertx vertx, NodeBus bus, JsonPort port) {
     this.vertx = vertx;
     this.bus = bus;
-    this.network = network;
+    this.port = port;
   }
 
   /** Advertises a JSON consumer as the topic's handler, until a request finds no consumer. */
   Future<JsonObject> handle(JsonCommandParser request, String client) {
-    String topic = request.text("topic", JsonCommands::topic);
+    String topic = request.text("topic", JsonCommandParser::topic);
     int atOnce = (int) request.number("atOnce", 1, AT_ONCE_MAX, AT_ONCE_MAX);
     request.end();
     String address = bus.addresses().jsonHandler(topic);

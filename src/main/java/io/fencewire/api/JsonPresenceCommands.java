@@ -31,6 +31,7 @@ final class JsonPresenceCommands {
 
   private static final Pattern CURSOR = Pattern.compile("[0-9a-f]{1,16}\\.[0-9]{1,18}");
 
+  private final JsonPort port;
   private final PeerNetwork network;
   private final Vertx vertx;
   private final Map<Set<PeerId>, Watcher> watchers = new HashMap<>();
@@ -49,7 +50,7 @@ final class JsonPresenceCommands {
     }
 
     private long version() {
-      return presence.nodes().stream().mapToLong(NodePresence::version).max().orElse(0);
+      return presence.nodes().stream().mapToLong(port::version).max().orElse(0);
     }
 
     private Future<Void> changedAfter(long version, long seconds) {
@@ -70,9 +71,10 @@ final class JsonPresenceCommands {
     }
   }
 
-  JsonPresenceCommands(PeerNetwork network) {
-    this.network = network;
-    this.vertx = network.vertx();
+  JsonPresenceCommands(JsonPort port) {
+    this.port = port;
+    this.network = port.network();
+    this.vertx = port.vertx();
   }
 
   /** Returns a page of nodes, by identity. With a cursor, it waits for those that have changed since. */
@@ -99,8 +101,8 @@ final class JsonPresenceCommands {
                   ? watcher.presence.nodes()
                   : List.of(watcher.presence.get(peer)))
               .stream()
-                  .filter(one ->
-                      one.version() > known && (after == null || one.node().compareTo(after) > 0))
+                  .filter(one -> port.version(one) > known
+                      && (after == null || one.node().compareTo(after) > 0))
                   .sorted(Comparator.comparing(NodePresence::node))
                   .toList();
           return summary(watcher.presence)
@@ -136,7 +138,7 @@ final class JsonPresenceCommands {
     return watcher;
   }
 
-  private static JsonObject summary(Presence presence) {
+  private JsonObject summary(Presence presence) {
     JsonObject counts = new JsonObject();
     List<NodePresence> all = presence.nodes();
     for (NodePresence.State state : NodePresence.State.values()) {
@@ -153,7 +155,7 @@ final class JsonPresenceCommands {
         "witnesses",
         witnesses,
         "problem",
-        problems.containsValue("") ? null : presence.problem());
+        problems.containsValue("") ? null : port.problem(presence));
   }
 
   private static JsonObject json(NodePresence one) {

@@ -23,10 +23,12 @@ final class JsonReaderCommands {
   private static final Comparator<MessageId> BY_ID =
       Comparator.comparing(MessageId::log).thenComparingLong(MessageId::number);
 
+  private final JsonPort port;
   private final PeerNetwork network;
 
-  JsonReaderCommands(PeerNetwork network) {
-    this.network = network;
+  JsonReaderCommands(JsonPort port) {
+    this.port = port;
+    this.network = port.network();
   }
 
   /** The options of the command {@code continue}. */
@@ -55,7 +57,7 @@ final class JsonReaderCommands {
 
   /** Executes {@code deadLetters}, {@code retry}, {@code discard} or {@code seek}. */
   Future<JsonObject> execute(String command, JsonCommandParser request) {
-    return network.call(() -> find(request)).compose(reader -> switch (command) {
+    return port.call(() -> find(request)).compose(reader -> switch (command) {
       case "retry" -> change(request, reader::retry, reader::retryAll);
       case "discard" -> change(request, reader::discard, reader::discardAll);
       case "seek" -> seek(request, reader).map(done -> new JsonObject());
@@ -136,7 +138,7 @@ final class JsonReaderCommands {
     JsonArray page = new JsonArray();
     JsonPage size = new JsonPage(most);
     for (DeadLetter letter : rest) {
-      JsonObject json = JsonCommands.messageWithHeaders(letter.messageWithHeaders())
+      JsonObject json = JsonFormat.messageWithHeaders(letter.messageWithHeaders())
           .put("reason", EnumNames.of(letter.reason()))
           .put("cause", letter.cause())
           .put("attempts", letter.attempts())

@@ -44,7 +44,7 @@ final class JsonSubscription {
    * @param onFailure learns that the consumer is gone, or does not reply
    */
   JsonSubscription(
-      PeerNetwork network,
+      JsonPort port,
       String topic,
       int windowBytes,
       Function<Message<Envelope<Buffer>>, JsonObject> toJson,
@@ -55,14 +55,13 @@ final class JsonSubscription {
     this.windowBytes = windowBytes;
     this.delivery = delivery;
     this.onFailure = onFailure;
-    this.stream = network
-        .subscriptions()
+    this.stream = port.subscriptions()
         .open(topic, null, EnvelopeCodec.ENVELOPES)
         .delegateExpiry(delivery::setExpiryCheck);
     stream.exceptionHandler(onReadError);
     stream.setCredit(windowBytes);
     stream.topicGapHandler(
-        (gapTopic, gap) -> add(JsonCommands.gap(gapTopic, gap), () -> null, null, 0));
+        (gapTopic, gap) -> add(JsonFormat.gap(gapTopic, gap), () -> null, null, 0));
     stream.handler(message -> add(
         toJson.apply(message), delivery.expiryOf(message), stream.source(), size(message.body())));
   }

@@ -27,7 +27,7 @@ final class JsonSubscriptionCommands {
   private final Vertx vertx;
   private final NodeBus bus;
   private final JsonBus json;
-  private final PeerNetwork network;
+  private final JsonPort port;
   private final String id;
   private final Map<String, MessageSubscription<Envelope<Buffer>>> shared = new HashMap<>();
   private final Map<String, JsonSubscription> named = new HashMap<>(); // by address
@@ -39,11 +39,11 @@ final class JsonSubscriptionCommands {
   /** The shared subscriptions that were requested on the event bus. No WebSocket client ends them. */
   private final Set<String> ofBus = new HashSet<>();
 
-  JsonSubscriptionCommands(Vertx vertx, NodeBus bus, JsonBus json, PeerNetwork network) {
+  JsonSubscriptionCommands(Vertx vertx, NodeBus bus, JsonBus json, JsonPort port) {
     this.vertx = vertx;
     this.bus = bus;
     this.json = json;
-    this.network = network;
+    this.port = port;
     this.id = Long.toHexString(RuntimeEnvironment.of(vertx).random().nextLong());
   }
 
@@ -72,14 +72,13 @@ final class JsonSubscriptionCommands {
     String address = sharedAddress(topic);
     shared.computeIfAbsent(
         topic,
-        none -> network
-            .subscriptions()
+        none -> port.subscriptions()
             .open(topic, null, EnvelopeCodec.ENVELOPES)
-            .exceptionHandler(JsonCommands.denialAnnouncer(bus, address, topic))
-            .expiredHandler(message -> bus.announce(address, JsonCommands.expired(message)))
+            .exceptionHandler(JsonFormat.denialAnnouncer(bus, address, topic))
+            .expiredHandler(message -> bus.announce(address, JsonFormat.expired(message)))
             .handler(message -> bus.announce(address, toJson(message)))
             .topicGapHandler(
-                (gapTopic, gap) -> bus.announce(address, JsonCommands.gap(gapTopic, gap))));
+                (gapTopic, gap) -> bus.announce(address, JsonFormat.gap(gapTopic, gap))));
     if (client.equals(JsonBus.NO_CLIENT)) {
       ofBus.add(topic);
     }
@@ -87,7 +86,7 @@ final class JsonSubscriptionCommands {
   }
 
   private JsonObject toJson(Message<Envelope<Buffer>> message) {
-    return recent.computeIfAbsent(message.id(), id -> JsonCommands.messageWithHeaders(message));
+    return recent.computeIfAbsent(message.id(), id -> JsonFormat.messageWithHeaders(message));
   }
 
   /** One that runs is replaced: its client has reconnected, and won't acknowledge old messages. */
@@ -111,12 +110,12 @@ final class JsonSubscriptionCommands {
     named.put(
         address,
         new JsonSubscription(
-            network,
+            port,
             topic,
             window,
             this::toJson,
             delivery,
-            JsonCommands.denialAnnouncer(bus, address, topic),
+            JsonFormat.denialAnnouncer(bus, address, topic),
             problem -> {
               if (!delivery.isStopped()) {
                 cancel(address).onFailure(bus.reporter());

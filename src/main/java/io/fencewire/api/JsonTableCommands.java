@@ -32,7 +32,7 @@ final class JsonTableCommands {
 
   private final Vertx vertx;
   private final String node;
-  private final PeerNetwork network;
+  private final JsonPort port;
   private final Map<Name, TableHandle<Buffer>> tables =
       new LinkedHashMap<>(16, 0.75f, true); // by last use
   // A timeout ends a query on another thread.
@@ -42,10 +42,10 @@ final class JsonTableCommands {
   private record Name(
       String topic, @Nullable String table, String key, String removed, boolean isByAuthor) {}
 
-  JsonTableCommands(Vertx vertx, String node, PeerNetwork network) {
+  JsonTableCommands(Vertx vertx, String node, JsonPort port) {
     this.vertx = vertx;
     this.node = node;
-    this.network = network;
+    this.port = port;
   }
 
   /** Returns a page of values in key order, or a single value. */
@@ -53,7 +53,7 @@ final class JsonTableCommands {
     try {
       JsonCommandParser request = JsonCommandParser.of(body);
       Name name = new Name(
-          request.text("topic", JsonCommands::topic),
+          request.text("topic", JsonCommandParser::topic),
           request.has("table") ? request.text("table") : null,
           request.text("key"),
           request.has("removed") ? request.text("removed") : "",
@@ -119,11 +119,11 @@ final class JsonTableCommands {
       if (tables.size() >= TABLES_MAX) {
         close(idlest(name.topic));
       }
-      PermissionCheck.requireToRead(network.bus(), name.topic);
+      PermissionCheck.requireToRead(port.bus(), name.topic);
       table = new TableHandle<>(
           new Object(),
           vertx,
-          network.bus(),
+          port.bus(),
           name.topic,
           name.table != null
               ? name.table
@@ -148,7 +148,7 @@ final class JsonTableCommands {
       String key = rest.next();
       Message<Buffer> message = table.message(key);
       if (message != null) {
-        JsonObject json = JsonCommands.message(message);
+        JsonObject json = JsonFormat.message(message);
         if (!page.add(key, json)) {
           isAll = false;
           break;

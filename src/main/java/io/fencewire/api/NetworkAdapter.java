@@ -4,15 +4,20 @@ import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Gives the implementation packages the package-private methods of a {@link PeerNetwork}. */
-record NetworkAdapter(PeerNetwork network) implements NetworkPort {
+/** Gives the implementation packages the package-private methods of a {@link PeerNetwork} and of its values. */
+record NetworkAdapter(PeerNetwork network) implements JsonPort {
 
   @Override
   public Vertx vertx() {
@@ -55,5 +60,45 @@ record NetworkAdapter(PeerNetwork network) implements NetworkPort {
   public Future<Subscription> handleEncoded(
       String topic, HandlerLimiter limiter, Function<PeerRequest, Future<Buffer>> handler) {
     return network.handleEncoded(topic, limiter, handler);
+  }
+
+  @Override
+  public SubscriptionFactory subscriptions() {
+    return network.subscriptions();
+  }
+
+  @Override
+  public RetryPolicy retryPolicy(ReaderOptions options) {
+    return options.retryPolicy();
+  }
+
+  @Override
+  public void setVoidDelegate(ReaderOptions options, Consumer<BooleanSupplier> delegate) {
+    options.setVoidDelegate(delegate);
+  }
+
+  @Override
+  public void setExpiryDelegate(ReaderOptions options, Consumer<Predicate<Envelope<?>>> delegate) {
+    options.setExpiryDelegate(delegate);
+  }
+
+  @Override
+  public void setEndDelegate(ConsumerOptions options, Consumer<BooleanSupplier> delegate) {
+    options.setEndDelegate(delegate);
+  }
+
+  @Override
+  public void setRevocationDelegate(ConsumerOptions options, Consumer<List<LogRange>> delegate) {
+    options.setRevocationDelegate(delegate);
+  }
+
+  @Override
+  public long version(NodePresence node) {
+    return node.version();
+  }
+
+  @Override
+  public String problem(Presence presence) {
+    return presence.problem();
   }
 }

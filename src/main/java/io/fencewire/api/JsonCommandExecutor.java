@@ -1,0 +1,283 @@
+package io.fencewire.api;
+
+import io.fencewire.bus.JsonMapper;
+import io.fencewire.common.EnumNames;
+import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
+import io.fencewire.peer.Outcome;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Rtt;
+import io.fencewire.protocol.wire.TopicSelector;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/** Implements {@link JsonCommands#execute}: the commands that leave no subscription or handler behind. */
+final class JsonCommandExecutor {
+  private static final long BAN_SECONDS_MAX = Duration.ofDays(365).toSeconds();
+  private static final long TIMEOUT_SECONDS_MAX = Duration.ofHours(1).toSeconds();
+  private static final long TIMEOUT_SECONDS = 5;
+  private static final String COMMANDS =
+      "publish, flush, subscribe, unsubscribe, continue, cancel, readers, deadLetters, retry, discard, seek, deleteReader,"
+          + " consume, leave, groups, read, latest, forget, request, handle, drain, peers, presence,"
+          + " connect, disconnect or ban";
+
+  /** The default number of messages per page. */
+  private static final int READ = 100;
+
+  private static final int READ_MAX = 1_000;
+
+  /** Leaves room for a page's first message, after which the next page starts. */
+  private static final int EXPIRED_RANGES_MAX = 500;
+
+  private final JsonPort port;
+  private final PeerNetwork network;
+  private final JsonPresenceCommands presence;
+
+  JsonCommandExecutor(JsonPort port) {
+    this.port = port;
+    this.network = port.network();
+    this.presence = new JsonPresenceCommands(port);
+  }
+
+  Future<JsonObject> execute(@Nullable Object body) {
+    try {
+      JsonCommandParser request = JsonCommandParser.of(body);
+      String command = request.text("do");
+      return switch (command) {
+        case "publish" -> publish(request);
+        case "flush" -> flush(request);
+        case "read" -> read(request);
+        case "forget" -> forget(request);
+        case "readers" -> readers(request);
+        case "groups" -> JsonGroupCommands.list(network, request);
+        case "deleteReader" -> new JsonReaderCommands(port).delete(request);
+        case "deadLetters", "retry", "discard", "seek" ->
+          new JsonReaderCommands(port).execute(command, request);
+        case "request" -> request(request);
+        case "presence" -> presence.read(request);
+        case "peers" -> peers(request);
+        case "connect" -> connect(request);
+        case "disconnect" -> disconnect(request);
+        case "ban" -> ban(request);
+        default ->
+          throw new JsonCommandParser.Fault(
+              "do", "do must be " + COMMANDS + ", not '" + command + "'");
+      };
+    } catch (RuntimeException problem) {
+      return Future.failedFuture(problem);
+    }
+  }
+
+  private Future<JsonObject> publish(JsonCommandParser request) {
+    String topic = request.text("topic", JsonCommandParser::topic);
+    Envelope<Buffer> envelope = request.message();
+    PublishOptions options = copies(request, request.has("replicas") ? 1 : 0);
+    request.end();
+    // Without headers it gets no trace either: a released consumer would see that in the body.
+    return port.call(() -> port.publish(
+            topic,
+            EnvelopeCodec.ENVELOPES.encode(envelope),
+            !ApiAccess.get().headersToSend(envelope).isEmpty(),
+            options))
+        .map(id -> new JsonObject().put("id", id.toString()));
+  }
+
+  private Future<JsonObject> flush(JsonCommandParser request) {
+    String topic = request.has("topic") ? request.text("topic", JsonCommandParser::topic) : null;
+    PublishOptions options =
+        copies(request, 1).setAcceptLoss(!request.has("acceptLoss") || request.flag("acceptLoss"));
+    request.end();
+    return (topic == null ? network.flush(options) : network.topic(topic).flush(options))
+        .map(done -> new JsonObject().put("copies", options.getCopies()));
+  }
+
+  private static PublishOptions copies(JsonCommandParser request, int usual) {
+    long seconds = PublishOptions.DEFAULT_TIMEOUT.toSeconds();
+    return new PublishOptions()
+        .setCopies((int) request.number("copies", 0, PublishOptions.COPIES_MAX, usual))
+        .setReplicas(request.texts("replicas", PeerId::parse))
+        .setTimeout(Duration.ofSeconds(request.number("seconds", 1, TIMEOUT_SECONDS_MAX, seconds)));
+  }
+
+  /** Returns one page of history. The next page starts after its last message. */
+  private Future<JsonObject> read(JsonCommandParser request) {
+    String topic = request.selector();
+    int most = (int) request.number("most", 1, READ_MAX, READ);
+    if (request.has("last") && request.has("after")) {
+      throw new JsonCommandParser.Fault("last", "last and after can't be combined");
+    }
+    SubscriptionStart from = request.has("last")
+        ? new SubscriptionStart((int) request.number("last", 1, From.LAST_MAX), null)
+        : request.has("after")
+            ? new SubscriptionStart(0, request.text("after", MessageId::parse))
+            : SubscriptionStart.BEGINNING;
+    request.end();
+    Promise<JsonObject> answer = Promise.promise();
+    JsonArray messages = new JsonArray();
+    JsonArray gaps = new JsonArray();
+    JsonObject page = new JsonObject().put("messages", messages).put("gaps", gaps);
+    JsonPage size = new JsonPage(most);
+    Runnable full = () -> answer.tryComplete(page.put("isAll", false));
+    JsonArray expired = new JsonArray();
+    Map<LogId, JsonObject> lastExpired = new HashMap<>();
+    MessageSubscription<Envelope<Buffer>> stream =
+        port.subscriptions().open(topic, from, EnvelopeCodec.ENVELOPES);
+    stream
+        .expiredHandler(message -> {
+          if (answer.future().isComplete()) {
+            return;
+          }
+          JsonObject range = lastExpired.get(message.id().log());
+          if (range != null && range.getLong("to") + 1 == message.number()) {
+            range.put("to", message.number());
+            return;
+          }
+          range = JsonFormat.expiredRange(message);
+          if (expired.size() < EXPIRED_RANGES_MAX && size.addBytes("", range)) {
+            lastExpired.put(message.id().log(), range);
+            page.put("expired", expired.add(range));
+          } else {
+            page.put("moreExpired", page.getLong("moreExpired", 0L) + 1);
+          }
+        })
+        .exceptionHandler(answer::tryFail)
+        .caughtUpHandler(all -> {
+          if (!answer.future().isComplete()) {
+            answer.complete(page.put("isAll", true));
+          }
+        })
+        .topicGapHandler((gapTopic, gap) -> {
+          if (!answer.future().isComplete()) {
+            JsonObject json = JsonFormat.gap(gapTopic, gap);
+            // The next page starts after a message, so a page without one takes every gap.
+            if (size.addBytes("", json) || messages.isEmpty()) {
+              gaps.add(json);
+            } else {
+              full.run();
+            }
+          }
+        })
+        .handler(message -> {
+          if (!answer.future().isComplete()) {
+            JsonObject json = JsonFormat.messageWithHeaders(message);
+            boolean fits = size.add(json) || messages.isEmpty();
+            if (fits) {
+              messages.add(json);
+            }
+            if (!fits || size.isFull()) {
+              full.run();
+            }
+          }
+        });
+    return answer.future().eventually(stream::cancel);
+  }
+
+  private Future<JsonObject> readers(JsonCommandParser request) {
+    request.end();
+    return new ReaderClient(port.vertx(), port.bus()).known().map(all -> {
+      JsonArray readers = new JsonArray();
+      all.forEach(one -> readers.add(JsonMapper.ofSelector(one.topic())
+          .put("topic", one.topic())
+          .put("as", one.name())
+          .put("lag", one.lag())
+          .put("deadLetters", one.deadLetters())
+          .put("isReading", one.isReading())));
+      return new JsonObject().put("readers", readers);
+    });
+  }
+
+  /** Deletes the messages of a topic, or one durable consumer. */
+  private Future<JsonObject> forget(JsonCommandParser request) {
+    String topic = request.selector();
+    String reader = request.has("as") ? request.text("as") : null;
+    if (reader == null && TopicSelector.isPattern(topic)) {
+      throw new JsonCommandParser.Fault(
+          "as", "as is missing: a pattern names a reader to delete, and purges no topics");
+    }
+    request.end();
+    if (reader != null) {
+      return network
+          .deleteReader(topic, reader)
+          .map(done -> JsonMapper.ofSelector(topic).put("as", reader));
+    }
+    return network.purge(topic).map(done -> new JsonObject().put("topic", topic));
+  }
+
+  /** Sends a request to the named peer, or else to any node that handles the topic. */
+  private Future<JsonObject> request(JsonCommandParser request) {
+    PeerId peer = request.has("peer") ? request.text("peer", PeerId::parse) : null;
+    String topic = request.text("topic", JsonCommandParser::topic);
+    Envelope<Buffer> body = request.envelope();
+    Duration timeout =
+        Duration.ofSeconds(request.number("seconds", 1, TIMEOUT_SECONDS_MAX, TIMEOUT_SECONDS));
+    boolean isRepeatable = peer == null && request.flag("repeatable");
+    request.end();
+    Future<Envelope<Buffer>> answer = peer == null
+        ? network.requestWithHeaders(
+            topic, body, new PeerRequestOptions().setTimeout(timeout).setIdempotent(isRepeatable))
+        : network.requestWithHeaders(peer, topic, body, timeout);
+    return answer.map(given -> JsonMapper.withHeaders(
+        JsonMapper.withBody(new JsonObject(), given.value().getBytes()),
+        ApiAccess.get().headersToSend(given)));
+  }
+
+  private Future<JsonObject> peers(JsonCommandParser request) {
+    request.end();
+    return network.peers().map(JsonCommandExecutor::list);
+  }
+
+  private Future<JsonObject> connect(JsonCommandParser request) {
+    String address = request.text("address", text -> DialTarget.parse(text).toString());
+    request.end();
+    return network
+        .connect(address)
+        .map(connection -> new JsonObject()
+            .put("token", connection.token().text())
+            .put("peer", connection.peer().toString()));
+  }
+
+  private Future<JsonObject> disconnect(JsonCommandParser request) {
+    ConnectionToken token = request.text("token", ConnectionToken::parse);
+    request.end();
+    return network.disconnect(token).map(JsonCommandExecutor::outcome);
+  }
+
+  private Future<JsonObject> ban(JsonCommandParser request) {
+    PeerId peer = request.text("peer", PeerId::parse);
+    long seconds = request.number("seconds", 1, BAN_SECONDS_MAX);
+    request.end();
+    return network.ban(peer, Duration.ofSeconds(seconds)).map(JsonCommandExecutor::outcome);
+  }
+
+  private static JsonObject outcome(Outcome outcome) {
+    return new JsonObject().put("outcome", EnumNames.of(outcome));
+  }
+
+  private static JsonObject list(List<PeerStatus> peers) {
+    JsonArray array = new JsonArray();
+    peers.forEach(peer -> array.add(JsonMapper.of(peer.connection())
+        .put("state", EnumNames.of(peer.state()))
+        .put("rtt", rtt(peer.rtt()))
+        .put("height", peer.height())));
+    return new JsonObject().put("peers", array);
+  }
+
+  private static @Nullable JsonObject rtt(@Nullable Rtt rtt) {
+    return rtt == null
+        ? null
+        : new JsonObject()
+            .put("lastMicros", rtt.lastNanos() / 1_000)
+            .put("minMicros", rtt.minNanos() / 1_000)
+            .put("smoothedMicros", rtt.smoothedNanos() / 1_000);
+  }
+}

@@ -1,0 +1,33 @@
+package io.fencewire.api;
+
+import io.fencewire.protocol.wire.LogRange;
+import java.util.List;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** What JSON commands need of the API beyond its public members. */
+interface JsonPort extends NetworkPort {
+
+  SubscriptionFactory subscriptions();
+
+  RetryPolicy retryPolicy(ReaderOptions options);
+
+  /** Sets {@link ReaderSettings#voidDelegate}. */
+  void setVoidDelegate(ReaderOptions options, Consumer<BooleanSupplier> delegate);
+
+  /** Sets {@link ReaderSettings#expiryDelegate}. */
+  void setExpiryDelegate(ReaderOptions options, Consumer<Predicate<Envelope<?>>> delegate);
+
+  /** Before each call, the delegate gets the check whether that call has timed out or lost its session. */
+  void setEndDelegate(ConsumerOptions options, Consumer<BooleanSupplier> delegate);
+
+  /** The delegate gets the numbers of the group's revoked messages. */
+  void setRevocationDelegate(ConsumerOptions options, Consumer<List<LogRange>> delegate);
+
+  /** The number of the node's last change among all changes of its watcher. */
+  long version(NodePresence node);
+
+  /** Why no witness answers. */
+  String problem(Presence presence);
+}
