@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.ApiAccess;
 import io.fencewire.peer.Failure;
 import java.util.List;
 import java.util.Map;

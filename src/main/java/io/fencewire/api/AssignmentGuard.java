@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.UndeployHook;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.WorkerSelector;
 import io.fencewire.bus.WorkerSelector.Choice;

@@ -1,7 +1,8 @@
 package io.fencewire.api;
 
-import static io.fencewire.api.ArgumentCheck.given;
+import static io.fencewire.api.client.ArgumentCheck.given;
 
+import io.fencewire.api.client.UndeployHook;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.ApplicationQuestion.PeerAsks;
 import io.fencewire.bus.message.RoleAnswer;

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.NetworkPort;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;

@@ -1,5 +1,8 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.DispatchQueue;
+import io.fencewire.api.client.LogText;
+import io.fencewire.api.client.UndeployHook;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.VertxInternals;
 import io.vertx.core.Context;

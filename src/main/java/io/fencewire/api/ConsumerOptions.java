@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.ArgumentCheck;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.GroupMessage;
 import io.fencewire.protocol.wire.LogRange;

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.peer.MessageId;
 import io.vertx.core.buffer.Buffer;

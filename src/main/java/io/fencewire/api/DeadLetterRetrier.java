@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.bus.DeadLetterFilter;
 import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.NodeBus;

@@ -1,5 +1,8 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.ApiAccess;
+import io.fencewire.api.client.ArgumentCheck;
+import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.vertx.core.MultiMap;
 import java.time.Duration;

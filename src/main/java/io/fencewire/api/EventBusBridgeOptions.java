@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.ArgumentCheck;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.eventbus.MessageCodec;
 import java.time.Duration;

@@ -1,5 +1,9 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.ApiAccess;
+import io.fencewire.api.client.ArgumentCheck;
+import io.fencewire.api.client.LogText;
+import io.fencewire.api.client.UndeliveredRequestException;
 import io.fencewire.peer.Failure;
 import io.vertx.core.MultiMap;
 import io.vertx.core.buffer.Buffer;

@@ -2,6 +2,9 @@ package io.fencewire.api;
 
 import io.fencewire.api.EventBusFormat.Decoded;
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.client.ApiAccess;
+import io.fencewire.api.client.EnvelopeCodec;
+import io.fencewire.api.client.UndeliveredRequestException;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.peer.PeerId;

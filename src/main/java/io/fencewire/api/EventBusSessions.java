@@ -2,6 +2,10 @@ package io.fencewire.api;
 
 import io.fencewire.api.TransferFormat.Call;
 import io.fencewire.api.TransferFormat.Result;
+import io.fencewire.api.client.ApiAccess;
+import io.fencewire.api.client.EnvelopeCodec;
+import io.fencewire.api.client.MessageTracer;
+import io.fencewire.api.client.UndeliveredRequestException;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.VertxInternals;

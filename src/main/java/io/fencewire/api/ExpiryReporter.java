@@ -1,5 +1,7 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.EnvelopeCodec;
+import io.fencewire.api.client.LogText;
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.vertx.core.Handler;
 import io.vertx.core.buffer.Buffer;

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.ArgumentCheck;
 import io.fencewire.peer.MessageId;
 import org.jspecify.annotations.Nullable;
 

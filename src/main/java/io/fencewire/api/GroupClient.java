@@ -1,5 +1,7 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.ApiAccess;
+import io.fencewire.api.client.NetworkPort;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.peer.Failure;

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.LogText;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.ByteReader;

@@ -2,6 +2,8 @@ package io.fencewire.api;
 
 import io.fencewire.api.GroupRoster.Seat;
 import io.fencewire.api.ReaderTarget.NotDeliveredException;
+import io.fencewire.api.client.EnvelopeCodec;
+import io.fencewire.api.client.NetworkPort;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;

@@ -2,6 +2,12 @@ package io.fencewire.api;
 
 import io.fencewire.api.GroupCodec.GroupCall;
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.client.ApiAccess;
+import io.fencewire.api.client.ArgumentCheck;
+import io.fencewire.api.client.LogText;
+import io.fencewire.api.client.MessageTracer;
+import io.fencewire.api.client.NetworkPort;
+import io.fencewire.api.client.VerticleHandlers;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets;

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.NetworkPort;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.ReaderMessage.KnownReader;

@@ -1,5 +1,7 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.ApiAccess;
+import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.bus.JsonMapper;
 import io.fencewire.common.EnumNames;
 import io.fencewire.peer.ConnectionToken;

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.peer.Gap;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

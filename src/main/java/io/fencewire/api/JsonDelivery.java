@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.ApiAccess;
 import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;

@@ -1,6 +1,8 @@
 package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.client.HandlerLimiter;
+import io.fencewire.api.client.UndeliveredRequestException;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.NodeBus;

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.NetworkPort;
 import io.fencewire.protocol.wire.LogRange;
 import java.util.List;
 import java.util.function.BooleanSupplier;

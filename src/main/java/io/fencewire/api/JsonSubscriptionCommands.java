@@ -1,5 +1,7 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.EnvelopeCodec;
+import io.fencewire.api.client.PermissionCheck;
 import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.JsonMapper;
 import io.fencewire.bus.NodeBus;

@@ -1,5 +1,7 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.EnvelopeCodec;
+import io.fencewire.api.client.PermissionCheck;
 import io.fencewire.storage.table.LastValueMap;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.bus.message.TableRevision;
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.fencewire.storage.table.LastValueMap.Version;

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.UndeployHook;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.RuntimeEnvironment;

@@ -1,6 +1,9 @@
 package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.client.ArgumentCheck;
+import io.fencewire.api.client.DispatchQueue;
+import io.fencewire.api.client.UndeployHook;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.VertxInternals;

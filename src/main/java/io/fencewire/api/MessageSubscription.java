@@ -1,5 +1,11 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.ApiAccess;
+import io.fencewire.api.client.DispatchQueue;
+import io.fencewire.api.client.LogText;
+import io.fencewire.api.client.MessageTracer;
+import io.fencewire.api.client.ReadGuard;
+import io.fencewire.api.client.UndeployHook;
 import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;

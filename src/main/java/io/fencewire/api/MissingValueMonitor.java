@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.LogText;
 import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.message.CursorEvent.RangesCovered;
 import io.fencewire.bus.message.Delivery;

@@ -1,6 +1,8 @@
 package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.client.HandlerLimiter;
+import io.fencewire.api.client.NetworkPort;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.ArgumentCheck;
 import io.fencewire.peer.DialTarget;
 import io.vertx.core.Handler;
 import java.util.List;

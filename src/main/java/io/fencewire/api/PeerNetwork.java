@@ -1,8 +1,12 @@
 package io.fencewire.api;
 
-import static io.fencewire.api.ArgumentCheck.given;
-import static io.fencewire.api.EnvelopeCodec.BYTES;
+import static io.fencewire.api.client.ArgumentCheck.given;
+import static io.fencewire.api.client.EnvelopeCodec.BYTES;
 
+import io.fencewire.api.client.EnvelopeCodec;
+import io.fencewire.api.client.HandlerLimiter;
+import io.fencewire.api.client.MessageTracer;
+import io.fencewire.api.client.UndeployHook;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;

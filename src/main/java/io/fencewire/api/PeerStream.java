@@ -1,5 +1,7 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.ArgumentCheck;
+import io.fencewire.api.client.UndeployHook;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.SingleTimer;

@@ -1,6 +1,10 @@
 package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.client.ApiAccess;
+import io.fencewire.api.client.ArgumentCheck;
+import io.fencewire.api.client.EnvelopeCodec;
+import io.fencewire.api.client.PermissionCheck;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.message.ReaderCommand;

@@ -1,5 +1,8 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.ArgumentCheck;
+import io.fencewire.api.client.LogText;
+import io.fencewire.api.client.MessageTracer;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;

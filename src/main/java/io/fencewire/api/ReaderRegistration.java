@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.client.UndeployHook;
 import io.fencewire.bus.EventLoopRegistry;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.VertxInternals;

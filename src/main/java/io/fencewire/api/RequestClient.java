@@ -1,6 +1,12 @@
 package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.client.ArgumentCheck;
+import io.fencewire.api.client.EnvelopeCodec;
+import io.fencewire.api.client.HandlerLimiter;
+import io.fencewire.api.client.MessageTracer;
+import io.fencewire.api.client.PermissionCheck;
+import io.fencewire.api.client.UndeliveredRequestException;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.BusRecord;

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.ArgumentCheck;
 import io.fencewire.peer.RoleRights;
 import java.util.ArrayList;
 import java.util.List;

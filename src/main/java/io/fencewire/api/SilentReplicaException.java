@@ -1,5 +1,7 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.ArgumentCheck;
+
 /** An owner's change is in force, but not all messages that it concerns could be collected. */
 public final class SilentReplicaException extends IllegalStateException {
   private static final long serialVersionUID = 1;

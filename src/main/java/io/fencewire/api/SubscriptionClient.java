@@ -1,5 +1,7 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.ApiAccess;
+import io.fencewire.api.client.ReadGuard;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.RuntimeEnvironment;

@@ -1,5 +1,7 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.PermissionCheck;
+import io.fencewire.api.client.UndeployHook;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.TopicSelector;

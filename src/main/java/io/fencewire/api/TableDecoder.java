@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.LogText;
 import io.fencewire.bus.TableService.Coverage;
 import io.fencewire.bus.TableService.Kept;
 import io.fencewire.bus.TableService.Mark;

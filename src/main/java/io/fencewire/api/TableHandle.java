@@ -1,6 +1,9 @@
 package io.fencewire.api;
 
 import io.fencewire.api.Latest.Change;
+import io.fencewire.api.client.ApiAccess;
+import io.fencewire.api.client.ArgumentCheck;
+import io.fencewire.api.client.ReadGuard;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.TableService;

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.ArgumentCheck;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 

@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.Latest.Change;
+import io.fencewire.api.client.UndeployHook;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.TableService;

@@ -1,5 +1,7 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.DispatchQueue;
+import io.fencewire.api.client.ReadGuard;
 import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;

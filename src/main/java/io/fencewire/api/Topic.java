@@ -1,6 +1,10 @@
 package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.client.ArgumentCheck;
+import io.fencewire.api.client.EnvelopeCodec;
+import io.fencewire.api.client.LogText;
+import io.fencewire.api.client.PermissionCheck;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.MessageId;

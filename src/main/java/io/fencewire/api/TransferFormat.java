@@ -1,6 +1,8 @@
 package io.fencewire.api;
 
 import io.fencewire.api.TransferOrder.Mode;
+import io.fencewire.api.client.ApiAccess;
+import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.ReplyException;

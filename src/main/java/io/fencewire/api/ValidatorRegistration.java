@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.client.ArgumentCheck;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.ApplicationQuestion.Judge;
 import io.fencewire.bus.message.GossipCommand.Judged;

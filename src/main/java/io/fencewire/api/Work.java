@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.client.ArgumentCheck;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

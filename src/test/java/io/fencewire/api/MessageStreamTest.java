@@ -7,6 +7,7 @@ import io.fencewire.Ear;
 import io.fencewire.LoggedWarnings;
 import io.fencewire.OneContext;
 import io.fencewire.TestCluster;
+import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.CursorEvent.StartMoved;

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.sim.Actor;
 import io.vertx.core.Vertx;

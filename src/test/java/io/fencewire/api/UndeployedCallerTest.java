@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.LoggedWarnings;
 import io.fencewire.TwoNodes;
+import io.fencewire.api.client.UndeployHook;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.PeerEvent;
 import io.vertx.core.CompositeFuture;

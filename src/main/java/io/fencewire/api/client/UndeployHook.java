@@ -1,5 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.client;
 
+import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.VertxInternals;
@@ -18,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * Ends a registration when the verticle that made it is undeployed. Vert.x holds its hooks weakly,
  * so the registration must keep this in a field.
  */
-final class UndeployHook implements Closeable {
+public final class UndeployHook implements Closeable {
   private static final Logger LOG = LoggerFactory.getLogger(UndeployHook.class);
   private static final long REFUSAL_MILLIS = 100;
 
@@ -26,7 +27,7 @@ final class UndeployHook implements Closeable {
   private final Supplier<Future<Void>> end;
 
   /** The undeployment waits for {@code end}, which may be called on any thread. */
-  UndeployHook(Context context, Supplier<Future<Void>> end) {
+  public UndeployHook(Context context, Supplier<Future<Void>> end) {
     this.context = context;
     this.end = end;
   }
@@ -35,7 +36,7 @@ final class UndeployHook implements Closeable {
    * Fails a call that came too late for a hook. Without the delay, a caller that retries each failure
    * would block its event loop.
    */
-  static <T> Future<T> refuseLateCall(Vertx vertx, String topic) {
+  public static <T> Future<T> refuseLateCall(Vertx vertx, String topic) {
     Promise<T> refused = VertxInternals.promise(vertx.getOrCreateContext());
     PeerException why = ApiAccess.get()
         .peerException(Failure.NOT_SENT, "'" + topic + "': its verticle was undeployed");
@@ -45,7 +46,7 @@ final class UndeployHook implements Closeable {
   }
 
   /** Returns whether the caller is a callback of an undeployed verticle, and logs the first. */
-  static boolean reportIfLate() {
+  public static boolean reportIfLate() {
     Context caller = Vertx.currentContext();
     if (caller == null || !VertxInternals.isUndeployed(caller)) {
       return false;
@@ -60,7 +61,7 @@ final class UndeployHook implements Closeable {
   }
 
   /** Adds no listener for an undeployed verticle: nothing would remove it. */
-  static Subscription listenUnlessUndeployed(NodeBus bus, Supplier<Subscription> listen) {
+  public static Subscription listenUnlessUndeployed(NodeBus bus, Supplier<Subscription> listen) {
     if (reportIfLate()) {
       return Future::succeededFuture;
     }
@@ -69,13 +70,13 @@ final class UndeployHook implements Closeable {
   }
 
   /** Does nothing outside a verticle, or after its undeploy. */
-  void add() {
+  public void add() {
     if (context.deploymentID() != null && !VertxInternals.isUndeployed(context)) {
       VertxInternals.addCloseHook(context, this);
     }
   }
 
-  void remove() {
+  public void remove() {
     if (context.deploymentID() != null) {
       VertxInternals.removeCloseHook(context, this);
     }

@@ -1,5 +1,9 @@
-package io.fencewire.api;
+package io.fencewire.api.client;
 
+import io.fencewire.api.Envelope;
+import io.fencewire.api.NodeNotRunningException;
+import io.fencewire.api.PeerException;
+import io.fencewire.api.PermissionDeniedException;
 import io.fencewire.peer.Failure;
 import java.util.List;
 import java.util.Map;
@@ -10,17 +14,17 @@ import org.jspecify.annotations.Nullable;
  * The package-private members of {@link Envelope} and of three exceptions. These values are made all over the
  * implementation, so no facade could pass them in. Everything else goes through an argument or a port.
  */
-abstract class ApiAccess {
+public abstract class ApiAccess {
   private static volatile @Nullable ApiAccess instance;
 
   protected ApiAccess() {}
 
   /** Called once, by the static initializer of {@link Envelope}. */
-  static void install(ApiAccess access) {
+  public static void install(ApiAccess access) {
     instance = access;
   }
 
-  static ApiAccess get() {
+  public static ApiAccess get() {
     if (instance == null) {
       // Not in a static initializer: two threads could each wait for the other's class.
       var unused = Envelope.of("");

@@ -1,5 +1,7 @@
-package io.fencewire.api;
+package io.fencewire.api.client;
 
+import io.fencewire.api.Message;
+import io.fencewire.api.PeerException;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.EnvelopeFormat;
@@ -25,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * Gives each delivery its own duplicated context, and reports spans to the tracer of Vert.x. Names and tags
  * follow OpenTelemetry's messaging conventions. It continues traces, and starts none.
  */
-final class MessageTracer {
+public final class MessageTracer {
 
   private static final String MESSAGE_ID = "messaging.message.id";
   private static final String TRACE_PARENT = "traceparent";
@@ -49,16 +51,16 @@ final class MessageTracer {
   };
 
   /** A consumer of a topic or pattern, and the tag that names it, if it has a name. */
-  record Receiver(String selector, Map.@Nullable Entry<String, String> name) {
-    static Receiver unnamed(String selector) {
+  public record Receiver(String selector, Map.@Nullable Entry<String, String> name) {
+    public static Receiver unnamed(String selector) {
       return new Receiver(selector, null);
     }
 
-    static Receiver reader(String selector, String name) {
+    public static Receiver reader(String selector, String name) {
       return new Receiver(selector, Map.entry("messaging.destination.subscription.name", name));
     }
 
-    static Receiver group(String selector, String name) {
+    public static Receiver group(String selector, String name) {
       return new Receiver(selector, Map.entry("messaging.consumer.group.name", name));
     }
   }
@@ -88,7 +90,7 @@ final class MessageTracer {
    *
    * @param hasHeaders whether the body may carry the trace
    */
-  static <R> Future<R> send(
+  public static <R> Future<R> send(
       SpanKind kind,
       String topic,
       Buffer body,
@@ -153,7 +155,7 @@ final class MessageTracer {
   }
 
   /** Calls a subscriber. Its span ends when it returns. What it throws is reported. */
-  static <T> void deliver(
+  public static <T> void deliver(
       Context context,
       String selector,
       Message<T> message,
@@ -175,7 +177,7 @@ final class MessageTracer {
    *
    * @param id null for a request, which keeps the context of its job
    */
-  static <R> Future<R> process(
+  public static <R> Future<R> process(
       Context context,
       Receiver receiver,
       String topic,
@@ -195,7 +197,7 @@ final class MessageTracer {
   }
 
   /** Calls a batch handler. Its span continues the first of the batch's traces, and links to all. It throws nothing. */
-  static <R> Future<R> processBatch(
+  public static <R> Future<R> processBatch(
       Context context,
       Receiver receiver,
       List<Message<Buffer>> batch,
@@ -218,7 +220,7 @@ final class MessageTracer {
   }
 
   /** Calls a handler without a span. It throws nothing. */
-  static <R> Future<R> untraced(Context context, Supplier<Future<R>> handler) {
+  public static <R> Future<R> untraced(Context context, Supplier<Future<R>> handler) {
     return VertxInternals.callAs(VertxInternals.duplicate(context), () -> attempt(handler));
   }
 

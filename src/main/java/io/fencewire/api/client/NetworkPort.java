@@ -1,6 +1,10 @@
-package io.fencewire.api;
+package io.fencewire.api.client;
 
+import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.PeerRequest;
+import io.fencewire.api.PeerRequestOptions;
+import io.fencewire.api.PublishOptions;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
@@ -13,7 +17,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of a {@link PeerNetwork} that applications don't have. Bodies are encoded as they travel, with their headers. */
-interface NetworkPort {
+public interface NetworkPort {
   /** The public API of the same object. */
   PeerNetwork network();
 

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.client;
 
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.DrainVerticle;
@@ -11,7 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** The handlers of one verticle instance. A child verticle drains them before that stops. */
-final class VerticleHandlers {
+public final class VerticleHandlers {
   private final List<Subscription> all = new ArrayList<>();
   private final Future<String> deployed;
 
@@ -21,7 +21,7 @@ final class VerticleHandlers {
   }
 
   /** Cancels a handler before the calling verticle stops. */
-  static Future<String> drainOnUndeploy(
+  public static Future<String> drainOnUndeploy(
       Vertx vertx, Subscription handler, JobRegistry.Handler jobs) {
     Context context = vertx.getOrCreateContext();
     if (!VertxInternals.isDeployment(context)) {

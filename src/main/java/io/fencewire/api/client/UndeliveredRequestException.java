@@ -1,20 +1,20 @@
-package io.fencewire.api;
+package io.fencewire.api.client;
 
 import io.vertx.core.VertxException;
 
 /** The JSON gateway or the bridge could not give a request to its consumer. */
-final class UndeliveredRequestException extends VertxException {
+public final class UndeliveredRequestException extends VertxException {
   private static final long serialVersionUID = 1;
 
   private final int code;
 
-  UndeliveredRequestException(int code, String message) {
+  public UndeliveredRequestException(int code, String message) {
     super(message, true);
     this.code = code;
   }
 
   /** The failure code that the caller gets. */
-  int code() {
+  public int code() {
     return code;
   }
 }

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.client;
 
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.opentelemetry.api.trace.Span;

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.client;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.peer.MemberState;
@@ -10,21 +10,20 @@ import org.jspecify.annotations.Nullable;
  * Tells whether this node's role may read a topic or a pattern. Peers send nothing that it may not read, which must not look
  * like an empty topic. Thread-safe.
  */
-final class ReadGuard {
+public final class ReadGuard {
   private final NodeBus bus;
   private final String selector;
   private volatile Verdict last = new Verdict(Authorizer.OPEN, null);
 
   private record Verdict(Authorizer authorizer, @Nullable String denial) {}
 
-  ReadGuard(NodeBus bus, String selector) {
+  public ReadGuard(NodeBus bus, String selector) {
     this.bus = bus;
     this.selector = selector;
   }
 
   /** Why it may not; null if it may. The last answer holds while the node is stopped or joining. */
-  @Nullable
-  String denial() {
+  public @Nullable String denial() {
     PolicyState state = bus.policy();
     Verdict verdict = last;
     if (state != null && !state.current().equals(verdict.authorizer)) {
@@ -39,7 +38,7 @@ final class ReadGuard {
   }
 
   /** Throws if it may not. */
-  void require() {
+  public void require() {
     String denial = denial();
     if (denial != null) {
       throw ApiAccess.get().permissionDenied(denial);

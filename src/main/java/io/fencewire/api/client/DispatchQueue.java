@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.client;
 
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -11,7 +11,7 @@ import java.util.function.IntPredicate;
  * Items that wait for a handler. It gets them in order and one at a time, even if it adds more, or
  * blocks on a virtual thread. The owner limits the size, and uses the queue on one context.
  */
-final class DispatchQueue<E> implements Iterable<E> {
+public final class DispatchQueue<E> implements Iterable<E> {
   private final ArrayDeque<E> items = new ArrayDeque<>();
   private final BooleanSupplier isReady;
   private final Consumer<E> handler;
@@ -22,7 +22,7 @@ final class DispatchQueue<E> implements Iterable<E> {
   private boolean isScheduled;
 
   /** A queue that never yields. */
-  DispatchQueue(BooleanSupplier isReady, Consumer<E> handler) {
+  public DispatchQueue(BooleanSupplier isReady, Consumer<E> handler) {
     this(isReady, handler, handled -> false, Runnable::run, () -> {});
   }
 
@@ -33,7 +33,7 @@ final class DispatchQueue<E> implements Iterable<E> {
    * @param mustYield whether a drain stops, given how many items it has handled
    * @param resumer runs the rest of such a drain later
    */
-  DispatchQueue(
+  public DispatchQueue(
       BooleanSupplier isReady,
       Consumer<E> handler,
       IntPredicate mustYield,
@@ -46,19 +46,19 @@ final class DispatchQueue<E> implements Iterable<E> {
     this.afterDrain = afterDrain;
   }
 
-  void add(E item) {
+  public void add(E item) {
     items.add(item);
   }
 
-  void addFirst(E item) {
+  public void addFirst(E item) {
     items.addFirst(item);
   }
 
-  void addAll(Collection<? extends E> more) {
+  public void addAll(Collection<? extends E> more) {
     items.addAll(more);
   }
 
-  void clear() {
+  public void clear() {
     items.clear();
   }
 
@@ -68,7 +68,7 @@ final class DispatchQueue<E> implements Iterable<E> {
   }
 
   /** Hands over items now, unless a drain is running. */
-  void drain() {
+  public void drain() {
     if (isDraining) {
       return;
     }
@@ -91,7 +91,7 @@ final class DispatchQueue<E> implements Iterable<E> {
   }
 
   /** Drains in a task of this executor, unless nothing waits or a drain is scheduled. */
-  void schedule(Consumer<Runnable> executor) {
+  public void schedule(Consumer<Runnable> executor) {
     if (!isScheduled && !items.isEmpty()) {
       isScheduled = true;
       executor.accept(() -> {
@@ -101,7 +101,7 @@ final class DispatchQueue<E> implements Iterable<E> {
     }
   }
 
-  boolean isScheduled() {
+  public boolean isScheduled() {
     return isScheduled;
   }
 }

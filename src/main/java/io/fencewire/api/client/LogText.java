@@ -1,14 +1,14 @@
-package io.fencewire.api;
+package io.fencewire.api.client;
 
 /** Makes a text that may come from a peer fit for the log. */
-final class LogText {
+public final class LogText {
   /** The longest reason in the log, in characters. It may come from an untrusted peer. */
   private static final int REASON_MAX = 300;
 
   private LogText() {}
 
   /** A peer's text as one short line for the log. */
-  static String printable(String text) {
+  public static String printable(String text) {
     String line = text.replaceAll("\\p{Cntrl}+", " ");
     return line.length() > REASON_MAX ? line.substring(0, REASON_MAX) + "…" : line;
   }

@@ -1,5 +1,7 @@
-package io.fencewire.api;
+package io.fencewire.api.client;
 
+import io.fencewire.api.Codec;
+import io.fencewire.api.Envelope;
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
@@ -11,32 +13,32 @@ import java.util.function.Function;
  * Adapts an application's codec to bodies as they travel and are stored. Streams, readers, tables and
  * validators get only adapted codecs, so each body is unwrapped once.
  */
-final class EnvelopeCodec {
+public final class EnvelopeCodec {
 
   /** Bodies as they travel. */
-  static final Codec<Buffer> RAW = Codec.of(Function.identity(), Function.identity());
+  public static final Codec<Buffer> RAW = Codec.of(Function.identity(), Function.identity());
 
   /** Bytes without headers. */
-  static final Codec<Buffer> BYTES = bare(RAW);
+  public static final Codec<Buffer> BYTES = bare(RAW);
 
   /** The application's bytes, with their headers. */
-  static final Codec<Envelope<Buffer>> ENVELOPES = withHeaders(RAW);
+  public static final Codec<Envelope<Buffer>> ENVELOPES = withHeaders(RAW);
 
   /** The age of a message stops at 49 days. */
-  static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(30);
+  public static final Duration TIME_TO_LIVE_MAX = Duration.ofDays(30);
 
   private static final byte[] PLAIN = {};
 
   private EnvelopeCodec() {}
 
   /** Sends no headers, and drops those that it gets. */
-  static <T> Codec<T> bare(Codec<T> codec) {
+  public static <T> Codec<T> bare(Codec<T> codec) {
     return Codec.of(
         value -> wrap(List.of(), codec.encode(value)),
         body -> codec.decode(rest(body, head(body))));
   }
 
-  static <T> Codec<Envelope<T>> withHeaders(Codec<T> codec) {
+  public static <T> Codec<Envelope<T>> withHeaders(Codec<T> codec) {
     return Codec.of(
         envelope -> wrap(
             ApiAccess.get().headersToSend(ArgumentCheck.given(envelope, "envelope")),
@@ -48,7 +50,7 @@ final class EnvelopeCodec {
   }
 
   /** Refuses null in both directions. Any peer can send the JSON null, and handlers must never get it. */
-  static <T> Codec<T> nonNull(Codec<T> codec, String what) {
+  public static <T> Codec<T> nonNull(Codec<T> codec, String what) {
     String encoded = "encoded " + what;
     String decoded = "decoded " + what;
     return Codec.of(
@@ -56,7 +58,7 @@ final class EnvelopeCodec {
         bytes -> ArgumentCheck.given(codec.decode(bytes), decoded));
   }
 
-  static EnvelopeFormat.Head head(Buffer body) {
+  public static EnvelopeFormat.Head head(Buffer body) {
     return EnvelopeFormat.read(
         mayBeEnvelope(body)
             ? body.getBytes(
@@ -65,11 +67,11 @@ final class EnvelopeCodec {
   }
 
   /** A copy, because an application may append to it. */
-  static Buffer rest(Buffer body, EnvelopeFormat.Head head) {
+  public static Buffer rest(Buffer body, EnvelopeFormat.Head head) {
     return head.size() == 0 ? body : body.getBuffer(head.size(), body.length());
   }
 
-  static Buffer wrap(List<Map.Entry<String, String>> headers, Buffer body) {
+  public static Buffer wrap(List<Map.Entry<String, String>> headers, Buffer body) {
     return headers.isEmpty() && !mayBeEnvelope(body)
         ? body
         : Buffer.buffer(EnvelopeFormat.wrap(headers, body.getBytes()));

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.client;
 
 import java.util.ArrayDeque;
 import java.util.List;
@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
  * idle. They queue only while permits are released so often that another node would not start
  * sooner.
  */
-final class HandlerLimiter {
+public final class HandlerLimiter {
   private static final long SOON_NANOS = 100_000_000L;
 
   private final LongSupplier nanoTime;
@@ -21,14 +21,14 @@ final class HandlerLimiter {
 
   private record Waiting(Runnable work, Runnable handBack) {}
 
-  HandlerLimiter(int permits, LongSupplier nanoTime) {
+  public HandlerLimiter(int permits, LongSupplier nanoTime) {
     this.permits = permits;
     this.nanoTime = nanoTime;
     this.releasedAt = nanoTime.getAsLong() - SOON_NANOS;
   }
 
   /** Runs one of these, now or later. After {@code work}, the caller must call {@link #free}. */
-  void take(Runnable work, Runnable refusal, Runnable handBack) {
+  public void take(Runnable work, Runnable refusal, Runnable handBack) {
     Runnable now = null;
     synchronized (this) {
       if (inUse < permits) {
@@ -46,7 +46,7 @@ final class HandlerLimiter {
   }
 
   /** Releases a permit, and starts the next queued request. May be called on any thread. */
-  void free() {
+  public void free() {
     Waiting next;
     synchronized (this) {
       releasedAt = nanoTime.getAsLong();
@@ -59,12 +59,12 @@ final class HandlerLimiter {
   }
 
   /** Changes the limit. Running requests go on; queued ones start when one of those ends. */
-  synchronized void setPermits(int limit) {
+  public synchronized void setPermits(int limit) {
     permits = limit;
   }
 
   /** Hands back all queued requests. */
-  void handBack() {
+  public void handBack() {
     List<Waiting> all;
     synchronized (this) {
       all = List.copyOf(waiting);
@@ -74,7 +74,7 @@ final class HandlerLimiter {
   }
 
   /** The text of a refusal. */
-  synchronized String whyFull() {
+  public synchronized String whyFull() {
     return "the handler is at its limit of " + permits + " concurrent requests";
   }
 }
