@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.subscription.ExpiryReporter;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.Attempts;

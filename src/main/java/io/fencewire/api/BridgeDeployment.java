@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.client.NetworkPort;
+import io.fencewire.api.subscription.SubscriptionFactory;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;

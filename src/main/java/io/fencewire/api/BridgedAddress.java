@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.api.client.LogText;
 import io.fencewire.api.client.NetworkPort;
+import io.fencewire.api.subscription.SubscriptionFactory;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.peer.PeerId;

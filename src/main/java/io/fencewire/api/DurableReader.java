@@ -1,6 +1,8 @@
 package io.fencewire.api;
 
 import io.fencewire.api.ReaderTarget.NotDeliveredException;
+import io.fencewire.api.subscription.BodySlice;
+import io.fencewire.api.subscription.MessageSubscription;
 import io.fencewire.bus.DeadLetterFilter;
 import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.HealthRegistry;

@@ -5,6 +5,7 @@ import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.client.UndeliveredRequestException;
+import io.fencewire.api.subscription.MessageSubscription;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.peer.PeerId;

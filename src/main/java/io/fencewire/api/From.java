@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.client.ArgumentCheck;
+import io.fencewire.api.subscription.SubscriptionStart;
 import io.fencewire.peer.MessageId;
 import org.jspecify.annotations.Nullable;
 

@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.client.EnvelopeCodec;
+import io.fencewire.api.subscription.MessageSubscription;
 import io.fencewire.peer.Gap;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;

@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.client.NetworkPort;
+import io.fencewire.api.subscription.SubscriptionFactory;
 import io.fencewire.protocol.wire.LogRange;
 import java.util.List;
 import java.util.function.BooleanSupplier;

@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.EnvelopeCodec;
+import io.fencewire.api.subscription.MessageSubscription;
 import io.fencewire.protocol.wire.Batch;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;

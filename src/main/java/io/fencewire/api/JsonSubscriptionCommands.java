@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.client.PermissionCheck;
+import io.fencewire.api.subscription.MessageSubscription;
 import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.JsonMapper;
 import io.fencewire.bus.NodeBus;

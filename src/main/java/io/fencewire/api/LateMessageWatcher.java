@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.client.UndeployHook;
+import io.fencewire.api.subscription.SubscriptionClient;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.RuntimeEnvironment;

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.subscription.MessageSubscription;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.SyncStatus;
 import io.vertx.core.Future;

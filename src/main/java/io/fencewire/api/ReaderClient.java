@@ -5,6 +5,8 @@ import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.ArgumentCheck;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.client.PermissionCheck;
+import io.fencewire.api.subscription.MessageSubscription;
+import io.fencewire.api.subscription.SubscriptionStart;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.message.ReaderCommand;

@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.api.Latest.Change;
 import io.fencewire.api.client.UndeployHook;
+import io.fencewire.api.subscription.SubscriptionClient;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.TableService;

@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.api.client.DispatchQueue;
 import io.fencewire.api.client.ReadGuard;
+import io.fencewire.api.subscription.SubscriptionClient;
 import io.fencewire.bus.EventLoopBudget;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;

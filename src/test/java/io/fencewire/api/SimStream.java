@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.client.EnvelopeCodec;
+import io.fencewire.api.subscription.MessageSubscription;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.sim.Actor;
 import io.vertx.core.Vertx;

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.subscription;
 
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,6 +7,7 @@ import io.fencewire.Ear;
 import io.fencewire.LoggedWarnings;
 import io.fencewire.OneContext;
 import io.fencewire.TestCluster;
+import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.BusRecord;

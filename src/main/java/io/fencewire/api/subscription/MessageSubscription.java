@@ -1,5 +1,10 @@
-package io.fencewire.api;
+package io.fencewire.api.subscription;
 
+import io.fencewire.api.Codec;
+import io.fencewire.api.Envelope;
+import io.fencewire.api.Message;
+import io.fencewire.api.MessageStream;
+import io.fencewire.api.PermissionDeniedException;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.DispatchQueue;
 import io.fencewire.api.client.LogText;
@@ -62,7 +67,7 @@ import org.slf4j.LoggerFactory;
  * Implements a {@link MessageStream}, whose methods have the contracts. It queues what gossip delivers, and calls the
  * handlers on the context that created it. Readers, the bridge and JSON use it directly.
  */
-final class MessageSubscription<T> {
+public final class MessageSubscription<T> {
   private static final Logger LOG = LoggerFactory.getLogger(MessageStream.class);
 
   /** Queued after the last message of a replay's history. */
@@ -130,7 +135,7 @@ final class MessageSubscription<T> {
    *
    * @param from null for live messages only
    */
-  MessageSubscription(
+  public MessageSubscription(
       Vertx vertx, NodeBus bus, String topic, @Nullable SubscriptionStart from, Codec<T> codec) {
     this(vertx, bus, topic, from, codec, null);
   }
@@ -154,7 +159,7 @@ final class MessageSubscription<T> {
         RuntimeEnvironment.of(vertx).nanoTime());
   }
 
-  MessageSubscription(
+  public MessageSubscription(
       Vertx vertx,
       NodeBus bus,
       String topic,
@@ -434,7 +439,7 @@ final class MessageSubscription<T> {
   // Towards the application.
 
   /** Skips old messages, and reports how far; to be called before it begins. */
-  void startAt(CursorOptions start, Consumer<Position> listener, Runnable inSync) {
+  public void startAt(CursorOptions start, Consumer<Position> listener, Runnable inSync) {
     syncListener = inSync;
     cursor = start;
     archive = new OffsetArchive(start.finished());
@@ -443,23 +448,23 @@ final class MessageSubscription<T> {
   }
 
   /** A reader's offsets in finished runs, when it began. */
-  OffsetArchive archive() {
+  public OffsetArchive archive() {
     return archive;
   }
 
   /** Limits the bytes that are queued while it is paused. Must be called before the stream starts. */
-  void setCredit(long bytes) {
+  public void setCredit(long bytes) {
     credit = bytes;
     feed.reportAfter(bytes / 4);
   }
 
   /** Sets the offsets to resume from. Must be called before the stream starts. */
-  void goTo(Collection<Position> offsets) {
+  public void goTo(Collection<Position> offsets) {
     offsets.forEach(offset -> positions.put(offset.log(), offset));
   }
 
   /** Rewinds these logs. Their queued messages are dropped, because they will be redelivered. */
-  void readAgain(Map<LogId, Position> from) {
+  public void readAgain(Map<LogId, Position> from) {
     for (Iterator<Object> all = waiting.iterator(); all.hasNext(); ) {
       Object next = all.next();
       LogId log = next instanceof Waiting message
@@ -475,7 +480,7 @@ final class MessageSubscription<T> {
   }
 
   /** For some logs by topic and id, the offset of its first queued message or gap. */
-  Map<LogId, Position> waiting(BiPredicate<String, LogId> isWanted) {
+  public Map<LogId, Position> waiting(BiPredicate<String, LogId> isWanted) {
     Map<LogId, Position> first = new LinkedHashMap<>();
     for (Object next : waiting) {
       if (next instanceof Waiting message && isWanted.test(message.topic, message.name.log())) {
@@ -490,39 +495,37 @@ final class MessageSubscription<T> {
   }
 
   /** The batch number of the message or gap that is being delivered. */
-  long batch() {
+  public long batch() {
     return batch;
   }
 
   /** When the message that is being delivered was published, on the monotonic clock. */
-  long publishedAt() {
+  public long publishedAt() {
     return publishedAt;
   }
 
   /** See {@link ExpiryReporter#setDelegate}. Must be called before the stream starts. */
-  MessageSubscription<T> delegateExpiry(@Nullable Consumer<Predicate<Envelope<?>>> taker) {
+  public MessageSubscription<T> delegateExpiry(@Nullable Consumer<Predicate<Envelope<?>>> taker) {
     expiry.setDelegate(taker);
     return this;
   }
 
-  ExpiryReporter expiry() {
+  public ExpiryReporter expiry() {
     return expiry;
   }
 
   /** The batch of the message that is being delivered, if a policy may make that void. */
-  @Nullable
-  Batch source() {
+  public @Nullable Batch source() {
     return source;
   }
 
   /** Whether a policy has made this batch void since the node delivered it. */
-  boolean isVoid(@Nullable Batch delivered) {
+  public boolean isVoid(@Nullable Batch delivered) {
     return delivered != null && policy != null && policy.current().isVoid(delivered);
   }
 
   /** The batches of the gap that is being delivered, if they are known. */
-  @Nullable
-  LogRange gapBatches() {
+  public @Nullable LogRange gapBatches() {
     return gapBatches;
   }
 
@@ -635,33 +638,33 @@ final class MessageSubscription<T> {
   }
 
   /** Takes the place of a handler. A reader decodes, traces and checks the time to live at each attempt. */
-  void setReader(Consumer<Message<BodySlice>> taker) {
+  public void setReader(Consumer<Message<BodySlice>> taker) {
     inTurn(() -> reader = taker);
   }
 
   /** Sets the listener for undecodable messages, used if there is no {@link #gapHandler}. */
-  MessageSubscription<T> whenUnreadable(BiConsumer<PeerId, Throwable> listener) {
+  public MessageSubscription<T> whenUnreadable(BiConsumer<PeerId, Throwable> listener) {
     return inTurn(() -> unreadable = listener);
   }
 
-  MessageSubscription<T> handler(@Nullable Handler<Message<T>> taker) {
+  public MessageSubscription<T> handler(@Nullable Handler<Message<T>> taker) {
     return inTurn(() -> handler = taker);
   }
 
-  MessageSubscription<T> gapHandler(@Nullable Handler<Gap> taker) {
+  public MessageSubscription<T> gapHandler(@Nullable Handler<Gap> taker) {
     return topicGapHandler(taker == null ? null : (gapTopic, gap) -> taker.handle(gap));
   }
 
-  MessageSubscription<T> topicGapHandler(@Nullable BiConsumer<String, Gap> taker) {
+  public MessageSubscription<T> topicGapHandler(@Nullable BiConsumer<String, Gap> taker) {
     return inTurn(() -> gapHandler = taker);
   }
 
-  MessageSubscription<T> expiredHandler(@Nullable Handler<Message<Envelope<Buffer>>> taker) {
+  public MessageSubscription<T> expiredHandler(@Nullable Handler<Message<Envelope<Buffer>>> taker) {
     expiry.setHandler(taker);
     return this;
   }
 
-  MessageSubscription<T> caughtUpHandler(@Nullable Handler<Void> taker) {
+  public MessageSubscription<T> caughtUpHandler(@Nullable Handler<Void> taker) {
     return inTurn(() -> {
       caughtUpHandler = taker;
       if (hasCaughtUp && taker != null) {
@@ -670,12 +673,12 @@ final class MessageSubscription<T> {
     });
   }
 
-  SyncStatus status() {
+  public SyncStatus status() {
     requireReplay();
     return status;
   }
 
-  MessageSubscription<T> statusHandler(@Nullable Handler<SyncStatus> taker) {
+  public MessageSubscription<T> statusHandler(@Nullable Handler<SyncStatus> taker) {
     requireReplay();
     bus.run(context, () -> {
       statusHandler = over ? null : taker;
@@ -693,7 +696,7 @@ final class MessageSubscription<T> {
     }
   }
 
-  MessageSubscription<T> exceptionHandler(@Nullable Handler<Throwable> taker) {
+  public MessageSubscription<T> exceptionHandler(@Nullable Handler<Throwable> taker) {
     return inTurn(() -> {
       PermissionDeniedException missed = exceptionHandler == null ? feed.denial() : null;
       exceptionHandler = taker;
@@ -703,26 +706,26 @@ final class MessageSubscription<T> {
     });
   }
 
-  MessageSubscription<T> endHandler(@Nullable Handler<Void> taker) {
+  public MessageSubscription<T> endHandler(@Nullable Handler<Void> taker) {
     return inTurn(() -> endHandler = taker);
   }
 
-  MessageSubscription<T> pause() {
+  public MessageSubscription<T> pause() {
     return inTurn(() -> demand = 0);
   }
 
-  MessageSubscription<T> resume() {
+  public MessageSubscription<T> resume() {
     return fetch(Long.MAX_VALUE);
   }
 
-  MessageSubscription<T> fetch(long amount) {
+  public MessageSubscription<T> fetch(long amount) {
     if (amount < 0) {
       throw new IllegalArgumentException("fetch amount must be 0 or more, not " + amount);
     }
     return inTurn(() -> demand = demand + amount < 0 ? Long.MAX_VALUE : demand + amount);
   }
 
-  Future<Void> cancel() {
+  public Future<Void> cancel() {
     hook.remove();
     inTurn(() -> {
       saveHistory();

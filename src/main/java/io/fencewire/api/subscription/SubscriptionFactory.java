@@ -1,5 +1,7 @@
-package io.fencewire.api;
+package io.fencewire.api.subscription;
 
+import io.fencewire.api.Codec;
+import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.client.PermissionCheck;
 import io.fencewire.api.client.UndeployHook;
 import io.fencewire.bus.NodeBus;
@@ -9,24 +11,25 @@ import io.vertx.core.Vertx;
 import org.jspecify.annotations.Nullable;
 
 /** Opens the subscriptions and replays of one {@link PeerNetwork}, which can resume each other. */
-final class SubscriptionFactory {
+public final class SubscriptionFactory {
   private final Vertx vertx;
   private final NodeBus bus;
   private final ResumeCache resumes = new ResumeCache();
 
-  SubscriptionFactory(Vertx vertx, NodeBus bus) {
+  public SubscriptionFactory(Vertx vertx, NodeBus bus) {
     this.vertx = vertx;
     this.bus = bus;
   }
 
-  <T> MessageSubscription<T> open(String topic, @Nullable SubscriptionStart from, Codec<T> codec) {
+  public <T> MessageSubscription<T> open(
+      String topic, @Nullable SubscriptionStart from, Codec<T> codec) {
     TopicMessage.check(topic);
     PermissionCheck.requireToRead(bus, topic);
     return openWhenPermitted(topic, from, codec);
   }
 
   /** Without the right to read, the stream reports that, and waits for it. */
-  <T> MessageSubscription<T> openWhenPermitted(
+  public <T> MessageSubscription<T> openWhenPermitted(
       String topic, @Nullable SubscriptionStart from, Codec<T> codec) {
     boolean isPattern = TopicSelector.isPattern(topic);
     if (isPattern && from != null && (from.last() > 0 || from.after() != null)) {

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.subscription;
 
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;

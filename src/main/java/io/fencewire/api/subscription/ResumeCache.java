@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.subscription;
 
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.peer.LogId;

@@ -1,5 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.subscription;
 
+import io.fencewire.api.From;
 import io.fencewire.peer.MessageId;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,6 @@ import org.jspecify.annotations.Nullable;
  * @param last how many of the newest messages it wants; 0 for all
  * @param after the message after which it starts, if any
  */
-record SubscriptionStart(int last, @Nullable MessageId after) {
-  static final SubscriptionStart BEGINNING = new SubscriptionStart(0, null);
+public record SubscriptionStart(int last, @Nullable MessageId after) {
+  public static final SubscriptionStart BEGINNING = new SubscriptionStart(0, null);
 }

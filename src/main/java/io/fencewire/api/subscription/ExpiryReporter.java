@@ -1,5 +1,7 @@
-package io.fencewire.api;
+package io.fencewire.api.subscription;
 
+import io.fencewire.api.Envelope;
+import io.fencewire.api.Message;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.client.LogText;
 import io.fencewire.protocol.wire.EnvelopeFormat;
@@ -14,7 +16,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Decides whether a message is past its time to live, and reports it. Each stream has one. */
-final class ExpiryReporter {
+public final class ExpiryReporter {
 
   private static final Logger LOG = LoggerFactory.getLogger(ExpiryReporter.class);
 
@@ -40,12 +42,12 @@ final class ExpiryReporter {
   }
 
   /** The age of a message that was published at this time of a clock that counts sleep. */
-  long ageMillis(long publishedAt) {
+  public long ageMillis(long publishedAt) {
     return Math.max(0, elapsedNanos.getAsLong() - publishedAt) / 1_000_000;
   }
 
   /** For how long a message may still be handled. Without a time to live, no clock is read. */
-  long remainingMillis(Buffer body, long publishedAt) {
+  public long remainingMillis(Buffer body, long publishedAt) {
     EnvelopeFormat.Head head = EnvelopeCodec.head(body);
     long millis = head.size() == 0
         ? 0
@@ -59,7 +61,7 @@ final class ExpiryReporter {
   }
 
   /** Whether a message is to be reported and not handled. */
-  boolean isExpired(Buffer body, long publishedAt) {
+  public boolean isExpired(Buffer body, long publishedAt) {
     if (delegate == null) {
       return remainingMillis(body, publishedAt) <= 0;
     }
@@ -75,7 +77,7 @@ final class ExpiryReporter {
   }
 
   /** Counts an expired message, and tells the handler or else the log. Throws what the handler throws. */
-  void report(Message<Buffer> message) {
+  public void report(Message<Buffer> message) {
     counter.run();
     count++;
     Handler<Message<Envelope<Buffer>>> taker = handler;

@@ -1,5 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.subscription;
 
+import io.fencewire.api.PermissionDeniedException;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.ReadGuard;
 import io.fencewire.bus.NodeBus;
@@ -39,10 +40,10 @@ import org.jspecify.annotations.Nullable;
  * A subscription at one gossip instance at a time, with credit-based flow control. If the instance
  * stops or a delivery is lost, it resubscribes from the stream's offsets.
  */
-final class SubscriptionClient {
+public final class SubscriptionClient {
 
   /** The status of a cursor until the node reports one. */
-  static final SyncStatus ATTACHING = new SyncStatus(SyncStatus.State.SYNCING, 0, 0);
+  public static final SyncStatus ATTACHING = new SyncStatus(SyncStatus.State.SYNCING, 0, 0);
 
   private static final long ANSWER_MILLIS = 2_000;
 
@@ -93,7 +94,7 @@ final class SubscriptionClient {
    *
    * @param request builds the command for the attempt of this number, from the current offsets
    */
-  SubscriptionClient(
+  public SubscriptionClient(
       NodeBus bus,
       Context context,
       long id,
@@ -113,17 +114,17 @@ final class SubscriptionClient {
   }
 
   /** The status of a cursor whose node has stopped. */
-  static SyncStatus detached(SyncStatus last) {
+  public static SyncStatus detached(SyncStatus last) {
     return new SyncStatus(SyncStatus.State.ALONE, 0, last.missingBatches());
   }
 
   /** Is called when the instance stops; to be set before {@link #begin}. */
-  void onDetach(Runnable listener) {
+  public void onDetach(Runnable listener) {
     detachListener = listener;
   }
 
   /** Detaches while the node may not read, and tells the listener each time; to be set before {@link #begin}. */
-  void setGuard(ReadGuard rights, Consumer<PermissionDeniedException> listener) {
+  public void setGuard(ReadGuard rights, Consumer<PermissionDeniedException> listener) {
     guard = rights::denial;
     denialListener = listener;
   }
@@ -153,7 +154,7 @@ final class SubscriptionClient {
   }
 
   /** Subscribes once its consumers are registered. The owner must have stored it by then. */
-  void begin() {
+  public void begin() {
     bus.run(context, () -> begun = true); // an instance that says hello may be the first to hear us
     Future.all(deliveries.completion(), instances.completion())
         .onFailure(problem -> bus.run(context, () -> registrationFailed(problem)))
@@ -261,7 +262,7 @@ final class SubscriptionClient {
   }
 
   /** When a delivered batch was published, by {@link RuntimeEnvironment#elapsedNanos} of this JVM. */
-  long publishedAt(Delivery.Part part) {
+  public long publishedAt(Delivery.Part part) {
     Long time = part.publishedAt();
     ServerClock clock = remoteClock;
     if (time != null && clock == null) {
@@ -325,7 +326,7 @@ final class SubscriptionClient {
   }
 
   /** Counts bytes that the application has consumed or discarded. */
-  void took(long bytes) {
+  public void took(long bytes) {
     consumed += bytes;
   }
 
@@ -335,7 +336,7 @@ final class SubscriptionClient {
   }
 
   /** Reports consumption to the instance, which may then send more. */
-  void grantCredit() {
+  public void grantCredit() {
     if (consumed - reported >= reportBytes) {
       report();
     }
@@ -350,14 +351,14 @@ final class SubscriptionClient {
   }
 
   /** Answers the cursor of a table, unless that was replaced. */
-  void answer(SummaryDue due, TableSummary summary) {
+  public void answer(SummaryDue due, TableSummary summary) {
     if (source != null && due.attempt() == attempt) {
       bus.tell(source, new Took(id, attempt, consumed, summary));
     }
   }
 
   /** Resubscribes, because the offsets have changed. */
-  void resubscribe() {
+  public void resubscribe() {
     isToAttach = true;
     attach();
   }
@@ -368,18 +369,18 @@ final class SubscriptionClient {
   }
 
   /** Stops resubscribing. */
-  void end() {
+  public void end() {
     over = true;
   }
 
   /** Its verticle is undeployed; Vert.x unregisters the consumers. */
-  void abandon() {
+  public void abandon() {
     end();
     unsubscribe(source);
   }
 
   /** Unsubscribes. Deliveries in flight need the consumer, so it is unregistered last. */
-  Future<Void> stop() {
+  public Future<Void> stop() {
     RoleInstance last = source;
     Future<Taken> known = last == null
         ? Future.succeededFuture()

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.subscription;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,11 +1,11 @@
-package io.fencewire.api;
+package io.fencewire.api.subscription;
 
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.vertx.core.buffer.Buffer;
 import java.util.Arrays;
 
 /** A queued message's body, within the bytes of its batch. Each delivery gets a copy, which its handler may change. */
-final class BodySlice {
+public final class BodySlice {
   private static final byte[] PLAIN = {};
 
   private byte[] source;
@@ -18,19 +18,19 @@ final class BodySlice {
     this.length = to - from;
   }
 
-  int length() {
+  public int length() {
     return length;
   }
 
-  Buffer toBuffer() {
+  public Buffer toBuffer() {
     return Buffer.buffer(length).appendBytes(source, from, length);
   }
 
-  byte[] toArray() {
+  public byte[] toArray() {
     return Arrays.copyOfRange(source, from, from + length);
   }
 
-  EnvelopeFormat.Head head() {
+  public EnvelopeFormat.Head head() {
     return EnvelopeFormat.read(
         length > 0 && source[from] == EnvelopeFormat.FIRST_BYTE
             ? Arrays.copyOfRange(
@@ -41,7 +41,7 @@ final class BodySlice {
   }
 
   /** Lets go of the batch, because this message may wait for long. */
-  void detach() {
+  public void detach() {
     if (source.length > length) {
       source = toArray();
       from = 0;
