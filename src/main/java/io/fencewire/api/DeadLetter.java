@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.client.EnvelopeCodec;
+import io.fencewire.api.reader.DeadLetterDecoder;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.peer.MessageId;
 import io.vertx.core.buffer.Buffer;

@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.client.LogText;
+import io.fencewire.api.reader.DispatchPolicy;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.ByteReader;

@@ -1,9 +1,16 @@
 package io.fencewire.api;
 
 import io.fencewire.api.GroupRoster.Seat;
-import io.fencewire.api.ReaderTarget.NotDeliveredException;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.client.NetworkPort;
+import io.fencewire.api.reader.BatchLimit;
+import io.fencewire.api.reader.DispatchPolicy;
+import io.fencewire.api.reader.HandlerCrashException;
+import io.fencewire.api.reader.ReaderClient;
+import io.fencewire.api.reader.ReaderHandler;
+import io.fencewire.api.reader.ReaderSettings;
+import io.fencewire.api.reader.ReaderTarget;
+import io.fencewire.api.reader.ReaderTarget.NotDeliveredException;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.reader.BatchLimit;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.GroupMessage;

@@ -1,6 +1,9 @@
 package io.fencewire.api;
 
 import io.fencewire.api.client.NetworkPort;
+import io.fencewire.api.reader.GroupReaderRegistry;
+import io.fencewire.api.reader.ReaderClient;
+import io.fencewire.api.reader.ReaderSettings;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.ReaderMessage.KnownReader;

@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.EnvelopeCodec;
+import io.fencewire.api.reader.ReaderClient;
 import io.fencewire.api.subscription.MessageSubscription;
 import io.fencewire.api.subscription.SubscriptionStart;
 import io.fencewire.bus.JsonMapper;

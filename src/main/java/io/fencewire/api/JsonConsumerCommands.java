@@ -1,6 +1,8 @@
 package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.reader.HandlerCrashException;
+import io.fencewire.api.reader.RetryPolicy;
 import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.protocol.wire.TopicSelector;

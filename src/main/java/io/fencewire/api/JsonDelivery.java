@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.client.ApiAccess;
+import io.fencewire.api.reader.ReaderTarget;
 import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;

@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.reader.DispatchPolicy;
 import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.JsonMapper;
 import io.fencewire.bus.NodeBus;

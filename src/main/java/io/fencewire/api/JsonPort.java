@@ -1,6 +1,8 @@
 package io.fencewire.api;
 
 import io.fencewire.api.client.NetworkPort;
+import io.fencewire.api.reader.ReaderSettings;
+import io.fencewire.api.reader.RetryPolicy;
 import io.fencewire.api.subscription.SubscriptionFactory;
 import io.fencewire.protocol.wire.LogRange;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.reader.RetryPolicy;
 import io.fencewire.common.EnumNames;
 import io.fencewire.common.TimeParser;
 import io.fencewire.peer.MessageId;

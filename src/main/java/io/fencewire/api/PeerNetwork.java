@@ -7,6 +7,7 @@ import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.client.HandlerLimiter;
 import io.fencewire.api.client.MessageTracer;
 import io.fencewire.api.client.UndeployHook;
+import io.fencewire.api.reader.ReaderClient;
 import io.fencewire.api.subscription.MessageSubscription;
 import io.fencewire.api.subscription.SubscriptionFactory;
 import io.fencewire.bus.NodeBus;

@@ -1,6 +1,9 @@
 package io.fencewire.api;
 
 import io.fencewire.api.client.ArgumentCheck;
+import io.fencewire.api.reader.DispatchPolicy;
+import io.fencewire.api.reader.ReaderSettings;
+import io.fencewire.api.reader.RetryPolicy;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.SyncStatus;
 import io.vertx.core.Handler;

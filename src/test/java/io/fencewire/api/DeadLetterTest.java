@@ -11,6 +11,7 @@ import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
 import io.fencewire.api.DeadLetter.Reason;
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.reader.RetryPolicy;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.MessageId;
 import io.fencewire.storm.Patience;

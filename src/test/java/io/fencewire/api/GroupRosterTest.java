@@ -3,6 +3,7 @@ package io.fencewire.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.GroupRoster.Seat;
+import io.fencewire.api.reader.BatchLimit;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.GroupMessage.CallEnd;

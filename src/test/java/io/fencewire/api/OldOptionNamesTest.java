@@ -2,6 +2,7 @@ package io.fencewire.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.api.reader.RetryPolicy;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;

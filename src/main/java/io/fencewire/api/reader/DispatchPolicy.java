@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.reader;
 
 /**
  * How a reader hands out its messages.
@@ -7,19 +7,19 @@ package io.fencewire.api;
  * @param isKeyed whether one author's different keys may overtake each other
  * @param readAhead how many messages the running calls may need; 1 if an author's messages wait one by one
  */
-record DispatchPolicy(
+public record DispatchPolicy(
     ReaderTarget target, boolean isBatched, int concurrency, boolean isKeyed, int readAhead) {
   /** One message of each author at a time. */
   static final DispatchPolicy BY_AUTHOR =
       new DispatchPolicy(() -> BatchLimit.SINGLE, false, Integer.MAX_VALUE, false, 1);
 
-  static final int CONCURRENCY_MAX = 1_024;
-  static final int BATCH_SIZE_MAX = 10_000;
+  public static final int CONCURRENCY_MAX = 1_024;
+  public static final int BATCH_SIZE_MAX = 10_000;
   static final int READ_AHEAD_MIN = 1_024;
-  static final int READ_AHEAD_MAX = 16_384;
+  public static final int READ_AHEAD_MAX = 16_384;
 
   /** The policy for these options. A concurrency of 0 was not set. */
-  static DispatchPolicy of(
+  public static DispatchPolicy of(
       boolean isBatched, int concurrency, int maxBatchSize, long maxBatchWaitMillis) {
     if (!isBatched && concurrency == 0) {
       return BY_AUTHOR;

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.reader;
 
 import io.fencewire.bus.message.AuthorKey;
 import io.fencewire.bus.message.AuthorTopic;

@@ -1,5 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.reader;
 
+import io.fencewire.api.Message;
 import io.fencewire.api.subscription.ExpiryReporter;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.RuntimeEnvironment;

@@ -1,17 +1,17 @@
-package io.fencewire.api;
+package io.fencewire.api.reader;
 
 import io.vertx.core.Vertx;
 import java.util.Map;
 
 /** The readers that belong to the consumer groups of this JVM. */
-final class GroupReaderRegistry {
+public final class GroupReaderRegistry {
   private GroupReaderRegistry() {}
 
-  static void add(Vertx vertx, String node, String selector, String group) {
+  public static void add(Vertx vertx, String node, String selector, String group) {
     selectors(vertx).put(key(node, group), selector);
   }
 
-  static void remove(Vertx vertx, String node, String group) {
+  public static void remove(Vertx vertx, String node, String group) {
     selectors(vertx).remove(key(node, group));
   }
 

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.reader;
 
 import io.fencewire.api.client.UndeployHook;
 import io.fencewire.api.subscription.SubscriptionClient;

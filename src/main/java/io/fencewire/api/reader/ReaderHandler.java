@@ -1,5 +1,7 @@
-package io.fencewire.api;
+package io.fencewire.api.reader;
 
+import io.fencewire.api.Codec;
+import io.fencewire.api.Message;
 import io.fencewire.api.client.ArgumentCheck;
 import io.fencewire.api.client.LogText;
 import io.fencewire.api.client.MessageTracer;
@@ -34,7 +36,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param unreadable gets decoding failures, if there is no gap handler
  */
-record ReaderHandler<T>(
+public record ReaderHandler<T>(
     String topic,
     String name,
     Codec<T> codec,
@@ -51,17 +53,17 @@ record ReaderHandler<T>(
   static final long FULL_RETRY_MILLIS = 1_000;
 
   /** The codec has thrown its cause, for the message at this index of a call. */
-  static final class DecodeFailure extends Exception {
+  public static final class DecodeFailure extends Exception {
     private static final long serialVersionUID = 1;
 
     private final int index;
 
-    DecodeFailure(int index, Throwable cause) {
+    public DecodeFailure(int index, Throwable cause) {
       super(cause.toString(), cause, false, false);
       this.index = index;
     }
 
-    int index() {
+    public int index() {
       return index;
     }
   }

@@ -1,6 +1,7 @@
-package io.fencewire.api;
+package io.fencewire.api.reader;
 
-import io.fencewire.api.ReaderTarget.NotDeliveredException;
+import io.fencewire.api.Message;
+import io.fencewire.api.reader.ReaderTarget.NotDeliveredException;
 import io.fencewire.api.subscription.BodySlice;
 import io.fencewire.api.subscription.MessageSubscription;
 import io.fencewire.bus.DeadLetterFilter;

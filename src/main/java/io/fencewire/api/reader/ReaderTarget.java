@@ -1,9 +1,9 @@
-package io.fencewire.api;
+package io.fencewire.api.reader;
 
 import org.jspecify.annotations.Nullable;
 
 /** Says when a reader's handler can take a call, and how much. It is called on the reader's context. */
-interface ReaderTarget {
+public interface ReaderTarget {
   /** The limit of the next call; null while it can take none. The call may not follow. */
   @Nullable
   BatchLimit next();
@@ -33,7 +33,7 @@ interface ReaderTarget {
   final class NotDeliveredException extends Exception {
     private static final long serialVersionUID = 1;
 
-    NotDeliveredException(String why) {
+    public NotDeliveredException(String why) {
       super(why, null, false, false);
     }
   }

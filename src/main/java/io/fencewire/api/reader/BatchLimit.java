@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.reader;
 
 /**
  * What one call of a reader's handler may get.
@@ -7,7 +7,7 @@ package io.fencewire.api;
  *     pattern's topic. The first one may exceed it
  * @param waitMillis how long a message waits for others to fill the call
  */
-record BatchLimit(int size, int bytes, long waitMillis) {
+public record BatchLimit(int size, int bytes, long waitMillis) {
   /** One message. */
-  static final BatchLimit SINGLE = new BatchLimit(1, 0, 0);
+  public static final BatchLimit SINGLE = new BatchLimit(1, 0, 0);
 }

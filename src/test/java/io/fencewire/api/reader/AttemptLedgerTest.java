@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.reader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -12,8 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Which crashes count for which message, and which calls wait for a write. */
 class AttemptLedgerTest {
-  private static final RetryPolicy THRICE =
-      new ReaderOptions().setMaxAttempts(3).retryPolicy();
+  private static final RetryPolicy THRICE = new RetryPolicy(3, 1_000, 300_000, 0, false);
   private static final MessageId POISON = id(1, 2);
   private static final MessageId SOUND = id(2, 1);
 

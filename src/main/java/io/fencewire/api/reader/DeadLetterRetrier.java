@@ -1,5 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.reader;
 
+import io.fencewire.api.Message;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.bus.DeadLetterFilter;
 import io.fencewire.bus.EventLoopBudget;

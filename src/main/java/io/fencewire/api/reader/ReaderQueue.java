@@ -1,6 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.reader;
 
-import io.fencewire.api.ReaderItem.State;
+import io.fencewire.api.reader.ReaderItem.State;
 import io.fencewire.bus.message.AuthorKey;
 import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.Delivery.Position;

@@ -1,8 +1,9 @@
-package io.fencewire.api;
+package io.fencewire.api.reader;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.fencewire.api.Message;
 import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.peer.Gap;

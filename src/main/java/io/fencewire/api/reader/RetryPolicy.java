@@ -1,22 +1,24 @@
-package io.fencewire.api;
+package io.fencewire.api.reader;
+
+import io.fencewire.api.ReaderOptions;
 
 /**
  * The settings of a {@link ReaderOptions} for messages that fail or are late.
  *
  * @param timeoutMillis 0 for none
  */
-record RetryPolicy(
+public record RetryPolicy(
     int maxAttempts,
     long firstBackoffMillis,
     long maxBackoffMillis,
     long timeoutMillis,
     boolean retriesLate) {
-  static final int UNLIMITED = Integer.MAX_VALUE;
-  static final long DEFAULT_FIRST_BACKOFF_MILLIS = 1_000;
-  static final long DEFAULT_MAX_BACKOFF_MILLIS = 300_000;
+  public static final int UNLIMITED = Integer.MAX_VALUE;
+  public static final long DEFAULT_FIRST_BACKOFF_MILLIS = 1_000;
+  public static final long DEFAULT_MAX_BACKOFF_MILLIS = 300_000;
 
   /** The delay after so many failed attempts. */
-  long backoffMillis(int attempts) {
+  public long backoffMillis(int attempts) {
     return Math.min(maxBackoffMillis, (long)
         Math.scalb((double) firstBackoffMillis, Math.max(0, attempts - 1)));
   }

@@ -1,8 +1,9 @@
-package io.fencewire.api;
+package io.fencewire.api.reader;
 
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.api.Message;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.Letter;

@@ -1,6 +1,11 @@
-package io.fencewire.api;
+package io.fencewire.api.reader;
 
+import io.fencewire.api.Codec;
+import io.fencewire.api.Message;
+import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.ReaderAdmin;
+import io.fencewire.api.ReaderStatus;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.ArgumentCheck;
 import io.fencewire.api.client.EnvelopeCodec;
@@ -28,18 +33,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The calls of {@link PeerNetwork} that concern named readers. */
-final class ReaderClient {
+public final class ReaderClient {
   private static final int NAME_MAX = 255;
 
   private final Vertx vertx;
   private final NodeBus bus;
 
-  ReaderClient(Vertx vertx, NodeBus bus) {
+  public ReaderClient(Vertx vertx, NodeBus bus) {
     this.vertx = vertx;
     this.bus = bus;
   }
 
-  <T> Future<Subscription> read(
+  public <T> Future<Subscription> read(
       String topic,
       String name,
       Codec<T> codec,
@@ -88,35 +93,35 @@ final class ReaderClient {
     });
   }
 
-  Future<List<ReaderStatus>> list() {
+  public Future<List<ReaderStatus>> list() {
     return known()
         .map(all -> all.stream()
             .map(one -> new ReaderStatus(one.topic(), one.name(), one.lag(), one.isReading()))
             .toList());
   }
 
-  Future<List<KnownReader>> known() {
+  public Future<List<KnownReader>> known() {
     return callNode(() -> ReaderOffsets.of(vertx, bus)
         .call(new ReaderCall("", "", new ReaderCommand.ListReaders()))
         .map(reply -> ((KnownReaders) reply).readers()));
   }
 
-  Future<List<Gap>> skipped(String topic, String name) {
+  public Future<List<Gap>> skipped(String topic, String name) {
     return call(topic, name, ReaderCommand.ListGaps::new).map(reply -> ((GapList) reply).gaps());
   }
 
-  Future<Void> delete(String topic, String name) {
+  public Future<Void> delete(String topic, String name) {
     return call(topic, name, ReaderCommand.Delete::new).mapEmpty();
   }
 
   /** Completes with whether the group has taken over the offsets of its earlier topic or pattern. */
-  Future<Boolean> adoptAsGroup(String topic, String name) {
+  public Future<Boolean> adoptAsGroup(String topic, String name) {
     return call(topic, name, ReaderCommand.AdoptAsGroup::new)
         .map(reply -> ((ReaderMessage.Done) reply).count() > 0);
   }
 
   /** The function with which a {@link ReaderAdmin} sends its commands. */
-  Function<Supplier<ReaderCommand>, Future<ReaderMessage>> admin(String topic, String name) {
+  public Function<Supplier<ReaderCommand>, Future<ReaderMessage>> admin(String topic, String name) {
     check(topic, name);
     return command -> call(topic, name, command);
   }

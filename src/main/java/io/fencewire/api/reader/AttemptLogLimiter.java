@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.reader;
 
 /** Counts a reader's failed attempts for its log. In an outage, each key fails. Thread-safe. */
 final class AttemptLogLimiter {

@@ -1,14 +1,14 @@
-package io.fencewire.api;
+package io.fencewire.api.reader;
 
 /** A reader's process or WebSocket has ended abnormally while it had a message. */
-final class HandlerCrashException extends Exception {
+public final class HandlerCrashException extends Exception {
   private static final long serialVersionUID = 1;
 
-  HandlerCrashException() {
+  public HandlerCrashException() {
     this("the reader has crashed while it handled the message");
   }
 
-  HandlerCrashException(String message) {
+  public HandlerCrashException(String message) {
     super(message, null, false, false);
   }
 }

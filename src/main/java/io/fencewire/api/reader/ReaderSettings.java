@@ -1,5 +1,8 @@
-package io.fencewire.api;
+package io.fencewire.api.reader;
 
+import io.fencewire.api.Envelope;
+import io.fencewire.api.Message;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.subscription.MessageSubscription;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.SyncStatus;
@@ -17,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param voidDelegate before each attempt it gets a check whether the message is void
  * @param expiryDelegate see {@link MessageSubscription#delegateExpiry}
  */
-record ReaderSettings(
+public record ReaderSettings(
     boolean isFromNow,
     RetryPolicy retryPolicy,
     @Nullable BiConsumer<String, Gap> gaps,
