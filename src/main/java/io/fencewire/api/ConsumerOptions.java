@@ -1,6 +1,7 @@
 package io.fencewire.api;
 
 import io.fencewire.api.client.ArgumentCheck;
+import io.fencewire.api.group.InstanceSettings;
 import io.fencewire.api.reader.DispatchPolicy;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.GroupMessage;

@@ -1,5 +1,7 @@
 package io.fencewire.api;
 
+import io.fencewire.api.group.GroupAccess;
+import io.fencewire.api.group.GroupServer;
 import io.fencewire.api.reader.ReaderSettings;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;

@@ -7,6 +7,8 @@ import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.client.HandlerLimiter;
 import io.fencewire.api.client.MessageTracer;
 import io.fencewire.api.client.UndeployHook;
+import io.fencewire.api.group.GroupExchange;
+import io.fencewire.api.group.GroupInstance;
 import io.fencewire.api.reader.ReaderClient;
 import io.fencewire.api.subscription.MessageSubscription;
 import io.fencewire.api.subscription.SubscriptionFactory;

@@ -1,8 +1,8 @@
-package io.fencewire.api;
+package io.fencewire.api.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.api.GroupRoster.Seat;
+import io.fencewire.api.group.GroupRoster.Seat;
 import io.fencewire.api.reader.BatchLimit;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.group;
 
 import io.fencewire.api.reader.BatchLimit;
 import io.fencewire.peer.PeerId;

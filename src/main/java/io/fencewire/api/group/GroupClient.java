@@ -1,5 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.group;
 
+import io.fencewire.api.PeerException;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.NetworkPort;
 import io.fencewire.bus.NodeBus;

@@ -1,6 +1,8 @@
-package io.fencewire.api;
+package io.fencewire.api.group;
 
-import io.fencewire.api.GroupCodec.GroupCall;
+import io.fencewire.api.Codec;
+import io.fencewire.api.Message;
+import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.ArgumentCheck;
@@ -8,6 +10,7 @@ import io.fencewire.api.client.LogText;
 import io.fencewire.api.client.MessageTracer;
 import io.fencewire.api.client.NetworkPort;
 import io.fencewire.api.client.VerticleHandlers;
+import io.fencewire.api.group.GroupCodec.GroupCall;
 import io.fencewire.api.reader.HandlerCrashException;
 import io.fencewire.api.reader.ReaderHandler;
 import io.fencewire.api.reader.ReaderTarget;
@@ -50,7 +53,7 @@ import org.slf4j.LoggerFactory;
  * One instance of a consumer group: it keeps a {@link GroupSession} open, and runs its calls. Its state has a context of its
  * own, so a handler that blocks a worker thread keeps its lease.
  */
-final class GroupInstance<T> implements Subscription {
+public final class GroupInstance<T> implements Subscription {
   private static final Logger LOG = LoggerFactory.getLogger(GroupInstance.class);
 
   private static final long REJOIN_MILLIS = 1_000;
@@ -104,7 +107,7 @@ final class GroupInstance<T> implements Subscription {
   }
 
   /** An instance whose handler runs on the caller's context. */
-  GroupInstance(
+  public GroupInstance(
       NetworkPort network,
       Join join,
       Codec<T> codec,
@@ -140,7 +143,7 @@ final class GroupInstance<T> implements Subscription {
   }
 
   /** Completes after the first attempt to join. Fails if all hubs refuse. */
-  Future<Subscription> start() {
+  public Future<Subscription> start() {
     return bus.call(() -> VerticleHandlers.drainOnUndeploy(vertx, this, jobs))
         .compose(guarded -> {
           bus.run(context, () -> {

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.group;
 
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;

@@ -1,5 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.group;
 
+import io.fencewire.api.ConsumerOptions;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Handler;
@@ -14,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param endDelegate before each call it gets the check whether that call has timed out or lost its session
  * @param revocationDelegate gets the numbers of the group's revoked messages
  */
-record InstanceSettings(
+public record InstanceSettings(
     List<PeerId> hubs,
     int concurrency,
     @Nullable Handler<Throwable> exceptionHandler,

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.group;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.MemberMessage;

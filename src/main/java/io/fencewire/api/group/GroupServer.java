@@ -1,5 +1,7 @@
-package io.fencewire.api;
+package io.fencewire.api.group;
 
+import io.fencewire.api.GroupHub;
+import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.client.NetworkPort;
 import io.fencewire.api.reader.GroupReaderRegistry;
 import io.fencewire.api.reader.ReaderClient;
@@ -27,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /** Implements a {@link GroupHub}: it starts the groups, and passes each request to the JVM in which its group is active. */
 @SuppressWarnings("NullAway.Init") // the jobs are registered when it starts
-final class GroupServer {
+public final class GroupServer {
   private static final Logger LOG = LoggerFactory.getLogger(GroupHub.class);
 
   private final NetworkPort network;
@@ -43,7 +45,7 @@ final class GroupServer {
 
   private JobRegistry.Handler jobs;
 
-  GroupServer(
+  public GroupServer(
       NetworkPort network, String node, PeerId self, Map<GroupAccess, ReaderSettings> configured) {
     this.network = network;
     this.vertx = network.vertx();
@@ -54,7 +56,7 @@ final class GroupServer {
     this.configured = configured;
   }
 
-  Future<?> start() {
+  public Future<?> start() {
 
     configured
         .keySet()
@@ -119,7 +121,7 @@ final class GroupServer {
     }
   }
 
-  Future<?> stop() {
+  public Future<?> stop() {
     groups.values().forEach(GroupDispatcher::close);
     configured.keySet().forEach(group -> GroupReaderRegistry.remove(vertx, node, group.name()));
     return jobs.cancel()

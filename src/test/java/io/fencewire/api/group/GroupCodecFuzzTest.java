@@ -1,8 +1,9 @@
-package io.fencewire.api;
+package io.fencewire.api.group;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.api.GroupCodec.GroupCall;
+import io.fencewire.api.Message;
+import io.fencewire.api.group.GroupCodec.GroupCall;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;

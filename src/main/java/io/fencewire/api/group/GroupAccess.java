@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.group;
 
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param instances if there are any, they replace the right to handle, but never the right to read
  */
-record GroupAccess(String name, String selector, Set<PeerId> instances) {
+public record GroupAccess(String name, String selector, Set<PeerId> instances) {
   /** Why a node may not; null if it may. The text does not reveal the topic. */
   @Nullable
   String denial(Authorizer policy, PeerId node, @Nullable PeerId issuer) {

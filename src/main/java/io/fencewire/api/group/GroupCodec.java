@@ -1,5 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.group;
 
+import io.fencewire.api.Message;
 import io.fencewire.api.client.LogText;
 import io.fencewire.api.reader.DispatchPolicy;
 import io.fencewire.peer.LogId;

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.group;
 
 import static io.fencewire.PrivateNetworkFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,6 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
+import io.fencewire.api.ConsumerOptions;
+import io.fencewire.api.Message;
+import io.fencewire.api.PeerException;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.GroupMessage;

@@ -1,8 +1,10 @@
-package io.fencewire.api;
+package io.fencewire.api.group;
 
-import io.fencewire.api.GroupRoster.Seat;
+import io.fencewire.api.Message;
+import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.client.NetworkPort;
+import io.fencewire.api.group.GroupRoster.Seat;
 import io.fencewire.api.reader.BatchLimit;
 import io.fencewire.api.reader.DispatchPolicy;
 import io.fencewire.api.reader.HandlerCrashException;

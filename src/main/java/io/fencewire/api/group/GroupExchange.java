@@ -1,5 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.group;
 
+import io.fencewire.api.GroupStatus;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.DirectMessage.Asked;
 import io.fencewire.bus.message.DirectMessage.Handled;
@@ -17,7 +18,7 @@ import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
 /** Carries the requests and the status of groups on the event bus, within a node. */
-final class GroupExchange {
+public final class GroupExchange {
   private static final long FORWARD_MILLIS = 3_000;
   private static final Asked STATUS =
       new Asked(PeerId.of(new byte[PeerId.SIZE]), "status", 0, Bytes.EMPTY);
@@ -83,7 +84,7 @@ final class GroupExchange {
   }
 
   /** The groups of a node, from any of its JVMs. A {@link GroupStatus} reads each. */
-  static Future<JsonArray> list(NodeBus bus) {
+  public static Future<JsonArray> list(NodeBus bus) {
     return askStatus(bus, bus.addresses().groups(), 2 * FORWARD_MILLIS);
   }
 
