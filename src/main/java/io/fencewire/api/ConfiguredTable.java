@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.table.ConfiguredTableRunner;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 

@@ -2,6 +2,9 @@ package io.fencewire.api;
 
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.client.PermissionCheck;
+import io.fencewire.api.table.ConfiguredTableRunner;
+import io.fencewire.api.table.TableHandle;
+import io.fencewire.api.table.TableKey;
 import io.fencewire.storage.table.LastValueMap;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;

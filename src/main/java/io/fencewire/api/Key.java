@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.table.TableKey;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 

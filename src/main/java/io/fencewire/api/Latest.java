@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.table.TableHandle;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.peer.SyncStatus;
 import io.vertx.core.Future;

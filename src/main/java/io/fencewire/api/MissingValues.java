@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.table.MissingValueCounts;
 import java.util.List;
 
 /** The values that a table knows of, but has not applied. Each makes it incomplete. */

@@ -1,5 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.table;
 
+import io.fencewire.api.PermissionDeniedException;
 import io.fencewire.api.client.DispatchQueue;
 import io.fencewire.api.client.ReadGuard;
 import io.fencewire.api.subscription.SubscriptionClient;

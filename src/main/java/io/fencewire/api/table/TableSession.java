@@ -1,6 +1,10 @@
-package io.fencewire.api;
+package io.fencewire.api.table;
 
+import io.fencewire.api.BatchRange;
+import io.fencewire.api.Latest;
 import io.fencewire.api.Latest.Change;
+import io.fencewire.api.Message;
+import io.fencewire.api.PermissionDeniedException;
 import io.fencewire.api.client.UndeployHook;
 import io.fencewire.api.subscription.SubscriptionClient;
 import io.fencewire.bus.NodeBus;

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.table;
 
 /** How far a {@link TableSession} is. An event returns the next state. */
 enum TableSessionState {

@@ -1,6 +1,10 @@
-package io.fencewire.api;
+package io.fencewire.api.table;
 
+import io.fencewire.api.BatchRange;
+import io.fencewire.api.Codec;
+import io.fencewire.api.Latest;
 import io.fencewire.api.Latest.Change;
+import io.fencewire.api.Message;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.ArgumentCheck;
 import io.fencewire.api.client.ReadGuard;
@@ -20,7 +24,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Implements a {@link Latest}, whose methods have the contracts. It checks the right to read before it asks its session. */
-final class TableHandle<T> {
+public final class TableHandle<T> {
   private final TableSession<T> session;
 
   private final ReadGuard guard;
@@ -30,7 +34,7 @@ final class TableHandle<T> {
    *
    * @param lock guards the table's state
    */
-  TableHandle(
+  public TableHandle(
       Object lock,
       Vertx vertx,
       NodeBus bus,
@@ -72,35 +76,32 @@ final class TableHandle<T> {
   }
 
   /** Tells other nodes' tables that this JSON field is the key. */
-  void setKeyField(String field) {
+  public void setKeyField(String field) {
     session.setKeyField(field);
   }
 
-  @Nullable
-  T get(String key) {
+  public @Nullable T get(String key) {
     return permitted().get(ArgumentCheck.given(key, "key"));
   }
 
-  @Nullable
-  Message<T> message(String key) {
+  public @Nullable Message<T> message(String key) {
     return permitted().message(ArgumentCheck.given(key, "key"));
   }
 
-  Set<String> keys() {
+  public Set<String> keys() {
     return permitted().keys();
   }
 
   /** The next key that has a value; null after the last. */
-  @Nullable
-  String keyAfter(String key) {
+  public @Nullable String keyAfter(String key) {
     return permitted().keyAfter(key);
   }
 
-  int size() {
+  public int size() {
     return permitted().size();
   }
 
-  Future<Void> complete() {
+  public Future<Void> complete() {
     return ifPermitted(session::complete);
   }
 
@@ -110,47 +111,47 @@ final class TableHandle<T> {
   }
 
   /** Completes when the saved table is loaded, or else when the table has caught up. */
-  Future<Void> readable() {
+  public Future<Void> readable() {
     return ifPermitted(session::readable);
   }
 
-  boolean isComplete() {
+  public boolean isComplete() {
     return guard.denial() == null && session.isComplete();
   }
 
-  MissingValueCounts missingValues() {
+  public MissingValueCounts missingValues() {
     return session.missingValues();
   }
 
-  Future<Void> dismissMissing() {
+  public Future<Void> dismissMissing() {
     return session.dismissMissing();
   }
 
-  SyncStatus status() {
+  public SyncStatus status() {
     return session.status();
   }
 
-  void onStatus(Consumer<SyncStatus> listener) {
+  public void onStatus(Consumer<SyncStatus> listener) {
     session.onStatus(ArgumentCheck.given(listener, "listener"));
   }
 
-  List<BatchRange> uncovered() {
+  public List<BatchRange> uncovered() {
     return session.uncovered();
   }
 
-  Set<String> staleKeys() {
+  public Set<String> staleKeys() {
     return session.staleKeys();
   }
 
-  Future<Void> rebuild() {
+  public Future<Void> rebuild() {
     return ifPermitted(session::rebuild);
   }
 
-  void onChange(Consumer<Change<T>> listener) {
+  public void onChange(Consumer<Change<T>> listener) {
     session.onChange(ArgumentCheck.given(listener, "listener"));
   }
 
-  Future<Void> close() {
+  public Future<Void> close() {
     return session.close();
   }
 }

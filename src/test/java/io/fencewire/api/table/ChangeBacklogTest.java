@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

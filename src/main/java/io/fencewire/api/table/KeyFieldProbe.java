@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.table;
 
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.bus.message.TableRevision;

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.table;
 
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.table;
 
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.Shareable;

@@ -1,5 +1,7 @@
-package io.fencewire.api;
+package io.fencewire.api.table;
 
+import io.fencewire.api.Codec;
+import io.fencewire.api.Message;
 import io.fencewire.api.client.LogText;
 import io.fencewire.bus.TableService.Coverage;
 import io.fencewire.bus.TableService.Kept;

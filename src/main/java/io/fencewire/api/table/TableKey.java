@@ -1,11 +1,12 @@
-package io.fencewire.api;
+package io.fencewire.api.table;
 
+import io.fencewire.api.Key;
 import io.fencewire.api.client.ArgumentCheck;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 
 /** Implements a {@link Key}: the key of a message in a table, and whether the message removes it. */
-final class TableKey {
+public final class TableKey {
 
   /** Keeps a message whose key the function can't tell: other nodes' functions may. */
   static final TableKey UNKNOWN = new TableKey("", false);
@@ -23,17 +24,17 @@ final class TableKey {
   }
 
   /** The message sets the value of this key. */
-  static TableKey of(String key) {
+  public static TableKey of(String key) {
     return new TableKey(key, false);
   }
 
   /** The message is a tombstone: it removes this key. */
-  static TableKey removed(String key) {
+  public static TableKey removed(String key) {
     return new TableKey(key, true);
   }
 
   /** Throws if the message is no JSON object, or lacks the key field. */
-  static TableKey ofField(Buffer message, String keyField, String removedField) {
+  public static TableKey ofField(Buffer message, String keyField, String removedField) {
     JsonObject json = new JsonObject(message);
     Object keyValue = json.getValue(keyField);
     if (keyValue == null) {
@@ -43,7 +44,7 @@ final class TableKey {
     return Boolean.TRUE.equals(json.getValue(removedField)) ? removed(key) : of(key);
   }
 
-  TableKey withPrefix(String prefix) {
+  public TableKey withPrefix(String prefix) {
     return new TableKey(prefix + text, isRemoved);
   }
 

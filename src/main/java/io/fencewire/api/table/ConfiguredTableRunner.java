@@ -1,5 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.table;
 
+import io.fencewire.api.ConfiguredTable;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.storage.table.LastValueMap;
@@ -14,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Implements a {@link ConfiguredTable}: it keeps the table open, and lets JSON queries find it. */
-final class ConfiguredTableRunner {
+public final class ConfiguredTableRunner {
   private static final Logger LOG = LoggerFactory.getLogger(ConfiguredTable.class);
 
   private final String node;
@@ -29,7 +30,7 @@ final class ConfiguredTableRunner {
   private record Open(ConfiguredTableRunner owner, TableHandle<Buffer> table)
       implements Shareable {}
 
-  ConfiguredTableRunner(
+  public ConfiguredTableRunner(
       String node, String topic, String name, String keyField, String removedField) {
     this.node = node;
     this.topic = topic;
@@ -43,7 +44,7 @@ final class ConfiguredTableRunner {
   }
 
   /** The node's table in this JVM with these fields, and with this name unless that is null. */
-  static @Nullable TableHandle<Buffer> find(
+  public static @Nullable TableHandle<Buffer> find(
       Vertx vertx, String node, String topic, @Nullable String name, String key, String removed) {
     return all(vertx, node).values().stream()
         .filter(open -> open.owner.topic.equals(topic)
@@ -59,7 +60,7 @@ final class ConfiguredTableRunner {
     return topic + "\0" + name;
   }
 
-  Future<?> start(Vertx vertx, NodeBus bus) {
+  public Future<?> start(Vertx vertx, NodeBus bus) {
     TableHandle<Buffer> opened = new TableHandle<>(
         new Object(),
         vertx,
@@ -82,7 +83,7 @@ final class ConfiguredTableRunner {
             problem)));
   }
 
-  Future<?> stop(Vertx vertx) {
+  public Future<?> stop(Vertx vertx) {
     all(vertx, node).remove(id());
     // The node logs and counts a failed save.
     return table == null ? Future.succeededFuture() : table.close().otherwiseEmpty();

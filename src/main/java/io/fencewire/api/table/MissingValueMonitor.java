@@ -1,5 +1,7 @@
-package io.fencewire.api;
+package io.fencewire.api.table;
 
+import io.fencewire.api.BatchRange;
+import io.fencewire.api.Latest;
 import io.fencewire.api.client.LogText;
 import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.message.CursorEvent.RangesCovered;

@@ -1,5 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.table;
 
+import io.fencewire.api.Latest;
 import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.storage.table.LastValueMap.Version;
