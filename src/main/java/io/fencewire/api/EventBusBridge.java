@@ -1,5 +1,7 @@
 package io.fencewire.api;
 
+import io.fencewire.api.bridge.BridgeDeployment;
+import io.fencewire.api.bridge.BridgeSettings;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 

@@ -1,5 +1,7 @@
 package io.fencewire.api;
 
+import io.fencewire.api.bridge.BridgeSettings;
+import io.fencewire.api.bridge.EventBusFormat;
 import io.fencewire.api.client.ArgumentCheck;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.eventbus.MessageCodec;

@@ -1,7 +1,10 @@
-package io.fencewire.api;
+package io.fencewire.api.bridge;
 
-import io.fencewire.api.EventBusFormat.Decoded;
+import io.fencewire.api.Envelope;
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.PeerRequest;
+import io.fencewire.api.PermissionDeniedException;
+import io.fencewire.api.bridge.EventBusFormat.Decoded;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.client.UndeliveredRequestException;

@@ -1,6 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.bridge;
 
-import io.fencewire.api.TransferFormat.Result;
+import io.fencewire.api.bridge.TransferFormat.Result;
 import java.util.ArrayDeque;
 import java.util.List;
 

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.bridge;
 
 import io.fencewire.api.client.NetworkPort;
 import io.fencewire.api.subscription.SubscriptionFactory;
@@ -17,7 +17,7 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** Gives the bridge an event-loop context of its own, whatever its caller runs on. */
-final class BridgeDeployment implements Deployable {
+public final class BridgeDeployment implements Deployable {
   private final List<BridgedAddress> addresses;
   private final Promise<Void> stopped = Promise.promise();
   private final Map<String, EventBusInterceptor> interceptors = new ConcurrentHashMap<>();
@@ -27,7 +27,8 @@ final class BridgeDeployment implements Deployable {
       byAddress(EventBusInterceptor::outbound);
   private final Handler<DeliveryContext<Object>> inbound = byAddress(EventBusInterceptor::inbound);
 
-  BridgeDeployment(NetworkPort network, SubscriptionFactory subscriptions, BridgeSettings options) {
+  public BridgeDeployment(
+      NetworkPort network, SubscriptionFactory subscriptions, BridgeSettings options) {
     Map<PeerId, Integer> pollsByPeer = new HashMap<>();
     this.addresses = Stream.concat(options.inbound().stream(), options.outbound().stream())
         .distinct()
@@ -35,12 +36,12 @@ final class BridgeDeployment implements Deployable {
         .toList();
   }
 
-  long lostCount() {
+  public long lostCount() {
     return addresses.stream().mapToLong(address -> address.lost.get()).sum();
   }
 
   /** Completes when the undeploy has ended. */
-  Future<Void> stopped() {
+  public Future<Void> stopped() {
     return stopped.future();
   }
 

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.bridge;
 
 import io.fencewire.peer.PeerId;
 import io.vertx.core.AsyncResult;

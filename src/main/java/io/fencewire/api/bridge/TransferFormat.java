@@ -1,6 +1,7 @@
-package io.fencewire.api;
+package io.fencewire.api.bridge;
 
-import io.fencewire.api.TransferOrder.Mode;
+import io.fencewire.api.Envelope;
+import io.fencewire.api.bridge.TransferOrder.Mode;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.protocol.wire.EnvelopeFormat;

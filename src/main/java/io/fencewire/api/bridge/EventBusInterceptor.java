@@ -1,5 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.bridge;
 
+import io.fencewire.api.EventBusBridge;
 import io.fencewire.bus.EventBusInternals;
 import io.fencewire.bus.EventBusInternals.BusCall;
 import io.fencewire.bus.VertxInternals;

@@ -1,5 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.bridge;
 
+import io.fencewire.api.EventBusBridge;
 import io.fencewire.api.client.LogText;
 import io.fencewire.api.client.NetworkPort;
 import io.fencewire.api.subscription.SubscriptionFactory;

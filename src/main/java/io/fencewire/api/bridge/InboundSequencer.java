@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.bridge;
 
 import java.util.NavigableMap;
 import java.util.TreeMap;

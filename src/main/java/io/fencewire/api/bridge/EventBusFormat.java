@@ -1,5 +1,7 @@
-package io.fencewire.api;
+package io.fencewire.api.bridge;
 
+import io.fencewire.api.Envelope;
+import io.fencewire.api.PeerException;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.ArgumentCheck;
 import io.fencewire.api.client.LogText;
@@ -23,7 +25,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Event-bus messages as envelopes. A peer can name only a type of this table, and never a class. */
-final class EventBusFormat {
+public final class EventBusFormat {
   /** Marks a request that carries a {@code send}. */
   static final String SEND = "fw-send";
 
@@ -34,7 +36,7 @@ final class EventBusFormat {
   private static final String NULL = "null";
   private static final String CUSTOM = "codec:";
 
-  static final EventBusFormat BUILT_IN = new EventBusFormat(List.of(
+  public static final EventBusFormat BUILT_IN = new EventBusFormat(List.of(
       new BodyType<>("string", String.class, Buffer::appendString, Buffer::toString),
       new BodyType<>("buffer", Buffer.class, Buffer::appendBuffer, in -> in),
       new BodyType<>("bytes", byte[].class, Buffer::appendBytes, Buffer::getBytes),
@@ -96,12 +98,12 @@ final class EventBusFormat {
     this.types = types;
   }
 
-  static String topic(String address) {
+  public static String topic(String address) {
     return "eventbus/" + address;
   }
 
   /** Adds a type before its supertypes. */
-  <T> EventBusFormat with(Class<T> type, MessageCodec<T, T> codec) {
+  public <T> EventBusFormat with(Class<T> type, MessageCodec<T, T> codec) {
     String name = CUSTOM + ArgumentCheck.given(codec.name(), "the codec's name");
     if (types.stream().anyMatch(old -> old.name.equals(name) || old.type.equals(type))) {
       throw new IllegalArgumentException("the bridge already has a codec named '" + codec.name()

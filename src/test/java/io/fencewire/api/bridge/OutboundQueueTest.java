@@ -1,10 +1,10 @@
-package io.fencewire.api;
+package io.fencewire.api.bridge;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.api.OutboundQueue.Kind;
-import io.fencewire.api.OutboundQueue.Transfer;
-import io.fencewire.api.TransferOrder.Mode;
+import io.fencewire.api.bridge.OutboundQueue.Kind;
+import io.fencewire.api.bridge.OutboundQueue.Transfer;
+import io.fencewire.api.bridge.TransferOrder.Mode;
 import io.fencewire.peer.PeerId;
 import java.util.HashSet;
 import java.util.List;

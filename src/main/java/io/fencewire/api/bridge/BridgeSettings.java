@@ -1,5 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.bridge;
 
+import io.fencewire.api.EventBusBridgeOptions;
 import io.vertx.core.eventbus.DeliveryOptions;
 import java.time.Duration;
 import java.util.Objects;
@@ -12,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param timeout null if none was set
  */
-record BridgeSettings(
+public record BridgeSettings(
     Set<String> inbound,
     Set<String> outbound,
     EventBusFormat format,

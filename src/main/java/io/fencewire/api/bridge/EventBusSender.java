@@ -1,8 +1,12 @@
-package io.fencewire.api;
+package io.fencewire.api.bridge;
 
-import io.fencewire.api.OutboundQueue.Kind;
-import io.fencewire.api.OutboundQueue.Transfer;
-import io.fencewire.api.TransferOrder.Mode;
+import io.fencewire.api.Envelope;
+import io.fencewire.api.EventBusBridge;
+import io.fencewire.api.PeerException;
+import io.fencewire.api.PeerRequestOptions;
+import io.fencewire.api.bridge.OutboundQueue.Kind;
+import io.fencewire.api.bridge.OutboundQueue.Transfer;
+import io.fencewire.api.bridge.TransferOrder.Mode;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.client.UndeliveredRequestException;

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.bridge;
 
 /**
  * The position of a transfer among those of one bridge to one address.

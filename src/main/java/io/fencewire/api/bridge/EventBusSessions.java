@@ -1,7 +1,9 @@
-package io.fencewire.api;
+package io.fencewire.api.bridge;
 
-import io.fencewire.api.TransferFormat.Call;
-import io.fencewire.api.TransferFormat.Result;
+import io.fencewire.api.Envelope;
+import io.fencewire.api.PeerRequest;
+import io.fencewire.api.bridge.TransferFormat.Call;
+import io.fencewire.api.bridge.TransferFormat.Result;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.client.MessageTracer;

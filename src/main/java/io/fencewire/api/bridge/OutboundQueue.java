@@ -1,6 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.bridge;
 
-import io.fencewire.api.TransferOrder.Mode;
+import io.fencewire.api.bridge.TransferOrder.Mode;
 import io.fencewire.peer.PeerId;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
