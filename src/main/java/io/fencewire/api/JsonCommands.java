@@ -1,6 +1,9 @@
 package io.fencewire.api;
 
 import io.fencewire.api.client.EnvelopeCodec;
+import io.fencewire.api.json.JsonCommandExecutor;
+import io.fencewire.api.json.JsonCommandParser;
+import io.fencewire.api.json.JsonFormat;
 import io.fencewire.api.subscription.MessageSubscription;
 import io.fencewire.peer.Gap;
 import io.vertx.core.Future;

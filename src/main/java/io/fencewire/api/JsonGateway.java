@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.json.JsonCommandRouter;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;

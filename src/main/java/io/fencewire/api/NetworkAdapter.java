@@ -3,6 +3,7 @@ package io.fencewire.api;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.client.HandlerLimiter;
 import io.fencewire.api.client.NetworkPort;
+import io.fencewire.api.json.JsonPort;
 import io.fencewire.api.reader.RetryPolicy;
 import io.fencewire.api.subscription.SubscriptionFactory;
 import io.fencewire.bus.NodeBus;

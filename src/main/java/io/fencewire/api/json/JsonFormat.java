@@ -1,5 +1,18 @@
-package io.fencewire.api;
+package io.fencewire.api.json;
 
+import io.fencewire.api.DialException;
+import io.fencewire.api.Envelope;
+import io.fencewire.api.JsonCommands;
+import io.fencewire.api.Message;
+import io.fencewire.api.NodeClosingException;
+import io.fencewire.api.NodeNotRunningException;
+import io.fencewire.api.NotReplicatedException;
+import io.fencewire.api.NotStoredException;
+import io.fencewire.api.PeerException;
+import io.fencewire.api.PermissionDeniedException;
+import io.fencewire.api.PublishLimitException;
+import io.fencewire.api.PublishQueueFullException;
+import io.fencewire.api.RetentionFullException;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.bus.JsonMapper;
 import io.fencewire.bus.NodeBus;
@@ -11,17 +24,17 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 
 /** The JSON of messages, gaps and errors. {@link JsonCommands} has the contracts. */
-final class JsonFormat {
+public final class JsonFormat {
   private JsonFormat() {}
 
-  static JsonObject messageWithHeaders(Message<Envelope<Buffer>> message) {
+  public static JsonObject messageWithHeaders(Message<Envelope<Buffer>> message) {
     Envelope<Buffer> envelope = message.body();
     return JsonMapper.withHeaders(
         message(new Message<>(message.id(), message.topic(), message.time(), envelope.value())),
         ApiAccess.get().headersToSend(envelope));
   }
 
-  static JsonObject expired(Message<Envelope<Buffer>> message) {
+  public static JsonObject expired(Message<Envelope<Buffer>> message) {
     return expiredRange(message).put("expired", messageWithHeaders(message));
   }
 
@@ -39,7 +52,7 @@ final class JsonFormat {
         "expired");
   }
 
-  static JsonObject message(Message<Buffer> message) {
+  public static JsonObject message(Message<Buffer> message) {
     JsonObject json = new JsonObject()
         .put("id", message.id().toString())
         .put("topic", message.topic())
@@ -49,7 +62,7 @@ final class JsonFormat {
     return JsonMapper.withBody(json, message.body().getBytes());
   }
 
-  static JsonObject gap(String topic, Gap gap) {
+  public static JsonObject gap(String topic, Gap gap) {
     return new JsonObject()
         .put("topic", topic)
         .put("author", gap.log().author().toString())
@@ -71,7 +84,7 @@ final class JsonFormat {
     };
   }
 
-  static JsonObject error(Throwable problem) {
+  public static JsonObject error(Throwable problem) {
     String key = problem instanceof JsonCommandParser.Fault fault ? fault.key() : "";
     JsonObject error =
         new JsonObject().put("error", String.valueOf(problem.getMessage())).put("key", key);
@@ -108,7 +121,7 @@ final class JsonFormat {
     return error;
   }
 
-  static boolean isUnavailable(Throwable problem) {
+  public static boolean isUnavailable(Throwable problem) {
     return problem instanceof NodeClosingException
         || problem instanceof NodeNotRunningException
         || problem instanceof PublishQueueFullException

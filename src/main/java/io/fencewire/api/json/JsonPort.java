@@ -1,5 +1,10 @@
-package io.fencewire.api;
+package io.fencewire.api.json;
 
+import io.fencewire.api.ConsumerOptions;
+import io.fencewire.api.Envelope;
+import io.fencewire.api.NodePresence;
+import io.fencewire.api.Presence;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.client.NetworkPort;
 import io.fencewire.api.reader.ReaderSettings;
 import io.fencewire.api.reader.RetryPolicy;
@@ -11,7 +16,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /** What JSON commands need of the API beyond its public members. */
-interface JsonPort extends NetworkPort {
+public interface JsonPort extends NetworkPort {
 
   SubscriptionFactory subscriptions();
 

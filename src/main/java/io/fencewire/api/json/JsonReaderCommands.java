@@ -1,5 +1,9 @@
-package io.fencewire.api;
+package io.fencewire.api.json;
 
+import io.fencewire.api.DeadLetter;
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.ReaderAdmin;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.reader.RetryPolicy;
 import io.fencewire.common.EnumNames;
 import io.fencewire.common.TimeParser;

@@ -1,10 +1,11 @@
-package io.fencewire.api;
+package io.fencewire.api.json;
 
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
+import io.fencewire.api.PeerNetwork;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;

@@ -1,5 +1,8 @@
-package io.fencewire.api;
+package io.fencewire.api.json;
 
+import io.fencewire.api.NodePresence;
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.Presence;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.common.EnumNames;
 import io.fencewire.peer.PeerId;

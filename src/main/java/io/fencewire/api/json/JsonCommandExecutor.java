@@ -1,5 +1,12 @@
-package io.fencewire.api;
+package io.fencewire.api.json;
 
+import io.fencewire.api.Envelope;
+import io.fencewire.api.From;
+import io.fencewire.api.JsonCommands;
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerRequestOptions;
+import io.fencewire.api.PeerStatus;
+import io.fencewire.api.PublishOptions;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.reader.ReaderClient;
@@ -27,7 +34,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link JsonCommands#execute}: the commands that leave no subscription or handler behind. */
-final class JsonCommandExecutor {
+public final class JsonCommandExecutor {
   private static final long BAN_SECONDS_MAX = Duration.ofDays(365).toSeconds();
   private static final long TIMEOUT_SECONDS_MAX = Duration.ofHours(1).toSeconds();
   private static final long TIMEOUT_SECONDS = 5;
@@ -48,13 +55,13 @@ final class JsonCommandExecutor {
   private final PeerNetwork network;
   private final JsonPresenceCommands presence;
 
-  JsonCommandExecutor(JsonPort port) {
+  public JsonCommandExecutor(JsonPort port) {
     this.port = port;
     this.network = port.network();
     this.presence = new JsonPresenceCommands(port);
   }
 
-  Future<JsonObject> execute(@Nullable Object body) {
+  public Future<JsonObject> execute(@Nullable Object body) {
     try {
       JsonCommandParser request = JsonCommandParser.of(body);
       String command = request.text("do");

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.json;
 
 import io.fencewire.bus.JsonBus;
 import io.vertx.core.json.JsonObject;

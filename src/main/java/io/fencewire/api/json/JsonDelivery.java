@@ -1,5 +1,7 @@
-package io.fencewire.api;
+package io.fencewire.api.json;
 
+import io.fencewire.api.Envelope;
+import io.fencewire.api.Message;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.reader.ReaderTarget;
 import io.fencewire.bus.JsonBus;

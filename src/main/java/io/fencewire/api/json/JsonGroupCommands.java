@@ -1,6 +1,11 @@
-package io.fencewire.api;
+package io.fencewire.api.json;
 
+import io.fencewire.api.ConsumerOptions;
+import io.fencewire.api.Envelope;
+import io.fencewire.api.GroupStatus;
+import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.Topic;
 import io.fencewire.api.reader.DispatchPolicy;
 import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.JsonMapper;

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.json;
 
 import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.JsonMapper;
@@ -11,7 +11,7 @@ import io.vertx.core.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /** Takes each command to the class that holds its state. */
-final class JsonCommandRouter {
+public final class JsonCommandRouter {
   private final NodeBus bus;
   private final JsonBus json;
   private final JsonCommandExecutor commands;
@@ -21,7 +21,7 @@ final class JsonCommandRouter {
   private final JsonTableCommands tables;
   private final JsonHandlerCommands handlers;
 
-  JsonCommandRouter(Vertx vertx, String node, JsonPort port, @Nullable PeerId hub) {
+  public JsonCommandRouter(Vertx vertx, String node, JsonPort port, @Nullable PeerId hub) {
     this.bus = new NodeBus(vertx, node);
     this.json = new JsonBus(vertx, bus);
     this.commands = new JsonCommandExecutor(port);
@@ -32,7 +32,7 @@ final class JsonCommandRouter {
     this.handlers = new JsonHandlerCommands(vertx, bus, port);
   }
 
-  Future<?> listen() {
+  public Future<?> listen() {
     return Future.all(
         bus.listenInJson(json.gateway(bus.jvm()), this::onEnd).completion(),
         groups.serveMetrics(),
@@ -40,7 +40,7 @@ final class JsonCommandRouter {
   }
 
   /** Tells the subscribers on the event bus that the node has stopped. */
-  void announceStop() {
+  public void announceStop() {
     subscriptions.announceStop();
   }
 

@@ -1,6 +1,7 @@
-package io.fencewire.api;
+package io.fencewire.api.json;
 
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.PeerRequest;
 import io.fencewire.api.client.HandlerLimiter;
 import io.fencewire.api.client.UndeliveredRequestException;
 import io.fencewire.bus.JobRegistry;

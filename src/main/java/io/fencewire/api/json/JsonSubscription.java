@@ -1,5 +1,8 @@
-package io.fencewire.api;
+package io.fencewire.api.json;
 
+import io.fencewire.api.Envelope;
+import io.fencewire.api.Message;
+import io.fencewire.api.PermissionDeniedException;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.subscription.MessageSubscription;

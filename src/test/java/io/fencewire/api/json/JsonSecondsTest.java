@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.json;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.json;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.fencewire.fuzz.Allocation;

@@ -1,5 +1,7 @@
-package io.fencewire.api;
+package io.fencewire.api.json;
 
+import io.fencewire.api.Envelope;
+import io.fencewire.api.Message;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.client.PermissionCheck;
 import io.fencewire.api.subscription.MessageSubscription;

@@ -1,6 +1,10 @@
-package io.fencewire.api;
+package io.fencewire.api.json;
 
+import io.fencewire.api.Envelope;
+import io.fencewire.api.Message;
+import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.reader.HandlerCrashException;
 import io.fencewire.api.reader.RetryPolicy;
 import io.fencewire.bus.JsonBus;

@@ -1,4 +1,4 @@
-package io.fencewire.api;
+package io.fencewire.api.json;
 
 import io.vertx.core.Future;
 import java.util.HashMap;

@@ -1,5 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.json;
 
+import io.fencewire.api.Message;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.client.PermissionCheck;
 import io.fencewire.api.table.ConfiguredTableRunner;

@@ -1,5 +1,6 @@
-package io.fencewire.api;
+package io.fencewire.api.json;
 
+import io.fencewire.api.Envelope;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.ArgumentCheck;
 import io.fencewire.api.client.EnvelopeCodec;
@@ -26,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * A strict parser of one JSON command. A missing, mistyped or unknown field is a {@link Fault} that
  * names it.
  */
-final class JsonCommandParser {
+public final class JsonCommandParser {
   private final JsonObject json;
   private final Set<String> knownKeys = new HashSet<>(Set.of("do"));
 
@@ -35,7 +36,7 @@ final class JsonCommandParser {
   }
 
   /** The command that is this message's body. */
-  static JsonCommandParser of(@Nullable Object body) {
+  public static JsonCommandParser of(@Nullable Object body) {
     if (body instanceof JsonObject json) {
       return new JsonCommandParser(json);
     }
@@ -212,7 +213,7 @@ final class JsonCommandParser {
   }
 
   /** A topic or a pattern, as the name of its selector. */
-  String selector() {
+  public String selector() {
     if (!has("pattern")) {
       return text("topic", JsonCommandParser::topic);
     }
