@@ -42,6 +42,8 @@ class ArchitectureTest {
       HouseRules.NODES_ARE_TOLD_APART_ONCE,
       HouseRules.WAITS_ARE_DECIDED_ONCE,
       HouseRules.NO_CYCLES,
+      HouseRules.API_PARTS_HAVE_NO_CYCLES,
+      HouseRules.API_PARTS_STAY_BEHIND_THE_API,
       HouseRules.NOBODY_SLEEPS,
       HouseRules.APPLICATIONS_CAN_NAME_WHAT_THEY_GET);
 
@@ -124,6 +126,9 @@ class ArchitectureTest {
         imports("protocol.handshake", "server.ServerOptions"),
         imports("bus", "api.PeerNetwork"),
         imports("api", "server.ServerOptions"),
+        imports("api.client", "api.reader.ReaderClient"),
+        imports("api.reader", "api.group.GroupServer"),
+        imports("api.table", "api.json.JsonFormat"),
         imports("server", "gossip.GossipOptions"),
         imports("server.flight", "bus.NodeBus"),
         imports("heartbeat", "server.ServerOptions"),
@@ -149,6 +154,20 @@ class ArchitectureTest {
             List.of(
                 "package io.fencewire; public class Above { io.fencewire.app.cli.Below x; }",
                 "package io.fencewire.app.cli; public class Below { io.fencewire.Above x; }")),
+        new Breach(
+            HouseRules.NO_CYCLES,
+            List.of(
+                "package io.fencewire.api.table; public class Part { io.fencewire.bus.Under x; }",
+                "package io.fencewire.bus; public class Under { io.fencewire.api.table.Part x; }")),
+        new Breach(
+            HouseRules.API_PARTS_HAVE_NO_CYCLES,
+            List.of(
+                "package io.fencewire.api.reader; public class Left { io.fencewire.api.group.Right x; }",
+                "package io.fencewire.api.group; public class Right { io.fencewire.api.reader.Left x; }")),
+        breach(
+            HouseRules.API_PARTS_STAY_BEHIND_THE_API,
+            "app.cli",
+            "io.fencewire.api.client.ApiAccess x;"),
         breach(
             HouseRules.RELEASES_ARE_TOLD_APART_ONCE,
             "gossip",

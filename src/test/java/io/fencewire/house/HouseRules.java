@@ -148,7 +148,24 @@ final class HouseRules {
       room("server.net", "protocol.identity peer"),
       room("server.exchange", "bus.message peer protocol.wire"),
       room("bus", "bus.message peer policy protocol.wire"),
-      room("api", "bus bus.message peer policy protocol.wire storage.table"),
+      room(
+          "api",
+          "api.bridge api.client api.group api.json api.reader api.subscription api.table"
+              + " bus bus.message peer policy protocol.wire"),
+      // The parts behind the API. Each may know its public types.
+      room("api.client", "api bus peer policy protocol.wire"),
+      room("api.subscription", "api api.client bus bus.message peer policy protocol.wire"),
+      room(
+          "api.reader",
+          "api api.client api.subscription bus bus.message peer policy protocol.wire"),
+      room("api.group", "api api.client api.reader bus bus.message peer policy protocol.wire"),
+      room(
+          "api.table",
+          "api api.client api.subscription bus bus.message peer policy protocol.wire storage.table"),
+      room("api.bridge", "api api.client api.subscription bus peer protocol.wire"),
+      room(
+          "api.json",
+          "api api.client api.reader api.subscription api.table bus bus.message peer protocol.wire storage.table"),
       room("storage.table", "bus bus.message peer policy protocol.wire"),
       // Roles meet on the bus and nowhere else.
       room(
@@ -246,22 +263,46 @@ final class HouseRules {
   private static final Map<String, Set<String>> ADAPTERS = Map.ofEntries(
       room(
           "api",
-          "AnycastClient Asking PeerRequestOptions AssignmentGuard AttemptRunner ExpiryReporter Blocks ChangeListeners Codec CopyClient DeadLetter"
-              + " Envelope EnvelopeCodec MessageTracer OpenTelemetryAdapter"
-              + " RecentReplies GroupRevocationReceiver GroupRevocationSender"
-              + " DeadLetterRetrier DialClient Discovery DurableReader From HandlerRegistration JobCaller"
-              + " JsonCommandParser JsonCommands JsonGateway JsonHandlerCommands JsonReaderCommands JsonTableCommands"
-              + " JsonConsumerCommands JsonDelivery JsonGroupCommands JsonGroupInstance JsonPage JsonSubscription JsonSubscriptionCommands KeyedTaskQueue"
-              + " Key LateMessageWatcher Latest LenientJsonDecoder MessageStream PeerDirectory"
-              + " PeerException PeerNetwork PeerRequest PeerStream PublishClient PublishOptions"
-              + " ReaderAdmin ReaderClaimExchange ReaderClient ReaderHandler ReaderRegistration ReaderStallProbe ReaderOptions Reading RequestClient"
-              + " RttCache ServerDirectory StatusListener StreamClient SubscriptionClient"
-              + " BridgedAddress EventBusBridge EventBusBridgeOptions EventBusFormat EventBusReceiver EventBusSender"
-              + " EventBusInterceptor EventBusSessions ReplyPoller TransferFormat"
-              + " ConsumerOptions GroupClient GroupCodec GroupDispatcher GroupInstance GroupStatus"
-              + " KeyFieldProbe MissingValueMonitor TableHeapBudget"
-              + " TableAuditor TableDecoder TableSession TableSubscription Topic Topics UndeployHook"
-              + " ValidatorRegistration Work Membership PermissionCheck BodySlice ReadGuard HeldBackReport HeldBatch SilentReplicaException OwnerOptions RoleOptions Presence JsonPresenceCommands"),
+          "AnycastClient ApiAccessProvider Asking AssignmentGuard Blocks Codec ConsumerOptions"
+              + " CopyClient DeadLetter DialClient Discovery Envelope EventBusBridge"
+              + " EventBusBridgeOptions GroupStatus HandlerRegistration HeldBackReport HeldBatch"
+              + " JobCaller JsonCommands JsonGateway Key Latest LenientJsonDecoder Membership"
+              + " MessageStream NetworkAdapter OwnerOptions PeerDirectory PeerException PeerNetwork"
+              + " PeerRequest PeerRequestOptions PeerStream Presence PublishClient PublishOptions"
+              + " ReaderAdmin ReaderOptions Reading RequestClient RoleOptions RttCache ServerDirectory"
+              + " SilentReplicaException StatusListener StreamClient Topic Topics"
+              + " ValidatorRegistration Work"),
+      room(
+          "api.client",
+          "ApiAccess EnvelopeCodec MessageTracer NetworkPort OpenTelemetryAdapter"
+              + " PermissionCheck ReadGuard UndeliveredRequestException UndeployHook VerticleHandlers"),
+      room(
+          "api.subscription",
+          "BodySlice ExpiryReporter MessageSubscription SubscriptionClient SubscriptionFactory"),
+      room(
+          "api.reader",
+          "AttemptRunner DeadLetterDecoder DeadLetterRetrier DurableReader GroupReaderRegistry"
+              + " LateMessageWatcher ReaderClaimExchange ReaderClient ReaderHandler ReaderRegistration"
+              + " ReaderSettings ReaderStallProbe"),
+      room(
+          "api.group",
+          "GroupClient GroupCodec GroupDispatcher GroupExchange GroupInstance"
+              + " GroupRevocationReceiver GroupRevocationSender GroupServer InstanceSettings"),
+      room(
+          "api.table",
+          "ChangeListeners ConfiguredTableRunner KeyFieldProbe MissingValueMonitor TableAuditor"
+              + " TableDecoder TableHandle TableHeapBudget TableKey TableSession TableSubscription"),
+      room(
+          "api.bridge",
+          "BridgeDeployment BridgeSettings BridgedAddress EventBusFormat EventBusInterceptor"
+              + " EventBusReceiver EventBusSender EventBusSessions RecentReplies ReplyPoller"
+              + " TransferFormat"),
+      room(
+          "api.json",
+          "JsonCommandExecutor JsonCommandParser JsonCommandRouter JsonConsumerCommands"
+              + " JsonDelivery JsonFormat JsonGroupCommands JsonGroupInstance JsonHandlerCommands"
+              + " JsonPage JsonPort JsonPresenceCommands JsonReaderCommands JsonSubscription"
+              + " JsonSubscriptionCommands JsonTableCommands KeyedTaskQueue"),
       room("storage.table", "TablePolicyFilter TableProgress TableReplica TableServer"),
       room(
           "bus",
@@ -336,7 +377,14 @@ final class HouseRules {
 
   static final ArchRule BUS_STAYS_WITH_SHELLS = noClasses()
       .that(not(SHELLS)
-          .and(not(inRooms("bus", "api")))
+          .and(not(inRooms(
+              "bus",
+              "api",
+              "api.subscription",
+              "api.reader",
+              "api.group",
+              "api.bridge",
+              "api.json")))
           .and(describe("are not the late sends", type -> !isNamed(type, LATE_SENDS))))
       .should()
       .dependOnClassesThat(describe("are of the event bus", HouseRules::isOfTheBus))
@@ -396,6 +444,19 @@ final class HouseRules {
       .should()
       .beFreeOfCycles()
       .because("a room can be read without the rooms that use it");
+
+  static final ArchRule API_PARTS_HAVE_NO_CYCLES = slices()
+      .matching("io.fencewire.api.(*)..")
+      .should()
+      .beFreeOfCycles()
+      .because("a part can be read without the parts that use it");
+
+  static final ArchRule API_PARTS_STAY_BEHIND_THE_API = noClasses()
+      .that()
+      .resideOutsideOfPackage("io.fencewire.api..")
+      .should()
+      .dependOnClassesThat(describe("are in a part of the API", HouseRules::isApiPart))
+      .because("the node's other packages use the API as an application does");
 
   static final ArchRule RELEASES_ARE_TOLD_APART_ONCE = noClasses()
       .that()
@@ -490,6 +551,10 @@ final class HouseRules {
     return name.equals("io.fencewire") || name.startsWith("io.fencewire.");
   }
 
+  private static boolean isApiPart(JavaClass type) {
+    return room(type).startsWith("api.");
+  }
+
   private static boolean isForApplications(JavaClass type) {
     return isOurs(type)
         && EXPORTED.contains(room(type))
@@ -572,11 +637,11 @@ final class HouseRules {
     return outer;
   }
 
-  /** Every package is a slice. */
+  /** Every package is a slice, but the API and its parts are one: each needs the other. */
   private static final class Rooms implements SliceAssignment {
     @Override
     public SliceIdentifier getIdentifierOf(JavaClass type) {
-      return SliceIdentifier.of(type.getPackageName());
+      return SliceIdentifier.of(isApiPart(type) ? "io.fencewire.api" : type.getPackageName());
     }
 
     @Override
