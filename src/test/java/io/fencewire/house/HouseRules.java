@@ -278,7 +278,8 @@ final class HouseRules {
               + " PermissionCheck ReadGuard UndeliveredRequestException UndeployHook VerticleHandlers"),
       room(
           "api.subscription",
-          "BodySlice ExpiryReporter MessageSubscription SubscriptionClient SubscriptionFactory"),
+          "BodySlice DeliverySequencer ExpiryReporter MessageSubscription QueuedMessage"
+              + " ResumeRecorder SubscriptionClient SubscriptionFactory"),
       room(
           "api.reader",
           "AttemptRunner DeadLetterDecoder DeadLetterRetrier DurableReader GroupReaderRegistry"

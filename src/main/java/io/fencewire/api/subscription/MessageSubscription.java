@@ -24,10 +24,8 @@ import io.fencewire.bus.message.CursorEvent.StatusChanged;
 import io.fencewire.bus.message.CursorOptions;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.Delivery.Position;
-import io.fencewire.bus.message.FinishedRuns;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.OffsetArchive;
-import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
@@ -35,9 +33,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Batch;
-import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -45,12 +41,7 @@ import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
-import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.Iterator;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -73,17 +64,10 @@ public final class MessageSubscription<T> {
   /** Queued after the last message of a replay's history. */
   private static final Object ALL = new Object();
 
-  /** Logs whose offsets a replay remembers. A log whose offset is evicted would be redelivered. */
-  private static final int REPLAY_LOGS_MAX = 1 << 20;
-
-  /** Limits the offsets of a live subscription, and the item ids for deduplication. */
-  private static final int REMEMBERED_MAX = 65_536;
-
   private final NodeBus bus;
   private final Context context;
   // The name of a TopicSelector.
   private final String topic;
-  private String nextGapTopic;
   private final @Nullable SubscriptionStart from;
   private final Codec<T> codec;
   private final long id;
@@ -91,19 +75,12 @@ public final class MessageSubscription<T> {
   private final SubscriptionClient feed;
   private final ExpiryReporter expiry;
   private final UndeployHook hook;
-  private final Map<LogId, Position> positions;
-  private final Map<LogId, Position> starts = new BoundedMap<>(REPLAY_LOGS_MAX);
 
-  // For a live subscription: the first message of each log that it has had, or had a gap for.
-  private final Map<LogId, Long> firsts = new BoundedMap<>(REMEMBERED_MAX);
   private final DispatchQueue<Object> waiting;
   private final Consumer<Runnable> nextTask;
-  private final @Nullable ResumeCache resumes;
-  private @Nullable DeliveryHistory history;
+  private final DeliverySequencer sequencer;
+  private final ResumeRecorder recorder;
 
-  // Ids of received transactions and solutions: several nodes may publish the same one, each in its
-  // own log. Null for other topics.
-  private final @Nullable Map<Long, MessageId> items;
   private @Nullable Handler<Message<T>> handler;
   private @Nullable Consumer<Message<BodySlice>> reader;
   private @Nullable BiConsumer<String, Gap> gapHandler;
@@ -114,8 +91,6 @@ public final class MessageSubscription<T> {
   private volatile SyncStatus status = SubscriptionClient.ATTACHING;
   private Consumer<Position> startListener = start -> {};
   private Runnable syncListener = () -> {};
-  private CursorOptions cursor = CursorOptions.NONE;
-  private OffsetArchive archive = new OffsetArchive(FinishedRuns.NONE);
   private @Nullable Long credit;
   private BiConsumer<PeerId, Throwable> unreadable = (author, problem) -> {};
   private long demand = Long.MAX_VALUE;
@@ -126,9 +101,6 @@ public final class MessageSubscription<T> {
   private @Nullable PolicyState policy;
   private volatile boolean over;
   private boolean hasCaughtUp;
-
-  // For From.last: buffers the candidates until the replay has caught up.
-  private @Nullable LastMessagesBuffer<Object> newest;
 
   /**
    * Starts a subscription or a replay.
@@ -168,20 +140,13 @@ public final class MessageSubscription<T> {
       @Nullable ResumeCache resumes,
       long id,
       LongSupplier nanoTime) {
-    this.resumes = resumes;
     this.id = id;
     this.begun = nanoTime.getAsLong();
     this.bus = bus;
     this.context = vertx.getOrCreateContext();
     this.topic = topic;
-    this.nextGapTopic = topic;
     this.from = from;
-    this.positions = new BoundedMap<>(from == null ? REMEMBERED_MAX : REPLAY_LOGS_MAX, true);
-    this.newest = from != null && from.last() > 0 ? new LastMessagesBuffer<>(from.last()) : null;
     this.codec = codec;
-    this.items = TopicMessage.isItem(topic) || TopicSelector.isPattern(topic)
-        ? new BoundedMap<>(REMEMBERED_MAX, true)
-        : null;
     this.feed =
         new SubscriptionClient(bus, context, id, this::subscribeCommand, this::take, nanoTime);
     this.expiry = new ExpiryReporter(
@@ -196,62 +161,28 @@ public final class MessageSubscription<T> {
         handled -> (reader == null || handled % 64 == 0) && EventLoopBudget.isSpent(context),
         rest -> EventLoopBudget.run(context, rest),
         feed::grantCredit);
+    this.sequencer = new DeliverySequencer(topic, from, feed, waiting);
+    this.recorder = new ResumeRecorder(topic, from, resumes, sequencer, this::isVoid);
     this.hook = new UndeployHook(context, () -> {
       over = true;
       feed.abandon();
       return Future.succeededFuture();
     });
-    MessageId after = from == null ? null : from.after();
-    if (resumes != null && after != null) {
-      starts.putAll(Objects.requireNonNullElse(resumes.after(topic, after), Map.of()));
-    }
+    recorder.restore();
     hook.add();
     feed.onDetach(() -> setStatus(SubscriptionClient.detached(status)));
     feed.setGuard(new ReadGuard(bus, topic), this::reportDenial);
     feed.begin();
   }
 
-  /**
-   * A message for the application. The last one of a batch has the bytes of the whole batch.
-   *
-   * @param source its batch, if a policy may make that void; else null
-   */
-  private record Waiting(
-      String topic,
-      MessageId name,
-      long batch,
-      Instant time,
-      BodySlice body,
-      int bytes,
-      @Nullable Batch source,
-      long publishedAt) {}
-
-  /** A queued gap, the first unread batch before it, and its batches. */
-  private record WaitingGap(
-      String topic, Gap gap, long batch, @Nullable LogRange batches) {}
-
   // From the node.
 
   private Subscribe subscribeCommand(long attempt) {
-    if (from != null && newest != null) { // publish times of two attempts can't be compared
-      newest = new LastMessagesBuffer<>(from.last());
-      positions.clear();
-      starts.clear();
-      if (items != null) {
-        items.clear();
-      }
-    }
-    List<Position> offsets = new ArrayList<>();
-    firsts.forEach((log, first) -> {
-      if (first > 1 && positions.containsKey(log)) {
-        offsets.add(new Position(log, 1, first));
-      }
-    });
-    offsets.addAll(positions.values());
+    List<Position> offsets = sequencer.beginAttempt();
     if (from == null) {
       return Subscribe.live(id, attempt, bus.jvm(), topic, offsets, begun, credit);
     }
-    CursorOptions start = cursor.startingAt(cursor.ageMax(), List.copyOf(starts.values()));
+    CursorOptions start = sequencer.cursor();
     return Subscribe.replay(
         id, attempt, bus.jvm(), topic, offsets, from.last(), from.after(), start, begun, credit);
   }
@@ -268,21 +199,23 @@ public final class MessageSubscription<T> {
 
   private void take(Delivery.Part part) {
     if (part.gap() != null) {
-      take(part.gap(), part.event() instanceof BatchesMissed missed ? missed.batches() : null);
+      sequencer.take(
+          part.gap(), part.event() instanceof BatchesMissed missed ? missed.batches() : null);
     }
     if (part.batch() != null) {
-      take(
+      sequencer.take(
           part.batch(),
           part.event() instanceof PublishTime published ? published.time() : Long.MAX_VALUE,
-          feed.publishedAt(part));
+          feed.publishedAt(part),
+          policy != null);
     }
     if (part.event() instanceof StartMoved moved) {
-      starts.put(moved.start().log(), moved.start());
+      sequencer.moveStart(moved.start());
       startListener.accept(moved.start());
     } else if (part.event() instanceof StatusChanged changed) {
       setStatus(changed.status());
     } else if (part.event() instanceof GapTopic named) {
-      nextGapTopic = named.topic();
+      sequencer.setGapTopic(named.topic());
     } else if (part.event() instanceof CursorEvent.UplinkDenied denied) {
       reportDenial(ApiAccess.get().permissionDenied(denied.cause()));
     }
@@ -295,10 +228,7 @@ public final class MessageSubscription<T> {
           exceptionHandler);
     }
     if (part.kind() == Delivery.Part.Kind.CAUGHT_UP) {
-      if (newest != null) {
-        waiting.addAll(newest.result());
-        newest = null;
-      }
+      sequencer.caughtUp();
       waiting.add(ALL);
     }
   }
@@ -323,133 +253,18 @@ public final class MessageSubscription<T> {
     }
   }
 
-  private void take(Gap gap, @Nullable LogRange batches) {
-    LogId log = gap.log();
-    positions.computeIfAbsent(log, archive::get);
-    Position before = positions.getOrDefault(log, starts.get(log));
-    if (from == null) {
-      long start = firsts.getOrDefault(log, 0L);
-      firsts.merge(log, gap.from(), Math::min);
-      if (gap.to() < start) { // the log's start has turned up after later messages
-        waiting.add(new WaitingGap(nextGapTopic, gap, 1, null));
-        return;
-      }
-    }
-    long first = Math.max(gap.from(), firstWanted(log, before));
-    if (first > gap.to()) {
-      return;
-    }
-    long unread = before == null ? 1 : before.batch();
-    if (before != null || from != null) { // a live subscriber must not go back to batch 1
-      positions.put(log, new Position(log, unread, gap.to() + 1));
-    }
-    queue(
-        new WaitingGap(nextGapTopic, new Gap(log, first, gap.to(), gap.reason()), unread, batches));
-  }
-
-  /** Queues a gap for the messages without a verdict that end at this index. */
-  private void takeUnjudged(Batch batch, long firstWanted, int last) {
-    int first = last;
-    while (first > 0 && batch.verdicts().isFailed(first - 1)) {
-      first--;
-    }
-    Gap gap = new Gap(
-        batch.log(),
-        Math.max(firstWanted, batch.first() + first),
-        batch.first() + last,
-        Gap.Reason.LOST);
-    queue(new WaitingGap(batch.topic(), gap, batch.number(), LogRange.of(batch)));
-  }
-
-  private void queue(WaitingGap lost) {
-    if (newest != null) {
-      newest.addGap(lost, lost.gap.log());
-    } else {
-      waiting.add(lost);
-    }
-  }
-
-  private void take(Batch batch, long publishTime, long publishedAt) {
-    Position before = positions.computeIfAbsent(batch.log(), archive::get);
-    if (before != null && batch.number() < before.batch()) {
-      feed.took(batch.size());
-      return; // a duplicate from another instance
-    }
-    if (before == null && from == null) {
-      firsts.merge(batch.log(), batch.first(), Math::min);
-    }
-    int last = batch.count() - 1;
-    long first = firstWanted(batch.log(), before != null ? before : starts.get(batch.log()));
-    positions.put(
-        batch.log(),
-        new Position(
-            batch.log(), batch.number() + 1, Math.max(first, batch.first() + batch.count())));
-    Instant time = Instant.ofEpochMilli(batch.time());
-    Batch judged = policy == null ? null : batch;
-    for (int i = 0; i <= last; i++) {
-      MessageId name = new MessageId(batch.log(), batch.first() + i);
-      BodySlice body = batch.message(i, BodySlice::new);
-      int bytes = i == last ? batch.size() : 0;
-      if (name.number() >= first
-          && batch.verdicts().isFailed(i)
-          && (i == last || !batch.verdicts().isFailed(i + 1))) {
-        takeUnjudged(batch, first, i);
-      }
-      if (name.number() < first
-          || !batch.verdicts().isAccepted(i)
-          || isRepeat(batch.topic(), name, body)) {
-        feed.took(bytes);
-      } else if (newest != null) {
-        feed.took(bytes);
-        body.detach();
-        newest.add(
-            new Waiting(batch.topic(), name, batch.number(), time, body, 0, judged, publishedAt),
-            batch.log(),
-            publishTime,
-            body.length());
-      } else {
-        waiting.add(new Waiting(
-            batch.topic(), name, batch.number(), time, body, bytes, judged, publishedAt));
-      }
-    }
-  }
-
-  /** Whether another message had this body. A message that is read again is no repeat of itself. */
-  private boolean isRepeat(String itemTopic, MessageId name, BodySlice body) {
-    if (items == null || !TopicMessage.isItem(itemTopic) || feed.keepsRepeats()) {
-      return false;
-    }
-    MessageId first = items.putIfAbsent(
-        TopicMessage.solutionId(Bytes.wrap(body.toArray())) ^ itemTopic.hashCode(), name);
-    boolean isRepeat = first != null && !first.equals(name);
-    if (isRepeat) {
-      feed.countRepeat(itemTopic);
-    }
-    return isRepeat;
-  }
-
-  /** The first message of a log that is neither before the offset nor before the replay's start. */
-  private long firstWanted(LogId log, @Nullable Position offset) {
-    MessageId after = from == null ? null : from.after();
-    return Math.max(
-        offset == null ? 0 : offset.message(),
-        after != null && after.log().equals(log) ? after.number() + 1 : 0);
-  }
-
   // Towards the application.
 
   /** Skips old messages, and reports how far; to be called before it begins. */
   public void startAt(CursorOptions start, Consumer<Position> listener, Runnable inSync) {
     syncListener = inSync;
-    cursor = start;
-    archive = new OffsetArchive(start.finished());
-    start.starts().forEach(one -> starts.put(one.log(), one));
+    sequencer.setCursor(start);
     startListener = listener;
   }
 
   /** A reader's offsets in finished runs, when it began. */
   public OffsetArchive archive() {
-    return archive;
+    return sequencer.archive();
   }
 
   /** Limits the bytes that are queued while it is paused. Must be called before the stream starts. */
@@ -460,38 +275,18 @@ public final class MessageSubscription<T> {
 
   /** Sets the offsets to resume from. Must be called before the stream starts. */
   public void goTo(Collection<Position> offsets) {
-    offsets.forEach(offset -> positions.put(offset.log(), offset));
+    sequencer.goTo(offsets);
   }
 
   /** Rewinds these logs. Their queued messages are dropped, because they will be redelivered. */
   public void readAgain(Map<LogId, Position> from) {
-    for (Iterator<Object> all = waiting.iterator(); all.hasNext(); ) {
-      Object next = all.next();
-      LogId log = next instanceof Waiting message
-          ? message.name.log()
-          : next instanceof WaitingGap lost ? lost.gap.log() : null;
-      if (log != null && from.containsKey(log)) {
-        feed.took(next instanceof Waiting message ? message.bytes : 0);
-        all.remove();
-      }
-    }
-    positions.putAll(from);
+    sequencer.rewind(from);
     feed.resubscribe();
   }
 
   /** For some logs by topic and id, the offset of its first queued message or gap. */
   public Map<LogId, Position> waiting(BiPredicate<String, LogId> isWanted) {
-    Map<LogId, Position> first = new LinkedHashMap<>();
-    for (Object next : waiting) {
-      if (next instanceof Waiting message && isWanted.test(message.topic, message.name.log())) {
-        MessageId name = message.name;
-        first.putIfAbsent(name.log(), new Position(name.log(), message.batch, name.number()));
-      } else if (next instanceof WaitingGap lost && isWanted.test(lost.topic, lost.gap.log())) {
-        first.putIfAbsent(
-            lost.gap.log(), new Position(lost.gap.log(), lost.batch, lost.gap.from()));
-      }
-    }
-    return first;
+    return sequencer.waiting(isWanted);
   }
 
   /** The batch number of the message or gap that is being delivered. */
@@ -529,58 +324,26 @@ public final class MessageSubscription<T> {
     return gapBatches;
   }
 
-  /** Records what a replay is about to deliver. */
-  private void record(Object next, SubscriptionStart start) {
-    if (history == null) {
-      Map<LogId, Position> offsets = new HashMap<>(starts);
-      offsets.putAll(positions);
-      offsets.putAll(waiting((anyTopic, log) -> true));
-      if (next instanceof Waiting message) {
-        offsets.put(
-            message.name.log(),
-            new Position(message.name.log(), message.batch, message.name.number()));
-      } else if (next instanceof WaitingGap lost) {
-        offsets.put(lost.gap.log(), new Position(lost.gap.log(), lost.batch, lost.gap.from()));
-      }
-      history = new DeliveryHistory(offsets, start.after());
-    }
-    if (next instanceof Waiting message && !isVoid(message.source)) {
-      history.addMessage(message.name, message.batch);
-    } else if (next instanceof WaitingGap lost) {
-      history.addGap(new Position(lost.gap.log(), lost.batch, lost.gap.to() + 1));
-    }
-  }
-
-  private void saveHistory() {
-    DeliveryHistory ended = firsts.isEmpty() ? history : DeliveryHistory.ofLive(firsts, positions);
-    if (resumes != null && ended != null && !over) {
-      resumes.add(topic, ended);
-    }
-    history = null;
-  }
-
   private void dispatch(Object next) {
-    if (from != null && resumes != null) {
-      record(next, from);
-    }
+    recorder.record(next);
     if (next == ALL) {
       catchUp();
-    } else if (next instanceof Waiting message && isVoid(message.source)) {
+    } else if (next instanceof QueuedMessage message && isVoid(message.source())) {
       // Not skipped: a valid batch may have its number, and a later policy may permit it.
-      LogId log = message.name.log();
-      readAgain(Map.of(log, new Position(log, message.batch, message.name.number())));
-    } else if (next instanceof Waiting message) {
+      LogId log = message.name().log();
+      readAgain(Map.of(log, new Position(log, message.batch(), message.name().number())));
+    } else if (next instanceof QueuedMessage message) {
       deliver(message);
-    } else if (next instanceof WaitingGap lost && gapHandler != null) {
-      batch = lost.batch;
-      gapBatches = lost.batches;
-      report(lost.topic, lost.gap, gapHandler);
-    } else if (next instanceof WaitingGap lost) {
+    } else if (next instanceof QueuedGap lost && gapHandler != null) {
+      batch = lost.batch();
+      gapBatches = lost.batches();
+      report(lost.topic(), lost.gap(), gapHandler);
+    } else if (next instanceof QueuedGap lost) {
       LOG.warn(
           "{}: a stream of '{}' has no gapHandler, and has missed {}",
           bus.addresses().node(),
-          LogText.printable(lost.topic),
-          lost.gap);
+          LogText.printable(lost.topic()),
+          lost.gap());
     }
   }
 
@@ -594,33 +357,33 @@ public final class MessageSubscription<T> {
   }
 
   /** Decodes only on delivery, so that a queued message takes no more memory than its bytes. */
-  private void deliver(Waiting next) {
-    feed.took(next.bytes);
-    batch = next.batch;
-    source = next.source;
-    publishedAt = next.publishedAt;
+  private void deliver(QueuedMessage next) {
+    feed.took(next.bytes());
+    batch = next.batch();
+    source = next.source();
+    publishedAt = next.publishedAt();
     if (reader != null) {
-      reader.accept(new Message<>(next.name, next.topic, next.time, next.body));
+      reader.accept(new Message<>(next.name(), next.topic(), next.time(), next.body()));
       return;
     }
 
     Handler<Message<T>> taker = Objects.requireNonNull(handler);
-    Buffer bytes = next.body.toBuffer();
+    Buffer bytes = next.body().toBuffer();
     if (expiry.isExpired(bytes, publishedAt)) {
       VertxInternals.dispatch(
-          context, new Message<>(next.name, next.topic, next.time, bytes), expiry::report);
+          context, new Message<>(next.name(), next.topic(), next.time(), bytes), expiry::report);
       return;
     }
     T body;
     try {
       body = codec.decode(bytes);
     } catch (Throwable problem) { // in Kotlin it may be any
-      reportUndecodable(next.topic, next.name, problem);
+      reportUndecodable(next.topic(), next.name(), problem);
       return;
     }
     demand -= demand == Long.MAX_VALUE ? 0 : 1;
     // If the handler throws, that is logged, and delivery continues.
-    Message<T> message = new Message<>(next.name, next.topic, next.time, body);
+    Message<T> message = new Message<>(next.name(), next.topic(), next.time(), body);
     MessageTracer.deliver(context, topic, message, bytes, taker);
   }
 
@@ -728,7 +491,10 @@ public final class MessageSubscription<T> {
   public Future<Void> cancel() {
     hook.remove();
     inTurn(() -> {
-      saveHistory();
+      if (!over) {
+        recorder.save();
+      }
+      recorder.clear();
       over = true;
       waiting.clear();
       feed.end();
