@@ -291,8 +291,9 @@ final class HouseRules {
               + " GroupRevocationReceiver GroupRevocationSender GroupServer InstanceSettings"),
       room(
           "api.table",
-          "ChangeListeners ConfiguredTableRunner KeyFieldProbe MissingValueMonitor TableAuditor"
-              + " TableDecoder TableHandle TableHeapBudget TableKey TableSession TableSubscription"),
+          "ChangeListeners ConfiguredTableRunner DeferredMessageTimer KeyFieldProbe"
+              + " MissingValueMonitor TableAuditor TableDecoder TableHandle TableHeapBudget TableKey"
+              + " TableSession TableSubscription TableValues"),
       room(
           "api.bridge",
           "BridgeDeployment BridgeSettings BridgedAddress EventBusFormat EventBusInterceptor"

@@ -111,7 +111,7 @@ final class TableAuditor {
 
   private void audited(List<Promise<Void>> callers) {
     stop(TableSubscription::stop);
-    int stale = session.staleKeys().size();
+    int stale = session.values().staleKeys().size();
     if (stale > 0 && !hasLoggedStale) {
       LOG.warn(
           "{} may have missed the removal of {} keys; see Latest.rebuild", session.label(), stale);

@@ -58,9 +58,9 @@ public final class TableHandle<T> {
     session.begin();
   }
 
-  private TableSession<T> permitted() {
+  private TableValues<T> permitted() {
     guard.require();
-    return session;
+    return session.values();
   }
 
   private Future<Void> ifPermitted(Supplier<Future<Void>> call) {
@@ -136,11 +136,11 @@ public final class TableHandle<T> {
   }
 
   public List<BatchRange> uncovered() {
-    return session.uncovered();
+    return session.values().uncovered();
   }
 
   public Set<String> staleKeys() {
-    return session.staleKeys();
+    return session.values().staleKeys();
   }
 
   public Future<Void> rebuild() {

@@ -1,6 +1,5 @@
 package io.fencewire.api.table;
 
-import io.fencewire.api.BatchRange;
 import io.fencewire.api.Latest;
 import io.fencewire.api.Latest.Change;
 import io.fencewire.api.Message;
@@ -33,7 +32,6 @@ import io.fencewire.storage.table.TableServer;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
-import java.lang.ref.SoftReference;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -41,7 +39,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -65,9 +62,6 @@ final class TableSession<T> {
   /** The table is saved after this many new bytes, or after its own size if that is more. */
   private static final long SAVED_BYTES = 16L * 1024 * 1024;
 
-  /** How often the wall clock is polled while future-dated messages wait: it may be corrected. */
-  private static final long CLOCK_POLL_MILLIS = 1_000;
-
   private final Object lock;
   private final NodeBus bus;
   private final Context context;
@@ -79,10 +73,12 @@ final class TableSession<T> {
   private final UndeployHook hook;
   private final LongSupplier wallMillis;
   private final TableReplica replica;
+  private final TableValues<T> values;
   private final TablePolicyFilter filter;
   private final TableServer server;
   private final TableAuditor auditor;
   private final MissingValueMonitor missing;
+  private final DeferredMessageTimer deferred;
   private final TableHeapBudget heap;
   private final TableService.Holder holder = new Holder();
   // A denial fails these two, and replaces them: the right may come later.
@@ -104,14 +100,10 @@ final class TableSession<T> {
   // For the node's loop. It must not wait for the lock, under which a codec or a rule may block.
   private volatile boolean wasComplete;
   private volatile boolean hasFailedToOpen;
-  // Soft, because the size of decoded values is unknown.
-  private SoftReference<Map<String, T>> decoded = new SoftReference<>(new HashMap<>());
   private boolean isLoaded;
   private boolean isChanged;
   private boolean hasLoggedFull;
   private long sinceSaved;
-  private boolean isArmed;
-  private final SingleTimer timer;
 
   TableSession(
       Object lock,
@@ -126,7 +118,6 @@ final class TableSession<T> {
     this.lock = lock;
     this.bus = bus;
     this.context = context;
-    this.timer = new SingleTimer(context.owner());
 
     this.topic = topic;
     this.name = name;
@@ -141,11 +132,14 @@ final class TableSession<T> {
     this.wallMillis = wallMillis;
     this.statusListeners = new ChangeListeners<>(bus, context, topic, any -> "");
     this.replica = new TableReplica(REMOTE_BYTES_MAX, decoder.order(rule));
+    this.values = new TableValues<>(lock, replica, decoder);
     this.server = new TableServer(name, replica);
     this.auditor =
         new TableAuditor(this, lock, name, replica, decoder, new SingleTimer(context.owner()));
     this.missing =
         new MissingValueMonitor(this, lock, replica, decoder, new SingleTimer(context.owner()));
+    this.deferred =
+        new DeferredMessageTimer(this, lock, replica, wallMillis, new SingleTimer(context.owner()));
     this.heap = TableHeapBudget.of(context.owner());
     this.filter = new TablePolicyFilter(replica);
   }
@@ -211,11 +205,11 @@ final class TableSession<T> {
 
   private void open(@Nullable Saved saved, int readIn, long bytesMax) {
     boolean isRestored = saved != null;
-    Set<String> changed = keys();
+    Set<String> changed = values.keys();
     synchronized (lock) {
       LastValueMap before = replica.table();
-      Map<String, @Nullable Version> values = new HashMap<>();
-      changed.forEach(key -> values.put(key, before.get(key)));
+      Map<String, @Nullable Version> versions = new HashMap<>();
+      changed.forEach(key -> versions.put(key, before.get(key)));
       isRestored &= readIn == epoch.get();
       if (isRestored && !isLoaded) {
         replica.clear(); // what came before the file may lack the file's removals
@@ -228,9 +222,9 @@ final class TableSession<T> {
       }
       isLoaded = true;
       shareHeap();
-      decoded().clear();
+      values.invalidateAll();
       changed.addAll(replica.table().keys());
-      changed.removeIf(key -> Objects.equals(values.get(key), replica.table().get(key)));
+      changed.removeIf(key -> Objects.equals(versions.get(key), replica.table().get(key)));
     }
     subscribe();
     arm();
@@ -338,7 +332,7 @@ final class TableSession<T> {
     return node != null && isLoaded;
   }
 
-  private boolean isClosed() {
+  boolean isClosed() {
     return !state().isOpen();
   }
 
@@ -364,7 +358,7 @@ final class TableSession<T> {
       shareHeap();
       changed = step.apply(wallMillis.getAsLong());
       shareHeap();
-      changed.forEach(decoded()::remove);
+      values.invalidate(changed);
       isChanged |= !changed.isEmpty();
       if (replica.progress().isFull() && !hasLoggedFull) {
         hasLoggedFull = true;
@@ -393,7 +387,7 @@ final class TableSession<T> {
     TablePolicyFilter.Result result;
     synchronized (lock) {
       result = filter.apply(authorizer, wallMillis.getAsLong());
-      result.keys().forEach(decoded()::remove);
+      values.invalidate(result.keys());
       isChanged |= result.wantsMore();
       if (result.wantsMore()) {
         fallBehind();
@@ -500,88 +494,18 @@ final class TableSession<T> {
   /** Sets the timers for undecodable and future-dated messages. */
   private void arm() {
     missing.watch();
-    long next;
-    long now;
-    synchronized (lock) {
-      LastValueMap table = replica.table();
-      if (table.nextDue().isEmpty() || isClosed() || isArmed) {
-        return;
-      }
-      next = table.nextDue().getAsLong();
-      now = table.now(wallMillis.getAsLong());
-    }
-    isArmed = true;
-    long millis = Math.max(1, Math.min(CLOCK_POLL_MILLIS, next - now));
-    timer.arm(
-        millis,
-        () -> inTurn(() -> {
-          isArmed = false;
-          update(epoch.get(), replica::wake);
-          settle();
-        }));
+    deferred.arm();
   }
 
   private void notifyListeners(Collection<String> changed) {
     wasComplete = isComplete();
-    listeners.send(() -> changes(changed));
+    listeners.send(() -> values.changes(changed));
   }
 
-  private List<Change<T>> changes(Collection<String> keys) {
-    return keys.stream().map(key -> new Change<T>(key, get(key))).toList();
-  }
+  // Called by TableHandle, on any thread.
 
-  // Called by Latest, on any thread.
-
-  @Nullable
-  T get(String key) {
-    synchronized (lock) {
-      Version version = replica.table().get(key);
-      if (version == null) {
-        return null;
-      }
-      T value = decoded().get(key);
-      if (value == null) {
-        value = decoder.value(version); // meanwhile the cache can be collected
-        decoded().put(key, value);
-      }
-      return value;
-    }
-  }
-
-  private Map<String, T> decoded() {
-    Map<String, T> cache = decoded.get();
-    if (cache == null) {
-      cache = new HashMap<>();
-      decoded = new SoftReference<>(cache);
-    }
-    return cache;
-  }
-
-  @Nullable
-  Message<T> message(String key) {
-    synchronized (lock) {
-      Version version = replica.table().get(key);
-      return version == null ? null : decoder.message(version);
-    }
-  }
-
-  Set<String> keys() {
-    synchronized (lock) {
-      return new TreeSet<>(replica.table().keys());
-    }
-  }
-
-  @Nullable
-  String keyAfter(String key) {
-    synchronized (lock) {
-      return replica.table().keyAfter(key);
-    }
-  }
-
-  int size() {
-    synchronized (lock) {
-      return replica.table().size();
-    }
+  TableValues<T> values() {
+    return values;
   }
 
   Future<Void> complete() {
@@ -612,20 +536,6 @@ final class TableSession<T> {
 
   void onStatus(Consumer<SyncStatus> listener) {
     statusListeners.add(listener, () -> List.of(status));
-  }
-
-  List<BatchRange> uncovered() {
-    synchronized (lock) {
-      return replica.progress().uncovered().stream()
-          .map(hole -> new BatchRange(hole.log(), hole.from(), hole.to()))
-          .toList();
-    }
-  }
-
-  Set<String> staleKeys() {
-    synchronized (lock) {
-      return new TreeSet<>(replica.staleKeys());
-    }
   }
 
   MissingValueCounts missingValues() {
@@ -664,13 +574,13 @@ final class TableSession<T> {
   }
 
   void onChange(Consumer<Change<T>> listener) {
-    listeners.add(listener, () -> changes(keys()));
+    listeners.add(listener, () -> values.changes(values.keys()));
   }
 
   Future<Void> close() {
     hook.remove();
     bus.run(context, () -> {
-      timer.disarm();
+      deferred.stop();
       missing.stop();
       auditor.endPause();
       stopFeeds(TableSubscription::stop);
@@ -710,7 +620,7 @@ final class TableSession<T> {
 
     @Override
     public int keys() {
-      return size();
+      return values.size();
     }
 
     @Override
@@ -765,7 +675,7 @@ final class TableSession<T> {
         replica.forget();
         filter.forget();
         isChanged = false;
-        decoded().clear();
+        values.invalidateAll();
         inTurn(() -> {
           resubscribe();
           notifyListeners(removed);
