@@ -283,8 +283,8 @@ final class HouseRules {
       room(
           "api.reader",
           "AttemptRunner DeadLetterDecoder DeadLetterRetrier DurableReader GroupReaderRegistry"
-              + " LateMessageWatcher ReaderClaimExchange ReaderClient ReaderHandler ReaderRegistration"
-              + " ReaderSettings ReaderStallProbe"),
+              + " LateMessageWatcher ReaderClaimExchange ReaderClient ReaderHandler ReaderHealthCheck"
+              + " ReaderRegistration ReaderSettings ReaderSource ReaderStallProbe"),
       room(
           "api.group",
           "GroupClient GroupCodec GroupDispatcher GroupExchange GroupInstance"

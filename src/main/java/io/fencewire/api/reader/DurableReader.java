@@ -4,40 +4,27 @@ import io.fencewire.api.Message;
 import io.fencewire.api.reader.ReaderTarget.NotDeliveredException;
 import io.fencewire.api.subscription.BodySlice;
 import io.fencewire.api.subscription.MessageSubscription;
-import io.fencewire.bus.DeadLetterFilter;
 import io.fencewire.bus.EventLoopBudget;
-import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.message.AuthorKey;
-import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
-import io.fencewire.bus.message.ReaderCommand.AddLetter;
 import io.fencewire.bus.message.ReaderMessage.Done;
 import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
 import io.fencewire.peer.Gap;
-import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
-import io.fencewire.protocol.wire.Batch;
-import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayDeque;
-import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -59,7 +46,7 @@ final class DurableReader<T> {
 
   private final Context context;
 
-  private final MessageSubscription<Buffer> stream;
+  private final ReaderSource source;
   private final ReaderHandler<T> handler;
   private final DispatchPolicy policy;
   private final Bookmark bookmark;
@@ -68,17 +55,15 @@ final class DurableReader<T> {
   private final LateMessageWatcher late;
   private final ReaderQueue<BodySlice> queue;
   private final ReaderCircuitBreaker breaker = new ReaderCircuitBreaker();
-  private final DeadLetterFilter filter;
   private final LongSupplier nanoTime;
   private final SingleTimer batchTimer;
   private final SingleTimer limitTimer;
   private final Runnable wake = this::dispatchLater;
   // The calls that the runner has refused, and may admit now.
   private final ArrayDeque<List<ReaderItem<BodySlice>>> woken = new ArrayDeque<>();
-  private final Runnable removeCheck;
+  private final ReaderHealthCheck health;
   private int calls;
   private int writes;
-  private boolean isPaused;
   private boolean isDispatchQueued;
   private boolean isRewindScheduled;
   private volatile boolean isStopped;
@@ -96,8 +81,7 @@ final class DurableReader<T> {
     this.context = context;
 
     this.nanoTime = RuntimeEnvironment.of(context.owner()).nanoTime();
-    this.stream = stream;
-    this.filter = new DeadLetterFilter(bus.policy());
+    this.source = new ReaderSource(bus, stream, handler);
     this.bookmark = bookmark;
     this.handler = handler;
     this.policy = handler.dispatch();
@@ -113,74 +97,11 @@ final class DurableReader<T> {
         () -> handler.reportFailure(context, handler.overloaded()));
     this.late = new LateMessageWatcher(
         context, bus, bookmark, position.generation(), handler, retrier::poll);
-    Set<LogId> begun = position.offsets().stream().map(Position::log).collect(Collectors.toSet());
-    stream.goTo(position.offsets());
-    stream.startAt(position.start(), bookmark::moveStart, bookmark::foundStart);
-    stream.topicGapHandler((topic, gap) -> {
-      ReaderItem<BodySlice> item = new ReaderItem<>(keyOf(topic, gap.log()), gap, stream.batch());
-      item.batches = stream.gapBatches();
-      enqueue(item);
-    });
-    stream.setReader(message -> {
-      ReaderItem<BodySlice> item = new ReaderItem<>(
-          keyOf(message.topic(), message.id().log()),
-          message,
-          message.body().length(),
-          stream.batch());
-      EnvelopeFormat.Head head = message.body().head();
-      item.key =
-          policy.isKeyed() ? Objects.requireNonNullElse(head.get(EnvelopeFormat.KEY), "") : "";
-      item.timeToLiveMillis =
-          EnvelopeFormat.timeToLiveMillis(head.get(EnvelopeFormat.TIME_TO_LIVE));
-      item.source = stream.source();
-      item.publishedAt = stream.publishedAt();
-      if (stream.archive().isBehindHorizon(message.id().log(), message.time().toEpochMilli())
-          && !begun.contains(message.id().log())) {
-        item.deadLetter = new Letter.Status(
-            Letter.Reason.LATE,
-            "its run is behind the compaction horizon, and may have been handled",
-            0,
-            handler.policy().retriesLate());
-      }
-      enqueue(item);
-    });
+    source.start(bookmark, position, this::enqueue);
     late.refresh();
     policy.target().attach(wake);
-    long callNanos = ReaderStallPolicy.callNanos(handler.policy().timeoutMillis());
-    ReaderStallProbe probe =
-        new ReaderStallProbe(context, () -> stallCause(callNanos), callNanos, nanoTime);
-    this.removeCheck = bus.health()
-        .add(
-            HealthRegistry.Subject.READER,
-            () -> probe.ask().map(cause -> cause.isEmpty() ? "" : handler.stuck(cause)));
-  }
-
-  private String stallCause(long callNanos) {
-    long now = nanoTime.getAsLong();
-    if (calls == 0
-        && policy.target().capacity() == 0
-        && queue
-            .windows()
-            .anyMatch(item -> now - item.queuedNanos >= ReaderStallPolicy.STUCK_NANOS)) {
-      return "no instance of its group takes messages";
-    }
-    if (breaker.outageNanos(now) >= ReaderStallPolicy.STUCK_NANOS
-        && (queue.peek() != null || !retrier.reserved().isEmpty())) {
-      return "all its calls have failed for " + breaker.outageNanos(now) / 1_000_000_000 + " s";
-    }
-    return Stream.concat(
-            queue.windows().map(item -> ReaderStallPolicy.cause(item, callNanos, now)),
-            queue
-                .overflowing(now)
-                .filter(item -> policy.isKeyed())
-                .map(item -> ReaderStallPolicy.overflow(item, now)))
-        .filter(cause -> !cause.isEmpty())
-        .findFirst()
-        .orElseGet(() -> retrier.stallCause(callNanos, now));
-  }
-
-  private AuthorTopic keyOf(String topic, LogId log) {
-    return new AuthorTopic(log.author(), topic.equals(handler.topic()) ? "" : topic);
+    this.health =
+        new ReaderHealthCheck(context, bus, handler, queue, breaker, retrier, () -> calls);
   }
 
   private void enqueue(ReaderItem<BodySlice> item) {
@@ -190,10 +111,11 @@ final class DurableReader<T> {
     } else {
       dispatch();
     }
-    enforceLimit();
-    if (item.arrival % AHEAD_CHECK == AHEAD_CHECK - 1 && !isPaused && isAhead()) {
-      isPaused = true;
-      stream.pause();
+    if (isFullAfterEviction() && !source.isPaused()) {
+      pauseAtLimit();
+    }
+    if (item.arrival % AHEAD_CHECK == AHEAD_CHECK - 1 && !source.isPaused() && isAhead()) {
+      source.pause();
     }
   }
 
@@ -230,9 +152,9 @@ final class DurableReader<T> {
     if (queue.needsRewind()) {
       scheduleRewind();
     }
-    if (isPaused && (policy.isLimited() ? !queue.isFull() && !isAhead() : queue.isHalfEmpty())) {
-      isPaused = false;
-      stream.resume();
+    if (source.isPaused()
+        && (policy.isLimited() ? !queue.isFull() && !isAhead() : queue.isHalfEmpty())) {
+      source.resume();
     }
   }
 
@@ -313,24 +235,13 @@ final class DurableReader<T> {
   }
 
   private boolean needsHandler(ReaderItem<BodySlice> item) {
-    return item.needsAttempt() && !isVoid(item) && !isExpired(item);
-  }
-
-  private boolean isExpired(ReaderItem<BodySlice> item) {
-    return item.timeToLiveMillis > 0
-        && stream.expiry().ageMillis(item.publishedAt) >= item.timeToLiveMillis;
-  }
-
-  private boolean isVoid(ReaderItem<BodySlice> item) {
-    return item.proof == null
-        ? stream.isVoid(item.source)
-        : filter.isVoid(item.author, item.proof, handler.topic());
+    return item.needsAttempt() && !source.isVoid(item) && !source.isExpired(item);
   }
 
   /** Towards the runner, a call goes by its first item. */
   private void begin(List<ReaderItem<BodySlice>> call) {
     ReaderItem<BodySlice> first = call.get(0);
-    if (call.size() == 1 && isVoid(first)) {
+    if (call.size() == 1 && source.isVoid(first)) {
       calls--;
       runner.release(first);
       queue.dropVoid(first);
@@ -388,24 +299,10 @@ final class DurableReader<T> {
     }
     Message<BodySlice> message = item.message;
     if (message != null && item.deadLetter != null) {
-      return bookmark.call(new AddLetter(
-          message.id(),
-          item.first().batch(),
-          message.time().toEpochMilli(),
-          Bytes.wrap(message.body().toArray()),
-          item.deadLetter,
-          stream.expiry().ageMillis(item.publishedAt),
-          item.author.topic(),
-          item.proof != null ? item.proof : filter.proofOf(item.source)));
+      return bookmark.call(source.toLetter(item, message, item.deadLetter));
     }
 
-    Batch source = item.source;
-    Letter.Proof proof = item.proof;
-    handler
-        .voidDelegate()
-        .accept(() -> proof == null
-            ? stream.isVoid(source)
-            : filter.isVoid(item.author, proof, handler.topic()));
+    handler.voidDelegate().accept(source.voidCheck(item));
     return item.gap != null
         ? handler.report(item.author, item.gap, bookmark)
         : runner.attempt(copyOf(item), item.publishedAt);
@@ -423,7 +320,7 @@ final class DurableReader<T> {
     ReaderItem<BodySlice> first = call.get(0);
     calls--;
     if (first.needsAttempt()) {
-      tellBreaker(first.authorKey(), first.isProbe, isExpired(first), step.cause());
+      tellBreaker(first.authorKey(), first.isProbe, source.isExpired(first), step.cause());
     }
     if (first.deadLetter != null) {
       added(first, step);
@@ -499,9 +396,7 @@ final class DurableReader<T> {
   /** A message blocks its author no longer than it lives. */
   private long backoffMillis(ReaderItem<BodySlice> item) {
     long backoff = handler.policy().backoffMillis(item.attempts);
-    long remaining = item.message == null
-        ? 0
-        : stream.expiry().remainingMillis(item.message.body().toBuffer(), item.publishedAt);
+    long remaining = source.remainingMillis(item);
     return remaining > 0 ? Math.min(backoff, remaining) : backoff;
   }
 
@@ -558,7 +453,7 @@ final class DurableReader<T> {
       }
     }
     runner.finished(first, ids(call));
-    compact();
+    source.compact(queue);
   }
 
   private void offsetWritten(AsyncResult<?> write) {
@@ -617,43 +512,27 @@ final class DurableReader<T> {
 
   // Memory.
 
-  /** A message that others have overtaken keeps only its own body, and the proof of its batch. */
-  private void compact() {
-    if (queue.needsCompaction()) {
-      IdentityHashMap<Batch, Letter.@Nullable Proof> proofs = new IdentityHashMap<>();
-      queue.compact(item -> {
-        if (item.message != null) {
-          item.message.body().detach();
-        }
-        if (item.source != null) {
-          item.proof = proofs.computeIfAbsent(item.source, filter::proofOf);
-          item.source = null;
-        }
-      });
-    }
-  }
-
-  /** Drops the backlog of blocked authors, if others could run. Otherwise it pauses the stream. */
-  private void enforceLimit() {
-    compact();
+  /** Drops the backlog of blocked authors, if others could run. Returns whether the queue is still full. */
+  private boolean isFullAfterEviction() {
+    source.compact(queue);
     if (queue.isFull() && nextLimit() != null) {
       queue.makeRoom(breaker::holdsBack, freeSlots(), nanoTime.getAsLong());
     }
-    if (queue.isFull() && !isPaused) {
-      isPaused = true;
-      stream.pause();
-      limitTimer.arm(
-          ReaderQueue.SLOW_NANOS / 1_000_000 + 1,
-          () -> context.runOnContext(turn -> recheckLimit()));
-    }
+    return queue.isFull();
+  }
+
+  private void pauseAtLimit() {
+    source.pause();
+    limitTimer.arm(
+        ReaderQueue.SLOW_NANOS / 1_000_000 + 1, () -> context.runOnContext(turn -> recheckLimit()));
   }
 
   private void recheckLimit() {
-    if (isPaused && !over) {
-      isPaused = false;
-      enforceLimit();
-      if (!isPaused) {
-        stream.resume();
+    if (source.isPaused() && !over) {
+      if (isFullAfterEviction()) {
+        pauseAtLimit();
+      } else {
+        source.resume();
       }
     }
   }
@@ -664,11 +543,7 @@ final class DurableReader<T> {
       isRewindScheduled = true;
       after(REWIND_MILLIS, () -> {
         isRewindScheduled = false;
-        Map<AuthorTopic, Map<LogId, Position>> rewinds = queue.takeRewinds();
-        Map<LogId, Position> from =
-            stream.waiting((topic, log) -> rewinds.containsKey(keyOf(topic, log)));
-        rewinds.values().forEach(from::putAll);
-        stream.readAgain(from);
+        source.rewind(queue.takeRewinds());
       });
     }
   }
@@ -688,7 +563,7 @@ final class DurableReader<T> {
   /** Calls the handler no more. May be called on any thread. */
   void stop() {
     isStopped = true;
-    removeCheck.run();
+    health.close();
     runner.stop();
     retrier.stop();
   }
@@ -703,6 +578,6 @@ final class DurableReader<T> {
       limitTimer.disarm();
       policy.target().detach(wake);
     });
-    return Future.join(stream.cancel(), late.cancel()).mapEmpty();
+    return Future.join(source.cancel(), late.cancel()).mapEmpty();
   }
 }

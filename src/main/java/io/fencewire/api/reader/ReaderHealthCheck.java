@@ -1,0 +1,77 @@
+package io.fencewire.api.reader;
+
+import io.fencewire.bus.HealthRegistry;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.vertx.core.Context;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.stream.Stream;
+
+/** Tells the node's health whether a durable reader is stuck, and why. */
+final class ReaderHealthCheck {
+  private final DispatchPolicy policy;
+  private final ReaderQueue<?> queue;
+  private final ReaderCircuitBreaker breaker;
+  private final DeadLetterRetrier retrier;
+  private final IntSupplier calls;
+  private final LongSupplier nanoTime;
+  private final Runnable removeCheck;
+
+  /**
+   * Registers the check.
+   *
+   * @param calls how many calls of the reader are running
+   */
+  ReaderHealthCheck(
+      Context context,
+      NodeBus bus,
+      ReaderHandler<?> handler,
+      ReaderQueue<?> queue,
+      ReaderCircuitBreaker breaker,
+      DeadLetterRetrier retrier,
+      IntSupplier calls) {
+    this.policy = handler.dispatch();
+    this.queue = queue;
+    this.breaker = breaker;
+    this.retrier = retrier;
+    this.calls = calls;
+    this.nanoTime = RuntimeEnvironment.of(context.owner()).nanoTime();
+    long callNanos = ReaderStallPolicy.callNanos(handler.policy().timeoutMillis());
+    ReaderStallProbe probe =
+        new ReaderStallProbe(context, () -> stallCause(callNanos), callNanos, nanoTime);
+    this.removeCheck = bus.health()
+        .add(
+            HealthRegistry.Subject.READER,
+            () -> probe.ask().map(cause -> cause.isEmpty() ? "" : handler.stuck(cause)));
+  }
+
+  private String stallCause(long callNanos) {
+    long now = nanoTime.getAsLong();
+    if (calls.getAsInt() == 0
+        && policy.target().capacity() == 0
+        && queue
+            .windows()
+            .anyMatch(item -> now - item.queuedNanos >= ReaderStallPolicy.STUCK_NANOS)) {
+      return "no instance of its group takes messages";
+    }
+    if (breaker.outageNanos(now) >= ReaderStallPolicy.STUCK_NANOS
+        && (queue.peek() != null || !retrier.reserved().isEmpty())) {
+      return "all its calls have failed for " + breaker.outageNanos(now) / 1_000_000_000 + " s";
+    }
+    return Stream.concat(
+            queue.windows().map(item -> ReaderStallPolicy.cause(item, callNanos, now)),
+            queue
+                .overflowing(now)
+                .filter(item -> policy.isKeyed())
+                .map(item -> ReaderStallPolicy.overflow(item, now)))
+        .filter(cause -> !cause.isEmpty())
+        .findFirst()
+        .orElseGet(() -> retrier.stallCause(callNanos, now));
+  }
+
+  /** Removes the check. May be called on any thread. */
+  void close() {
+    removeCheck.run();
+  }
+}
