@@ -7,7 +7,6 @@ import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
-import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.TrustedPeer;
@@ -16,15 +15,12 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,21 +34,6 @@ import org.jspecify.annotations.Nullable;
  * attacker could eclipse the node by dialling it.
  */
 final class PeerSelector {
-  /** With fewer peers than this, a node also dials those that it has closed on purpose lately. */
-  static final int PEERS_MIN = 3;
-
-  /**
-   * The listen address that an inbound peer claims is not dialled while that peer is connected. The
-   * claim may be false, to keep us from another peer. So it is dialled after this time without a
-   * candidate.
-   */
-  static final long CLAIMS_NANOS = 30_000_000_000L;
-
-  /**
-   * How often a node with enough peers probes an address of its book. So it knows reachable peers
-   * before it needs them. Rotations that are as frequent replace the probes.
-   */
-  static final long PROBE_NANOS = 120_000_000_000L;
 
   /** How many of the dialled peers are dialled first after a restart: those that lasted longest. */
   static final int ANCHORS = 3;
@@ -76,7 +57,6 @@ final class PeerSelector {
   private static final long EDGE_WARNING_NANOS = 10_000_000_000L;
 
   private final RefreshOptions options;
-  private final RandomGenerator random;
   private final long cooldownNanos;
 
   private final AddressRules rules;
@@ -87,6 +67,7 @@ final class PeerSelector {
   private final AddressExchange exchange;
   private final PeerRotation rotation;
   private final BootstrapTracker bootstrapTracker;
+  private final DialCandidatePicker picker;
   private final NoPeerReporter noPeerReporter = new NoPeerReporter();
   private final List<DialTarget> dialsNow = new ArrayList<>();
   private final List<Close> closesNow = new ArrayList<>();
@@ -99,8 +80,6 @@ final class PeerSelector {
   private boolean lacksReplacement; // for a peer that is to be rotated away
   private final long startedAt;
   private boolean isPrivate;
-  private long candidateAt;
-  private long probedAt;
   private long edgeWarningAt;
   private long dialFailures;
   private long failuresBefore; // when no peer was missing
@@ -112,7 +91,7 @@ final class PeerSelector {
    */
   PeerSelector(RefreshOptions options, RandomGenerator random, Consumer<String> log, long now) {
     this.options = options;
-    this.random = random;
+
     this.cooldownNanos = Math.min(COOLDOWN_NANOS, 2 * options.interval().toNanos());
     this.rules = new AddressRules(options);
     this.backoff = new DialBackoff(random);
@@ -122,10 +101,20 @@ final class PeerSelector {
     this.bootstrap = configured;
     this.bootstrapTracker =
         new BootstrapTracker(options.dialled() > 0 ? bootstrap : List.of(), now);
+    this.picker = new DialCandidatePicker(
+        options,
+        random,
+        rules,
+        book,
+        backoff,
+        peers,
+        dials,
+        bootstrapTracker,
+        () -> bootstrap,
+        now);
     this.missing = options.dialled();
     this.startedAt = now;
-    this.candidateAt = now;
-    this.probedAt = now;
+
     this.edgeWarningAt = now + EDGE_WARNING_NANOS;
   }
 
@@ -171,7 +160,7 @@ final class PeerSelector {
   boolean isSettled() {
     return missing <= 0
         && !rotation.isRunning()
-        && options.trusted().stream().allMatch(this::isConnected);
+        && options.trusted().stream().allMatch(picker::isConnected);
   }
 
   /** Why the node has no peer, if it is time to say so; null most of the time. */
@@ -210,10 +199,10 @@ final class PeerSelector {
     update(snapshots, now);
     lacksReplacement = false;
     rotation.step(now);
-    missingTrusted(now).forEach(this::dial);
+    picker.missingTrusted(now).forEach(this::dial);
     missing = options.dialled() - peers.dialled() - dials.unseen(peers);
     boolean waits = peers.dialled() > 0 && dials.mayWait(now);
-    List<DialTarget> candidates = candidates(waits ? 0 : missing, now);
+    List<DialTarget> candidates = picker.candidates(waits ? 0 : missing, now);
     candidates.forEach(this::dial);
     failuresBefore = missing > 0 ? failuresBefore : dialFailures;
     // The book has too few addresses, or stale ones: peers may know better ones. A node that knows
@@ -221,12 +210,12 @@ final class PeerSelector {
     boolean knowsTooFew =
         candidates.size() < missing || dialFailures > failuresBefore || lacksReplacement;
     boolean asks = knowsTooFew && !options.trustedOnly();
-    lostBootstrap(now).forEach(this::dial);
+    picker.lostBootstrap(now).forEach(this::dial);
     dialsNow.forEach(address -> bootstrapTracker.dialled(address, now));
     closeSurplus(now);
     return new Actions(
         dialsNow,
-        probes(now),
+        picker.probes(missing, now),
         closesNow,
         asks ? exchange.ask(now) : List.of(),
         exchange.answers(now));
@@ -347,8 +336,8 @@ final class PeerSelector {
 
     @Override
     public Optional<DialTarget> candidate(long now) {
-      List<DialTarget> found = new ArrayList<>(fromBook(1, now));
-      found.addAll(found.isEmpty() ? fromBootstrap(1, now) : List.of());
+      List<DialTarget> found = new ArrayList<>(picker.fromBook(1, now));
+      found.addAll(found.isEmpty() ? picker.fromBootstrap(1, now) : List.of());
       lacksReplacement |= found.isEmpty();
       return dials.hasCapacity() ? found.stream().findFirst() : Optional.empty();
     }
@@ -383,161 +372,8 @@ final class PeerSelector {
                         : trusted.identity()));
   }
 
-  // Whom to dial: trusted peers first, however many others there are.
-
-  private List<DialTarget> missingTrusted(long now) {
-    List<DialTarget> absent = options.trusted().stream()
-        .filter(peer -> !isConnected(peer))
-        .map(TrustedPeer::address)
-        .filter(address -> isFree(address)
-            && (lacksUplink()
-                ? backoff.isOverWithoutPeers(address, now)
-                : backoff.isOver(address, now)))
-        .distinct()
-        .toList();
-    return RandomSample.draw(absent, absent.size(), random);
-  }
-
-  /** An edge node with only neighbours or devices dials as soon as a node without any peer. */
-  private boolean lacksUplink() {
-    return peers.isEdge() && peers.dialled() == 0;
-  }
-
   private boolean isTrustedAddress(DialTarget address) {
     return options.trusted().stream().anyMatch(peer -> peer.address().equals(address));
-  }
-
-  private boolean isConnected(TrustedPeer peer) {
-    PeerId identity = peer.identity();
-    return identity == null ? peers.isConnected(peer.address()) : peers.isConnected(identity);
-  }
-
-  // Then as many others as are missing.
-
-  /**
-   * Up to {@code count} addresses to dial. They come from the book; from the bootstrap peers only
-   * if the book has too few, or if the node has no peer at all. Then the anchors are tried too. If
-   * that finds none, and peers are few, it takes addresses that are in their cooldown or backoff.
-   */
-  private List<DialTarget> candidates(int count, long now) {
-    if (count <= 0) {
-      candidateAt = now;
-      return List.of();
-    }
-    Set<DialTarget> chosen = new LinkedHashSet<>();
-    if (peers.live().isEmpty()) {
-      chosen.addAll(fromBootstrap(1, now));
-      book.anchors().stream().filter(address -> mayDialNow(address, now)).forEach(chosen::add);
-    }
-    chosen.addAll(fromBook(count, now));
-    if (chosen.size() < count) {
-      chosen.addAll(fromBootstrap(count - chosen.size(), now));
-    }
-    if (!chosen.isEmpty()) {
-      candidateAt = now;
-    } else if (now - candidateAt >= CLAIMS_NANOS) {
-      chosen.addAll(book.draw(1, address -> mayDialNow(address, now), random));
-    }
-    int expected = peers.size() + dials.unseen(peers);
-    int fewest = Math.min(PEERS_MIN, options.dialled());
-    if (chosen.isEmpty() && expected < fewest) {
-      chosen.addAll(shortestCooldown(fewest - expected, now));
-    }
-    if (chosen.isEmpty() && expected == 0) {
-      chosen.addAll(lastResort(now));
-    }
-    if (chosen.isEmpty() && peers.dialled() + dials.unseen(peers) == 0) {
-      chosen.addAll(failedBootstrap(now));
-    }
-    return chosen.stream().limit(count).toList();
-  }
-
-  /**
-   * Prefers subnets without an outbound peer. But not an address whose last dial failed: it may not
-   * be dialable. And not after a peer was full: a small subnet that all nodes prefer fills up.
-   */
-  private List<ListenAddress> fromBook(int count, long now) {
-    Predicate<ListenAddress> fits = address ->
-        !bootstrap.contains(address) && !peers.isClaimed(address) && mayDialNow(address, now);
-    Set<String> networks = peers.live().stream()
-        .filter(Peer::isDialled)
-        .map(peer -> peer.address().network())
-        .collect(Collectors.toSet());
-    int choosy = dials.isRefused() ? 0 : count;
-    Set<ListenAddress> found = new LinkedHashSet<>(book.draw(
-        choosy,
-        address ->
-            fits.test(address) && !book.hasFailed(address) && networks.add(address.network()),
-        random));
-    found.addAll(book.draw(
-        count - found.size(), address -> fits.test(address) && !found.contains(address), random));
-    return List.copyOf(found);
-  }
-
-  /** Half of them were reached before: they may be gone. An edge node saves these handshakes. */
-  private List<ListenAddress> probes(long now) {
-    boolean isTime = now - probedAt >= PROBE_NANOS && options.interval().toNanos() > PROBE_NANOS;
-    if (!isTime || missing > 0 || options.trustedOnly() || peers.isEdge()) {
-      return List.of();
-    }
-    probedAt = now;
-    return book.draw(1, address -> !book.isFresh(address, now) && mayDialNow(address, now), random);
-  }
-
-  /** A name may lead to many peers, so it is dialled again though one of them is connected. */
-  private List<DialTarget> fromBootstrap(int count, long now) {
-    List<DialTarget> free = bootstrap.stream()
-        .filter(address -> address instanceof HostAddress
-            ? isFree(address) && backoff.isOver(address, now)
-            : mayDialNow(address, now))
-        .toList();
-    return RandomSample.draw(free, count, random);
-  }
-
-  /** Peers that were closed on purpose, with the shortest remaining cooldown: better than none. */
-  private List<ListenAddress> shortestCooldown(int count, long now) {
-    return book
-        .draw(
-            book.size(),
-            address -> isFree(address)
-                && !peers.isConnected(address)
-                && backoff.isOnlyInCooldown(address, now),
-            random)
-        .stream()
-        .sorted(Comparator.comparingLong(address -> backoff.cooldownNanos(address, now)))
-        .limit(count)
-        .toList();
-  }
-
-  /** One of all known addresses, however often it has failed: the node has no peer at all. */
-  private List<DialTarget> lastResort(long now) {
-    Set<DialTarget> all = new LinkedHashSet<>(book.draw(
-        1, address -> isFree(address) && backoff.isOverWithoutPeers(address, now), random));
-    Stream.concat(bootstrap.stream(), options.trusted().stream().map(TrustedPeer::address))
-        .filter(address -> isFree(address) && backoff.isOverWithoutPeers(address, now))
-        .forEach(all::add);
-    return RandomSample.draw(all, 1, random);
-  }
-
-  /** Inbound peers must not lengthen the backoff: they may be attackers who know no honest node. */
-  private List<DialTarget> failedBootstrap(long now) {
-    List<DialTarget> due = bootstrap.stream()
-        .filter(address -> isFree(address) && !peers.isConnected(address))
-        .filter(address -> (backoff.hasFailed(address) || lacksUplink())
-            && backoff.isOverWithoutPeers(address, now))
-        .toList();
-    return RandomSample.draw(due, 1, random);
-  }
-
-  /** All lost addresses, however often they have failed, and at most one spare address. */
-  private List<DialTarget> lostBootstrap(long now) {
-    Map<Boolean, List<DialTarget>> bySpare = bootstrapTracker.due(peers::isConnected, now).stream()
-        .filter(address -> isFree(address) && backoff.isOverWithoutPeers(address, now))
-        .filter(address -> backoff.cooldownNanos(address, now) <= 0)
-        .collect(Collectors.partitioningBy(bootstrapTracker::isSpare));
-    List<DialTarget> due = new ArrayList<>(bySpare.getOrDefault(false, List.of()));
-    due.addAll(RandomSample.draw(bySpare.getOrDefault(true, List.of()), 1, random));
-    return due;
   }
 
   /** A bootstrap peer that is back takes the slot of the newest idle peer from the book. */
@@ -574,14 +410,6 @@ final class PeerSelector {
     peers
         .addressesOf(victim.id())
         .forEach(address -> backOff(address, RedialPolicy.AFTER_COOLDOWN, now));
-  }
-
-  private boolean mayDialNow(DialTarget address, long now) {
-    return isFree(address) && !peers.isConnected(address) && backoff.isOver(address, now);
-  }
-
-  private boolean isFree(DialTarget address) {
-    return rules.mayDial(address) && !dials.contains(address);
   }
 
   private void dial(DialTarget address) {
