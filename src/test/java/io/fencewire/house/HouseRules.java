@@ -330,7 +330,7 @@ final class HouseRules {
       room("service.history.store", "LocalStoreClient SyncException"),
       room(
           "service.reader",
-          "AttemptWriter GroupMigrator OffsetReporter ReaderCommands ReaderState ReaderStore ReaderSync"),
+          "AttemptWriter GroupMigrator OffsetReporter ReaderCommands ReaderLease ReaderState ReaderStore ReaderSync"),
       room("service.table", "TableChangeFile TableRegistry TableSalvager TableStore"),
       room("service.work", "DispatcherRegistry JobDispatcher"));
 

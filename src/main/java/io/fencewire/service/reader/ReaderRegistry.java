@@ -14,12 +14,10 @@ import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.CursorOptions.StartTime;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
-import io.fencewire.bus.message.ReaderCommand;
 import io.fencewire.bus.message.ReaderMessage;
 import io.fencewire.bus.message.ReaderMessage.KnownReader;
 import io.fencewire.bus.message.ReaderMessage.KnownReaders;
 import io.fencewire.bus.message.ReaderMessage.ReaderCall;
-import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
 import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
 import io.fencewire.bus.message.ReaderMessage.ReaderStart;
 import io.fencewire.bus.message.ReaderMessage.Refusal;
@@ -98,12 +96,12 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
   private final Map<Key, Long> remoteUntil = new ConcurrentHashMap<>();
   // The topic or pattern of each consumer group.
   private final Map<String, String> groups = new ConcurrentHashMap<>();
-  private final LocalMap<Key, Lease> running; // shared with the next start of the node
+  private final LocalMap<Key, ReaderLease> running; // shared with the next start of the node
   private volatile boolean isClosed;
   private volatile long seconds;
   private volatile long lag;
 
-  private record Key(String topic, String name) implements Shareable {}
+  record Key(String topic, String name) implements Shareable {}
 
   /**
    * Loads the readers of a directory. Blocks.
@@ -150,7 +148,7 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
           }
         }
       }
-      for (Lease lease : running.values()) {
+      for (ReaderLease lease : running.values()) {
         lease.moveTo(this);
       }
     } catch (IOException problem) {
@@ -222,7 +220,7 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
     return isClosed // the node has stopped meanwhile; its next start has the offsets
         ? Future.succeededFuture()
         : findOrCreate(key.topic, key.name, isFromNow)
-            .map(store -> new Lease(this, key, store, lock));
+            .map(store -> new ReaderLease(this, key, store, lock));
   }
 
   /** A reader, with all that the other JVMs know of it. */
@@ -304,14 +302,14 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
 
   /** Tells the reader, if it runs here, that it may have been moved or have a retry. */
   void changed(ReaderStore store) {
-    Lease lease = running.get(new Key(store.topic(), store.name()));
+    ReaderLease lease = running.get(new Key(store.topic(), store.name()));
     if (lease != null) {
-      lease.listener.run();
+      lease.changed();
     }
   }
 
   /** Creates a reader, or loads one whose files had lost its name, unless another thread has just done so. */
-  private synchronized ReaderStore create(ReaderProgress first) throws IOException {
+  synchronized ReaderStore create(ReaderProgress first) throws IOException {
     Key key = new Key(first.topic(), first.name());
     ReaderStore store = all.get(key);
     if (store == null) {
@@ -342,135 +340,38 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
     return store;
   }
 
-  /**
-   * The hold of a running reader on its name. It may outlive the node, and go on with its next
-   * start.
-   */
-  private static final class Lease implements Bookmark, Shareable {
-    private final Key key;
-    private final Lock lock;
-    private final long generation;
-    private volatile Runnable listener = () -> {};
-    private ReaderRegistry readers;
-    private volatile ReaderStore store;
-    private Future<?> written = Future.succeededFuture();
-    private @Nullable List<Attempts.Count> counts;
-    private boolean hasMoved;
-    private boolean isReleased;
+  void addLease(Key key, ReaderLease lease) {
+    running.put(key, lease);
+  }
 
-    private Lease(ReaderRegistry readers, Key key, ReaderStore store, Lock lock) {
-      this.readers = readers;
-      this.key = key;
-      this.store = store;
-      this.lock = lock;
-      this.generation = store.query(ReaderState::generation);
-      store.opened();
-      readers.running.put(key, this);
-    }
+  void removeLease(Key key, ReaderLease lease) {
+    running.remove(key, lease);
+  }
 
-    /** Blocks, but not under the lock that the reader needs. */
-    private void moveTo(ReaderRegistry restarted) throws IOException {
-      long now = restarted.steadyMillis.getAsLong();
-      ReaderStore old = store;
-      long oldNow = readers.steadyMillis.getAsLong();
-      ReaderStore next = restarted.create(old.progress(oldNow));
-      synchronized (this) {
-        next.merge(old.progress(oldNow), now);
-        store = next;
-        readers = restarted;
-        hasMoved = true;
-        List<Attempts.Count> current = counts;
-        if (current != null && !isReleased) {
-          next.changeAttempts(generation, saved -> saved.with(current));
-        }
-      }
-      old.writeOffsets(); // so that none of them lands on a newer one
-      next.writeOffsets();
-    }
+  long steadyMillis() {
+    return steadyMillis.getAsLong();
+  }
 
-    @Override
-    public synchronized ReaderPosition position() {
-      return store.query(state -> state.position(readers.steadyMillis.getAsLong()));
-    }
+  AttemptWriter attempts() {
+    return attempts;
+  }
 
-    @Override
-    public synchronized void moveStart(Position start) {
-      store.moveStart(generation, start);
-    }
+  ReaderCommands commands() {
+    return commands;
+  }
 
-    @Override
-    public synchronized void foundStart() {
-      store.dropSavedAge();
-    }
+  /** Runs a task on the node's context. */
+  void runLater(Runnable task) {
+    bus.run(context, task);
+  }
 
-    @Override
-    public synchronized Future<?> put(Position offset) {
-      store.put(generation, offset);
-      written = readers.writeOffsets(store);
-      return written;
-    }
+  /** Whether the node's first second has not been counted yet. */
+  boolean isStarting() {
+    return seconds == 0;
+  }
 
-    @Override
-    public synchronized void skip(Gap gap, @Nullable LogRange batches) {
-      readers.skip(store, generation, List.of(gap), batches == null ? List.of() : List.of(batches));
-      readers.save(store);
-    }
-
-    @Override
-    public synchronized Future<?> saveAttempts(List<Attempts.Count> next) {
-      counts = next;
-      return isReleased || readers.isClosed
-          ? Future.succeededFuture()
-          : readers.attempts.change(store, generation, saved -> saved.with(next));
-    }
-
-    /** A restarted node moves its leases before its other parts run. */
-    @Override
-    public synchronized boolean isNodeDown() {
-      return readers.isNodeDown() || (hasMoved && readers.seconds == 0);
-    }
-
-    @Override
-    public synchronized void logSkip(String messages) {
-      readers.logSkip(store, messages);
-    }
-
-    @Override
-    public synchronized Future<ReaderMessage> call(ReaderCommand command) {
-      ReaderMessage reply = readers.commands.executeRunning(store, command);
-      if (isStale()) {
-        readers.bus.run(readers.context, listener);
-      }
-      return Future.succeededFuture(reply);
-    }
-
-    @Override
-    public synchronized boolean isStale() {
-      return generation != store.runningGeneration();
-    }
-
-    @Override
-    public void onChange(Runnable changeListener) {
-      listener = changeListener;
-    }
-
-    @Override
-    public synchronized Future<Void> close() {
-      isReleased = true;
-      Future<?> stopped = readers.attempts.change(store, generation, this::stopped);
-      readers.running.remove(key, this);
-      lock.release();
-      return Future.join(written, stopped).mapEmpty();
-    }
-
-    /** A reader that has saved nothing leaves the record of an earlier crash. */
-    private Attempts stopped(Attempts saved) {
-      return counts == null ? saved : saved.stopped();
-    }
-
-    private synchronized void nodeStops() {
-      store.changeAttempts(generation, this::stopped);
-    }
+  boolean isClosed() {
+    return isClosed;
   }
 
   /** In a cluster, other JVMs may serve a reader that outlives the node here. */
@@ -717,7 +618,7 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
   /** The node ends. Blocks. */
   public synchronized void close() {
     isClosed = true;
-    running.values().forEach(Lease::nodeStops);
+    running.values().forEach(ReaderLease::nodeStops);
     for (ReaderStore store : all.values()) {
       if (remoteUntil.containsKey(new Key(store.topic(), store.name()))) {
         store.changeAttempts(store.query(ReaderState::generation), Attempts::stopped);
