@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements {@link ApiAccess} in the package of the members that it reaches. */
 final class ApiAccessProvider extends ApiAccess {
-
   @Override
   public <T> Envelope<T> envelope(T value, List<Map.Entry<String, String>> headers) {
     return Envelope.of(value, headers);

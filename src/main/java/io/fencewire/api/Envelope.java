@@ -17,7 +17,6 @@ import org.jspecify.annotations.Nullable;
  * sent, so it may be changed and sent again. It is not thread-safe.
  */
 public final class Envelope<T> {
-
   static {
     ApiAccess.install(new ApiAccessProvider());
   }

@@ -13,7 +13,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The addresses, codecs and limits of an {@link EventBusBridge}. They are copied when it starts. */
 public final class EventBusBridgeOptions {
-
   private final Set<String> inbound = new LinkedHashSet<>();
   private final Set<String> outbound = new LinkedHashSet<>();
   private EventBusFormat format = EventBusFormat.BUILT_IN;

@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Gives the implementation packages the package-private methods of a {@link PeerNetwork} and of its values. */
 record NetworkAdapter(PeerNetwork network) implements JsonPort {
-
   @Override
   public Vertx vertx() {
     return network.vertx();

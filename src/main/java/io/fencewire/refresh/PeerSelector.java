@@ -34,7 +34,6 @@ import org.jspecify.annotations.Nullable;
  * attacker could eclipse the node by dialling it.
  */
 final class PeerSelector {
-
   /** How many of the dialled peers are dialled first after a restart: those that lasted longest. */
   static final int ANCHORS = 3;
 

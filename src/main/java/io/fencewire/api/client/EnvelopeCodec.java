@@ -14,7 +14,6 @@ import java.util.function.Function;
  * validators get only adapted codecs, so each body is unwrapped once.
  */
 public final class EnvelopeCodec {
-
   /** Bodies as they travel. */
   public static final Codec<Buffer> RAW = Codec.of(Function.identity(), Function.identity());
 

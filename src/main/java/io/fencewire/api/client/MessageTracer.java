@@ -28,7 +28,6 @@ import org.jspecify.annotations.Nullable;
  * follow OpenTelemetry's messaging conventions. It continues traces, and starts none.
  */
 public final class MessageTracer {
-
   private static final String MESSAGE_ID = "messaging.message.id";
   private static final String TRACE_PARENT = "traceparent";
   private static final boolean HAS_OPEN_TELEMETRY = hasOpenTelemetry();

@@ -42,7 +42,6 @@ public final class GroupServer {
   private final Map<String, GroupDispatcher> groups = new LinkedHashMap<>();
   private final List<PeerNetwork.Subscription> readers = new ArrayList<>();
   private final Map<PeerId, Integer> heldByNode = new HashMap<>();
-
   private JobRegistry.Handler jobs;
 
   public GroupServer(
@@ -57,7 +56,6 @@ public final class GroupServer {
   }
 
   public Future<?> start() {
-
     configured
         .keySet()
         .forEach(group -> GroupReaderRegistry.add(vertx, node, group.selector(), group.name()));

@@ -17,7 +17,6 @@ import org.slf4j.LoggerFactory;
 
 /** Decides whether a message is past its time to live, and reports it. Each stream has one. */
 public final class ExpiryReporter {
-
   private static final Logger LOG = LoggerFactory.getLogger(ExpiryReporter.class);
 
   private static final long LOG_NANOS = 60_000_000_000L;

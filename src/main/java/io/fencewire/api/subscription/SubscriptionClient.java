@@ -41,7 +41,6 @@ import org.jspecify.annotations.Nullable;
  * stops or a delivery is lost, it resubscribes from the stream's offsets.
  */
 public final class SubscriptionClient {
-
   /** The status of a cursor until the node reports one. */
   public static final SyncStatus ATTACHING = new SyncStatus(SyncStatus.State.SYNCING, 0, 0);
 

@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies an application's codec, key function and conflict rule to a table's messages. */
 final class TableDecoder<T> {
-
   /**
    * This many saved values are sampled, to check that the key function still gives the same keys.
    */

@@ -26,7 +26,6 @@ import org.jspecify.annotations.Nullable;
 /** Implements a {@link Latest}, whose methods have the contracts. It checks the right to read before it asks its session. */
 public final class TableHandle<T> {
   private final TableSession<T> session;
-
   private final ReadGuard guard;
 
   /**

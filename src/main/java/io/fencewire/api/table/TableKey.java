@@ -7,7 +7,6 @@ import io.vertx.core.json.JsonObject;
 
 /** Implements a {@link Key}: the key of a message in a table, and whether the message removes it. */
 public final class TableKey {
-
   /** Keeps a message whose key the function can't tell: other nodes' functions may. */
   static final TableKey UNKNOWN = new TableKey("", false);
 
