@@ -59,8 +59,12 @@ final class MatrixAuthor {
   void leave(boolean mayStop) {
     if (mayStop && choices.oneIn(3)) {
       network.stop(host);
-    } else {
-      network.cutAuthor(true);
+      return;
+    }
+    network.cutAuthor(true);
+    // The harder case: a hub that knows of the absence names no holder that a reader could retry.
+    if (!choices.oneIn(4)) {
+      FaultInjector.reset(network.replicas, host);
     }
   }
 

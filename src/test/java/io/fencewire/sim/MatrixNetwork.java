@@ -93,8 +93,8 @@ final class MatrixNetwork {
         .filter(host -> host != author && host != reader)
         .filter(host -> !isGroup || !consumerSide.contains(host))
         .forEach(between::add);
-    if (isGroup && cell.consumerPlace() == Place.FULL && cell.loss() == Loss.ROLLBACK) {
-      between.add(consumer); // it is a replica, from which the group's hub would refill its disk
+    if (isGroup && cell.consumerPlace() == Place.FULL && cell.loss() != Loss.OUTAGE) {
+      between.add(consumer); // it is a replica, from which the group's hub would get what is lost
     }
     replicas.hosts.forEach(this::configure);
     applyCuts();

@@ -18,15 +18,15 @@ public final class SeededChoices implements Choices {
 
   @Override
   public int pick(int bound) {
-    return record(bound == 1 ? 0 : random.nextInt(bound));
+    return remember(bound == 1 ? 0 : random.nextInt(bound));
   }
 
   @Override
   public int inTurn(int bound) {
-    return record(Math.floorMod(seed, bound));
+    return remember(Math.floorMod(seed, bound));
   }
 
-  private int record(int picked) {
+  private int remember(int picked) {
     if (size == picks.length) {
       picks = Arrays.copyOf(picks, 2 * size);
     }

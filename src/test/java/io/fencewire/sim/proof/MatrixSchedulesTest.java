@@ -23,6 +23,7 @@ class MatrixSchedulesTest {
   /** Seeds that have found a bug. */
   private static final long[] REGRESSIONS = {
     673, // behind a gateway, a reader got no late messages
+    358, // a new run overtook the earlier ones, while a hub fetched them again after an outage
   };
 
   @Test
