@@ -24,6 +24,8 @@ class MatrixSchedulesTest {
   private static final long[] REGRESSIONS = {
     673, // behind a gateway, a reader got no late messages
     358, // a new run overtook the earlier ones, while a hub fetched them again after an outage
+    471, // a full node's reader got no late messages of an edge node at another hub
+    1777, // nor did an edge node's
   };
 
   @Test
