@@ -220,12 +220,14 @@ public final class HolderResolver {
       check.after(CHECK_MILLIS);
       return true;
     }
-    List<LogRange> ranges = need.unlisted();
+    boolean isLeftToHubs = isLeftTo(hubs, need);
+    List<LogRange> ranges = isLeftToHubs ? List.of() : need.unlisted();
     Set<BatchId> before = state.holes;
     state.holes =
         ranges.stream().map(one -> new BatchId(one.log(), one.to())).collect(Collectors.toSet());
-    if ((ranges.isEmpty() && hubs.stream().noneMatch(hub -> HolderSearch.hidesHoles(hub, need)))
-        || isServedBy(hubs, need)) {
+    if (isLeftToHubs
+        || (ranges.isEmpty()
+            && hubs.stream().noneMatch(hub -> HolderSearch.hidesHoles(hub, need)))) {
       state.dueAt = Long.MAX_VALUE;
       return false;
     }
@@ -246,13 +248,14 @@ public final class HolderResolver {
     return true;
   }
 
-  /** A hub with the table fetches what its other peers have of it. */
-  private boolean isServedBy(List<ReplicaState> hubs, HolderNeed need) {
+  /** A table needs no search if there is no hub to ask, or if one has the table and so fetches it from the others. */
+  private static boolean isLeftTo(List<ReplicaState> hubs, HolderNeed need) {
     String table = need.table();
     return table != null
-        && need.topic().logs.values().stream()
-            .flatMap(log -> log.listings().stream())
-            .anyMatch(one -> one.serves(table) && hubs.contains(one.replica()));
+        && (hubs.isEmpty()
+            || need.topic().logs.values().stream()
+                .flatMap(log -> log.listings().stream())
+                .anyMatch(one -> one.serves(table) && hubs.contains(one.replica())));
   }
 
   private void search(

@@ -79,7 +79,8 @@ final class HolderSearch {
 
   /** Includes a replica whose catalog counts if it is read after this tick. The caller has that read. */
   void add(ReplicaState replica, long listingTick) {
-    if (lookups.putIfAbsent(replica, new HolderLookup(this, replica, listingTick)) == null) {
+    if (!lookups.containsKey(replica)) {
+      lookups.put(replica, new HolderLookup(this, replica, listingTick));
       node.running.add(this);
       node.task.soon();
     }

@@ -266,9 +266,13 @@ public final class HolderServer {
       for (LogRange range : request.lacking()) {
         PeerId author = range.log().author();
         runs.put(author, range.log());
-        unlisted.stream()
-            .filter(one -> topology.mayForward(one, author))
-            .forEach(this::awaitOrName);
+        for (ReplicaState peer : unlisted) {
+          if (peer.peer().equals(author)) {
+            awaitOrName(peer);
+          } else { // an overloaded hub must not send its readers to every new peer
+            isPending |= request.mayWait() && topology.mayForward(peer);
+          }
+        }
         LogIndex log = logs.get(range.log());
         ReplicaState source = log == null ? null : node.holders().awaitedBeforeRun(log, noWaiter);
         if (source != null && mayName(source)) {

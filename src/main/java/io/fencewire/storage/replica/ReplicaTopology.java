@@ -330,11 +330,9 @@ public final class ReplicaTopology {
     return relation(source) == Relation.GATEWAY && !hasStoringGateway() ? gatewayHubs : List.of();
   }
 
-  /** Whether a peer may have batches of this author that no other peer has. */
-  boolean mayForward(ReplicaState peer, PeerId author) {
-    return peer.peer().equals(author)
-        || relation(peer) != Relation.EDGE_PEER
-        || forwardsForSite(peer);
+  /** Whether a peer may have batches of other authors that no further peer has. */
+  boolean mayForward(ReplicaState peer) {
+    return relation(peer) != Relation.EDGE_PEER || forwardsForSite(peer);
   }
 
   /** Whether this node fetches from authors what their gateways have lost. */
