@@ -496,7 +496,7 @@ final class HouseRules {
       .should()
       .accessTargetWhere(accessTo(
           "creates or combines waits",
-          Pattern.compile(".*\\.CursorWait\\.(<init>|of|when|on|limitTo|then)")))
+          Pattern.compile(".*\\.CursorWait\\.(<init>|of|when|on|withDeadline|then)")))
       .because("one file says whom a stalled cursor waits for");
 
   static final ArchRule NOBODY_SLEEPS = noClasses()

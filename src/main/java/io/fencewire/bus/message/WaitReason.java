@@ -8,7 +8,7 @@ public enum WaitReason {
   CATALOG("the catalog of a replica"),
   TRANSFER("batches that a replica lists"),
   GRACE_PERIOD("the return of an unreachable node"),
-  DEFERRED("batches that a refusing rule of a hub still expects"),
+  DEFERRED("batches that a hub's retention rule still expects from their author"),
   LIVE_REPAIR("batches that gossip still expects"),
   EARLIER_RUN("the end of an author's earlier run"),
   MANIFEST("a manifest of the private network"),

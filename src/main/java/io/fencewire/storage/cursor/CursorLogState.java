@@ -93,12 +93,12 @@ final class CursorLogState {
     }
   }
 
-  /** What it waits for, and for whom. */
-  CursorWait currentWait(long now) {
+  /** What it waits for, and for whom. Without a demand, that is a listing of the cursor's {@link StoreCursor#section}. */
+  CursorWait currentWait(String section, long now) {
     LogRange next = demand;
     List<ReplicaState> sources = log.listings().stream()
         .filter(one -> next == null
-            ? one.table() != null
+            ? section.equals(one.table())
             : one.table() == null && one.ranges().has(next.from()))
         .map(LogIndex.Listing::replica)
         .toList();

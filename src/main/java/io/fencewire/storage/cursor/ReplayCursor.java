@@ -37,13 +37,13 @@ final class ReplayCursor extends StoreCursor {
   private final Map<LogId, LogOffset> offsets = new HashMap<>();
   private final Map<LogId, LogOffset> forgotten = new BoundedMap<>(FORGOTTEN_MAX);
 
-  /** In a log that has not begun, what was published before this time is skipped. */
   private final long sleptAtStart = node.store().sleeps().sleptNanos();
 
+  /** In a log that has not begun, what was published before this time is skipped. */
   private long since = TaskScheduler.NEVER;
 
   private final OffsetArchive archive;
-  private final boolean isDurable;
+  private final boolean isNamedReader;
   private boolean isPositioned;
   private boolean isPositioning;
   private long deliveredMessages;
@@ -53,7 +53,7 @@ final class ReplayCursor extends StoreCursor {
   ReplayCursor(ReplicaContext node, Subscribe asked) {
     super(node, asked);
     CursorOptions options = Objects.requireNonNullElse(asked.cursor(), CursorOptions.NONE);
-    isDurable = options.startTime() != null;
+    isNamedReader = options.startTime() != null;
     archive = new OffsetArchive(options.finished());
     options.starts().stream()
         .filter(start -> archive.get(start.log()) == null)
@@ -327,10 +327,10 @@ final class ReplayCursor extends StoreCursor {
         offset.hasBegun,
         !node.store().isOwn(log)
             && (offset.hasBegun || offset.batch > node.store().floor(log)),
-        isDurable && node.store().backlogs().isExpected(log, offset.batch)
+        isNamedReader && node.store().backlogs().isExpected(log, offset.batch)
             ? track.knownSince
             : TaskScheduler.NEVER);
-    CursorWait wait = CompletenessPolicy.beforeGapRound(
+    CursorWait wait = CompletenessPolicy.beforeHoleRound(
         hole, node.replicas().links(), node.rounds().lookup(), now);
     if (!wait.isReady()) {
       track.round = null;
@@ -338,7 +338,7 @@ final class ReplayCursor extends StoreCursor {
     }
     SyncRound round = track.round;
     if (round == null || round.wasDoneBefore(now - CompletenessPolicy.ROUND_VALID_MILLIS)) {
-      round = node.rounds().beforeGap(log);
+      round = node.rounds().forHole(log);
       track.round = round;
       track.roundHoles = log.holes();
     }

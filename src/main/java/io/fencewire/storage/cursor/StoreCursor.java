@@ -177,7 +177,7 @@ abstract class StoreCursor implements TopicCursor {
   }
 
   @Override
-  public boolean isCompared() {
+  public boolean isFirstRoundDone() {
     return comparedAt >= 0;
   }
 
@@ -720,7 +720,7 @@ abstract class StoreCursor implements TopicCursor {
         !hasCredit() || out.isStalled(),
         rightsWait(),
         longestWaiting()
-            .map(track -> track.currentWait(node.clock().now()))
+            .map(track -> track.currentWait(section(), node.clock().now()))
             .orElse(CursorWait.READY),
         repairWait,
         !isCaughtUp || !loading.isEmpty());

@@ -25,21 +25,33 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers one question: can more messages still arrive? If so, it says what a cursor waits for, and for whom. No other
- * class creates a {@link CursorWait}. It has no state, and times are in milliseconds.
+ * Decides what a replay, a reader or a table waits for, for whom, and how long. No other class creates a {@link
+ * CursorWait}. It has no state, and times are in milliseconds.
  *
- * <p>{@link #forCursor} gives the wait that the log and the admin port show. It is the first of these:
+ * <p>A <em>round</em> reads the catalogs of its members. A cursor has one when it opens, one before a gap, and one before
+ * an author's new run. {@link #forCursor} gives the first wait that applies, which the log and the admin port show.
  *
- * <ol>
- *   <li>The cursor's first round. It begins after {@link #beforeRound}, and ends after {@link #forRound}. Its members
- *       are the peers, the replicas whose catalogs are unknown, a gateway's hubs, and the holders that hubs name.
- *   <li>The subscriber.
- *   <li>{@link #forReadRight} and {@link #forUplinkRight}.
- *   <li>The log that has waited longest: {@link #forEarlierRun} at its start; {@link #forTransfer} at a listed batch;
- *       {@link #beforeGapRound}, another round and {@link #beforeGap} at an unlisted one; {@link #FOR_MANIFEST}.
- *   <li>{@link #forLiveRepair}: what only gossip can bring.
- *   <li>The disk.
- * </ol>
+ * <table>
+ *   <caption>Whom each reason waits for</caption>
+ *   <tr><th>reason<th>waits for<th>decided in
+ *   <tr><td>UPLINK<td>any of this device's gateways, to reach a hub<td>{@link #beforeRound}
+ *   <tr><td>FIRST_PEER<td>any peer, while this node has none or is still connecting<td>{@link #beforeRound}, {@link #beforeHoleRound}
+ *   <tr><td>SEARCH<td>the peers, to find replicas; then each hub of the round, to name holders, and those holders<td>{@link #beforeRound}, {@link #forRound}
+ *   <tr><td>CATALOG<td>each member of the round, as {@link SyncRound} lists them<td>{@link #forCatalog}
+ *   <tr><td>SUBSCRIBER<td>the application<td>{@link #forCursor}
+ *   <tr><td>READ_RIGHT<td>the network's owner, to grant the topic to this node or to an uplink<td>{@link #forReadRight}, {@link #forUplinkRight}
+ *   <tr><td>EARLIER_RUN<td>the node from which a new run came; then gossip's peers<td>{@link #forEarlierRun}
+ *   <tr><td>TRANSFER<td>any replica that lists the next batch, and this node's validator and disk<td>{@link #forTransfer}
+ *   <tr><td>GRACE_PERIOD<td>such a replica or member that is out of reach; any peer, if the last has left<td>{@link #forTransfer}, {@link #forCatalog}, {@link #beforeHoleRound}
+ *   <tr><td>LIVE_REPAIR<td>the peers that gossip has asked for a batch<td>{@link #beforeGap}, {@link #forLiveRepair}
+ *   <tr><td>DEFERRED<td>the batch's author, while a hub's retention rule still expects it for this reader<td>{@link #beforeGap}
+ *   <tr><td>MANIFEST<td>any peer that has the manifest<td>{@link #FOR_MANIFEST}
+ *   <tr><td>DISK<td>this node, to read and deliver what it stores<td>{@link #forCursor}
+ * </table>
+ *
+ * <p>A wait for a replica may have no deadline. It still ends when that replica is lost, or has wasted {@link
+ * ReplicaReputation#WASTE_MAX} in failed requests. Only a refusal for lack of rights is awaited without end, until both
+ * nodes have the same policy.
  */
 public final class CompletenessPolicy {
   /** For this long after a replica is lost, what it listed holds back gaps and "caught up". */
@@ -57,7 +69,7 @@ public final class CompletenessPolicy {
   /** How long a hub may need to admit a fleet that starts at once. */
   private static final long ADMISSION_MILLIS = 180_000;
 
-  /** Rounds other than for "caught up" wait this long for a peer that is being dialled. */
+  /** Rounds other than a START round wait this long for a peer that is being dialled. */
   private static final long DIAL_MILLIS = 3_000;
 
   // More peers are expected for this long after the latest, and at most this long after the first.
@@ -73,7 +85,7 @@ public final class CompletenessPolicy {
   /** Live batches overtake each other. A hole that is younger than this starts no round. */
   private static final long REORDER_MILLIS = 400;
 
-  /** Peers that keep connecting, and gossip's repair, hold a gap back for no longer. */
+  /** After its round, a hole waits for gossip's repair, first catalogs and a lookup until it is this old. */
   private static final long GAP_HOLD_MILLIS = 120_000;
 
   /** A gap waits this long for a gateway that has lost its hubs, as for a silent peer. */
@@ -99,7 +111,7 @@ public final class CompletenessPolicy {
    *
    * @param firstAt when it last went from none to one
    * @param latestAt when it last got one
-   * @param aloneSince when it last went from one to none; 0 if never
+   * @param aloneSince when it last went from one to none; 0, the start of the node, if it never did
    * @param resumedAt when the process started, or continued after a suspension
    * @param uplinkLostAt since when a device's gateways have had no hub; long ago if they have one
    */
@@ -177,7 +189,7 @@ public final class CompletenessPolicy {
 
   static CursorWait forMorePeers(Links links, long now) {
     return when(links.count > 0, FIRST_PEER)
-        .limitTo(gatheredAt(links.firstAt, links.latestAt), now);
+        .withDeadline(gatheredAt(links.firstAt, links.latestAt), now);
   }
 
   /** What a device's round waits for, if its gateways have had no hub since this time. */
@@ -187,7 +199,7 @@ public final class CompletenessPolicy {
       case HOLE -> UPLINK_GAP_MILLIS;
       case LOCAL, RUN_ORDER -> 0;
     };
-    return CursorWait.of(UPLINK).limitTo(lostAt + millis, now);
+    return CursorWait.of(UPLINK).withDeadline(lostAt + millis, now);
   }
 
   /**
@@ -210,7 +222,7 @@ public final class CompletenessPolicy {
     }
     return forUplink(purpose, links.uplinkLostAt, now)
         .then(when(purpose == Purpose.START && links.count == 0 && awaitsAdmission, FIRST_PEER)
-            .limitTo(links.aloneSince + ADMISSION_MILLIS, now))
+            .withDeadline(links.aloneSince + ADMISSION_MILLIS, now))
         .then(forPeers(purpose, links, lookup, now))
         .then(when(needsLookup, SEARCH));
   }
@@ -219,7 +231,7 @@ public final class CompletenessPolicy {
    * What a round waits for once it has begun.
    *
    * @param unlisted the members whose catalogs have not arrived since then
-   * @param asked the hubs that have yet to name the holders of what they lack
+   * @param asked the hubs that have yet to name the holders of what they lack, and the named holders that are unlisted
    */
   static CursorWait forRound(
       Purpose purpose,
@@ -240,15 +252,14 @@ public final class CompletenessPolicy {
       case PENDING -> FOR_SEARCH;
       case DIALING ->
         forMorePeers(links, now)
-            .then(CursorWait.of(FIRST_PEER).limitTo(links.aloneSince + dialMillis, now));
+            .then(CursorWait.of(FIRST_PEER).withDeadline(links.aloneSince + dialMillis, now));
       case DONE -> forMorePeers(links, now);
       case SETTLED -> READY;
     };
   }
 
   /**
-   * Whether a round waits for a member that has not answered it. Failed reads end a wait without a
-   * timeout: they cost the replica its trust, after {@link ReplicaReputation#WASTE_MAX}.
+   * What a round waits for while a member has not answered it.
    */
   static CursorWait forCatalog(Purpose purpose, ReplicaState member, boolean hasLinks, long now) {
     CatalogProgress catalog = member.catalog();
@@ -258,7 +269,7 @@ public final class CompletenessPolicy {
     if (member.isDown()) {
       boolean mayHaveNews = purpose == Purpose.HOLE || !catalog.wasEverListed();
       return when(mayHaveNews && (member.isDurable() || !hasLinks), GRACE_PERIOD)
-          .limitTo(member.lostAt() + UNANSWERED_MILLIS, now)
+          .withDeadline(member.lostAt() + UNANSWERED_MILLIS, now)
           .on(member);
     }
     CursorWait wait = CursorWait.of(CATALOG).on(member);
@@ -267,10 +278,10 @@ public final class CompletenessPolicy {
         && member.source().hasNotices()
         && catalog.isReading();
     if (mayUseLastListing && !catalog.isStale()) {
-      return wait.limitTo(catalog.readSince() + IN_SYNC_MILLIS, now);
+      return wait.withDeadline(catalog.readSince() + IN_SYNC_MILLIS, now);
     }
     return mayUseLastListing && purpose == Purpose.RUN_ORDER
-        ? wait.limitTo(catalog.readSince() + RUN_ORDER_MILLIS, now)
+        ? wait.withDeadline(catalog.readSince() + RUN_ORDER_MILLIS, now)
         : wait;
   }
 
@@ -287,7 +298,7 @@ public final class CompletenessPolicy {
         .filter(source -> counts(source, author))
         .map(source -> source.isDown()
             ? CursorWait.of(GRACE_PERIOD)
-                .limitTo(source.lostAt() + GRACE_MILLIS, now)
+                .withDeadline(source.lostAt() + GRACE_MILLIS, now)
                 .on(source)
             : CursorWait.of(TRANSFER).on(source))
         .max(Comparator.comparingLong(CursorWait::until))
@@ -305,16 +316,17 @@ public final class CompletenessPolicy {
   }
 
   /** What a hole waits for before a round looks for its batches. */
-  public static CursorWait beforeGapRound(Hole hole, Links links, Lookup lookup, long now) {
+  public static CursorWait beforeHoleRound(Hole hole, Links links, Lookup lookup, long now) {
     CursorWait reorder =
-        when(hole.isPending, LIVE_REPAIR).limitTo(hole.since + REORDER_MILLIS, now);
+        when(hole.isPending, LIVE_REPAIR).withDeadline(hole.since + REORDER_MILLIS, now);
     if (links.count > 0) {
       return reorder;
     }
     return reorder
         .then(when(hole.mayBeAtPeer && links.aloneSince != 0, GRACE_PERIOD)
-            .limitTo(links.aloneSince + GRACE_MILLIS, now))
-        .then(when(hole.mayBeAtPeer, FIRST_PEER).limitTo(links.resumedAt + FIRST_PEER_MILLIS, now))
+            .withDeadline(links.aloneSince + GRACE_MILLIS, now))
+        .then(when(hole.mayBeAtPeer, FIRST_PEER)
+            .withDeadline(links.resumedAt + FIRST_PEER_MILLIS, now))
         .then(hole.isInsideLog ? forPeers(Purpose.START, links, lookup, now) : READY);
   }
 
@@ -335,8 +347,8 @@ public final class CompletenessPolicy {
         .then(when(hole.isPending, LIVE_REPAIR)
             .then(when(hasUnlisted, CATALOG))
             .then(when(lookup == Lookup.PENDING, SEARCH))
-            .limitTo(hole.since + GAP_HOLD_MILLIS + 1, now))
-        .then(CursorWait.of(DEFERRED).limitTo(hole.deferredSince + DEFERRED_MILLIS, now));
+            .withDeadline(hole.since + GAP_HOLD_MILLIS + 1, now))
+        .then(CursorWait.of(DEFERRED).withDeadline(hole.deferredSince + DEFERRED_MILLIS, now));
   }
 
   /**

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param reason null if there is nothing to wait for
  * @param until when the wait ends by itself; {@link #NO_TIMEOUT} if only an event ends it
- * @param replica whose reply or return ends it; null for none in particular
+ * @param replica one of the nodes that it waits for; null for none in particular
  */
 public record CursorWait(
     @Nullable WaitReason reason, long until, @Nullable PeerId replica) {
@@ -30,11 +30,11 @@ public record CursorWait(
 
   /** This wait, unless its timeout has passed. */
   public CursorWait at(long now) {
-    return limitTo(until, now);
+    return withDeadline(until, now);
   }
 
-  /** The same wait with a timeout. */
-  CursorWait limitTo(long time, long now) {
+  /** The same wait with this deadline. Ready if that has passed. */
+  CursorWait withDeadline(long time, long now) {
     return isReady() || now >= time ? READY : new CursorWait(reason, time, replica);
   }
 

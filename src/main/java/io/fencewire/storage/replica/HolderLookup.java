@@ -27,7 +27,7 @@ final class HolderLookup {
 
   private final HolderSearch search;
   private final HolderSearch.Context node;
-  private final ReplicaState hub;
+  private final ReplicaState replica;
   private final Set<HolderRequest> queue;
   private final long waitUntil;
   private Step step = Step.TAILS;
@@ -39,10 +39,10 @@ final class HolderLookup {
   private boolean isListingOutdated;
 
   /** The hub's catalog counts if it is read after this tick. */
-  HolderLookup(HolderSearch search, ReplicaState hub, long listingTick) {
+  HolderLookup(HolderSearch search, ReplicaState replica, long listingTick) {
     this.search = search;
     this.node = search.node;
-    this.hub = hub;
+    this.replica = replica;
     this.listingTick = listingTick;
     this.queue = new LinkedHashSet<>(search.first);
     this.isListingOutdated = queue.stream().anyMatch(HolderRequest::isForEarlierRuns);
@@ -51,37 +51,37 @@ final class HolderLookup {
 
   /** Sends what is due. Returns whether nothing need wait for it: all is answered, or the hub is lost. */
   boolean advance() {
-    if (hub.isDown()
-        || !hub.isUsable()
-        || (search.isAwaited() && (hub.isSuspect() || hub.isUnresponsive()))) {
+    if (replica.isDown()
+        || !replica.isUsable()
+        || (search.isAwaited() && (replica.isSuspect() || replica.isUnresponsive()))) {
       return true;
     }
     // Only its catalog shows whether a node that is no peer is a hub.
-    if (step == Step.TAILS && (hub.isConnected() || isListed()) && sendDue()) {
+    if (step == Step.TAILS && (replica.isConnected() || isListed()) && sendDue()) {
       step = Step.CATALOG;
       if (isListingOutdated) {
         listingTick = node.clock().tick();
-        hub.catalog().requested();
+        replica.catalog().requested();
         node.replicas().changed();
       }
     }
     if (step == Step.CATALOG && isListed()) {
       step = Step.HOLES;
-      queue.addAll(search.listed(hub));
+      queue.addAll(search.listed(replica));
     }
     return step == Step.HOLES && sendDue();
   }
 
   private boolean isListed() {
-    return hub.catalog().wasListedAfter(listingTick);
+    return replica.catalog().wasListedAfter(listingTick);
   }
 
   /** Returns whether all is answered. */
   private boolean sendDue() {
-    if (!search.isAsked.test(hub)) {
+    if (!search.isAsked.test(replica)) {
       queue.clear();
     }
-    long at = Math.max(retryAt, hub.retryAt());
+    long at = Math.max(retryAt, replica.retryAt());
     while (!queue.isEmpty() && inFlight < IN_FLIGHT_MAX && at <= node.clock().now()) {
       HolderRequest next = queue.iterator().next();
       queue.remove(next);
@@ -100,7 +100,7 @@ final class HolderLookup {
     inFlight++;
     node.port()
         .send(
-            hub.request(
+            replica.request(
                 new HolderRequest(request.topic(), request.table(), mayWait, request.lacking())),
             answer -> {
               inFlight--;
@@ -108,7 +108,7 @@ final class HolderLookup {
                 take(request, reply, sentAt);
               } else if (answer instanceof SyncFailure failure
                   && failure.kind() != FailureKind.UNSUPPORTED) {
-                hub.failed(failure.kind(), sentAt);
+                replica.failed(failure.kind(), sentAt);
                 queue.add(request);
               }
               node.task().soon();
@@ -129,7 +129,7 @@ final class HolderLookup {
       retryAt = node.clock().now() + RETRY_MILLIS;
       queue.add(request);
       if (sentAt >= waitUntil) { // else a hub could hold the round for ever
-        hub.failed(FailureKind.TEMPORARY, sentAt);
+        replica.failed(FailureKind.TEMPORARY, sentAt);
       }
     }
   }

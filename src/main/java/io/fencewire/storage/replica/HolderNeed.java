@@ -18,7 +18,7 @@ interface HolderNeed {
   List<LogRange> unlisted();
 
   /** Whether its first round has ended. Until then, that round looks for holders. */
-  default boolean isCompared() {
+  default boolean isFirstRoundDone() {
     return true;
   }
 

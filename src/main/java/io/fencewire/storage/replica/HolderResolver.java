@@ -43,7 +43,7 @@ public final class HolderResolver {
   private static final long BACKOFF_MAX_MILLIS = 600_000;
 
   /** The upper limit if a search needs a connection, whose handshake may cross a site's uplink. */
-  private static final long DIAL_MILLIS = 3_600_000;
+  private static final long DIAL_BACKOFF_MAX_MILLIS = 3_600_000;
 
   private static final int STORE_NEEDS_MAX = 16_384;
 
@@ -130,7 +130,7 @@ public final class HolderResolver {
 
   /** All that need a connection share one, because they are due at the same time. */
   private long nextPollAt() {
-    return (clock.now() / DIAL_MILLIS + 1) * DIAL_MILLIS;
+    return (clock.now() / DIAL_BACKOFF_MAX_MILLIS + 1) * DIAL_BACKOFF_MAX_MILLIS;
   }
 
   /** A table has no gaps, so it needs no proof of a lost tail. */
@@ -216,7 +216,7 @@ public final class HolderResolver {
 
   /** Begins a search if one is due. Returns whether anything may be lacking. */
   private boolean check(HolderNeed need, NeedState state, List<ReplicaState> hubs) {
-    if (!need.isCompared() || (state.search != null && state.search.isRunning())) {
+    if (!need.isFirstRoundDone() || (state.search != null && state.search.isRunning())) {
       check.after(CHECK_MILLIS);
       return true;
     }
@@ -284,7 +284,7 @@ public final class HolderResolver {
         .anyMatch(one -> !one.isConnected());
     long backoff = Math.max(BACKOFF_MIN_MILLIS, clock.now() - state.since);
     state.search = search;
-    state.dueAt = dials && backoff >= DIAL_MILLIS
+    state.dueAt = dials && backoff >= DIAL_BACKOFF_MAX_MILLIS
         ? nextPollAt()
         : clock.now() + (dials ? backoff : Math.min(backoff, BACKOFF_MAX_MILLIS));
   }

@@ -93,7 +93,7 @@ public final class RoundScheduler {
   }
 
   /** A round that begins after the last change of this log's holes, and asks its author. */
-  public SyncRound beforeGap(LogIndex log) {
+  public SyncRound forHole(LogIndex log) {
     return after(
         log.holeTick(),
         new RoundKey(SyncRound.Purpose.HOLE, log.topic().name, log.id().author()));

@@ -8,7 +8,16 @@ import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** One comparison with the replicas that were present when it began. */
+/**
+ * One comparison with the replicas that were present when it began. Its members are:
+ *
+ * <ul>
+ *   <li>the peers and this node's other JVMs, except a large fleet's devices that have reported no change;
+ *   <li>a gateway's hubs, and other replicas whose catalogs are unknown;
+ *   <li>the holders that hubs name, and the further JVMs of all those;
+ *   <li>before a gap, also what a search of the network finds, and the authors of the holes.
+ * </ul>
+ */
 public final class SyncRound {
   /** What a round is for. */
   public enum Purpose {

@@ -12,7 +12,7 @@ import static io.fencewire.bus.message.WaitReason.SUBSCRIBER;
 import static io.fencewire.bus.message.WaitReason.TRANSFER;
 import static io.fencewire.bus.message.WaitReason.UPLINK;
 import static io.fencewire.storage.replica.CompletenessPolicy.beforeGap;
-import static io.fencewire.storage.replica.CompletenessPolicy.beforeGapRound;
+import static io.fencewire.storage.replica.CompletenessPolicy.beforeHoleRound;
 import static io.fencewire.storage.replica.CompletenessPolicy.beforeRound;
 import static io.fencewire.storage.replica.CompletenessPolicy.forCatalog;
 import static io.fencewire.storage.replica.CompletenessPolicy.forEarlierRun;
@@ -156,28 +156,28 @@ class CompletenessPolicyTest {
 
   @Test
   void aNodeAloneWaitsForAPeerBeforeAGap() {
-    assertWaits(FIRST_PEER, 15_000, now -> beforeGapRound(HOLE, NEVER_LINKED, Lookup.DONE, now));
+    assertWaits(FIRST_PEER, 15_000, now -> beforeHoleRound(HOLE, NEVER_LINKED, Lookup.DONE, now));
     assertWaits(
         FIRST_PEER,
         HOUR + 15_000,
-        now -> beforeGapRound(HOLE, new Links(0, 0, 0, 1, HOUR, NEVER), Lookup.DONE, now));
+        now -> beforeHoleRound(HOLE, new Links(0, 0, 0, 1, HOUR, NEVER), Lookup.DONE, now));
     assertWaits(
         GRACE_PERIOD,
         HOUR + 30_000,
-        now -> beforeGapRound(HOLE, ALONE_AFTER_AN_HOUR, Lookup.DONE, now));
+        now -> beforeHoleRound(HOLE, ALONE_AFTER_AN_HOUR, Lookup.DONE, now));
   }
 
   @Test
   void aHoleInAnOwnLogWaitsOnlyForADial() {
     Hole own = new Hole(0, false, true, false, NEVER);
-    assertThat(beforeGapRound(own, NEVER_LINKED, Lookup.DONE, 0)).isEqualTo(READY);
-    assertWaits(FIRST_PEER, 15_000, now -> beforeGapRound(own, NEVER_LINKED, Lookup.DIALING, now));
+    assertThat(beforeHoleRound(own, NEVER_LINKED, Lookup.DONE, 0)).isEqualTo(READY);
+    assertWaits(FIRST_PEER, 15_000, now -> beforeHoleRound(own, NEVER_LINKED, Lookup.DIALING, now));
   }
 
   @Test
   void gossipAndNewReplicasHoldAGapBackForALimitedTime() {
     Hole pending = new Hole(0, true, true, true, NEVER);
-    assertWaits(LIVE_REPAIR, 400, now -> beforeGapRound(pending, LINKED, Lookup.DONE, now));
+    assertWaits(LIVE_REPAIR, 400, now -> beforeHoleRound(pending, LINKED, Lookup.DONE, now));
     assertWaits(
         LIVE_REPAIR, 120_001, now -> beforeGap(pending, READY, READY, Lookup.DONE, false, now));
     assertWaits(CATALOG, 120_001, now -> beforeGap(HOLE, READY, READY, Lookup.DONE, true, now));
