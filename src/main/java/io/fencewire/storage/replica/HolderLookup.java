@@ -51,9 +51,7 @@ final class HolderLookup {
 
   /** Sends what is due. Returns whether nothing need wait for it: all is answered, or the hub is lost. */
   boolean advance() {
-    if (replica.isDown()
-        || !replica.isUsable()
-        || (search.isAwaited() && (replica.isSuspect() || replica.isUnresponsive()))) {
+    if (search.isAwaited() ? !replica.isAvailable() : replica.isDown() || !replica.isUsable()) {
       return true;
     }
     // Only its catalog shows whether a node that is no peer is a hub.

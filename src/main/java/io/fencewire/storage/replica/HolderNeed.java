@@ -14,7 +14,7 @@ interface HolderNeed {
     return null;
   }
 
-  /** The batches that it needs, and that no replica lists. */
+  /** The batches that it needs, and that no replica listed when it missed them. */
   List<LogRange> unlisted();
 
   /** Whether its first round has ended. Until then, that round looks for holders. */

@@ -109,9 +109,15 @@ public final class HolderResolver {
     check.after(CHECK_MILLIS);
   }
 
-  /** See {@link RunOrderResolver#awaited}. The task runs when there is an answer. */
+  /** See {@link RunOrderResolver#awaited}. */
   public @Nullable ReplicaState awaitedBeforeRun(LogIndex log, TaskScheduler.Task waiter) {
     return runs.awaited(log, waiter);
+  }
+
+  /** See {@link RunOrderResolver#awaitedSource}. */
+  @Nullable
+  ReplicaState awaitedSource(LogIndex log) {
+    return runs.awaitedSource(log);
   }
 
   /** A replica has connected or has sent a notice, or this node may read other topics. */
@@ -237,6 +243,7 @@ public final class HolderResolver {
         || state.onlineSince != replicas.onlineSince()) {
       state.onlineSince = replicas.onlineSince();
       state.listed = new HashSet<>();
+      state.search = null;
       state.since = now;
       state.dueAt = Math.min(state.dueAt, now + BACKOFF_MIN_MILLIS);
     }
@@ -266,13 +273,13 @@ public final class HolderResolver {
         List.of(need),
         one -> !hubs.isEmpty() && topology.mayNameHolders(one),
         state.listed);
-    if (state.attempts > 0) {
+    if (state.search != null) {
       need.stillUnlisted();
     }
     hubs.forEach(hub -> search.addAndList(hub.peer()));
     List<PeerId> authors = ranges.stream()
         .map(range -> range.log().author())
-        .filter(author -> topology.isAskedDirectly(author) && !state.listed.contains(author))
+        .filter(author -> topology.isAskedDirectly(author) && !search.isSettled(author))
         .distinct()
         .collect(Collectors.toCollection(ArrayList::new));
     Collections.rotate(

@@ -47,7 +47,7 @@ final class HolderSearch {
   /**
    * Asks nobody yet.
    *
-   * @param listed the holders whose catalogs need no further read; it adds those that it reads. Null if nothing waits for
+   * @param listed the holders that lack the batches too; it adds those that it finds. Null if nothing waits for
    *     the search. Then a holder is only remembered, and is listed if it has more than before
    */
   HolderSearch(
@@ -100,31 +100,47 @@ final class HolderSearch {
   /** A hub has named a holder. The revision changes when that has more. */
   void named(PeerId holder, String revision) {
     ReplicaState known = node.replicas.find(new ReplicaAddress(holder, ""));
-    boolean isSettled = listed != null
-        && listed.contains(holder)
-        && known != null
-        && known.hasOffered(revision)
-        && !isAsked.test(known);
-    if (!isSettled && !node.replicas.foundAuthor(holder, revision).isConnected() && isAwaited()) {
-      addAndList(holder);
+    if (known == null || !isSettled(holder) || !known.hasOffered(revision) || isAsked.test(known)) {
+      node.replicas.foundAuthor(holder, revision);
+      if (isAwaited()) {
+        addAndList(holder);
+      }
     }
+  }
+
+  /** Whether a holder's catalog has shown that it lacks the batches too. One that was lost since may have others. */
+  boolean isSettled(PeerId holder) {
+    ReplicaState known = node.replicas.find(new ReplicaAddress(holder, ""));
+    return listed != null && listed.contains(holder) && (known == null || !known.isDown());
   }
 
   /** A replica's catalog is read. Returns the requests for what is still unlisted. */
   List<HolderRequest> listed(ReplicaState replica) {
-    if (listed != null) {
-      listed.add(replica.peer());
-    }
     List<HolderRequest> requests = new ArrayList<>();
-    for (HolderNeed need : isAsked.test(replica) ? needs : List.<HolderNeed>of()) {
-      List<LogRange> ranges = need.unlisted();
+    boolean hasAny = false;
+    for (HolderNeed need : needs) {
+      List<LogRange> ranges =
+          isAsked.test(replica) || need.table() == null ? need.unlisted() : List.of();
+      hasAny |= ranges.stream().anyMatch(range -> lists(replica, range));
       requests.addAll(requests(need.topic().name, need.table(), ranges));
       // Only they know the tables of their edge nodes.
       if (need.table() != null && (!ranges.isEmpty() || hidesHoles(replica, need))) {
         node.replicas.topology().unnamedHubs().forEach(hub -> addAndList(hub.peer()));
       }
     }
+    if (listed != null && !hasAny) { // else it is tried again if its pull fails
+      listed.add(replica.peer());
+    }
     return requests;
+  }
+
+  private boolean lists(ReplicaState replica, LogRange range) {
+    LogIndex log = node.store.signedLog(range.log());
+    return log != null
+        && log.listings().stream()
+            .anyMatch(one -> one.replica() == replica
+                && one.table() == null
+                && one.ranges().next(Math.max(range.from(), one.tooOld() + 1)) <= range.to());
   }
 
   /** A table skips the ends of a hub's many evicted logs, and does not see those holes. */

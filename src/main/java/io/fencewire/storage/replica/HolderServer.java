@@ -38,13 +38,11 @@ public final class HolderServer {
 
   private final ReplicaContext node;
   private final ReplicaTopology topology;
-  private final TaskScheduler.Task noWaiter;
   private final Map<LogId, Long> noticed = new BoundedMap<>(NOTICED_LOGS_MAX);
 
   public HolderServer(ReplicaContext node) {
     this.node = node;
     this.topology = node.topology();
-    this.noWaiter = node.clock().task(() -> {}); // a client repeats its request
   }
 
   /** Whether a log has grown elsewhere, beyond what the catalog shows. True once for each end. */
@@ -93,7 +91,7 @@ public final class HolderServer {
         query.findUnlisted();
         query.findSkipped();
       } else if (request.isForEarlierRuns()) {
-        query.findEarlierRuns(logsOf(request.topic(), isReadable));
+        query.findEarlierRuns(isReadable);
       } else {
         Map<LogId, LogIndex> logs = logsOf(request.topic(), isReadable);
         request.lacking().forEach(range -> query.findRange(range, logs.get(range.log())));
@@ -255,42 +253,45 @@ public final class HolderServer {
     }
 
     /** Pending until this node knows the authors' earlier runs, and has fetched what it can of them. */
-    private void findEarlierRuns(Map<LogId, LogIndex> logs) {
-      List<ReplicaState> unlisted = node.replicas().all().stream()
-          .filter(one -> one.isConnected()
-              && !one.catalog().isListed()
-              && !one.isUnresponsive()
-              && mayName(one))
-          .toList();
-      Map<PeerId, LogId> runs = new HashMap<>();
+    private void findEarlierRuns(Predicate<LogIndex> isReadable) {
+      Map<TopicIndex, Map<PeerId, LogId>> runs = new LinkedHashMap<>();
+      boolean isUnsure = false;
       for (LogRange range : request.lacking()) {
-        PeerId author = range.log().author();
-        runs.put(author, range.log());
-        for (ReplicaState peer : unlisted) {
-          if (peer.peer().equals(author)) {
-            awaitOrName(peer);
-          } else { // an overloaded hub must not send its readers to every new peer
-            isPending |= request.mayWait() && topology.mayForward(peer);
+        LogIndex log = node.store().signedLog(range.log());
+        if (log != null && isReadable.test(log)) {
+          PeerId author = log.id().author();
+          runs.computeIfAbsent(log.topic(), none -> new HashMap<>()).put(author, log.id());
+          ReplicaState source = node.holders().awaitedSource(log);
+          if (source != null && mayName(source)) {
+            awaitOrName(source);
           }
-        }
-        LogIndex log = logs.get(range.log());
-        ReplicaState source = log == null ? null : node.holders().awaitedBeforeRun(log, noWaiter);
-        if (source != null && mayName(source)) {
-          awaitOrName(source);
+          isUnsure |= !log.isOrderKnown();
         }
       }
-      for (LogIndex log : logs.values()) {
-        if (LogRunNumber.isEarlier(log.id(), runs.getOrDefault(log.id().author(), log.id()))) {
-          List<LogIndex.Listing> found = log.listings().stream()
-              .filter(
-                  one -> one.table() == null && isUnshown(log, one, null) && mayName(one.replica()))
-              .toList();
-          if (request.mayWait() && node.pulls().isFetching(log)) {
-            isPending |= !found.isEmpty();
-          } else {
-            name(log, found);
-          }
-        }
+      // Without a source, any new peer may have them. None is named: an overloaded hub must not
+      // send its readers to every new peer.
+      isPending |= isUnsure
+          && request.mayWait()
+          && node.replicas().all().stream()
+              .anyMatch(one -> one.isConnected()
+                  && one.isAvailable()
+                  && !one.catalog().isListed()
+                  && mayName(one)
+                  && topology.mayForward(one));
+      runs.forEach((topic, later) -> topic.logs.values().stream()
+          .filter(log ->
+              LogRunNumber.isEarlier(log.id(), later.getOrDefault(log.id().author(), log.id())))
+          .forEach(this::findUnfetched));
+    }
+
+    private void findUnfetched(LogIndex log) {
+      List<LogIndex.Listing> found = log.listings().stream()
+          .filter(one -> one.table() == null && isUnshown(log, one, null) && mayName(one.replica()))
+          .toList();
+      if (request.mayWait() && node.pulls().isFetching(log)) {
+        isPending |= !found.isEmpty();
+      } else {
+        name(log, found);
       }
     }
 

@@ -68,6 +68,7 @@ public final class LogIndex {
   // What the replicas have.
   private final List<Listing> listings = new ArrayList<>(0);
   private @Nullable PeerId source;
+  private boolean isOrderKnown;
   private long holeTick;
   private int batchBytes;
 
@@ -222,8 +223,10 @@ public final class LogIndex {
     source = source == null && highest == 0 ? peer : source;
   }
 
-  void sourceAnswered() {
+  /** Its source, or a hub, has been asked for the author's earlier runs. It may have been unable to tell. */
+  void sourceAnswered(boolean isKnown) {
     source = null;
+    isOrderKnown |= isKnown;
   }
 
   /** A pull has brought batches of this mean size. */
@@ -378,6 +381,11 @@ public final class LogIndex {
   @Nullable
   PeerId source() {
     return source;
+  }
+
+  /** Whether the index has all that is left of the author's earlier runs. */
+  boolean isOrderKnown() {
+    return isOrderKnown;
   }
 
   /** The last tick at which a hole may have appeared. */

@@ -429,4 +429,9 @@ public final class ReplicaState {
   public boolean isTrusted() {
     return isUsable() && !isSuspect();
   }
+
+  /** Whether an answer can be expected now. */
+  boolean isAvailable() {
+    return isTrusted() && !isDown && !isUnresponsive();
+  }
 }

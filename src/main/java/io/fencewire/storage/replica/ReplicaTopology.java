@@ -325,11 +325,6 @@ public final class ReplicaTopology {
     return siteDevices.contains(author);
   }
 
-  /** The nodes to ask in place of a source that stores nothing, and so may know nothing. */
-  List<PeerId> storesBehind(ReplicaState source) {
-    return relation(source) == Relation.GATEWAY && !hasStoringGateway() ? gatewayHubs : List.of();
-  }
-
   /** Whether a peer may have batches of other authors that no further peer has. */
   boolean mayForward(ReplicaState peer) {
     return relation(peer) != Relation.EDGE_PEER || forwardsForSite(peer);

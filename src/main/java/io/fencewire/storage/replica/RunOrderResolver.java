@@ -3,101 +3,169 @@ package io.fencewire.storage.replica;
 import io.fencewire.bus.message.AuthorTopic;
 import io.fencewire.bus.message.SyncMessage.HolderRequest;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
-import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerId;
-import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.LogRunNumber;
-import java.util.Collections;
-import java.util.Comparator;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Finds out whether an author wrote anything before a run that no catalog shows yet. A run does not say where the earlier
  * ones ended, and a node passes its first batch on while it is still fetching those.
  *
- * <p>Only the author knows. So this node asks the one from which it learned of the run. That one asks its own source
- * before it answers, and so on back to the author. The path has no loop, and needs no further connection.
+ * <p>Only the author knows. So this node asks its <em>source</em>, from which it learned of the run. That asks its own
+ * source before it answers, and so on back to the author. If the source is unknown, lost or without a directory, a cursor
+ * asks the hubs instead. No answer to another node waits for that, so the questions form no loop.
  */
 final class RunOrderResolver {
-  private static final int AUTHORS_MAX = 16_384;
+  /** Further runs wait, and share the next search. */
+  private static final int SEARCHES_PER_SOURCE = 4;
+
+  private static final int HUBS_MAX = 3;
 
   private final HolderSearch.Context node;
   private final TaskScheduler.Task task;
-  private final Map<SourceTopic, Set<PeerId>> dueAuthors = new LinkedHashMap<>();
+
+  /** The logs to ask each source about. The empty key stands for the hubs. */
+  private final Map<Optional<ReplicaState>, Set<LogIndex>> due = new LinkedHashMap<>();
+
+  private final List<Question> open = new ArrayList<>();
+  private final Set<LogIndex> asked = new HashSet<>();
   private final Set<TaskScheduler.Task> waiters = new LinkedHashSet<>();
-  private final Map<AuthorTopic, AskedRuns> asked = new BoundedMap<>(AUTHORS_MAX);
 
-  private record SourceTopic(ReplicaState source, TopicIndex topic) {}
-
-  /** The runs of one author that a search covers. */
-  private record AskedRuns(HolderSearch search, List<LogIndex> logs) {}
+  private record Question(
+      Optional<ReplicaState> source, HolderSearch search, List<LogIndex> logs) {}
 
   RunOrderResolver(HolderSearch.Context node) {
     this.node = node;
-    this.task = node.clock().task(this::send);
+    this.task = node.clock().task(this::run);
   }
 
-  /** The replica that must answer before the index has all earlier runs of a log; null if it has them. */
+  /** The replica that a cursor waits for before it begins a run; null if none. The task runs when that may have changed. */
   @Nullable
   ReplicaState awaited(LogIndex log, TaskScheduler.Task waiter) {
-    PeerId author = log.id().author();
-    PeerId peer = log.source();
-    ReplicaState source = peer == null ? null : node.replicas().find(new ReplicaAddress(peer, ""));
-    if (source == null || source.peer().equals(author)) {
-      return null;
+    ReplicaState awaited = awaitedSource(log);
+    if (awaited == null && !log.isOrderKnown() && !node.store().isOwn(log)) {
+      awaited = hubs().findFirst().orElse(null);
+      if (awaited != null) {
+        ask(Optional.empty(), log);
+      }
     }
-    AuthorTopic key = new AuthorTopic(author, log.topic().name);
-    AskedRuns runs = asked.get(key);
-    if (runs == null) {
-      dueAuthors
-          .computeIfAbsent(new SourceTopic(source, log.topic()), none -> new HashSet<>())
-          .add(author);
+    if (awaited != null && !(due.isEmpty() && open.isEmpty())) {
       waiters.add(waiter);
-      task.soon();
-      return source;
     }
-    List<ReplicaState> unanswered = runs.search.await(waiter);
-    if (!unanswered.isEmpty()) {
-      return unanswered.get(0);
-    }
-    asked.remove(key);
-    runs.logs.forEach(LogIndex::sourceAnswered);
-    return awaited(log, waiter); // it may be newer than those
+    return awaited;
   }
 
-  /** One range covers all runs of an author, up to the newest that came from that source. */
-  private void send() {
-    dueAuthors.forEach((key, authors) -> {
-      Map<PeerId, List<LogIndex>> runs = key.topic.logs.values().stream()
-          .filter(
-              log -> authors.contains(log.id().author()) && key.source.peer().equals(log.source()))
-          .collect(Collectors.groupingBy(
-              log -> log.id().author(), LinkedHashMap::new, Collectors.toList()));
-      List<LogRange> newest = runs.values().stream()
-          .map(logs ->
-              Collections.max(logs, Comparator.comparingLong(log -> LogRunNumber.start(log.id()))))
-          .map(log -> HolderRequest.before(log.id()))
-          .toList();
-      HolderSearch search = new HolderSearch(
-          node,
-          HolderSearch.requests(key.topic.name, null, newest),
-          List.of(),
-          one -> !one.source().isByTopic() && !authors.equals(Set.of(one.peer())),
-          new HashSet<>());
-      search.add(key.source, 0);
-      node.replicas().topology().storesBehind(key.source).forEach(search::addAndList);
-      runs.forEach((author, logs) ->
-          asked.putIfAbsent(new AuthorTopic(author, key.topic.name), new AskedRuns(search, logs)));
-    });
-    dueAuthors.clear();
+  /** The source of a run if that has yet to answer, or the author if that is a peer whose catalog is still to come. */
+  @Nullable
+  ReplicaState awaitedSource(LogIndex log) {
+    PeerId author = log.id().author();
+    PeerId id = log.source();
+    ReplicaState peer = node.replicas().peer(new ReplicaAddress(author, ""));
+    if (peer != null && peer.isAvailable()) {
+      if (!peer.catalog().isListed()) {
+        return peer;
+      } else if (author.equals(id)
+          || log.listings().stream().anyMatch(one -> one.replica() == peer)) {
+        log.sourceAnswered(true); // this connection is of that run or a later one
+      }
+    }
+    ReplicaState source = id == null || id.equals(author) || log.isOrderKnown()
+        ? null
+        : node.replicas().find(new ReplicaAddress(id, ""));
+    if (source != null) {
+      ask(Optional.of(source), log);
+    }
+    return source;
+  }
+
+  private Stream<ReplicaState> hubs() {
+    ReplicaTopology topology = node.replicas().topology();
+    return topology
+        .upstream()
+        .filter(one -> topology.mayNameHolders(one) && one.isAvailable())
+        .limit(HUBS_MAX);
+  }
+
+  private void ask(Optional<ReplicaState> source, LogIndex log) {
+    if (!asked.contains(log)
+        && due.computeIfAbsent(source, none -> new LinkedHashSet<>()).add(log)) {
+      task.soon();
+    }
+  }
+
+  private void run() {
+    open.removeIf(this::tryFinish);
+    due.entrySet().removeIf(one -> trySend(one.getKey(), one.getValue()));
+  }
+
+  private boolean tryFinish(Question question) {
+    if (!question.search.await(task).isEmpty()) {
+      return false;
+    }
+    boolean isKnown = question
+        .source
+        .map(one -> one.isAvailable() && !one.source().isMemoryOnly())
+        .orElse(true);
+    for (LogIndex log : question.logs) {
+      asked.remove(log);
+      log.sourceAnswered(isKnown);
+    }
     waiters.forEach(TaskScheduler.Task::soon);
     waiters.clear();
+    return true;
+  }
+
+  /** One range covers all runs of an author on a topic, up to the newest. A replica ignores the request's topic. */
+  private boolean trySend(Optional<ReplicaState> source, Set<LogIndex> wanted) {
+    if (open.stream().filter(one -> one.source.equals(source)).count() >= SEARCHES_PER_SOURCE) {
+      return false;
+    }
+    PeerId from = source.map(ReplicaState::peer).orElse(null);
+    Map<AuthorTopic, LogIndex> newest = new LinkedHashMap<>();
+    wanted.forEach(log -> newest.merge(keyOf(log), log, RunOrderResolver::newer));
+    Set<LogIndex> logs = new LinkedHashSet<>(wanted);
+    wanted.stream()
+        .map(LogIndex::topic)
+        .distinct()
+        .flatMap(topic -> topic.logs.values().stream())
+        .filter(log -> (from == null || from.equals(log.source()))
+            && !log.isOrderKnown()
+            && !asked.contains(log))
+        .filter(
+            log -> newest.computeIfPresent(keyOf(log), (key, known) -> newer(known, log)) != null)
+        .forEach(logs::add);
+    Set<PeerId> authors = wanted.stream().map(log -> log.id().author()).collect(Collectors.toSet());
+    HolderSearch search = new HolderSearch(
+        node,
+        HolderSearch.requests(
+            wanted.iterator().next().topic().name,
+            null,
+            newest.values().stream().map(log -> HolderRequest.before(log.id())).toList()),
+        List.of(),
+        one -> !one.source().isByTopic() && !authors.equals(Set.of(one.peer())),
+        new HashSet<>());
+    source.map(Stream::of).orElseGet(this::hubs).forEach(one -> search.add(one, 0));
+    asked.addAll(logs);
+    open.add(new Question(source, search, List.copyOf(logs)));
+    task.soon();
+    return true;
+  }
+
+  private static AuthorTopic keyOf(LogIndex log) {
+    return new AuthorTopic(log.id().author(), log.topic().name);
+  }
+
+  private static LogIndex newer(LogIndex one, LogIndex other) {
+    return LogRunNumber.isEarlier(one.id(), other.id()) ? other : one;
   }
 }

@@ -5,8 +5,11 @@ import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.Bytes;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
+import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
@@ -70,6 +73,12 @@ public final class Fakes {
     byte[] bytes = new byte[PeerId.SIZE];
     bytes[0] = (byte) number;
     return PeerId.of(bytes);
+  }
+
+  /** A batch of one message, with a signature of zeros. */
+  static Batch batch(LogId log, long number, String topic) {
+    Bytes filler = Bytes.wrap(new byte[64]);
+    return Batch.signed(filler, log, number, number, 0, topic, List.of(filler), any -> filler);
   }
 
   /** The index of a log that has these batches. */

@@ -11,15 +11,19 @@ import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.protocol.wire.TopicFilter;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 /** Whom the resolver asks, and when. Times are seconds since the start. */
@@ -60,6 +64,7 @@ class HolderResolverTest {
   private final List<Long> askedForRanges = new ArrayList<>();
   private final List<Long> askedForTails = new ArrayList<>();
   private final List<PeerId> listed = new ArrayList<>();
+  private Consumer<ReplicaState> onListing = replica -> {};
   private SyncReply answer = new HolderReply(Map.of(), false);
 
   @Test
@@ -150,6 +155,77 @@ class HolderResolverTest {
     assertThat(listed).filteredOn(AUTHOR::equals).hasSize(2);
   }
 
+  @Test
+  void aDeviceThatListsTheBatchesIsTriedUntilTheyAreHere() {
+    LogIndex log = Objects.requireNonNull(store.prove(Fakes.batch(LOG, 6, "orders")));
+    onListing = replica -> {
+      RangeSet all = new RangeSet();
+      all.add(1, 6);
+      log.list(new LogIndex.Listing(replica, 1, null, 0, all, 0));
+    };
+    replicas.setActive(true);
+    replicas.connected(address(HUB), true);
+    replicas.topology().listedByEdge(AUTHOR, false);
+    resolver.addForStore(need);
+    run(50);
+    assertThat(listed).filteredOn(AUTHOR::equals).hasSize(3);
+
+    lacking.clear();
+    run(HOUR);
+    assertThat(listed).filteredOn(AUTHOR::equals).hasSize(3);
+  }
+
+  @Test
+  void manyRunsOfManyTopicsShareFewRequestsToTheirSource() {
+    becomeEdgeNode();
+    lacking.clear();
+    run(1);
+    List<LogIndex> runs = IntStream.range(0, 20_000)
+        .mapToObj(number -> runFrom(HUB, "orders/" + number, number))
+        .toList();
+    TaskScheduler.Task waiter = clock.task(() -> {});
+
+    assertThat(runs).allMatch(log -> resolver.awaitedBeforeRun(log, waiter) != null);
+    run(1);
+
+    assertThat(askedForRanges).hasSize(20);
+    assertThat(runs).allMatch(log -> resolver.awaitedBeforeRun(log, waiter) == null);
+  }
+
+  @Test
+  void theHubsAreAskedBeforeARunWhoseSourceIsLost() {
+    becomeEdgeNode();
+    lacking.clear();
+    PeerId lost = Fakes.peer(9);
+    replicas.connected(address(lost), true);
+    run(1);
+    LogIndex log = runFrom(lost, "orders", 0);
+    List<ReplicaState> awaited = new ArrayList<>();
+    answer = new HolderReply(Map.of(), true);
+    TaskScheduler.Task waiter = clock.task(() -> {});
+    Runnable poll = () -> {
+      awaited.add(resolver.awaitedBeforeRun(log, waiter));
+      run(1);
+    };
+
+    poll.run();
+    replicas.disconnected(address(lost));
+    run(1);
+    poll.run();
+    answer = new HolderReply(Map.of(), false);
+    poll.run();
+    poll.run();
+
+    ReplicaState hub = replicas.find(address(HUB));
+    assertThat(awaited).containsExactly(replicas.find(address(lost)), hub, hub, null);
+  }
+
+  private LogIndex runFrom(PeerId source, String topic, int number) {
+    LogIndex log = store.log(topic, new LogId(AUTHOR, LogRunNumber.of(2, number)), 0);
+    log.introduced(source);
+    return log;
+  }
+
   private void becomeEdgeNode() {
     links.own = TopicFilter.NONE;
     replicas.setActive(true);
@@ -199,6 +275,7 @@ class HolderResolverTest {
     replica.catalog().readBegan();
     replies.add(() -> {
       listed.add(replica.peer());
+      onListing.accept(replica);
       replica.pageArrived(new CatalogPage(7, 1, 0, 0, StoreKind.FOLDER, List.of())
           .withMirrored(replica.peer().equals(AUTHOR)));
       replica.listingEnded(1, 1, true);
