@@ -29,7 +29,7 @@ final class HolderLookup {
   private final HolderSearch.Context node;
   private final ReplicaState replica;
   private final Set<HolderRequest> queue;
-  private final long waitUntil;
+  private final long startedAt;
   private Step step = Step.TAILS;
   private long listingTick;
   private long retryAt;
@@ -46,7 +46,7 @@ final class HolderLookup {
     this.listingTick = listingTick;
     this.queue = new LinkedHashSet<>(search.first);
     this.isListingOutdated = queue.stream().anyMatch(HolderRequest::isForEarlierRuns);
-    this.waitUntil = node.clock().now() + WAIT_MILLIS;
+    this.startedAt = node.clock().now();
   }
 
   /** Sends what is due. Returns whether nothing need wait for it: all is answered, or the hub is lost. */
@@ -94,7 +94,7 @@ final class HolderLookup {
   /** If nothing waits for the search, the hub is left to fetch all that it can. */
   private void send(HolderRequest request) {
     long sentAt = node.clock().now();
-    boolean mayWait = !search.isAwaited() || sentAt < waitUntil;
+    boolean mayWait = !search.isAwaited() || sentAt - startedAt < WAIT_MILLIS;
     inFlight++;
     node.port()
         .send(
@@ -124,9 +124,13 @@ final class HolderLookup {
     }
     if (reply.isPending() && search.isAwaited()) {
       isListingOutdated = true; // the hub has been fetching
-      retryAt = node.clock().now() + RETRY_MILLIS;
+      // The first message of a run waits for this answer, which usually needs only the replica's
+      // own round trip.
+      long waited = node.clock().now() - startedAt;
+      retryAt = node.clock().now()
+          + (request.isForEarlierRuns() ? Math.min(waited + 10, RETRY_MILLIS) : RETRY_MILLIS);
       queue.add(request);
-      if (sentAt >= waitUntil) { // else a hub could hold the round for ever
+      if (sentAt - startedAt >= WAIT_MILLIS) { // else a hub could hold the round for ever
         replica.failed(FailureKind.TEMPORARY, sentAt);
       }
     }

@@ -220,6 +220,24 @@ class HolderResolverTest {
     assertThat(awaited).containsExactly(replicas.find(address(lost)), hub, hub, null);
   }
 
+  @Test
+  void aPendingQuestionForEarlierRunsIsSoonRepeated() {
+    becomeEdgeNode();
+    lacking.clear();
+    run(1);
+    LogIndex log = runFrom(HUB, "orders", 0);
+    TaskScheduler.Task waiter = clock.task(() -> {});
+    answer = new HolderReply(Map.of(), true);
+    assertThat(resolver.awaitedBeforeRun(log, waiter)).isNotNull();
+    settle();
+
+    answer = new HolderReply(Map.of(), false);
+    clock.setNanos(clock.nanos() + 10_000_000);
+    settle();
+
+    assertThat(resolver.awaitedBeforeRun(log, waiter)).isNull();
+  }
+
   private LogIndex runFrom(PeerId source, String topic, int number) {
     LogIndex log = store.log(topic, new LogId(AUTHOR, LogRunNumber.of(2, number)), 0);
     log.introduced(source);
