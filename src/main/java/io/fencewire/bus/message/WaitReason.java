@@ -12,7 +12,7 @@ public enum WaitReason {
   LIVE_REPAIR("batches that gossip still expects"),
   EARLIER_RUN("the end of an author's earlier run"),
   MANIFEST("a manifest of the private network"),
-  READ_RIGHT("a gateway or a peer that may read its topics"),
+  READ_RIGHT("a right to read its topics, for this node or for its gateway or peer"),
   DISK("a read from disk"),
   SUBSCRIBER("the application to take its messages");
 

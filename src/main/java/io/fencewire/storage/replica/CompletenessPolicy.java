@@ -36,11 +36,11 @@ import org.jspecify.annotations.Nullable;
  *   <tr><th>reason<th>waits for<th>decided in
  *   <tr><td>UPLINK<td>any of this device's gateways, to reach a hub<td>{@link #beforeRound}
  *   <tr><td>FIRST_PEER<td>any peer, while this node has none or is still connecting<td>{@link #beforeRound}, {@link #beforeHoleRound}
- *   <tr><td>SEARCH<td>the peers, to find replicas; then each hub of the round, to name holders, and those holders<td>{@link #beforeRound}, {@link #forRound}
- *   <tr><td>CATALOG<td>each member of the round, as {@link SyncRound} lists them<td>{@link #forCatalog}
+ *   <tr><td>SEARCH<td>the peers, to find replicas; then each hub of the round, to name holders, and those holders<td>{@link #beforeRound}, {@link #forRound}, {@link #beforeGap}
+ *   <tr><td>CATALOG<td>each member of the round, as {@link SyncRound} lists them; before a gap, any new replica<td>{@link #forCatalog}, {@link #beforeGap}
  *   <tr><td>SUBSCRIBER<td>the application<td>{@link #forCursor}
  *   <tr><td>READ_RIGHT<td>the network's owner, to grant the topic to this node or to an uplink<td>{@link #forReadRight}, {@link #forUplinkRight}
- *   <tr><td>EARLIER_RUN<td>the node from which a new run came; then gossip's peers<td>{@link #forEarlierRun}
+ *   <tr><td>EARLIER_RUN<td>the node from which a new run came, or else the hubs; the author, if it is a new peer; then gossip's peers<td>{@link #forEarlierRun}
  *   <tr><td>TRANSFER<td>any replica that lists the next batch, and this node's validator and disk<td>{@link #forTransfer}
  *   <tr><td>GRACE_PERIOD<td>such a replica or member that is out of reach; any peer, if the last has left<td>{@link #forTransfer}, {@link #forCatalog}, {@link #beforeHoleRound}
  *   <tr><td>LIVE_REPAIR<td>the peers that gossip has asked for a batch<td>{@link #beforeGap}, {@link #forLiveRepair}
@@ -76,10 +76,10 @@ public final class CompletenessPolicy {
   private static final long GATHER_MILLIS = 1_000;
   private static final long GATHER_MILLIS_MAX = 3_000;
 
-  /** A replica that is in sync and has sent no notice holds a round for no longer. */
+  /** A replica that is in sync and has sent no notice holds a round for no longer, except before a gap. */
   private static final long IN_SYNC_MILLIS = 500;
 
-  /** A replica that was listed before holds back an author's new run for no longer. */
+  /** The round before an author's new run waits no longer for the catalog of a replica that was listed before. */
   private static final long RUN_ORDER_MILLIS = 5_000;
 
   /** Live batches overtake each other. A hole that is younger than this starts no round. */
