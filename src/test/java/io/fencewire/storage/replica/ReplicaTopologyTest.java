@@ -119,6 +119,19 @@ class ReplicaTopologyTest {
     assertThat(topology.isAskedDirectly(device)).isFalse();
   }
 
+  @Test
+  void aHubRecognisesAGatewayThatHasDialledIt() {
+    become(Kind.HUB);
+    ReplicaState peer = add(Relation.EDGE_PEER);
+    assertThat(topology.forwardsForSite(peer)).isFalse();
+    assertThat(topology.mayForward(peer)).isFalse();
+
+    links.filters.put(peer.peer(), TopicFilter.NONE.withSiteMark());
+    assertThat(topology.forwardsForSite(peer)).isTrue();
+    assertThat(topology.mayForward(peer)).isTrue();
+    assertThat(topology.hasUplink()).as("it is that gateway's hub").isTrue();
+  }
+
   private void become(Kind kind) {
     hasFolder = kind != Kind.FULL_NODE;
     links.own = kind == Kind.EDGE_NODE || kind == Kind.DEVICE ? TopicFilter.NONE : null;
