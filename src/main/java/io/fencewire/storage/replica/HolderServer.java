@@ -57,9 +57,9 @@ public final class HolderServer {
    * Whether a listing reaches beyond what the catalog shows to a table of this name, or to a reader. A
    * kept end shows a hole, and the client asks for that if it needs it. Tables skip many ends.
    */
-  private boolean isUnshown(LogIndex log, LogIndex.Listing listing, @Nullable String table) {
+  private boolean isBeyondCatalog(LogIndex log, LogIndex.Listing listing, @Nullable String table) {
     long last = listing.ranges().last();
-    if (last <= log.served(false).last() || log.isInFlight(last, node.clock().now())) {
+    if (last <= log.served(false).last()) {
       return false;
     }
     if (table == null) {
@@ -71,6 +71,12 @@ public final class HolderServer {
     TableCoverage own = servedTable(log.topic(), table);
     return (own == null || last > own.covered(log.id()).last())
         && (last > log.keptEnd() || log.topic().logs.size() >= SectionDigest.BUCKETS);
+  }
+
+  /** The same, unless gossip is about to bring those batches. */
+  private boolean isUnshown(LogIndex log, LogIndex.Listing listing, @Nullable String table) {
+    return !log.isInFlight(listing.ranges().last(), node.clock().now())
+        && isBeyondCatalog(log, listing, table);
   }
 
   private static @Nullable TableCoverage servedTable(TopicIndex topic, String name) {
@@ -286,9 +292,11 @@ public final class HolderServer {
 
     private void findUnfetched(LogIndex log) {
       List<LogIndex.Listing> found = log.listings().stream()
-          .filter(one -> one.table() == null && isUnshown(log, one, null) && mayName(one.replica()))
+          .filter(one ->
+              one.table() == null && isBeyondCatalog(log, one, null) && mayName(one.replica()))
           .toList();
-      if (request.mayWait() && node.pulls().isFetching(log)) {
+      boolean isArriving = log.isInFlight(log.lastKnown(), node.clock().now());
+      if (request.mayWait() && (isArriving || node.pulls().isFetching(log))) {
         isPending |= !found.isEmpty();
       } else {
         name(log, found);

@@ -5,18 +5,21 @@ import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.LongStream;
 
-/** The surroundings of replication, for unit tests. Each call returns zero, false or null. */
+/** The surroundings of replication, for unit tests. Each call returns zero, false, an empty list or null. */
 public final class Fakes {
   private Fakes() {}
 
@@ -41,8 +44,8 @@ public final class Fakes {
     InvocationHandler handler = (proxy, method, arguments) -> {
       calls.accept(method.getName(), arguments);
       Class<?> result = method.getReturnType();
-      if (result == LinkView.class) {
-        return of(LinkView.class);
+      if (result == LinkView.class || result == List.class) {
+        return result == List.class ? List.of() : of(LinkView.class);
       }
       return result == long.class ? (Object) 0L : result == boolean.class ? (Object) false : null;
     };
@@ -51,22 +54,32 @@ public final class Fakes {
 
   /** Gossip whose policy has removed these nodes. */
   public static GossipView gossip(Set<PeerId> expelled) {
-    return gossip("isExpelled", arguments -> expelled.contains((PeerId) arguments[0]));
+    return gossip(Map.of("isExpelled", arguments -> expelled.contains((PeerId) arguments[0])));
+  }
+
+  /** Gossip of an open network, on a node that wants every topic. */
+  public static GossipView openGossip() {
+    return gossip(Map.of(
+        "authorizer", arguments -> Authorizer.OPEN,
+        "readScope", arguments -> ReadScope.ALL,
+        "wants", arguments -> true,
+        "fetchingFrom", arguments -> RangeSet.NONE));
   }
 
   /** Gossip that has these links. */
   public static GossipView gossip(LinkView links) {
-    return gossip("links", arguments -> links);
+    return gossip(Map.of("links", arguments -> links));
   }
 
-  private static GossipView gossip(String name, Function<Object[], Object> result) {
+  private static GossipView gossip(Map<String, Function<Object[], Object>> methods) {
     GossipView plain = of(GossipView.class);
     return (GossipView) Proxy.newProxyInstance(
         GossipView.class.getClassLoader(),
         new Class<?>[] {GossipView.class},
-        (proxy, method, arguments) -> method.getName().equals(name)
-            ? result.apply(arguments)
-            : method.invoke(plain, arguments));
+        (proxy, method, arguments) -> {
+          Function<Object[], Object> result = methods.get(method.getName());
+          return result == null ? method.invoke(plain, arguments) : result.apply(arguments);
+        });
   }
 
   public static PeerId peer(int number) {
@@ -76,7 +89,7 @@ public final class Fakes {
   }
 
   /** A batch of one message, with a signature of zeros. */
-  static Batch batch(LogId log, long number, String topic) {
+  public static Batch batch(LogId log, long number, String topic) {
     Bytes filler = Bytes.wrap(new byte[64]);
     return Batch.signed(filler, log, number, number, 0, topic, List.of(filler), any -> filler);
   }
