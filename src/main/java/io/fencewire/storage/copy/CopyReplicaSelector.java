@@ -47,7 +47,7 @@ final class CopyReplicaSelector {
         .toList();
   }
 
-  /** Asks no more nodes than needed: first the primary peers, then the others, then far node.replicas(). */
+  /** Asks no more nodes than needed: first the primary peers, then the others, then far replicas. */
   Set<PeerId> candidates(Demand demand, List<ReplicaState> folders) {
     List<ReplicaState> connected = folders.stream()
         .filter(one -> one.isConnected() && node.topology().receives(one.peer(), demand.log.topic))

@@ -173,7 +173,7 @@ public final class CursorRegistry {
     return waits.list();
   }
 
-  /** The status of the whole node.store(). */
+  /** The status of the whole store. */
   public SyncStatus status() {
     return status.ofNode();
   }
