@@ -152,6 +152,7 @@ class DroppedMessagesTest {
   }
 
   @Test
+  @Tag("timed") // 1,102 declined ranges take 69 replies, all within the flush's 3 s
   void aHubAcknowledgesNoMixedBatchAndAllAfterManyIgnoredMessages() {
     Node till = start("till");
     Node hub = start("hub");
