@@ -11,6 +11,7 @@ import io.fencewire.api.SilentReplicaException;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleRights;
+import io.fencewire.policy.HubRole;
 import io.fencewire.policy.Invitation;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
@@ -68,6 +69,22 @@ public final class NetworkOwner {
    */
   public static Future<String> create(
       Vertx vertx, String folder, String name, int format, String... bootstrap) {
+    return createNetwork(vertx, folder, name, format, false, bootstrap);
+  }
+
+  /**
+   * The same, with the role {@code hub}, by which applications can name their hubs. It reads every
+   * topic and has no other right, which is enough to store, to forward and to run groups.
+   *
+   * @return the invitation of the first hub: member {@code first}, with the role {@code hub}
+   */
+  public static Future<String> createWithHubRole(
+      Vertx vertx, String folder, String name, int format, String... bootstrap) {
+    return createNetwork(vertx, folder, name, format, true, bootstrap);
+  }
+
+  private static Future<String> createNetwork(
+      Vertx vertx, String folder, String name, int format, boolean hasHubRole, String[] bootstrap) {
     if (format != 1 && format != 2) {
       return Future.failedFuture(
           new IllegalArgumentException("the policy format must be 1 or 2, not " + format));
@@ -85,8 +102,15 @@ public final class NetworkOwner {
           PrivateNetwork network = new PrivateNetwork(
               PolicyEditor.name("the network name", given(name, "name")), root.peerId());
           PolicyEditor draft = PolicyEditor.first(network, root, owner.peerId());
+          if (hasHubRole) {
+            draft.setRole(new RoleOptions(HubRole.USUAL_NAME).getRights());
+          }
           Policy policy = (format == 1 ? draft : draft.upgrade(addresses))
-              .add(OwnerFolder.key(seed).peerId(), true, FIRST, PolicyEditor.MEMBER_ROLE)
+              .add(
+                  OwnerFolder.key(seed).peerId(),
+                  true,
+                  FIRST,
+                  hasHubRole ? HubRole.USUAL_NAME : PolicyEditor.MEMBER_ROLE)
               .sign(owner);
           return files
               .create(policy, addresses, rootSeed, ownerSeed)

@@ -11,6 +11,9 @@ import java.util.TreeSet;
  * the policy and a verified certificate give a node that role, never its own claim.
  */
 public record HubRole(String name) {
+  /** The role that a new network can get for its hubs. */
+  public static final String USUAL_NAME = "hub";
+
   /**
    * Checks the name.
    *
@@ -18,8 +21,9 @@ public record HubRole(String name) {
    */
   public HubRole {
     if (name.equals(PolicyEditor.MEMBER_ROLE) || name.equals(PolicyEditor.RELAY_ROLE)) {
-      throw new IllegalArgumentException("the role '" + name
-          + "' can't name hubs, because other nodes have it too; give the hubs a role of their own");
+      throw new IllegalArgumentException(
+          "the role '" + name
+              + "' can't name hubs, because other nodes have it too; give the hubs a role of their own");
     }
   }
 

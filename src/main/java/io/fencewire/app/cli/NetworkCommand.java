@@ -39,7 +39,7 @@ public final class NetworkCommand {
   @Command(
       name = "create",
       description =
-          "Creates a network and its owner's folder, and prints the invitation of the member 'first', which has all rights.",
+          "Creates a network and its owner's folder, and prints the invitation of the member 'first'. Without --hub-role it has all rights.",
       mixinStandardHelpOptions = true)
   void create(
       @Parameters(index = "0", paramLabel = "NAME", description = "The network's name.")
@@ -63,14 +63,22 @@ public final class NetworkCommand {
               defaultValue = "1",
               description =
                   "The policy format. Choose 2, for read rights. The default, 1, also admits nodes of the third release.")
-          int format)
+          int format,
+      @Option(
+              names = "--hub-role",
+              description =
+                  "Add the role 'hub', by which applications can name their hubs, and give it to 'first'. It reads everything, and has no other right.")
+          boolean hasHubRole)
       throws IOException {
     CommandLine line = Objects.requireNonNull(spec).commandLine();
     Path folder = named == null ? Path.of(PolicyEditor.name("the network name", name)) : named;
     String absolute = Path.of(directory).resolve(folder).toString();
     String invitation = OwnerRunner.await(
         line,
-        vertx -> NetworkOwner.create(vertx, absolute, name, format, OwnerRunner.texts(bootstrap)));
+        vertx -> hasHubRole
+            ? NetworkOwner.createWithHubRole(
+                vertx, absolute, name, format, OwnerRunner.texts(bootstrap))
+            : NetworkOwner.create(vertx, absolute, name, format, OwnerRunner.texts(bootstrap)));
     line.getOut().println(invitation);
     line.getErr()
         .println(

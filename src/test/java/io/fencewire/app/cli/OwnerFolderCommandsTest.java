@@ -34,6 +34,16 @@ class OwnerFolderCommandsTest {
   }
 
   @Test
+  void createCanGiveTheFirstMemberAHubRoleThatRoleSetAlsoMakes() {
+    run("network create shops --format 2 --hub-role --bootstrap 127.0.0.1:1");
+    run("role set other --offline --read *");
+
+    JsonArray roles = new JsonObject(run("role list --json").out()).getJsonArray("roles");
+    assertThat(roles.getJsonObject(2)).isEqualTo(roles.getJsonObject(3).put("name", "hub"));
+    assertThat(run("member list --offline").out()).containsPattern("first +hub +active +open");
+  }
+
+  @Test
   void theFolderIsTheCurrentDirectoryOrItsOnlySubdirectoryWithAKey() {
     assertThat(run("role list").err())
         .contains("there is no owner.key", "--folder")
