@@ -47,6 +47,11 @@ public record BusAddresses(String node) {
     return prefix() + "refreshers";
   }
 
+  /** Broadcasts to the senders of LAN beacons, one in each JVM with a server. */
+  public String beacons() {
+    return prefix() + "beacons";
+  }
+
   /** Requests for the identity of a JVM of the node. */
   public String identity() {
     return prefix() + "identity";

@@ -1,6 +1,7 @@
 package io.fencewire.refresh;
 
 import io.fencewire.bus.message.KnownAddress;
+import io.fencewire.bus.message.LanPeer;
 import io.fencewire.bus.message.RoleMessage.Snapshot;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.common.BoundedMap;
@@ -68,6 +69,7 @@ final class PeerSelector {
   private final BootstrapTracker bootstrapTracker;
   private final DialCandidatePicker picker;
   private final NoPeerReporter noPeerReporter = new NoPeerReporter();
+  private final LanPeerTable lan;
   private final List<DialTarget> dialsNow = new ArrayList<>();
   private final List<Close> closesNow = new ArrayList<>();
   private final Map<ConnectionToken, DialTarget> ownDials =
@@ -79,6 +81,7 @@ final class PeerSelector {
   private boolean lacksReplacement; // for a peer that is to be rotated away
   private final long startedAt;
   private boolean isPrivate;
+  private boolean seeksLanHub;
   private long edgeWarningAt;
   private long dialFailures;
   private long failuresBefore; // when no peer was missing
@@ -86,9 +89,16 @@ final class PeerSelector {
   /**
    * Starts with an empty book and no peers.
    *
+   * @param lan the nodes that beacons have announced; empty without {@code discovery.lan}
    * @param log receives every step of a rotation
    */
-  PeerSelector(RefreshOptions options, RandomGenerator random, Consumer<String> log, long now) {
+  PeerSelector(
+      RefreshOptions options,
+      LanPeerTable lan,
+      RandomGenerator random,
+      Consumer<String> log,
+      long now) {
+    this.lan = lan;
     this.options = options;
 
     this.cooldownNanos = Math.min(COOLDOWN_NANOS, 2 * options.interval().toNanos());
@@ -140,6 +150,31 @@ final class PeerSelector {
   void policyChanged() {
     isPrivate = true;
     backoff.retryNotAdmitted();
+  }
+
+  /** Says whether this node is an edge node with {@code discovery.lan}, before any connection shows it. */
+  void seekLanHub(boolean isEdgeNode) {
+    seeksLanHub = isEdgeNode;
+  }
+
+  /**
+   * A full node on the LAN, for an edge node that has no uplink. One is dialled at a time, so that
+   * false beacons leave room for the configured addresses. {@link LanNeighbourSelector} dials all
+   * other neighbours.
+   */
+  private Optional<ListenAddress> lanHub(long now) {
+    if (!seeksLanHub || options.dialled() == 0 || peers.dialled() > 0) {
+      return Optional.empty();
+    }
+    List<LanPeer> full =
+        lan.peers(now).stream().filter(peer -> peer.kind() == LanPeer.Kind.FULL).toList();
+    return full.stream().anyMatch(peer -> dials.contains(peer.target()))
+        ? Optional.empty()
+        : full.stream()
+            .filter(peer -> !peers.isConnected(peer.identity()))
+            .map(LanPeer::target)
+            .filter(address -> rules.mayDial(address) && backoff.isOverWithoutPeers(address, now))
+            .findFirst();
   }
 
   /** The peers that have authenticated at the configured addresses. */
@@ -210,6 +245,7 @@ final class PeerSelector {
         candidates.size() < missing || dialFailures > failuresBefore || lacksReplacement;
     boolean asks = knowsTooFew && !options.trustedOnly();
     picker.lostBootstrap(now).forEach(this::dial);
+    lanHub(now).ifPresent(this::dial);
     dialsNow.forEach(address -> bootstrapTracker.dialled(address, now));
     closeSurplus(now);
     return new Actions(
@@ -430,6 +466,7 @@ final class PeerSelector {
     ConnectionToken token = answer.token();
     if (token != null) {
       dials.succeeded(address, now);
+      lan.dialed(address, answer.peer(), now);
       ownDials.put(token, address);
       rotation.dialed(address, token, now);
       if (address instanceof ListenAddress listener) {
@@ -447,6 +484,7 @@ final class PeerSelector {
       backoff.unanswered(address, now);
       return;
     }
+    lan.dialed(address, answer.peer(), now);
     if (answer.refusal() == CloseReason.SURPLUS) {
       dials.refused(now);
     }

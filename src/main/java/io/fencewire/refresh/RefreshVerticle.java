@@ -9,7 +9,10 @@ import io.fencewire.bus.RoleAnnouncer;
 import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.TimerSet;
 import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.Holding;
 import io.fencewire.bus.message.KnownAddress;
+import io.fencewire.bus.message.LanMessage;
+import io.fencewire.bus.message.LanPeer;
 import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleMessage;
@@ -18,10 +21,13 @@ import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.bus.message.SyncMessage.ConfiguredPeers;
 import io.fencewire.bus.message.SyncMessage.DialFailed;
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Outcome;
+import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.ServerId;
 import io.fencewire.policy.PolicyState;
@@ -69,6 +75,7 @@ public final class RefreshVerticle extends VerticleBase {
   private final Supplier<Future<List<DialTarget>>> discovery;
   private final RandomGenerator random;
   private final LongSupplier nanoTime;
+  private final LanPeerTable lanPeers = new LanPeerTable();
   private final PeerSelector selector;
   private final OwnServerRegistry servers = new OwnServerRegistry();
 
@@ -93,6 +100,9 @@ public final class RefreshVerticle extends VerticleBase {
   // Null where Vert.x is not clustered: then there is no other refresher.
   private @Nullable RefresherFailover failover;
 
+  // Null without discovery.lan.
+  private @Nullable LanNeighbourSelector neighbours;
+  private LanPeer.Kind configuredKind = LanPeer.Kind.FULL;
   private NextTick nextTick = NextTick.NONE;
   private boolean hasActed;
   private long discoveredAt;
@@ -142,7 +152,7 @@ public final class RefreshVerticle extends VerticleBase {
     this.random = random;
     this.nanoTime = nanoTime;
     this.selector = new PeerSelector(
-        options, random, line -> LOG.debug("{}: {}", node, line), nanoTime.getAsLong());
+        options, lanPeers, random, line -> LOG.debug("{}: {}", node, line), nanoTime.getAsLong());
     this.discoveredAt = nanoTime.getAsLong() - DISCOVERY_NANOS;
   }
 
@@ -152,8 +162,23 @@ public final class RefreshVerticle extends VerticleBase {
     return this;
   }
 
+  /** Turns LAN discovery on, for the node with this identity and this kind in its options. */
+  public RefreshVerticle withLan(PeerId self, LanPeer.Kind kind) {
+    neighbours = new LanNeighbourSelector(self, lanPeers, random, nanoTime.getAsLong());
+    configuredKind = kind;
+    return this;
+  }
+
+  private LanPeer.Kind kind() {
+    PolicyState policy = bus.policy();
+    return configuredKind.restricted(policy != null && policy.isRestricted());
+  }
+
   private void applyPolicy() {
     selector.policyChanged();
+    if (neighbours != null) {
+      neighbours.policyChanged();
+    }
     selector.setNetworkBootstrap(networkBootstrap.get(), nanoTime.getAsLong());
   }
 
@@ -241,6 +266,8 @@ public final class RefreshVerticle extends VerticleBase {
         selector.exchange().peerTold(received.token(), response.addresses(), now);
       }
       tickSoon();
+    } else if (record instanceof LanMessage said) {
+      hearLan(said, message, now);
     } else if (record instanceof RoleQuestion.AskStats) {
       NodeBus.answer(message, stats());
     } else if (record instanceof RoleQuestion.AskDials) {
@@ -248,6 +275,16 @@ public final class RefreshVerticle extends VerticleBase {
       NodeBus.answer(message, new RoleAnswer.DialsAnswer(isDialing, selector.dialable()));
     } else if (record instanceof RoleQuestion.AskBook) {
       NodeBus.answer(message, new RoleAnswer.BookAnswer(selector.book().saved(now)));
+    }
+  }
+
+  private void hearLan(LanMessage said, Message<BusRecord> message, long now) {
+    if (said instanceof LanMessage.Heard heard && lanPeers.heard(heard.peer(), now)) {
+      tickSoon();
+    } else if (said instanceof LanMessage.AskAddresses asked) {
+      NodeBus.answer(message, new LanMessage.Addresses(lanPeers.addressesOf(asked.peer(), now)));
+    } else if (said instanceof LanMessage.Dialled dialled) {
+      lanPeers.dialed(dialled.address(), dialled.peer(), now);
     }
   }
 
@@ -262,7 +299,8 @@ public final class RefreshVerticle extends VerticleBase {
   }
 
   private void armTick(NextTick next) {
-    long most = selector.isSettled() ? SETTLED_PERIOD_NANOS : PERIOD_NANOS_MAX;
+    boolean isSettled = selector.isSettled() && (neighbours == null || neighbours.isSettled());
+    long most = isSettled ? SETTLED_PERIOD_NANOS : PERIOD_NANOS_MAX;
     long period = Math.min(most, options.interval().toNanos() / 4);
     long jittered = period * 3 / 4 + random.nextLong(period / 2 + 1);
     long now = nanoTime.getAsLong();
@@ -289,7 +327,11 @@ public final class RefreshVerticle extends VerticleBase {
       armTick(nextTick == NextTick.SOON_AFTER_THIS ? NextTick.SOON : NextTick.LATER);
       // If one server were missing, its connections would look as if they had ended.
       if (answers.succeeded() && !snapshots.isEmpty()) {
+        selector.seekLanHub(neighbours != null && kind() != LanPeer.Kind.FULL);
         act(selector.tick(snapshots, askedAt));
+        if (neighbours != null) {
+          selectNeighbours(neighbours, snapshots, askedAt);
+        }
         explainNoPeer();
         discover(askedAt);
       }
@@ -320,12 +362,7 @@ public final class RefreshVerticle extends VerticleBase {
       bus.publish(
           bus.addresses().role(Role.GOSSIP), new ConfiguredPeers(selector.configuredPeers()));
     }
-    for (PeerSelector.Close close : actions.closes()) {
-      client
-          .close(close.token(), close.reason())
-          .onSuccess(
-              answer -> LOG.debug("{}: close of {}: {}", node, close.token(), answer.outcome()));
-    }
+    actions.closes().forEach(close -> close(close.token(), close.reason()));
     actions.dials().forEach(this::dial);
     actions.probes().forEach(this::probe);
     actions.asks().forEach(token -> client.send(token, Lease.NONE, new AddressRequest()));
@@ -333,6 +370,26 @@ public final class RefreshVerticle extends VerticleBase {
         .answers()
         .forEach(answer ->
             client.send(answer.token(), Lease.NONE, new AddressResponse(answer.addresses())));
+  }
+
+  private void selectNeighbours(LanNeighbourSelector lan, List<Snapshot> snapshots, long askedAt) {
+    List<Holding> connections =
+        snapshots.stream().flatMap(one -> one.holdings().stream()).toList();
+    LanNeighbourSelector.Actions actions =
+        lan.tick(kind(), connections, selector.dialing() > 0, askedAt);
+    actions.closes().forEach(token -> close(token, CloseReason.ROTATION));
+    for (ListenAddress address : actions.dials()) {
+      connect(address).onSuccess(answer -> {
+        lan.dialed(address, answer, nanoTime.getAsLong());
+        tickSoon();
+      });
+    }
+  }
+
+  private void close(ConnectionToken token, CloseReason reason) {
+    client
+        .close(token, reason)
+        .onSuccess(answer -> LOG.debug("{}: close of {}: {}", node, token, answer.outcome()));
   }
 
   private void explainNoPeer() {
@@ -366,22 +423,25 @@ public final class RefreshVerticle extends VerticleBase {
             problem -> LOG.warn("{}: peer discovery failed: {}", node, problem.getMessage()));
   }
 
-  private void dial(DialTarget target) {
-    servers
+  private Future<ConnectAnswer> connect(DialTarget target) {
+    return servers
         .takeLeastLoaded()
         .map(server -> client.connect(server, target))
         .orElseGet(() ->
             Future.succeededFuture(ConnectAnswer.undone(Outcome.UNKNOWN, nanoTime.getAsLong())))
-        .onSuccess(answer -> {
-          LOG.debug("{}: dialled {}: {}", node, target, answer);
-          selector.dialed(target, answer, nanoTime.getAsLong());
-          if (selector.peerCount() == 0 && answer.refusal() != null) {
-            bus.publish(
-                bus.addresses().role(Role.GOSSIP),
-                new DialFailed(RedialPolicy.mayBeBusy(answer.refusal())));
-          }
-          tickSoon();
-        });
+        .andThen(answer -> LOG.debug("{}: dialled {}: {}", node, target, answer.result()));
+  }
+
+  private void dial(DialTarget target) {
+    connect(target).onSuccess(answer -> {
+      selector.dialed(target, answer, nanoTime.getAsLong());
+      if (selector.peerCount() == 0 && answer.refusal() != null) {
+        bus.publish(
+            bus.addresses().role(Role.GOSSIP),
+            new DialFailed(RedialPolicy.mayBeBusy(answer.refusal())));
+      }
+      tickSoon();
+    });
   }
 
   private void probe(ListenAddress address) {
@@ -414,6 +474,7 @@ public final class RefreshVerticle extends VerticleBase {
     public Future<?> lead() {
       LOG.info("{}: this JVM is now the leader for peer selection", node);
       return begin()
+          .andThen(begun -> bus.publish(bus.addresses().beacons(), new LanMessage.Solicit()))
           .onFailure(problem -> LOG.warn(
               "{}: the refresher failed to register on the event bus, retrying: {}",
               node,

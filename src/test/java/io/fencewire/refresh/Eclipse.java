@@ -111,7 +111,7 @@ final class Eclipse {
     RefreshOptions defaults = RefreshOptions.defaults();
     RefreshOptions options = new RefreshOptions(
         defaults.dialled(), defaults.interval(), bootstrap, List.of(), null, false);
-    return new PeerSelector(options, random.split(), line -> {}, now);
+    return new PeerSelector(options, new LanPeerTable(), random.split(), line -> {}, now);
   }
 
   private void tick() {

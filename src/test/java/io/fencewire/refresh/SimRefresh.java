@@ -1,7 +1,6 @@
 package io.fencewire.refresh;
 
 import io.fencewire.sim.Actor;
-import io.vertx.core.Deployable;
 import io.vertx.core.Future;
 import java.util.List;
 
@@ -10,7 +9,7 @@ public final class SimRefresh {
   private SimRefresh() {}
 
   /** The real verticle, on simulated ground. */
-  public static Deployable of(String node, RefreshOptions options, Actor actor) {
+  public static RefreshVerticle of(String node, RefreshOptions options, Actor actor) {
     return new RefreshVerticle(
         node,
         options,

@@ -39,7 +39,8 @@ final class Stage {
   private long sequence;
 
   Stage(RefreshOptions options, long seed) {
-    refresh = new PeerSelector(options, new SplittableRandom(seed), line -> {}, now);
+    refresh =
+        new PeerSelector(options, new LanPeerTable(), new SplittableRandom(seed), line -> {}, now);
   }
 
   /** So many peers to dial, and a rotation every 100 s or so. */

@@ -51,6 +51,10 @@ final class ReplicaHost {
   @Nullable
   SimMembership member;
 
+  /** Null without {@code discovery.lan}. */
+  @Nullable
+  SimLan lan;
+
   private final ReplicaNetwork network;
   private final World world;
   private final String name;

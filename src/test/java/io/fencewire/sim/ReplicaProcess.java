@@ -3,6 +3,7 @@ package io.fencewire.sim;
 import io.fencewire.api.ConfiguredTable;
 import io.fencewire.bus.DrainVerticle;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.message.LanPeer;
 import io.fencewire.gossip.GossipOptions;
 import io.fencewire.gossip.ItemFormat;
 import io.fencewire.gossip.SimGossip;
@@ -13,7 +14,9 @@ import io.fencewire.policy.PrivateNetwork;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.NodeKind;
 import io.fencewire.refresh.RefreshOptions;
+import io.fencewire.refresh.RefreshVerticle;
 import io.fencewire.refresh.SimRefresh;
+import io.fencewire.server.BeaconVerticle;
 import io.fencewire.server.ServerOptions;
 import io.fencewire.server.SimServers;
 import io.fencewire.service.history.HistoryVerticle;
@@ -114,9 +117,10 @@ final class ReplicaProcess implements SimServers.Deployer {
             ? Future.succeededFuture()
             : deploy("groups", actor -> host.groups.get()))
         .compose(done -> servers.start(ServerOptions.Purpose.PEERS))
-        .compose(done -> deploy("refresh", actor -> SimRefresh.of(node, refreshOptions(), actor)))
+        .compose(done -> deploy("refresh", this::refresher))
         .compose(done -> deploy(
             "reach", actor -> new ReachVerticle(node, identity.peerId(), kind, reach, servers)))
+        .compose(done -> deployBeacons(gossip))
         .compose(done -> deploy("work", actor -> new WorkVerticle(node, identity.peerId())))
         .compose(done -> host.groups == null
             ? Future.succeededFuture()
@@ -139,12 +143,40 @@ final class ReplicaProcess implements SimServers.Deployer {
     return all;
   }
 
+  private RefreshVerticle refresher(Actor actor) {
+    RefreshVerticle refresher = SimRefresh.of(host.node.name(), refreshOptions(), actor);
+    return host.lan == null
+        ? refresher
+        : refresher.withLan(host.node.identity().peerId(), lanKind());
+  }
+
+  private LanPeer.Kind lanKind() {
+    return LanPeer.Kind.of(host.node.isEdge(), host.isGateway);
+  }
+
+  private Future<?> deployBeacons(GossipOptions gossip) {
+    SimLan lan = host.lan;
+    return lan == null
+        ? Future.succeededFuture()
+        : deploy(
+            "beacons",
+            actor -> new BeaconVerticle(
+                host.node.name(),
+                gossip.network(),
+                host.node.identity().peerId(),
+                lanKind(),
+                SimNet.address(host.address)::port,
+                lan.transport(actor, host.address)));
+  }
+
   /** It dials only the peers that the schedule has chosen. */
   private RefreshOptions refreshOptions() {
     List<TrustedPeer> trusted = host.dialled.stream()
         .map(peer -> TrustedPeer.parse(SimNet.address(peer.address).toString()))
         .toList();
-    return new RefreshOptions(0, DEFAULTS.refresh().interval(), List.of(), trusted, null, false);
+    int outbound = host.lan == null ? 0 : 1; // for a hub that it discovers
+    return new RefreshOptions(
+        outbound, DEFAULTS.refresh().interval(), List.of(), trusted, null, false);
   }
 
   private @Nullable DiskJournal openJournal(GossipOptions gossip) throws IOException {

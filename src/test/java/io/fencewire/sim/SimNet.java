@@ -34,6 +34,7 @@ public final class SimNet {
   private final Map<Integer, SharedLink> sharedDown = new HashMap<>();
   private final Map<List<Integer>, SharedLink> between = new HashMap<>();
   private final List<Actor> aims = new ArrayList<>();
+  private final Map<Integer, SimLan> lans = new HashMap<>();
   private final int kernelBytes;
   private Consumer<SimEnd> witness = end -> {};
   private int hiddenFrom = Integer.MAX_VALUE;
@@ -114,6 +115,16 @@ public final class SimNet {
    */
   void hideFrom(int host) {
     hiddenFrom = host;
+  }
+
+  /** The hosts of one LAN can dial each other, although they are hidden. */
+  void attach(int host, SimLan lan) {
+    lans.put(host, lan);
+  }
+
+  private boolean isHidden(int host, int dialler) {
+    SimLan lan = lans.get(host);
+    return host >= hiddenFrom && (lan == null || !lan.equals(lans.get(dialler)));
   }
 
   /** Cuts the link between two hosts, or heals it. */
@@ -285,7 +296,10 @@ public final class SimNet {
   }
 
   private void arrive(SimEnd dialler, ListenAddress to, int there) {
-    if (there < 0 || there >= hiddenFrom || cut[dialler.host()][there] || vanished[there]) {
+    if (there < 0
+        || isHidden(there, dialler.host())
+        || cut[dialler.host()][there]
+        || vanished[there]) {
       return; // the dialler runs out of patience
     }
     long back = latency(there, dialler.host(), true);

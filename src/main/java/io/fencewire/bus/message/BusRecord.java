@@ -13,6 +13,7 @@ public sealed interface BusRecord
         Delivery,
         ReaderMessage,
         RefreshMessage,
+        LanMessage,
         Announcement,
         DirectMessage,
         HistoryMessage,
