@@ -27,6 +27,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.ServerId;
+import io.fencewire.policy.HubRole;
 import io.fencewire.policy.Invitation;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.KeyFile;
@@ -561,6 +562,12 @@ public final class NodeVerticle extends VerticleBase {
               .setBackoff(group.backoff(), group.maxBackoff())
               .setHandlerTimeout(group.timeout())
               .setFromNow(group.isFromNow()));
+      HubRole role = group.hubs().role();
+      if (role == null) {
+        hub.setHubs(group.name(), group.hubs().identities());
+      } else {
+        hub.setHubRole(group.name(), role.name());
+      }
     }
     return hub;
   }

@@ -4,6 +4,8 @@ import io.fencewire.api.client.ArgumentCheck;
 import io.fencewire.api.group.InstanceSettings;
 import io.fencewire.api.reader.DispatchPolicy;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.GroupHubList;
+import io.fencewire.policy.HubRole;
 import io.fencewire.protocol.wire.GroupMessage;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicMessage;
@@ -18,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Options of one instance of a consumer group. Retries and the timeout are configured on the hub. */
 public final class ConsumerOptions {
-  private List<PeerId> hubs = List.of();
+  private GroupHubList hubs = GroupHubList.NONE;
   private int concurrency = 1;
   private int maxBatchSize = 500;
   private long maxBatchWaitMillis;
@@ -30,14 +32,27 @@ public final class ConsumerOptions {
   public ConsumerOptions() {}
 
   /**
-   * The only nodes from which the instance takes messages. It works for one at a time: the first that accepts it. Hubs
-   * share no offsets, so a group that is configured on two handles each message twice.
+   * The only nodes from which the instance takes messages. It works for one at a time: the first that accepts it. Those
+   * hubs share their offsets only if the group's configuration names them too. Otherwise each delivers every message.
    */
   public ConsumerOptions setHubs(PeerId... identities) {
-    hubs = Stream.of(ArgumentCheck.given(identities, "hubs"))
-        .map(one -> ArgumentCheck.given(one, "hub"))
-        .distinct()
-        .toList();
+    hubs = new GroupHubList(
+        Stream.of(ArgumentCheck.given(identities, "hubs"))
+            .map(one -> ArgumentCheck.given(one, "hub"))
+            .distinct()
+            .toList(),
+        null);
+    return this;
+  }
+
+  /**
+   * In a private network, takes messages from whichever node with this role delivers the group. A hub can then be
+   * replaced without a change here. It replaces {@link #setHubs}.
+   *
+   * @throws IllegalArgumentException for {@code member} and {@code relay}, which other nodes have too
+   */
+  public ConsumerOptions setHubRole(String role) {
+    hubs = new GroupHubList(List.of(), new HubRole(ArgumentCheck.given(role, "role")));
     return this;
   }
 
@@ -72,7 +87,7 @@ public final class ConsumerOptions {
   InstanceSettings toSettings() {
     if (hubs.isEmpty()) {
       throw new IllegalArgumentException(
-          "an instance of a group needs its hub's identity: call setHubs");
+          "an instance of a group needs its hub's identity: call setHubs, or setHubRole");
     }
     return new InstanceSettings(
         hubs, concurrency, exceptionHandler, endDelegate, revocationDelegate);

@@ -3,14 +3,18 @@ package io.fencewire.api;
 import io.fencewire.bus.message.ReaderMessage.KnownReader;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.TopicSelector;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** A consumer group, as its hub sees it. */
 public final class GroupStatus {
   private final KnownReader reader;
   private final List<Member> members;
+  private final List<Hub> hubs;
+  private final @Nullable String hubRole;
 
   GroupStatus(JsonObject json, List<KnownReader> readers) {
     String name = json.getString("name");
@@ -22,6 +26,10 @@ public final class GroupStatus {
             "the reader of group '" + name + "' has not started yet; retry"));
     members = json.getJsonArray("members").stream()
         .map(one -> new Member((JsonObject) one))
+        .toList();
+    hubRole = json.getString("hubRole");
+    hubs = json.getJsonArray("hubs", new JsonArray()).stream()
+        .map(one -> new Hub((JsonObject) one))
         .toList();
   }
 
@@ -58,10 +66,54 @@ public final class GroupStatus {
     return members;
   }
 
+  /** The hubs that share its state, with this one. Empty if this hub has the group alone. A standby has no members. */
+  public List<Hub> hubs() {
+    return hubs;
+  }
+
+  /** The role that names its hubs; empty if they are listed, or if this hub has the group alone. */
+  public Optional<String> hubRole() {
+    return Optional.ofNullable(hubRole);
+  }
+
   @Override
   public String toString() {
     return "GroupStatus[name=" + name() + ", topic=" + topic() + ", lag=" + lag() + ", deadLetters="
-        + deadLetters() + ", members=" + members + "]";
+        + deadLetters() + ", members=" + members + (hubs.isEmpty() ? "" : ", hubs=" + hubs) + "]";
+  }
+
+  /** One hub of the group, as the asked hub sees it. */
+  public static final class Hub {
+    private final JsonObject json;
+
+    private Hub(JsonObject json) {
+      this.json = json;
+    }
+
+    /** The identity of its node. */
+    public PeerId identity() {
+      return PeerId.parse(json.getString("identity"));
+    }
+
+    /** Whether it delivers the group's messages. */
+    public boolean isActive() {
+      return json.getBoolean("active");
+    }
+
+    /** Whether it answers, and takes the group's changes. */
+    public boolean isReplicating() {
+      return json.getBoolean("replicating");
+    }
+
+    /** Why it does not replicate; empty if it does, or has only just been asked. */
+    public String problem() {
+      return json.getString("problem");
+    }
+
+    @Override
+    public String toString() {
+      return json.encode();
+    }
   }
 
   /** One instance. A node may run several. */

@@ -179,6 +179,11 @@ public record BusAddresses(String node) {
     return prefix() + "group." + name;
   }
 
+  /** The JVM that exchanges a consumer group's state with the other hubs. */
+  public String groupReplicator(String name) {
+    return prefix() + "group-replicator." + name;
+  }
+
   /** Where commands in JSON are answered. */
   public String json() {
     return prefix() + "json";

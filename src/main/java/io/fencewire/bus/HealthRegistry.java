@@ -26,6 +26,8 @@ public final class HealthRegistry {
     WRITE,
     /** The admin port's certificate is not valid, or can't be renewed, which degrades the node. */
     CERTIFICATE,
+    /** A machine that stands in for this one is missing, which degrades the node. */
+    REDUNDANCY,
     /** Strangers can join. The operator may want that, so it does not degrade the node. */
     EXPOSURE
   }

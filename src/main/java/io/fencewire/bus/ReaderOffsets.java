@@ -7,6 +7,7 @@ import io.fencewire.bus.message.ReaderMessage;
 import io.fencewire.bus.message.ReaderMessage.ReaderCall;
 import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
 import io.fencewire.peer.Gap;
+import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -45,6 +46,14 @@ public interface ReaderOffsets extends Shareable {
      * @return completes, on any thread, when the reader may go on
      */
     Future<?> put(Position offset);
+
+    /** These messages are finished, though earlier ones may not be. That is kept only in memory, for a group's other hubs. */
+    default void finish(List<MessageId> ids) {}
+
+    /** The numbers of such messages after the offsets, also those that other hubs have finished. */
+    default List<LogRange> finished() {
+      return List.of();
+    }
 
     /** Replaces the saved attempts. Completes, on any thread, when they would survive a crash. */
     Future<?> saveAttempts(List<Attempts.Count> counts);

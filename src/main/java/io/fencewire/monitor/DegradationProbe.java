@@ -61,7 +61,9 @@ public final class DegradationProbe {
         "membership",
         member.compose(gauges -> membership(bus, gauges)),
         "reader",
-        findings(bus, HealthRegistry.Subject.READER));
+        findings(bus, HealthRegistry.Subject.READER),
+        "redundancy",
+        findings(bus, HealthRegistry.Subject.REDUNDANCY));
   }
 
   private static Future<String> stuckRules(NodeBus bus) {

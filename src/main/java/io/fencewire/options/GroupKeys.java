@@ -2,10 +2,13 @@ package io.fencewire.options;
 
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
+import io.fencewire.policy.GroupHubList;
+import io.fencewire.policy.HubRole;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.Backpressure;
 import io.fencewire.storage.journal.RetentionRule;
 import io.vertx.core.json.JsonObject;
+import java.text.Normalizer;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +25,9 @@ final class GroupKeys {
       "1 to 60 letters, digits, dots, dashes or underscores", "[\\p{L}\\p{N}._-]{1,60}");
   private static final OptionType<String> PATTERN =
       OptionType.text("a pattern such as orders.*", "(?s).+");
-  private static final OptionType<List<PeerId>> INSTANCES =
+  private static final OptionType<String> ROLE =
+      OptionType.text("the name of a role", "\\S{1,255}");
+  private static final OptionType<List<PeerId>> IDENTITIES =
       OptionType.list("a list of identities, of 64 hexadecimal digits each", PeerId::parse);
 
   static final OptionKey<List<GroupSpec>> GROUPS = OptionKey.of(
@@ -39,7 +44,9 @@ final class GroupKeys {
               "backoff",
               "maxBackoff",
               "timeout",
-              "fromNow"),
+              "fromNow",
+              "hubs",
+              "hubRole"),
           GroupKeys::read,
           GroupKeys::write,
           StorageKeys::warning),
@@ -83,7 +90,7 @@ final class GroupKeys {
     if (earlier.stream().anyMatch(one -> one.name().equals(name))) {
       throw entry.wrong("another group has the name " + name);
     }
-    List<PeerId> instances = entry.optional("instances", INSTANCES);
+    List<PeerId> instances = entry.optional("instances", IDENTITIES);
     if (instances != null && instances.isEmpty()) {
       throw entry.wrong(
           "instances is empty; list identities, or in a private network leave it out");
@@ -105,7 +112,42 @@ final class GroupKeys {
         backoff,
         Objects.requireNonNullElse(max, Collections.max(List.of(backoff, MAX_BACKOFF))),
         Objects.requireNonNullElse(entry.optional("timeout", OptionType.duration()), TIMEOUT),
-        Objects.requireNonNullElse(entry.optional("fromNow", OptionType.flag()), false));
+        Objects.requireNonNullElse(entry.optional("fromNow", OptionType.flag()), false),
+        hubs(entry));
+  }
+
+  /** Reads the fields {@code hubs} and {@code hubRole}, of which at most one is given. */
+  static GroupHubList hubs(RuleList.Entry entry) {
+    List<PeerId> listed = entry.optional("hubs", IDENTITIES);
+    String role = entry.optional("hubRole", ROLE);
+    if (listed != null && role != null) {
+      throw entry.wrong("give either hubs or hubRole");
+    }
+    if (listed != null) {
+      List<PeerId> hubs = listed.stream().distinct().toList();
+      if (hubs.isEmpty() || hubs.size() > GroupHubList.LISTED_MAX) {
+        throw entry.wrong("hubs has " + hubs.size() + " identities; list 1 to "
+            + GroupHubList.LISTED_MAX + ", or leave it out");
+      }
+      return new GroupHubList(hubs, null);
+    }
+    try {
+      return role == null
+          ? GroupHubList.NONE
+          : new GroupHubList(
+              List.of(), new HubRole(Normalizer.normalize(role, Normalizer.Form.NFC)));
+    } catch (IllegalArgumentException cause) {
+      throw entry.wrong(String.valueOf(cause.getMessage()));
+    }
+  }
+
+  static void writeHubs(GroupHubList hubs, JsonObject json) {
+    HubRole role = hubs.role();
+    if (role != null) {
+      json.put("hubRole", role.name());
+    } else if (!hubs.isEmpty()) {
+      json.put("hubs", IDENTITIES.write().apply(hubs.identities()));
+    }
   }
 
   private static String selector(RuleList.Entry entry) {
@@ -134,11 +176,12 @@ final class GroupKeys {
         TopicSelector.isPattern(group.selector()) ? "pattern" : "topic",
         TopicSelector.text(group.selector()));
     if (!group.instances().isEmpty()) {
-      json.put("instances", INSTANCES.write().apply(group.instances()));
+      json.put("instances", IDENTITIES.write().apply(group.instances()));
     }
     if (group.maxAttempts() != Integer.MAX_VALUE) {
       json.put("maxAttempts", group.maxAttempts());
     }
+    writeHubs(group.hubs(), json);
     var duration = OptionType.duration().write();
     return json.put("backoff", duration.apply(group.backoff()))
         .put("maxBackoff", duration.apply(group.maxBackoff()))

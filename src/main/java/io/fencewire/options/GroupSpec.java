@@ -1,6 +1,7 @@
 package io.fencewire.options;
 
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.GroupHubList;
 import java.time.Duration;
 import java.util.List;
 
@@ -10,6 +11,7 @@ import java.util.List;
  * @param selector its topic, or the name of its pattern
  * @param instances empty if the policy decides
  * @param maxAttempts {@link Integer#MAX_VALUE} for no limit
+ * @param hubs those that share its state; none if this hub has the group alone
  */
 public record GroupSpec(
     String name,
@@ -19,4 +21,5 @@ public record GroupSpec(
     Duration backoff,
     Duration maxBackoff,
     Duration timeout,
-    boolean isFromNow) {}
+    boolean isFromNow,
+    GroupHubList hubs) {}

@@ -3,6 +3,7 @@ package io.fencewire.api.group;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.GroupHubList;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.TopicSelector;
@@ -11,11 +12,12 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Who may be an instance of a consumer group.
+ * Who may be an instance of a consumer group, and who a hub.
  *
  * @param instances if there are any, they replace the right to handle, but never the right to read
+ * @param hubs those that share the group's state; none if this hub has the group alone
  */
-public record GroupAccess(String name, String selector, Set<PeerId> instances) {
+public record GroupAccess(String name, String selector, Set<PeerId> instances, GroupHubList hubs) {
   /** Why a node may not; null if it may. The text does not reveal the topic. */
   @Nullable
   String denial(Authorizer policy, PeerId node, @Nullable PeerId issuer) {

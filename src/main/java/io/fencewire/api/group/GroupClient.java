@@ -7,6 +7,8 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.GroupHubList;
+import io.fencewire.policy.HubRole;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.GroupMessage;
 import io.fencewire.protocol.wire.GroupMessage.Intent;
@@ -17,32 +19,59 @@ import io.fencewire.protocol.wire.GroupMessage.Rejected;
 import io.fencewire.protocol.wire.GroupMessage.ToHub;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
 
 /** Sends an instance's requests to its hubs, of which one may be its own node. */
-record GroupClient(NetworkPort network, List<PeerId> hubs, Join join, LongSupplier millis) {
+record GroupClient(NetworkPort network, GroupHubList hubs, Join join, LongSupplier millis) {
   private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(5);
   private static final Duration REPORT_TIMEOUT = Duration.ofMillis(GroupMessage.START_MILLIS);
 
   /** A full chunk may take long. Reports keep the lease meanwhile. */
   private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(30);
 
-  /** Joins at the first hub that accepts. Fails with a {@link PeerException}, unless all have refused. */
-  Future<GroupSession> open() {
-    Future<GroupSession> session = open(hubs.get(0));
-    for (PeerId hub : hubs.subList(1, hubs.size())) {
-      session = session.recover(earlier -> open(hub).recover(later -> {
-        String both = earlier.getMessage() + "; " + later.getMessage();
-        return Future.failedFuture(
-            earlier instanceof PeerException || later instanceof PeerException
-                ? ApiAccess.get().peerException(Failure.NOT_CONNECTED, both)
-                : new IllegalStateException(both));
-      }));
-    }
-    return session;
+  /**
+   * Joins at the first hub that accepts. Fails with a {@link PeerException}, unless all have refused.
+   *
+   * @param hasStandbys whether the hubs are known to share their state. Then all are asked at once, so a lost one costs no time
+   */
+  Future<GroupSession> open(boolean hasStandbys) {
+    HubRole role = hubs.role();
+    return network.call(() -> {
+      List<PeerId> all = hubs.resolve(network.bus().policy());
+      if (role != null && all.isEmpty()) {
+        return Future.failedFuture(ApiAccess.get()
+            .peerException(
+                Failure.NOT_CONNECTED,
+                "can't join group '" + join.group() + "': no node with the role '" + role.name()
+                    + "' is known yet"));
+      }
+      boolean isParallel = hasStandbys || role != null;
+      Promise<GroupSession> first = Promise.promise();
+      Future<GroupSession> inOrder = open(all.get(0)).onSuccess(first::tryComplete);
+      for (PeerId hub : all.subList(1, all.size())) {
+        Future<GroupSession> begun = isParallel ? open(hub).onSuccess(first::tryComplete) : null;
+        inOrder = inOrder.recover(earlier -> (begun == null ? open(hub) : begun)
+            .recover(later -> Future.failedFuture(both(earlier, later))));
+      }
+      inOrder.onComplete(first::tryComplete, first::tryFail);
+      return first.future();
+    });
+  }
+
+  private static Throwable both(Throwable earlier, Throwable later) {
+    String both = earlier.getMessage() + "; " + later.getMessage();
+    return earlier instanceof PeerException || later instanceof PeerException
+        ? ApiAccess.get().peerException(Failure.NOT_CONNECTED, both)
+        : new IllegalStateException(both);
+  }
+
+  /** Whether the hub of a session is still one of the named ones. It may have lost its role. */
+  boolean isNamed(GroupSession session) {
+    return hubs.includes(network.bus().policy(), session.hub);
   }
 
   private Future<GroupSession> open(PeerId hub) {

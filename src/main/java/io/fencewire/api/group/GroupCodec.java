@@ -12,12 +12,17 @@ import io.fencewire.protocol.wire.GroupMessage;
 import io.fencewire.protocol.wire.GroupMessage.CallEnd;
 import io.fencewire.protocol.wire.GroupMessage.CallResult;
 import io.fencewire.protocol.wire.GroupMessage.Chunk;
+import io.fencewire.protocol.wire.GroupMessage.HubPhase;
+import io.fencewire.protocol.wire.GroupMessage.HubStatus;
 import io.fencewire.protocol.wire.GroupMessage.Intent;
 import io.fencewire.protocol.wire.GroupMessage.Join;
 import io.fencewire.protocol.wire.GroupMessage.Joined;
 import io.fencewire.protocol.wire.GroupMessage.Poll;
 import io.fencewire.protocol.wire.GroupMessage.Rejected;
 import io.fencewire.protocol.wire.GroupMessage.Rejection;
+import io.fencewire.protocol.wire.GroupMessage.StatePart;
+import io.fencewire.protocol.wire.GroupMessage.Update;
+import io.fencewire.protocol.wire.GroupMessage.Updated;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
@@ -57,11 +62,24 @@ final class GroupCodec {
         writeText(out.u64(result.call()).constant(result.end()).u16(result.index()), result.why());
       }
     } else if (message instanceof Joined joined) {
-      out.u8(3).u64(joined.session()).u64(joined.timeoutMillis());
+      out.u8(3).u64(joined.session()).u64(joined.timeoutMillis()).u8(joined.hasStandbys() ? 1 : 0);
     } else if (message instanceof Chunk chunk) {
       out.u8(4).u32(chunk.bytes().size()).bytes(chunk.bytes());
     } else if (message instanceof Rejected rejected) {
       writeText(out.u8(5).constant(rejected.kind()), rejected.why());
+    } else if (message instanceof Update update) {
+      TopicMessage.encode(update.group(), out.u8(6));
+      TopicMessage.encode(update.selector(), out);
+      StatePart part = update.part();
+      writeStatus(out, update.status()).u8(part == null ? 0 : 1);
+      if (part != null) {
+        out.u64(part.receiverRun()).u64(part.transfer()).u32(part.total()).u32(part.offset());
+        out.u32(part.bytes().size()).bytes(part.bytes());
+      }
+    } else if (message instanceof Updated updated) {
+      writeStatus(out.u8(7), updated.status())
+          .u32(updated.received())
+          .u8(updated.isFlushed() ? 1 : 0);
     }
     return Bytes.wrap(out.toArray());
   }
@@ -86,11 +104,56 @@ final class GroupCodec {
             (int) within(in.u16("capacity"), 0, DispatchPolicy.CONCURRENCY_MAX, "capacity"),
             within(in.u64("received"), 0, Long.MAX_VALUE, "received"),
             readResults(in));
-      case 3 -> new Joined(in.u64("session"), within(in.u64("timeout"), 1, 1L << 40, "timeout"));
+      case 3 ->
+        new Joined(
+            in.u64("session"),
+            within(in.u64("timeout"), 1, 1L << 40, "timeout"),
+            in.remaining() > 0 && in.flag("standbys"));
       case 4 -> new Chunk(in.bytes(in.u32("length"), "chunk"));
       case 5 -> new Rejected(in.constant(Rejection.values(), "rejection"), readText(in));
+      case 6 ->
+        new Update(
+            TopicMessage.decode(in),
+            TopicMessage.decode(in),
+            readStatus(in),
+            in.flag("part") ? readPart(in) : null);
+      case 7 ->
+        new Updated(
+            readStatus(in),
+            (int) within(in.u32("received"), 0, GroupMessage.TRANSFER_BYTES, "received"),
+            in.flag("flushed"));
       default -> throw new WireException("a group message has the unknown kind " + kind);
     };
+  }
+
+  private static ByteWriter writeStatus(ByteWriter out, HubStatus status) {
+    return out.u64(status.run())
+        .u64(status.sequence())
+        .constant(status.phase())
+        .u64(status.term())
+        .u8(status.rank())
+        .u8(status.isAsked() ? 1 : 0)
+        .u64(status.newMillis());
+  }
+
+  private static HubStatus readStatus(ByteReader in) throws WireException {
+    return new HubStatus(
+        in.u64("run"),
+        in.u64("sequence"),
+        in.constant(HubPhase.values(), "phase"),
+        within(in.u64("term"), 0, 1L << 60, "term"),
+        in.u8("rank"),
+        in.flag("asked"),
+        within(in.u64("age"), -1, 1L << 40, "age"));
+  }
+
+  private static StatePart readPart(ByteReader in) throws WireException {
+    long receiverRun = in.u64("receiver");
+    long transfer = in.u64("transfer");
+    int total = (int) within(in.u32("total"), 1, GroupMessage.TRANSFER_BYTES, "total");
+    int offset = (int) within(in.u32("offset"), 0, total - 1L, "offset");
+    long length = within(in.u32("length"), 1, total - offset, "length");
+    return new StatePart(receiverRun, transfer, total, offset, in.bytes(length, "part"));
   }
 
   private static List<CallResult> readResults(ByteReader in) throws WireException {
@@ -203,7 +266,7 @@ final class GroupCodec {
         : LogText.printable(new String(in.array(length, "text"), StandardCharsets.UTF_8));
   }
 
-  private static long within(long value, long min, long max, String field) throws WireException {
+  static long within(long value, long min, long max, String field) throws WireException {
     if (value < min || value > max) {
       throw new WireException(field + " is " + value + "; expected " + min + " to " + max);
     }

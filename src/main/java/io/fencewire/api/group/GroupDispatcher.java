@@ -16,7 +16,6 @@ import io.fencewire.api.reader.ReaderTarget.NotDeliveredException;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
-import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
@@ -40,17 +39,17 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Connects one group's durable reader to its {@link GroupRoster}, and answers the instances. Use it from the hub's context. */
-final class GroupDispatcher implements ReaderTarget {
+final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
   private static final Logger LOG = LoggerFactory.getLogger(GroupDispatcher.class);
 
   private static final long HOLD_MILLIS = 1_000;
@@ -61,13 +60,16 @@ final class GroupDispatcher implements ReaderTarget {
   /** A partition or a kill looks like a crash. So a message's first lost instances use no attempt. */
   private static final int FREE_LOSSES = 2;
 
+  /** A reader that restarts has its name again within this time, unless another JVM has taken it. */
+  private static final long REOPEN_MILLIS = 3_000;
+
   private static final Chunk EMPTY = new Chunk(Bytes.EMPTY);
   private static final Rejected NO_SESSION =
       new Rejected(Rejection.UNAVAILABLE, "the session has ended");
   static final Rejected INACTIVE =
       new Rejected(Rejection.UNAVAILABLE, "the group's reader does not run yet");
 
-  private final PeerNetwork network;
+  private final NetworkPort network;
   private final ReaderClient readers;
   private final NodeBus bus;
   private final Context context;
@@ -85,6 +87,11 @@ final class GroupDispatcher implements ReaderTarget {
   private Authorizer applied = Authorizer.OPEN;
   private @Nullable Runnable wake;
   private MessageConsumer<?>[] consumers = {};
+  private @Nullable GroupStandby standby;
+  private Runnable readingListener = () -> {};
+  private volatile long releasedAt = Long.MAX_VALUE;
+  private long quietAt;
+  private boolean isNew;
   private boolean isFirstRun;
   private boolean isFlushQueued;
 
@@ -98,7 +105,7 @@ final class GroupDispatcher implements ReaderTarget {
       ReaderSettings options,
       JobRegistry.Handler jobs,
       Map<PeerId, Integer> heldByNode) {
-    this.network = network.network();
+    this.network = network;
     this.readers = readers;
     this.bus = network.bus();
     this.context = network.vertx().getOrCreateContext();
@@ -112,15 +119,16 @@ final class GroupDispatcher implements ReaderTarget {
     this.roster = new GroupRoster(0, Long.MAX_VALUE, 0);
   }
 
-  /** Runs the reader until the verticle is undeployed. */
-  Future<PeerNetwork.Subscription> start(boolean isNew) {
-    isFirstRun = isNew;
+  /** Runs the reader until the verticle is undeployed. With {@code isCreated}, this JVM has had no such reader. */
+  Future<PeerNetwork.Subscription> start(boolean isCreated) {
+    isNew = isCreated;
+    isFirstRun = isCreated && !bus.isClustered();
     return readers.read(
         access.selector(),
         access.name(),
         EnvelopeCodec.RAW,
         (author, problem) -> {},
-        options,
+        access.hubs().isEmpty() ? options : options.fromOldest(),
         new DispatchPolicy(
             this, true, DispatchPolicy.READ_AHEAD_MAX, true, DispatchPolicy.READ_AHEAD_MAX),
         this::call);
@@ -138,46 +146,151 @@ final class GroupDispatcher implements ReaderTarget {
   }
 
   @Override
+  public boolean hasStandbys() {
+    return !access.hubs().isEmpty();
+  }
+
+  @Override
   public boolean hasLocalHandler() {
     return roster.members().stream().anyMatch(member -> member.peer.equals(self));
+  }
+
+  @Override
+  public void acquired(Runnable listener) {
+    readingListener = listener;
+    releasedAt = Long.MAX_VALUE;
+    if (standby == null && !access.hubs().isEmpty()) {
+      quietAt = now() + (isFirstRun ? 0 : GroupMessage.START_MILLIS);
+      standby = new GroupStandby(
+          network,
+          self,
+          access,
+          isNew,
+          options.isFromNow(),
+          readers.admin(access.selector(), access.name()),
+          this,
+          this::now);
+      isNew = false;
+      isFirstRun = false;
+      listen();
+      standby.tick();
+    }
+  }
+
+  @Override
+  public void released() {
+    releasedAt = now();
+  }
+
+  @Override
+  public boolean mayRead() {
+    return access.hubs().isEmpty() || (standby != null && standby.mayRead());
+  }
+
+  @Override
+  public void readingChanged() {
+    context.runOnContext(turn -> readingListener.run());
   }
 
   /** It waits until no call of an earlier reader can begin. */
   @Override
   public void attach(Runnable reader) {
-    close();
+    endSessions();
+    if (standby == null) {
+      quietAt = now() + (isFirstRun ? 0 : GroupMessage.START_MILLIS);
+      listen();
+    }
     wake = reader;
-    roster = new GroupRoster(
-        options.retryPolicy().timeoutMillis(),
-        now() + (isFirstRun ? 0 : GroupMessage.START_MILLIS),
-        now());
+    roster = new GroupRoster(options.retryPolicy().timeoutMillis(), quietAt, now());
     isFirstRun = false;
+    stepSoon();
+  }
+
+  private void listen() {
+    stopListening();
     consumers = new MessageConsumer<?>[] {
       GroupExchange.listen(
           bus,
           bus.addresses().group(access.name()),
           this::answer,
-          () -> Future.succeededFuture(members())),
+          () -> Future.succeededFuture(JsonArray.of(status()))),
       bus.listen(bus.addresses().membership(), change -> revocations.changed())
     };
+  }
+
+  private void stopListening() {
+    bus.stop(consumers).onFailure(bus.reporter());
+    consumers = new MessageConsumer<?>[0];
   }
 
   @Override
   public void detach(Runnable reader) {
     if (reader.equals(wake)) {
-      close();
+      endSessions();
+      if (standby == null) {
+        stopListening();
+      }
+      stepSoon();
     }
   }
 
-  void close() {
+  private void endSessions() {
+    if (hasCalls()) {
+      quietAt = now() + GroupMessage.START_MILLIS;
+    }
     wake = null;
     roster.clear();
     List.copyOf(held.keySet()).forEach(member -> release(member, NO_SESSION));
-    bus.stop(consumers).onFailure(bus.reporter());
-    consumers = new MessageConsumer<?>[0];
   }
 
-  boolean isActive() {
+  /** The reader first stores the results that it has just got. */
+  private void stepSoon() {
+    GroupStandby running = standby;
+    if (running != null) {
+      context.runOnContext(turn -> running.step());
+    }
+  }
+
+  /** Hands the group over to another hub, if it has any. Never fails. */
+  Future<Void> leave() {
+    return standby == null ? Future.succeededFuture() : standby.leave();
+  }
+
+  void close() {
+    endSessions();
+    stopListening();
+    if (standby != null) {
+      standby.close();
+      standby = null;
+    }
+  }
+
+  /** Whether this JVM answers for the group. */
+  boolean isResponsible() {
+    return isActive() || standby != null;
+  }
+
+  @Override
+  public boolean hasInstances() {
+    return !roster.members().isEmpty();
+  }
+
+  @Override
+  public boolean hasCalls() {
+    return roster.hasCalls();
+  }
+
+  @Override
+  public long quietAt() {
+    return quietAt;
+  }
+
+  private boolean isDelivering() {
+    return standby == null || standby.isDelivering();
+  }
+
+  @Override
+  public boolean isActive() {
     return wake != null;
   }
 
@@ -188,13 +301,13 @@ final class GroupDispatcher implements ReaderTarget {
 
   @Override
   public @Nullable BatchLimit next() {
-    Seat member = jobs.isOpen() ? roster.choose(1, now()) : null;
+    Seat member = jobs.isOpen() && isDelivering() ? roster.choose(1, now()) : null;
     return member == null ? null : member.limit;
   }
 
   private Future<Void> call(List<Message<Buffer>> messages) {
     applyPolicy();
-    Seat member = roster.choose(messages.size(), now());
+    Seat member = isDelivering() ? roster.choose(messages.size(), now()) : null;
     JobRegistry.Job job = member == null ? null : jobs.begin(context);
     if (member == null || job == null) {
       return Future.failedFuture(new NotDeliveredException("no instance is free"));
@@ -207,6 +320,9 @@ final class GroupDispatcher implements ReaderTarget {
         result -> {
           done.complete(null, problem(member, messages, result));
           job.end();
+          if (!isDelivering()) {
+            stepSoon();
+          }
         },
         now());
     if (!isFlushQueued) {
@@ -257,35 +373,48 @@ final class GroupDispatcher implements ReaderTarget {
   // The instances.
 
   Future<GroupMessage> answer(PeerId peer, ToHub request) {
-    return request instanceof Poll poll
-        ? poll(peer, poll)
-        : issuerOf(peer).map(key -> join(peer, key.orElse(null), (Join) request));
+    if (request instanceof Poll poll) {
+      return poll(peer, poll);
+    }
+    if (request instanceof GroupMessage.Update update) {
+      return standby == null
+          ? Future.succeededFuture(
+              new Rejected(Rejection.MISMATCH, "its group has neither hubs nor hubRole"))
+          : standby.answer(peer, update);
+    }
+    return GroupExchange.issuerOf(network, peer)
+        .compose(key -> join(peer, key.orElse(null), (Join) request));
   }
 
-  /** The server that holds the connection, in any JVM, knows the certificate. */
-  private Future<Optional<PeerId>> issuerOf(PeerId peer) {
-    PolicyState state = bus.policy();
-    return state == null || peer.equals(state.self().identity())
-        ? Future.succeededFuture(Optional.ofNullable(state).map(own -> own.issuerOf(peer)))
-        : network
-            .request(peer, DirectMessage.ISSUER_TOPIC, Buffer.buffer())
-            .map(key ->
-                key.length() == 0 ? Optional.empty() : Optional.of(PeerId.of(key.getBytes())));
+  /** Only an instance that may join makes a standby take over. */
+  private Future<GroupMessage> join(PeerId peer, @Nullable PeerId issuer, Join join) {
+    return (standby == null || refusal(peer, issuer, join) != null
+            ? Future.<Void>succeededFuture()
+            : standby.awaitTakeover())
+        .map(ready -> Objects.requireNonNullElseGet(
+            refusal(peer, issuer, join), () -> seat(peer, issuer, join)));
   }
 
-  private GroupMessage join(PeerId peer, @Nullable PeerId issuer, Join join) {
+  private @Nullable GroupMessage refusal(PeerId peer, @Nullable PeerId issuer, Join join) {
     applyPolicy();
-    if (!isActive() || (!applied.isOpen() && applied.policy() == null)) {
+    if (!isResponsible() || (!applied.isOpen() && applied.policy() == null)) {
       return INACTIVE;
     }
     String denial = denial(peer, issuer);
     if (denial != null) {
       return new Rejected(Rejection.DENIED, denial);
     }
-    if (!join.selector().equals(access.selector())) {
-      return new Rejected(
-          Rejection.MISMATCH,
-          "the group reads " + describe(access.selector()) + ", not " + describe(join.selector()));
+    return join.selector().equals(access.selector())
+        ? null
+        : new Rejected(
+            Rejection.MISMATCH,
+            "the group reads " + describe(access.selector()) + ", not "
+                + describe(join.selector()));
+  }
+
+  private GroupMessage seat(PeerId peer, @Nullable PeerId issuer, Join join) {
+    if (standby != null && !(isActive() && isDelivering())) {
+      return new Rejected(Rejection.UNAVAILABLE, standby.inactivity());
     }
     long session = environment.random().nextLong();
     // The reader does not count a single topic, which is sent with each change of the author.
@@ -295,7 +424,7 @@ final class GroupDispatcher implements ReaderTarget {
     member.revoked = join.takesRevocations() ? List.of() : null;
     revocations.changed();
     return roster.join(session, member, now())
-        ? new Joined(session, options.retryPolicy().timeoutMillis())
+        ? new Joined(session, options.retryPolicy().timeoutMillis(), standby != null)
         : new Rejected(
             Rejection.UNAVAILABLE,
             "the group is at its limit of " + GroupRoster.MEMBERS_MAX + " instances");
@@ -371,13 +500,18 @@ final class GroupDispatcher implements ReaderTarget {
   }
 
   void tick() {
-    for (Seat lost : roster.expire(now())) {
+    for (Seat lost : roster.expire(now()).stream().filter(Seat::hasPolled).toList()) {
       LOG.warn(
           "{}: group '{}' has lost instance {}, with {} calls in flight",
           bus.addresses().node(),
           access.name(),
           lost.peer.brief(),
           lost.inFlight());
+    }
+    if (standby != null && bus.isClustered() && now() - REOPEN_MILLIS > releasedAt) {
+      close();
+    } else if (standby != null) {
+      standby.tick();
     }
     revocations.tick(roster);
     flush();
@@ -386,10 +520,12 @@ final class GroupDispatcher implements ReaderTarget {
     }
   }
 
-  private JsonArray members() {
-    return new JsonArray(roster.members().stream()
+  private JsonObject status() {
+    JsonArray members = new JsonArray(roster.members().stream()
         .map(one -> GroupExchange.encodeMember(
             one.peer, applied.member(one.peer, one.issuer).name(), one.inFlight(), one.handled()))
         .toList());
+    return GroupExchange.encodeGroup(
+        access, members, standby == null ? new JsonArray() : standby.describe());
   }
 }

@@ -1,10 +1,14 @@
 package io.fencewire.api.group;
 
 import io.fencewire.api.GroupStatus;
+import io.fencewire.api.client.NetworkPort;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.DirectMessage.Asked;
 import io.fencewire.bus.message.DirectMessage.Handled;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.HubRole;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.GroupMessage;
 import io.fencewire.protocol.wire.GroupMessage.ToHub;
@@ -14,6 +18,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Supplier;
 
@@ -70,6 +75,18 @@ public final class GroupExchange {
     }
   }
 
+  /** The invitation key of a peer. The server that holds the connection, in any JVM, knows the certificate. */
+  static Future<Optional<PeerId>> issuerOf(NetworkPort network, PeerId peer) {
+    PolicyState state = network.bus().policy();
+    return state == null || peer.equals(state.self().identity())
+        ? Future.succeededFuture(Optional.ofNullable(state).map(own -> own.issuerOf(peer)))
+        : network
+            .network()
+            .request(peer, DirectMessage.ISSUER_TOPIC, Buffer.buffer())
+            .map(key ->
+                key.length() == 0 ? Optional.empty() : Optional.of(PeerId.of(key.getBytes())));
+  }
+
   private static Future<JsonArray> askStatus(NodeBus bus, String address, long millis) {
     return bus.askNear(address, STATUS, millis, Handled.class)
         .map(reply -> Buffer.buffer(reply.body().unwrap()).toJsonArray())
@@ -78,9 +95,12 @@ public final class GroupExchange {
             : Future.failedFuture(problem));
   }
 
-  /** The instances of one group, each from {@link #encodeMember}. */
-  static Future<JsonArray> members(NodeBus bus, String group) {
-    return askStatus(bus, bus.addresses().group(group), FORWARD_MILLIS);
+  /** The status of one group, from the JVM that answers for it. */
+  static Future<JsonObject> status(NodeBus bus, GroupAccess group) {
+    return askStatus(bus, bus.addresses().group(group.name()), FORWARD_MILLIS)
+        .map(one -> one.isEmpty()
+            ? encodeGroup(group, new JsonArray(), new JsonArray())
+            : one.getJsonObject(0));
   }
 
   /** The groups of a node, from any of its JVMs. A {@link GroupStatus} reads each. */
@@ -88,8 +108,24 @@ public final class GroupExchange {
     return askStatus(bus, bus.addresses().groups(), 2 * FORWARD_MILLIS);
   }
 
-  static JsonObject encodeGroup(GroupAccess group, JsonArray members) {
-    return JsonObject.of("name", group.name(), "selector", group.selector(), "members", members);
+  static JsonObject encodeGroup(GroupAccess group, JsonArray members, JsonArray hubs) {
+    HubRole role = group.hubs().role();
+    return JsonObject.of(
+            "name", group.name(), "selector", group.selector(), "members", members, "hubs", hubs)
+        .put("hubRole", role == null ? null : role.name());
+  }
+
+  static JsonObject encodeHub(
+      PeerId identity, boolean isActive, boolean isReplicating, String problem) {
+    return JsonObject.of(
+        "identity",
+        identity.toString(),
+        "active",
+        isActive,
+        "replicating",
+        isReplicating,
+        "problem",
+        problem);
   }
 
   static JsonObject encodeMember(PeerId identity, String name, int inFlight, long handled) {

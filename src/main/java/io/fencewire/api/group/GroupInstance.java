@@ -84,6 +84,7 @@ public final class GroupInstance<T> implements Subscription {
   private long joinAt = Long.MIN_VALUE;
   private @Nullable Class<?> reportedKind;
   private long reportedAt;
+  private boolean hasStandbys;
   private boolean isDraining;
   private boolean isAdvanceQueued;
 
@@ -182,7 +183,7 @@ public final class GroupInstance<T> implements Subscription {
     }
     revocations.tick(
         calls.stream().flatMap(call -> call.content.messages().stream()).map(Message::id));
-    if (session != null && session.isLost(now)) {
+    if (session != null && (session.isLost(now) || !client.isNamed(session))) {
       endSession();
     }
     if (session != null) {
@@ -206,11 +207,12 @@ public final class GroupInstance<T> implements Subscription {
   private void join() {
     joinAt = Long.MAX_VALUE;
     client
-        .open()
+        .open(hasStandbys)
         .onComplete(end -> bus.run(context, () -> {
           joinAt = now() + REJOIN_MILLIS;
           if (end.succeeded()) {
             session = end.result();
+            hasStandbys = end.result().hasStandbys;
             sessionJob = jobs.begin(context);
             isDraining = sessionJob == null;
             reportedKind = null;

@@ -109,6 +109,11 @@ final class GroupRoster {
       return calls.size();
     }
 
+    /** An instance that asks several hubs at once uses only one of the sessions. */
+    boolean hasPolled() {
+      return roundTrip >= 0;
+    }
+
     long handled() {
       return handled;
     }
@@ -181,6 +186,11 @@ final class GroupRoster {
 
   List<Seat> members() {
     return members.values().stream().filter(member -> !member.isEvicted).toList();
+  }
+
+  /** Whether a call has no result, also at an evicted member. */
+  boolean hasCalls() {
+    return members.values().stream().anyMatch(member -> !member.calls.isEmpty());
   }
 
   /** Applies a poll. Null if that peer has no such session. */

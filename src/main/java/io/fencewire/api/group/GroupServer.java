@@ -10,11 +10,13 @@ import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.ReaderMessage.KnownReader;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.GroupHubList;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.GroupMessage;
 import io.fencewire.protocol.wire.GroupMessage.Rejected;
 import io.fencewire.protocol.wire.GroupMessage.Rejection;
 import io.fencewire.protocol.wire.GroupMessage.ToHub;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -24,6 +26,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -43,6 +46,8 @@ public final class GroupServer {
   private final List<PeerNetwork.Subscription> readers = new ArrayList<>();
   private final Map<PeerId, Integer> heldByNode = new HashMap<>();
   private JobRegistry.Handler jobs;
+  // A drain of the node waits for it, while the connections to the other hubs are still open.
+  private JobRegistry.@Nullable Job handover;
 
   public GroupServer(
       NetworkPort network, String node, PeerId self, Map<GroupAccess, ReaderSettings> configured) {
@@ -59,7 +64,11 @@ public final class GroupServer {
     configured
         .keySet()
         .forEach(group -> GroupReaderRegistry.add(vertx, node, group.selector(), group.name()));
-    jobs = JobRegistry.register(vertx, node, "groups/*", () -> {});
+    Context context = vertx.getOrCreateContext();
+    jobs = JobRegistry.register(vertx, node, "groups/*", () -> bus.run(context, this::handOver));
+    if (configured.keySet().stream().anyMatch(group -> !group.hubs().isEmpty())) {
+      handover = jobs.begin(context);
+    }
     vertx.setPeriodic(
         GroupMessage.TICK_MILLIS, timer -> groups.values().forEach(GroupDispatcher::tick));
     return readerClient
@@ -90,16 +99,25 @@ public final class GroupServer {
         .filter(one -> one.name().equals(access.name()))
         .map(KnownReader::topic)
         .toList();
-    return readerClient
-        .adoptAsGroup(access.selector(), access.name())
+    return bus.call(() -> {
+          checkHubs(access.hubs());
+          return readerClient.adoptAsGroup(
+              access.selector(), access.name(), !access.hubs().isEmpty());
+        })
         .compose(hasMoved -> {
           logChange(access, earlier, hasMoved);
-          return group.start(!bus.isClustered() && earlier.isEmpty());
+          return group.start(earlier.isEmpty());
         })
         .map(readers::add)
         .recover(problem -> Future.failedFuture(new IllegalStateException(
             "groups: group '" + access.name() + "' can't start: " + problem.getMessage(),
             problem)));
+  }
+
+  private void checkHubs(GroupHubList hubs) {
+    if (!hubs.resolve(bus.policy()).contains(self) && !hubs.identities().isEmpty()) {
+      throw new IllegalStateException("its hubs do not include this node, " + self);
+    }
   }
 
   private void logChange(GroupAccess access, List<String> earlier, boolean hasMoved) {
@@ -119,8 +137,19 @@ public final class GroupServer {
     }
   }
 
+  private void handOver() {
+    JobRegistry.Job job = handover;
+    if (job != null) {
+      Future.join(groups.values().stream().map(GroupDispatcher::leave).toList())
+          .onComplete(left -> job.end());
+    }
+  }
+
   public Future<?> stop() {
     groups.values().forEach(GroupDispatcher::close);
+    if (handover != null) {
+      handover.end();
+    }
     configured.keySet().forEach(group -> GroupReaderRegistry.remove(vertx, node, group.name()));
     return jobs.cancel()
         .compose(drained ->
@@ -135,7 +164,7 @@ public final class GroupServer {
       return Future.succeededFuture(
           new Rejected(Rejection.MISMATCH, "the hub has no such group; see its key 'groups'"));
     }
-    return group.isActive()
+    return group.isResponsible()
         ? group.answer(peer, request)
         : GroupExchange.ask(bus, bus.addresses().group(request.group()), peer, request)
             .recover(problem -> NodeBus.isAbsence(problem)
@@ -145,8 +174,7 @@ public final class GroupServer {
 
   private Future<JsonArray> describe() {
     return Future.all(configured.keySet().stream()
-            .map(group -> GroupExchange.members(bus, group.name())
-                .map(members -> GroupExchange.encodeGroup(group, members)))
+            .map(group -> GroupExchange.status(bus, group))
             .toList())
         .map(all -> new JsonArray(all.list()));
   }

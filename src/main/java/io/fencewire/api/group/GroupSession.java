@@ -22,6 +22,7 @@ final class GroupSession {
   final PeerId hub;
   final boolean isLocal;
   final long timeoutMillis;
+  final boolean hasStandbys;
 
   /** The start of a call whose rest has not arrived. */
   Bytes partial = Bytes.EMPTY;
@@ -46,6 +47,7 @@ final class GroupSession {
     this.group = group;
     this.id = joined.session();
     this.timeoutMillis = joined.timeoutMillis();
+    this.hasStandbys = joined.hasStandbys();
     this.sentAt = now;
     this.answeredAt = now;
     this.fetchAt = now;

@@ -1,7 +1,7 @@
 package io.fencewire.api.group;
 
 import io.fencewire.api.ConsumerOptions;
-import io.fencewire.peer.PeerId;
+import io.fencewire.policy.GroupHubList;
 import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Handler;
 import java.util.List;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param revocationDelegate gets the numbers of the group's revoked messages
  */
 public record InstanceSettings(
-    List<PeerId> hubs,
+    GroupHubList hubs,
     int concurrency,
     @Nullable Handler<Throwable> exceptionHandler,
     Consumer<BooleanSupplier> endDelegate,

@@ -55,9 +55,16 @@ final class JsonGroupCommands {
     String selector = request.selector();
     String group = request.text("group");
     List<PeerId> named = request.texts("hubs", PeerId::parse);
+    String role = request.has("hubRole") ? request.text("hubRole") : null;
+    if (role != null && !named.isEmpty()) {
+      throw new JsonCommandParser.Fault("hubRole", "give either hubs or hubRole");
+    }
     boolean isBatched = request.has("maxBatchSize");
     boolean wantsInvalidated = request.flag("invalidated");
     ConsumerOptions how = options(request, isBatched);
+    if (role != null) {
+      how.setHubRole(role);
+    }
     long timeoutMillis = request.has("timeout")
         ? request.duration("timeout").toMillis()
         : JsonDelivery.TIMEOUT_MILLIS;
@@ -77,8 +84,11 @@ final class JsonGroupCommands {
     how.setExceptionHandler(problem ->
         instance.report(JsonFormat.error(problem).put("group", group)).onFailure(bus.reporter()));
     Topic<Envelope<Buffer>> topic = network.topic(selector).withHeaders();
-    Future<Subscription> started = (named.isEmpty() ? ownHub(group) : Future.succeededFuture(named))
-        .map(hubs -> how.setHubs(hubs.toArray(PeerId[]::new)))
+    Future<Subscription> started = (role != null
+            ? Future.succeededFuture(how)
+            : named.isEmpty()
+                ? withOwnHubs(group, how)
+                : Future.succeededFuture(how.setHubs(named.toArray(PeerId[]::new))))
         .compose(options -> isBatched
             ? topic.consumeBatch(group, options, instance::deliverBatch)
             : topic.consume(group, options, instance::deliver));
@@ -106,9 +116,17 @@ final class JsonGroupCommands {
     return how;
   }
 
-  private Future<List<PeerId>> ownHub(String name) {
-    return find(network, name, "; if another node has it, name that in hubs")
-        .map(group -> Stream.ofNullable(hub).toList());
+  /** This node may be a standby, so the instance gets the hubs of the group's configuration. */
+  private Future<ConsumerOptions> withOwnHubs(String name, ConsumerOptions how) {
+    return find(network, name, "; if another node has it, name that in hubs").map(group -> {
+      List<PeerId> hubs = group.hubs().isEmpty()
+          ? Stream.ofNullable(hub).toList()
+          : group.hubs().stream().map(GroupStatus.Hub::identity).toList();
+      return group
+          .hubRole()
+          .map(how::setHubRole)
+          .orElseGet(() -> how.setHubs(hubs.toArray(PeerId[]::new)));
+    });
   }
 
   /** In a cluster, another gateway may have the instance. */
@@ -180,11 +198,25 @@ final class JsonGroupCommands {
             .put("name", member.name().isEmpty() ? null : member.name())
             .put("inFlight", member.inFlight())
             .put("handled", member.handled())));
-    return JsonObject.of("group", group.name())
+    JsonObject json = JsonObject.of("group", group.name())
         .mergeIn(JsonMapper.ofSelector(selector(group)))
         .put("lag", group.lag())
         .put("deadLetters", group.deadLetters())
         .put("members", members);
+    return group.hubs().isEmpty()
+        ? json
+        : json.put(
+            "hubs",
+            new JsonArray(group.hubs().stream()
+                .map(one -> JsonObject.of(
+                        "peer",
+                        one.identity().toString(),
+                        "active",
+                        one.isActive(),
+                        "replicating",
+                        one.isReplicating())
+                    .put("problem", one.problem().isEmpty() ? null : one.problem()))
+                .toList()));
   }
 
   static String selector(GroupStatus group) {
@@ -212,6 +244,11 @@ final class JsonGroupCommands {
     for (GroupStatus group : groups) {
       gauges.put("members." + group.name(), (long) group.members().size());
       gauges.put("lag." + group.name(), group.lag());
+      if (!group.hubs().isEmpty()) {
+        gauges.put(
+            "hubs_replicating." + group.name(),
+            group.hubs().stream().filter(GroupStatus.Hub::isReplicating).count());
+      }
     }
     return new RoleStats(gauges, Map.of());
   }

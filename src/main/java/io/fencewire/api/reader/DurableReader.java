@@ -97,6 +97,7 @@ final class DurableReader<T> {
         () -> handler.reportFailure(context, handler.overloaded()));
     this.late = new LateMessageWatcher(
         context, bus, bookmark, position.generation(), handler, retrier::poll);
+    queue.skip(bookmark.finished());
     source.start(bookmark, position, this::enqueue);
     late.refresh();
     policy.target().attach(wake);
@@ -452,7 +453,11 @@ final class DurableReader<T> {
         written.onComplete(end -> context.runOnContext(turn -> offsetWritten(end)));
       }
     }
-    runner.finished(first, ids(call));
+    List<MessageId> ids = ids(call);
+    if (first.gap == null && policy.target().hasStandbys()) {
+      bookmark.finish(ids);
+    }
+    runner.finished(first, ids);
     source.compact(queue);
   }
 

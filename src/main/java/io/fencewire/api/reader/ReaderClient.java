@@ -75,6 +75,7 @@ public final class ReaderClient {
       return new ReaderRegistration(
               vertx,
               claims,
+              dispatch.target(),
               timeoutMillis -> callNode(() ->
                   ReaderOffsets.of(vertx, bus).open(topic, name, how.isFromNow(), timeoutMillis)),
               (context, bookmark) -> new DurableReader<>(
@@ -115,8 +116,8 @@ public final class ReaderClient {
   }
 
   /** Completes with whether the group has taken over the offsets of its earlier topic or pattern. */
-  public Future<Boolean> adoptAsGroup(String topic, String name) {
-    return call(topic, name, ReaderCommand.AdoptAsGroup::new)
+  public Future<Boolean> adoptAsGroup(String topic, String name, boolean hasStandbys) {
+    return call(topic, name, () -> new ReaderCommand.AdoptAsGroup(hasStandbys))
         .map(reply -> ((ReaderMessage.Done) reply).count() > 0);
   }
 

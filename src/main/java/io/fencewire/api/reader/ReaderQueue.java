@@ -7,6 +7,7 @@ import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.common.RangeMap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.LogRange;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -89,6 +90,11 @@ final class ReaderQueue<B> {
     this.heldMax = readAhead == 1 ? 1 << 20 : 4L * WINDOW_BYTES;
     this.reserved = reserved;
     this.onBudgetSpent = onBudgetSpent;
+  }
+
+  /** An earlier reader has finished these messages, so only their offsets are left to save. */
+  void skip(List<LogRange> finished) {
+    finished.forEach(droppedDone::add);
   }
 
   void add(ReaderItem<B> item, long now) {

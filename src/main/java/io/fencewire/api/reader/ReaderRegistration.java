@@ -38,11 +38,13 @@ final class ReaderRegistration implements Subscription {
   private final ReaderClaimExchange claims;
   private final LongFunction<Future<@Nullable Bookmark>> open;
   private final BiFunction<Context, Bookmark, DurableReader<?>> factory;
+  private final ReaderTarget target;
   private final UndeployHook hook;
   private final Promise<Subscription> registered = Promise.promise();
   private @Nullable Bookmark bookmark;
   private @Nullable DurableReader<?> reader;
   private Future<Void> released = Future.succeededFuture();
+  private boolean isHolding;
   private boolean over;
 
   /**
@@ -53,11 +55,13 @@ final class ReaderRegistration implements Subscription {
   ReaderRegistration(
       Vertx vertx,
       ReaderClaimExchange claims,
+      ReaderTarget target,
       LongFunction<Future<@Nullable Bookmark>> open,
       BiFunction<Context, Bookmark, DurableReader<?>> factory) {
     this.vertx = vertx;
     this.context = vertx.getOrCreateContext();
     this.claims = claims;
+    this.target = target;
     this.open = open;
     this.factory = factory;
     this.hook = new UndeployHook(context, () -> {
@@ -123,32 +127,48 @@ final class ReaderRegistration implements Subscription {
 
   private synchronized void read(Bookmark taken) {
     if (!over) {
-      reader = factory.apply(context, taken);
+      isHolding = true;
       taken.onChange(() -> changed(taken));
+      target.acquired(() -> update(taken));
+      update(taken);
+    }
+  }
+
+  /** Starts or stops the reader, as its target wants. Runs on the handlers' context. */
+  private synchronized void update(Bookmark taken) {
+    if (over || !isHolding || bookmark != taken) {
+      return;
+    }
+    if (reader == null && target.mayRead()) {
+      reader = factory.apply(context, taken);
+    }
+    if (reader != null && !target.mayRead()) {
+      restart();
+    } else {
       changed(taken);
     }
   }
 
   private synchronized void changed(Bookmark taken) {
     DurableReader<?> running = reader;
-    if (over || running == null || bookmark != taken) {
+    if (over || !isHolding || bookmark != taken) {
       return;
     }
     if (taken.isStale()) {
       restart();
-    } else {
+    } else if (running != null) {
       running.pollRetries();
     }
   }
 
   private synchronized void restart() {
     DurableReader<?> running = reader;
-    if (over || running == null) {
+    if (over || !isHolding) {
       return;
     }
+    isHolding = false;
     reader = null;
-    running
-        .cancel()
+    (running == null ? Future.<Void>succeededFuture() : running.cancel())
         .eventually(this::release)
         .onFailure(VertxInternals.exceptionReporter(context))
         .onComplete(ended -> lockContext.runOnContext(turn -> retry(1)));
@@ -169,6 +189,7 @@ final class ReaderRegistration implements Subscription {
     if (held != null) {
       claims.setRunning(false);
       released = held.close();
+      target.released();
     }
     return released;
   }

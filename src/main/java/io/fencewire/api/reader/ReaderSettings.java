@@ -28,4 +28,17 @@ public record ReaderSettings(
     @Nullable Handler<SyncStatus> statusHandler,
     @Nullable Handler<Throwable> exceptionHandler,
     Consumer<BooleanSupplier> voidDelegate,
-    @Nullable Consumer<Predicate<Envelope<?>>> expiryDelegate) {}
+    @Nullable Consumer<Predicate<Envelope<?>>> expiryDelegate) {
+  /** The same for a new reader that begins with the oldest message. */
+  public ReaderSettings fromOldest() {
+    return new ReaderSettings(
+        false,
+        retryPolicy,
+        gaps,
+        expiredHandler,
+        statusHandler,
+        exceptionHandler,
+        voidDelegate,
+        expiryDelegate);
+  }
+}

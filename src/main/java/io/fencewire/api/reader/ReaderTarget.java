@@ -13,6 +13,17 @@ public interface ReaderTarget {
     return Integer.MAX_VALUE;
   }
 
+  /** This JVM holds the reader's name. It must run the listener whenever {@link #mayRead} has changed. */
+  default void acquired(Runnable listener) {}
+
+  /** It has released the name, perhaps only to open it again. May be called on any thread. */
+  default void released() {}
+
+  /** While this is false, the name stays taken, and no reader runs. */
+  default boolean mayRead() {
+    return true;
+  }
+
   /** The reader runs in this JVM. It must be woken when {@link #next} may allow more. */
   default void attach(Runnable wake) {}
 
@@ -21,6 +32,11 @@ public interface ReaderTarget {
 
   /** Whether other processes handle the messages, and apply the timeout. */
   default boolean isRemote() {
+    return false;
+  }
+
+  /** Whether another node may go on with this reader's messages. */
+  default boolean hasStandbys() {
     return false;
   }
 

@@ -3,6 +3,7 @@ package io.fencewire.bus.message;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
@@ -50,7 +51,18 @@ public sealed interface ReaderCommand {
   record Delete() implements ReaderCommand {}
 
   /** Says that the reader is a consumer group's, before it opens. Counts the earlier readers whose offsets it takes over. */
-  record AdoptAsGroup() implements ReaderCommand {}
+  record AdoptAsGroup(boolean hasStandbys) implements ReaderCommand {}
+
+  // From the hub of a consumer group that has standbys.
+
+  /** Takes what another hub has not been sent. The reply is a {@code ReaderList} of one or none. */
+  record TakeChanges(PeerId hub, boolean isAll) implements ReaderCommand {}
+
+  /** Takes in the changes of another hub. Counts 1 if that hub has finished further messages. */
+  record MergeChanges(PeerId hub, ReaderMessage.ReaderProgress changes) implements ReaderCommand {}
+
+  /** Skips the messages that are older than this, unless the reader has been used. */
+  record SkipHistory(long ageMillis) implements ReaderCommand {}
 
   // From the reader that runs.
 

@@ -27,6 +27,7 @@ public sealed interface ReaderMessage extends BusRecord {
    * @param start null if the reader began with the oldest message
    * @param missed the batches of the gaps
    * @param recovered those of them that have arrived late, and have become dead letters
+   * @param finished the numbers of messages after the offsets that need no further call. Only hubs of a group exchange them
    */
   record ReaderProgress(
       String topic,
@@ -39,7 +40,37 @@ public sealed interface ReaderMessage extends BusRecord {
       List<LogRange> missed,
       List<LogRange> recovered,
       Letter.Changes letters,
-      @Nullable Attempts attempts) {
+      @Nullable Attempts attempts,
+      List<LogRange> finished) {
+
+    /** A state without finished messages after its offsets. */
+    public ReaderProgress(
+        String topic,
+        String name,
+        long generation,
+        @Nullable ReaderStart start,
+        List<Position> starts,
+        List<Position> offsets,
+        List<Gap> skipped,
+        List<LogRange> missed,
+        List<LogRange> recovered,
+        Letter.Changes letters,
+        @Nullable Attempts attempts) {
+      this(
+          topic,
+          name,
+          generation,
+          start,
+          starts,
+          offsets,
+          skipped,
+          missed,
+          recovered,
+          letters,
+          attempts,
+          List.of());
+    }
+
     /** A reader that has only a start. */
     public static ReaderProgress startingAt(
         String topic,
@@ -60,6 +91,23 @@ public sealed interface ReaderMessage extends BusRecord {
           Letter.Changes.NONE,
           null);
     }
+
+    /** The same with these attempts and finished messages. */
+    public ReaderProgress with(@Nullable Attempts otherAttempts, List<LogRange> otherFinished) {
+      return new ReaderProgress(
+          topic,
+          name,
+          generation,
+          start,
+          starts,
+          offsets,
+          skipped,
+          missed,
+          recovered,
+          letters,
+          otherAttempts,
+          otherFinished);
+    }
   }
 
   /**
@@ -77,6 +125,9 @@ public sealed interface ReaderMessage extends BusRecord {
 
   /** Deletes a reader in one JVM. Answered with {@link Done}. */
   record DeleteReader(String topic, String name) implements ReaderMessage {}
+
+  /** Waits until the other hubs of a consumer group have its changes. Answered with {@link Done} or {@link Refusal}. */
+  record AwaitHubs() implements ReaderMessage {}
 
   /** Published by a reader in a cluster while it runs, and when it stops. */
   record ReaderClaim(long id, boolean isRunning) implements ReaderMessage {}

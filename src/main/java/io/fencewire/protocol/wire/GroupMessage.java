@@ -1,8 +1,9 @@
 package io.fencewire.protocol.wire;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
-/** What an instance of a consumer group and its hub send each other. Only the instance sends requests. */
+/** What the instances and the hubs of a consumer group send each other. A hub sends no request to an instance. */
 public sealed interface GroupMessage {
   String TOPIC = TopicMessage.OF_KEEPERS + "groups";
 
@@ -21,6 +22,15 @@ public sealed interface GroupMessage {
 
   /** A hub remembers so many ranges of revoked messages. They fit one call. */
   int REVOKED_RANGES_MAX = 10_000;
+
+  /** The first extension version in which hubs exchange a group's state. */
+  int STANDBY_SINCE = 6;
+
+  /** The most bytes of a group's state in one {@link Update}. */
+  int PART_BYTES = 64 << 10;
+
+  /** The most bytes of one transfer. The dead letters of several hubs may meet in it. */
+  int TRANSFER_BYTES = 128 << 20;
 
   /** A request to the hub. */
   sealed interface ToHub extends GroupMessage {
@@ -51,8 +61,76 @@ public sealed interface GroupMessage {
       List<CallResult> results)
       implements ToHub {}
 
-  /** The hub has opened a session. */
-  record Joined(long session, long timeoutMillis) implements GroupMessage {}
+  /**
+   * The hub has opened a session.
+   *
+   * @param hasStandbys whether the group's hubs share their state, so that it does not matter which one the instance joins
+   */
+  record Joined(long session, long timeoutMillis, boolean hasStandbys) implements GroupMessage {
+    public Joined(long session, long timeoutMillis) {
+      this(session, timeoutMillis, false);
+    }
+  }
+
+  /** A hub tells another its status, and sends it the next part of the group's changes, if there are any. */
+  record Update(
+      String group,
+      String selector,
+      HubStatus status,
+      @Nullable StatePart part) implements ToHub {}
+
+  /**
+   * Answers an {@link Update}.
+   *
+   * @param received how many bytes of the part's transfer have arrived. All of them means that it is merged
+   * @param isFlushed whether the asking hub has confirmed all changes of this one
+   */
+  record Updated(HubStatus status, int received, boolean isFlushed) implements GroupMessage {}
+
+  /**
+   * What a hub does for a group.
+   *
+   * @param run random for each start of the hub, and never 0
+   * @param sequence grows with each status of that run
+   * @param term of two active hubs, the one with the higher term has taken over later
+   * @param rank its place in its own list of hubs
+   * @param isAsked whether it has instances, or one has lately tried to join
+   * @param newMillis how long ago it has created the group; -1 once any hub is known to have had the group before, or to have run it
+   */
+  record HubStatus(
+      long run,
+      long sequence,
+      HubPhase phase,
+      long term,
+      int rank,
+      boolean isAsked,
+      long newMillis) {
+    /** The same in another phase. */
+    public HubStatus in(HubPhase other) {
+      return new HubStatus(run, sequence, other, term, rank, isAsked, newMillis);
+    }
+  }
+
+  /**
+   * Some bytes of a transfer of the group's changes.
+   *
+   * @param receiverRun the run of the hub for which they were chosen
+   * @param transfer grows with each transfer of the sender's run
+   */
+  record StatePart(long receiverRun, long transfer, int total, int offset, Bytes bytes) {}
+
+  enum HubPhase {
+    /** It only merges what the others send. */
+    STANDBY,
+    /** It asks the others whether it may deliver. */
+    CLAIMING,
+    /** It delivers. */
+    ACTIVE,
+    /** It assigns no call, but earlier ones may still begin or run. */
+    DRAINING,
+    /** It is shutting down, and has no calls left. */
+    STOPPED
+  }
 
   /** Accepts a poll. For a fetch, it has the next bytes of the session's calls. */
   record Chunk(Bytes bytes) implements GroupMessage {}

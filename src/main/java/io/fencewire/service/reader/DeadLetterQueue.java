@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +51,7 @@ final class DeadLetterQueue {
   private final RangeMap<Long> unsavedRemovals = RangeMap.bounded(REMOVED_RANGES_MAX);
   private final Set<MessageId> unsent = new LinkedHashSet<>();
   private Predicate<Letter> isVoid = letter -> false;
+  private Consumer<@Nullable MessageId> listener = id -> {};
   private boolean hasUnsent;
   private long serial;
   private long sequence;
@@ -67,6 +69,11 @@ final class DeadLetterQueue {
   /** Void letters are neither listed nor retried. They are kept, because a later policy may permit them. */
   void hide(Predicate<Letter> voidLetters) {
     isVoid = voidLetters;
+  }
+
+  /** The listener gets the message of each new or changed letter, and null for each removal. */
+  void onChange(Consumer<@Nullable MessageId> changeListener) {
+    listener = changeListener;
   }
 
   /** The letters that are not void, oldest first. */
@@ -278,6 +285,7 @@ final class DeadLetterQueue {
       retries.add(entry);
     }
     unsaved.add(letter.id());
+    listener.accept(letter.id());
   }
 
   private void remove(Letter letter) {
@@ -299,6 +307,7 @@ final class DeadLetterQueue {
     boolean isNew = removed.add(range.origin(), range.from(), range.to());
     if (isNew) {
       unsavedRemovals.add(range.origin(), range.from(), range.to());
+      listener.accept(null);
     }
     return isNew;
   }
@@ -327,6 +336,17 @@ final class DeadLetterQueue {
   /** All letters and all removals. */
   Changes all() {
     return new Changes(letters(), removed.list(KeyRange::new));
+  }
+
+  /** The letters that are left of these messages, and all removals or none. */
+  Changes some(Set<MessageId> ids, boolean withRemovals) {
+    return new Changes(
+        ids.stream()
+            .map(entries::get)
+            .filter(Objects::nonNull)
+            .map(Entry::letter)
+            .toList(),
+        withRemovals ? removed.list(KeyRange::new) : List.of());
   }
 
   int size() {

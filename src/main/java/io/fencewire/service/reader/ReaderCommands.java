@@ -43,6 +43,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Executes the commands of applications for the named readers of this JVM. */
@@ -89,7 +90,10 @@ final class ReaderCommands {
               sync.delete(call.topic(), call.name()), "another JVM has not deleted the reader"))
           .map(new Done(1));
     }
-    if (command instanceof ReaderCommand.AdoptAsGroup) {
+    if (command instanceof ReaderCommand.AdoptAsGroup group) {
+      if (group.hasStandbys()) {
+        readers.markStandbys(call.name());
+      }
       return new GroupMigrator(readers, sync, ends, steadyMillis)
           .adopt(call.topic(), call.name())
           .map(Done::new);
@@ -109,6 +113,9 @@ final class ReaderCommands {
           .compose(loaded -> operate(require(call), operation));
     }
     ReaderStore store = require(call);
+    if (command instanceof ReaderCommand.SkipHistory skip) {
+      return skipHistory(store, skip.ageMillis());
+    }
     ReaderMessage reply = executeRunning(store, command);
     return command instanceof Commit commit
         ? write(store, commit).map(reply)
@@ -138,6 +145,16 @@ final class ReaderCommands {
   ReaderMessage executeRunning(ReaderStore store, ReaderCommand command) {
     if (command instanceof ListGaps) {
       return store.query(ReaderState::gaps);
+    }
+    if (command instanceof ReaderCommand.TakeChanges take) {
+      return new ReaderMessage.ReaderList(
+          Stream.ofNullable(store.takeChanges(take.hub(), take.isAll(), steadyMillis.getAsLong()))
+              .toList());
+    }
+    if (command instanceof ReaderCommand.MergeChanges sent) {
+      boolean hasAdvanced = store.merge(sent.hub(), sent.changes(), steadyMillis.getAsLong());
+      readers.changed(store);
+      return new Done(hasAdvanced ? 1 : 0);
     }
     if (command instanceof NextRetry retry) {
       Letter next = nextRetry(store, retry);
@@ -190,6 +207,40 @@ final class ReaderCommands {
     if (operation instanceof Discard discard) {
       return publish(store, store.withLetters(letters -> letters.discard(discard.id())));
     }
+    // The clocks order two seeks that don't know of each other, so a silent hub could undo this
+    // one.
+    String reader = "group '" + store.name() + "'";
+    return explain(awaitHubs(store), reader + " can't seek until all its hubs answer")
+        .compose(answered -> seek(store, operation))
+        .compose(done -> explain(
+                awaitHubs(store), reader + " has moved, but a hub has not confirmed that")
+            .map(done));
+  }
+
+  /** Completes when the other hubs of a group have its changes, and this one has their state. */
+  private Future<?> awaitHubs(ReaderStore store) {
+    return !readers.hasStandbys(store)
+        ? Future.succeededFuture()
+        : bus.askNear(
+                bus.addresses().groupReplicator(store.name()),
+                new ReaderMessage.AwaitHubs(),
+                TIMEOUT_MILLIS,
+                ReaderMessage.class)
+            .compose(reply -> reply instanceof ReaderMessage.Refusal refusal
+                ? Future.failedFuture(refusal.reason())
+                : Future.succeededFuture());
+  }
+
+  /** It is a seek, so it replaces the offsets of a hub that has taken over without knowing this start. */
+  private Future<ReaderMessage> skipHistory(ReaderStore store, long ageMillis) {
+    long time = steadyMillis.getAsLong() - ageMillis;
+    return store.query(ReaderState::isUnused)
+        ? offsets(new AskOffsetsAtTime(store.topic(), time, ageMillis + 1), "the group's start")
+            .compose(starts -> seek(store, time, starts))
+        : Future.succeededFuture(new Done(0));
+  }
+
+  private Future<ReaderMessage> seek(ReaderStore store, ReaderCommand.Operation operation) {
     long now = steadyMillis.getAsLong();
     if (operation instanceof SeekToStart) {
       return seek(store, null, List.of());

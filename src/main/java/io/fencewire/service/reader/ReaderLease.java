@@ -7,6 +7,7 @@ import io.fencewire.bus.message.ReaderCommand;
 import io.fencewire.bus.message.ReaderMessage;
 import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
 import io.fencewire.peer.Gap;
+import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Future;
 import io.vertx.core.shareddata.Lock;
@@ -81,6 +82,16 @@ final class ReaderLease implements Bookmark, Shareable {
     store.put(generation, offset);
     written = readers.writeOffsets(store);
     return written;
+  }
+
+  @Override
+  public synchronized void finish(List<MessageId> ids) {
+    store.finish(generation, ids);
+  }
+
+  @Override
+  public synchronized List<LogRange> finished() {
+    return store.query(ReaderState::finished);
   }
 
   @Override

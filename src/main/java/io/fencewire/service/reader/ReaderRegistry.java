@@ -96,6 +96,7 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
   private final Map<Key, Long> remoteUntil = new ConcurrentHashMap<>();
   // The topic or pattern of each consumer group.
   private final Map<String, String> groups = new ConcurrentHashMap<>();
+  private final Set<String> groupsWithStandbys = ConcurrentHashMap.newKeySet();
   private final LocalMap<Key, ReaderLease> running; // shared with the next start of the node
   private volatile boolean isClosed;
   private volatile long seconds;
@@ -285,6 +286,15 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
 
   boolean isGroup(ReaderStore store) {
     return store.topic().equals(groups.get(store.name()));
+  }
+
+  void markStandbys(String group) {
+    groupsWithStandbys.add(group);
+  }
+
+  /** Whether it is the reader of a group whose state other hubs share. */
+  boolean hasStandbys(ReaderStore store) {
+    return isGroup(store) && groupsWithStandbys.contains(store.name());
   }
 
   /** Takes in the whole state of a reader. */

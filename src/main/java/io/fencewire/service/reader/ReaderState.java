@@ -38,6 +38,9 @@ final class ReaderState {
   private static final String HEAD = "fwcursor";
   private static final long FROM_BEGINNING = Long.MIN_VALUE;
 
+  /** Beyond this, a hub that takes over repeats some finished messages. */
+  static final int FINISHED_RANGES_MAX = 100_000;
+
   /** In the order of their codes in the file. */
   private static final List<Gap.Reason> REASONS =
       List.of(Gap.Reason.LOST, Gap.Reason.TOO_LATE, Gap.Reason.UNREADABLE);
@@ -48,6 +51,8 @@ final class ReaderState {
   // The batches of the gaps, and those of them that have become dead letters.
   private final RangeMap<LogId> missed = RangeMap.bounded(SkippedRanges.MAX);
   private final RangeMap<LogId> recovered = RangeMap.bounded(SkippedRanges.MAX);
+  // The numbers of finished messages after the offsets. They are not saved.
+  private final RangeMap<LogId> finished = RangeMap.bounded(FINISHED_RANGES_MAX);
   private final long generation;
   // An entry of the offsets overrides it.
   private OffsetArchive archive = new OffsetArchive(FinishedRuns.NONE);
@@ -146,8 +151,22 @@ final class ReaderState {
     boolean isLater = before == null || before.message() < offset.message();
     if (isLater) {
       offsets.put(offset.log(), offset);
+      if (!finished.isEmpty() && offset.message() > 1) {
+        finished.remove(offset.log(), 1, offset.message() - 1);
+      }
     }
     return isLater;
+  }
+
+  /** These messages need no further call. False if that was known, or if the offset has passed them. */
+  boolean finish(LogRange messages) {
+    Position offset = offset(messages.log());
+    long from = Math.max(messages.from(), offset == null ? 1 : offset.message());
+    return from <= messages.to() && finished.add(messages.log(), from, messages.to());
+  }
+
+  List<LogRange> finished() {
+    return finished.list(LogRange::new);
   }
 
   Attempts attempts() {
@@ -223,6 +242,11 @@ final class ReaderState {
   /** Whether it has nothing that the state file would hold. */
   boolean hasOnlyOffsets() {
     return generation == 0 && !isFromNow() && skipped.all().isEmpty() && attempts.revision() == 0;
+  }
+
+  /** Whether it has neither passed a message, nor been moved. */
+  boolean isUnused() {
+    return hasOnlyOffsets() && offsets().isEmpty();
   }
 
   List<Position> offsets() {

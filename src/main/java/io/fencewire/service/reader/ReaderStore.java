@@ -14,6 +14,7 @@ import io.fencewire.common.RangeSet;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.EnvelopeFormat;
@@ -37,6 +38,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,6 +58,7 @@ final class ReaderStore {
   private final FailureLog failures;
   private final RuntimeEnvironment clocks;
   private final WriteMonitor monitor;
+  private final HubChangeTracker hubs = new HubChangeTracker();
   // Held during an fsync, which must not block put.
   private final Object saveLock = new Object();
   private final Set<LogId> changedLogs = new LinkedHashSet<>();
@@ -93,6 +96,7 @@ final class ReaderStore {
     this.letterFile = letterFile;
     this.state = state;
     this.letters = new DeadLetterQueue(origin);
+    this.letters.onChange(hubs::letterChanged);
     this.failures = failures;
     this.clocks = clocks;
     this.monitor = new WriteMonitor(clocks.nanoTime());
@@ -247,13 +251,39 @@ final class ReaderStore {
     }
   }
 
-  private void advance(Position offset) {
-    if (state.advance(offset)) {
-      if (heldLogs.containsKey(offset.log())) {
-        deferred.put(offset.log(), offset);
-      } else {
-        queue(offset);
-      }
+  private boolean advance(Position offset) {
+    if (!state.advance(offset)) {
+      return false;
+    }
+    hubs.logChanged(offset.log());
+    if (heldLogs.containsKey(offset.log())) {
+      deferred.put(offset.log(), offset);
+    } else {
+      queue(offset);
+    }
+    return true;
+  }
+
+  /** See {@link ReaderLease#finish}. */
+  synchronized void finish(long generation, List<MessageId> ids) {
+    if (generation == state.generation()) {
+      ids.forEach(id -> finish(new LogRange(id.log(), id.number(), id.number())));
+    }
+  }
+
+  private boolean finish(LogRange messages) {
+    boolean isNews = state.finish(messages);
+    if (isNews) {
+      hubs.finished(messages);
+    }
+    return isNews;
+  }
+
+  /** Notes a change of a log's start or gaps, if there is one. */
+  private void stateChanged(LogId log, boolean hasChanged) {
+    if (hasChanged) {
+      isStateUnsaved = true;
+      hubs.logChanged(log);
     }
   }
 
@@ -302,19 +332,19 @@ final class ReaderStore {
     List<Gap> added = new ArrayList<>();
     for (Gap gap : gaps) {
       if (state.skipped().add(gap)) {
-        isStateUnsaved = true;
+        stateChanged(gap.log(), true);
         hold(gap.log());
         added.add(gap);
       }
     }
-    missed.forEach(batches -> isStateUnsaved |= state.miss(batches));
+    missed.forEach(batches -> stateChanged(batches.log(), state.miss(batches)));
     return added;
   }
 
   synchronized void moveStart(long generation, Position start) {
     if (generation == state.generation() && state.moveStart(start)) {
       changedLogs.add(start.log());
-      isStateUnsaved = true;
+      stateChanged(start.log(), true);
     }
   }
 
@@ -333,9 +363,17 @@ final class ReaderStore {
   /** Returns whether they have changed. */
   synchronized boolean changeAttempts(long generation, UnaryOperator<Attempts> change) {
     boolean hasChanged =
-        generation == state.generation() && state.mergeAttempts(change.apply(state.attempts()));
-    isStateUnsaved |= hasChanged;
+        generation == state.generation() && mergeAttempts(change.apply(state.attempts()));
     isAnnounced &= !hasChanged;
+    return hasChanged;
+  }
+
+  private boolean mergeAttempts(@Nullable Attempts next) {
+    boolean hasChanged = state.mergeAttempts(next);
+    if (hasChanged) {
+      isStateUnsaved = true;
+      hubs.attemptsChanged();
+    }
     return hasChanged;
   }
 
@@ -405,7 +443,7 @@ final class ReaderStore {
         return i;
       }
     }
-    isStateUnsaved |= state.recover(new LogRange(log, batch.number(), batch.number()));
+    stateChanged(log, state.recover(new LogRange(log, batch.number(), batch.number())));
     changedLogs.add(log);
     return batch.count();
   }
@@ -420,16 +458,17 @@ final class ReaderStore {
 
   // Other JVMs.
 
-  /** Takes in the whole state of another JVM. */
-  synchronized void merge(ReaderProgress other, long wallMillis) {
+  /** Takes in the whole state of another JVM. Returns whether it has finished further messages. */
+  synchronized boolean merge(ReaderProgress other, long wallMillis) {
     mergeLetters(other.letters());
     if (other.generation() > state.generation()) {
       state = new ReaderState(other.generation(), other.start(), wallMillis);
       deferred.clear();
       changedLogs.clear();
       isStateUnsaved = true;
+      hubs.allChanged();
     }
-    mergePosition(other, wallMillis);
+    return mergePosition(other, wallMillis);
   }
 
   /**
@@ -451,14 +490,29 @@ final class ReaderStore {
         .forEach(letter -> hold(letter.id().log()).add(1, LogRange.NUMBER_MAX));
   }
 
-  private void mergePosition(ReaderProgress other, long wallMillis) {
-    if (other.generation() == state.generation()) {
-      isStateUnsaved |= state.mergeStart(other.start(), other.starts(), wallMillis);
-      skip(other.generation(), other.skipped(), other.missed());
-      other.recovered().forEach(batches -> isStateUnsaved |= state.recover(batches));
-      other.offsets().forEach(this::advance);
-      isStateUnsaved |= state.mergeAttempts(other.attempts());
+  private boolean mergePosition(ReaderProgress other, long wallMillis) {
+    if (other.generation() != state.generation()) {
+      return false;
     }
+    if (state.mergeStart(other.start(), List.of(), wallMillis)) {
+      isStateUnsaved = true;
+      hubs.allChanged();
+    }
+    other
+        .starts()
+        .forEach(start ->
+            stateChanged(start.log(), state.mergeStart(other.start(), List.of(start), wallMillis)));
+    skip(other.generation(), other.skipped(), other.missed());
+    other.recovered().forEach(batches -> stateChanged(batches.log(), state.recover(batches)));
+    boolean hasAdvanced = false;
+    for (Position offset : other.offsets()) {
+      hasAdvanced |= advance(offset);
+    }
+    for (LogRange messages : other.finished()) {
+      hasAdvanced |= finish(messages);
+    }
+    mergeAttempts(other.attempts());
+    return hasAdvanced;
   }
 
   synchronized ReaderProgress progress(long wallMillis) {
@@ -480,6 +534,37 @@ final class ReaderStore {
     changedLogs.clear();
     isAnnounced = true;
     return new ReaderChanges(jvm, changes, letters.digest());
+  }
+
+  // The other hubs of a group.
+
+  /** What a hub has not been sent; null if nothing. */
+  synchronized @Nullable ReaderProgress takeChanges(PeerId hub, boolean isAll, long wallMillis) {
+    HubChangeTracker.UnsentChanges unsent = hubs.take(hub);
+    if (isAll || unsent == null) {
+      return progress(wallMillis).with(state.attempts(), state.finished());
+    }
+    if (unsent.isEmpty()) {
+      return null;
+    }
+    Letter.Changes some =
+        letters.some(unsent.letters, unsent.hasRemovals).shifted(-elapsedMillis());
+    return state
+        .progress(topic, name, unsent.logs, some, wallMillis)
+        .with(unsent.hasAttempts ? state.attempts() : null, unsent.finished.list(LogRange::new));
+  }
+
+  /** Takes in the changes of a hub, and passes them on to this node's other JVMs. Returns whether it has finished further messages. */
+  synchronized boolean merge(PeerId hub, ReaderProgress changes, long wallMillis) {
+    hubs.setSource(hub);
+    try {
+      return merge(changes, wallMillis);
+    } finally {
+      hubs.setSource(null);
+      Stream.concat(changes.starts().stream(), changes.offsets().stream())
+          .forEach(one -> changedLogs.add(one.log()));
+      isAnnounced = false;
+    }
   }
 
   // The files.

@@ -25,6 +25,7 @@ import io.fencewire.sim.ReaderSchedule;
 import io.fencewire.sim.ReplicaSchedule;
 import io.fencewire.sim.Schedule;
 import io.fencewire.sim.SiteSchedule;
+import io.fencewire.sim.StandbySchedule;
 import io.fencewire.sim.TableSchedule;
 import java.io.File;
 import java.io.IOException;
@@ -47,6 +48,7 @@ final class Schedules {
       Map.entry("operations", OperationsSchedule::new),
       Map.entry("expiry", ExpirySchedule::new),
       Map.entry("groups", GroupSchedule::new),
+      Map.entry("standby", StandbySchedule::new),
       Map.entry("isolation", IsolationSchedule::new),
       Map.entry("gossip", GossipScheduleAdapter::new),
       Map.entry("drain", DrainSchedule::new),

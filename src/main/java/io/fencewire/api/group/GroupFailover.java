@@ -1,0 +1,271 @@
+package io.fencewire.api.group;
+
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.GroupMessage.HubPhase;
+import io.fencewire.protocol.wire.GroupMessage.HubStatus;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether this hub delivers a group's messages, from what the other hubs say. It needs no majority, so each side
+ * of a partition may have an active hub. Times are in milliseconds.
+ *
+ * <ul>
+ *   <li>A hub <em>wants</em> to deliver while instances ask it. If they ask nobody, and no hub is silent, the active or
+ *       else the first hub wants to, so that messages expire and health reports the missing instances.
+ *   <li>It <em>claims</em> the group if no other hub is active, and withdraws if an earlier one claims it too.
+ *   <li>It becomes <em>active</em> when each other hub is silent, or has answered the claim as a standby with nothing left
+ *       to send. So two hubs that reach each other never begin together.
+ *   <li>It <em>drains</em> when it no longer wants to deliver, or meets a hub that has taken over later. A hub that returns
+ *       stays a standby, because each change costs a pause.
+ * </ul>
+ */
+final class GroupFailover {
+  /** A hub that was not heard for this long is not awaited. */
+  static final long SILENCE_MILLIS = 6_000;
+
+  /** A join counts for this long. An instance may wait 5 s for a lost hub, and 1 s more before it asks again. */
+  private static final long ASKED_MILLIS = 7_000;
+
+  /** Longer than this between two steps, the process was paused, and could hear nobody. */
+  private static final long PAUSE_MILLIS = 3_000;
+
+  /** A live hub sends its status more often than this. */
+  private static final long FRESH_MILLIS = 1_500;
+
+  private static final long NEVER = Long.MIN_VALUE / 2;
+
+  private final PeerId self;
+  private final long run;
+  private final long createdAt;
+  private final Map<PeerId, OtherHub> others = new LinkedHashMap<>();
+  private HubPhase phase = HubPhase.DRAINING; // a call of an earlier run may still begin
+  private int rank;
+  private boolean isEligible;
+  private boolean mayKnowAll;
+  private boolean isLeaving;
+  private boolean isNew;
+  private boolean isAsked;
+  private long sequence;
+  private long claimSequence;
+  private long term;
+  private long askedAt = NEVER;
+  private long steppedAt;
+  private long listeningSince;
+  private long groupCreatedAt = Long.MAX_VALUE;
+
+  /** What is known of another hub. */
+  private static final class OtherHub {
+    private @Nullable HubStatus status;
+    private long heardAt;
+    // The last own status that it has answered as a standby with nothing left to send.
+    private long yieldedTo = -1;
+
+    private OtherHub(long now) {
+      heardAt = now;
+    }
+  }
+
+  /** The status of a hub that is not silent. */
+  private record LiveHub(PeerId identity, HubStatus status) {}
+
+  /** With {@code isNew}, this hub has just created the group's reader. */
+  GroupFailover(PeerId self, long run, boolean isNew, long now) {
+    this.self = self;
+    this.run = run;
+    this.isNew = isNew;
+    this.createdAt = now;
+    this.steppedAt = now;
+    this.listeningSince = now;
+  }
+
+  /**
+   * Sets the group's hubs. This hub delivers only while it is one of them.
+   *
+   * @param isListed false for the hubs of a role: their identities order them, and this hub may not have met all
+   */
+  void setHubs(List<PeerId> hubs, boolean isListed, long now) {
+    isEligible = hubs.contains(self);
+    mayKnowAll = isListed;
+    rank = isListed ? Math.max(0, hubs.indexOf(self)) : 0;
+    others.keySet().retainAll(hubs);
+    hubs.stream()
+        .filter(hub -> !hub.equals(self))
+        .forEach(hub -> others.computeIfAbsent(hub, met -> new OtherHub(now)));
+  }
+
+  HubPhase phase() {
+    return phase;
+  }
+
+  /** The next status to send. */
+  HubStatus status(long now) {
+    return new HubStatus(run, ++sequence, phase, term, rank, isAsked, isNew ? now - createdAt : -1);
+  }
+
+  /** An instance that may join has tried to. */
+  void asked(long now) {
+    askedAt = now;
+  }
+
+  /** The hub is shutting down. */
+  void leave() {
+    isLeaving = true;
+  }
+
+  /** Takes the status of a request or a reply. Returns false if it is outdated, or not that of a hub. */
+  boolean heard(PeerId hub, HubStatus status, long now) {
+    OtherHub other = others.get(hub);
+    HubStatus last = other == null ? null : other.status;
+    if (other == null
+        || (last != null && last.run() == status.run() && last.sequence() > status.sequence())) {
+      return false;
+    }
+    if (last == null || last.run() != status.run()) {
+      other.yieldedTo = -1;
+    }
+    other.status = status;
+    other.heardAt = now;
+    isNew &= status.newMillis() >= 0;
+    if (phase != HubPhase.ACTIVE) {
+      term = Math.max(term, status.term());
+    }
+    return true;
+  }
+
+  /** A hub has answered an own status, and has nothing left to send. */
+  void flushed(PeerId hub, HubStatus asked, HubStatus answer) {
+    OtherHub other = others.get(hub);
+    if (other != null && answer.phase() == HubPhase.STANDBY) {
+      other.yieldedTo = asked.sequence();
+    }
+  }
+
+  /**
+   * Takes the steps that are due. Call it at each tick, and after each event.
+   *
+   * @param isBusy whether the reader runs, or a call that this hub has assigned may still begin
+   */
+  void step(boolean hasInstances, boolean isBusy, long now) {
+    if (now - steppedAt > PAUSE_MILLIS) {
+      listeningSince = now;
+    }
+    steppedAt = now;
+    isAsked = hasInstances || now - askedAt < ASKED_MILLIS;
+    List<LiveHub> live = live(now);
+    boolean wants = wants(live);
+    if (phase == HubPhase.ACTIVE && (!wants || live.stream().anyMatch(this::supersedes))) {
+      phase = HubPhase.DRAINING;
+    }
+    if (phase == HubPhase.ACTIVE || (phase == HubPhase.DRAINING && isBusy)) {
+      return;
+    }
+    if (isLeaving) {
+      phase = HubPhase.STOPPED;
+    } else if (!wants || live.stream().anyMatch(this::blocksClaim)) {
+      phase = HubPhase.STANDBY;
+    } else {
+      if (phase != HubPhase.CLAIMING) {
+        phase = HubPhase.CLAIMING;
+        claimSequence = sequence + 1;
+      }
+      if (isClaimAnswered(live, now)) {
+        activate(live);
+      }
+    }
+  }
+
+  private List<LiveHub> live(long now) {
+    List<LiveHub> live = new ArrayList<>();
+    others.forEach((hub, other) -> {
+      if (other.status != null && !isSilent(other, now)) {
+        live.add(new LiveHub(hub, other.status));
+      }
+    });
+    return live;
+  }
+
+  private boolean isSilent(OtherHub other, long now) {
+    return (other.status != null && other.status.phase() == HubPhase.STOPPED)
+        || now - Math.max(other.heardAt, listeningSince) >= SILENCE_MILLIS;
+  }
+
+  private boolean wants(List<LiveHub> live) {
+    if (!isEligible || isLeaving) {
+      return false;
+    }
+    return isAsked
+        || (live.size() == others.size()
+            && (mayKnowAll || !live.isEmpty())
+            && live.stream().noneMatch(one -> one.status.isAsked())
+            && (phase == HubPhase.ACTIVE || live.stream().noneMatch(this::isEarlier)));
+  }
+
+  /** Each hub states its own rank, so two hubs agree on their order even if their lists differ. */
+  private boolean isEarlier(LiveHub other) {
+    return other.status.rank() != rank
+        ? other.status.rank() < rank
+        : other.identity.compareTo(self) < 0;
+  }
+
+  private boolean supersedes(LiveHub other) {
+    return other.status.phase() == HubPhase.ACTIVE
+        && (other.status.term() != term ? other.status.term() > term : isEarlier(other));
+  }
+
+  private boolean blocksClaim(LiveHub other) {
+    return other.status.phase() == HubPhase.ACTIVE
+        || (other.status.phase() == HubPhase.CLAIMING && isEarlier(other));
+  }
+
+  /** A hub that has heard no other gives those that it has not met time to appear. */
+  private boolean isClaimAnswered(List<LiveHub> live, long now) {
+    return (mayKnowAll || !live.isEmpty() || now - createdAt >= SILENCE_MILLIS)
+        && others.values().stream()
+            .allMatch(other -> isSilent(other, now) || other.yieldedTo >= claimSequence);
+  }
+
+  private void activate(List<LiveHub> live) {
+    if (isNew && live.size() == others.size() && (mayKnowAll || !live.isEmpty())) {
+      groupCreatedAt = others.values().stream()
+          .mapToLong(
+              other -> other.heardAt - Objects.requireNonNull(other.status).newMillis())
+          .reduce(createdAt, Math::min);
+    }
+    isNew = false;
+    term++;
+    phase = HubPhase.ACTIVE;
+  }
+
+  /** When the first hub has created the group, if it was new on all hubs when this one became active; else {@link Long#MAX_VALUE}. */
+  long groupCreatedAt() {
+    return groupCreatedAt;
+  }
+
+  /** What another hub has last said that it does; null if it is silent, or has not been heard yet. */
+  @Nullable
+  HubPhase phaseOf(PeerId hub, long now) {
+    OtherHub other = others.get(hub);
+    return other == null || other.status == null || isSilent(other, now)
+        ? null
+        : other.status.phase();
+  }
+
+  /** Whether a hub has stopped, or has had its time to answer. */
+  boolean isSilent(PeerId hub, long now) {
+    OtherHub other = others.get(hub);
+    return other == null || isSilent(other, now);
+  }
+
+  /** Whether another hub has just said that it delivers. */
+  boolean hasActiveRival(long now) {
+    return others.values().stream()
+        .anyMatch(other -> other.status != null
+            && other.status.phase() == HubPhase.ACTIVE
+            && now - other.heardAt < FRESH_MILLIS);
+  }
+}

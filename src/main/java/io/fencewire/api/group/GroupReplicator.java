@@ -1,0 +1,354 @@
+package io.fencewire.api.group;
+
+import io.fencewire.api.client.NetworkPort;
+import io.fencewire.bus.message.ReaderCommand;
+import io.fencewire.bus.message.ReaderMessage;
+import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.GroupMessage;
+import io.fencewire.protocol.wire.GroupMessage.HubPhase;
+import io.fencewire.protocol.wire.GroupMessage.HubStatus;
+import io.fencewire.protocol.wire.GroupMessage.Rejected;
+import io.fencewire.protocol.wire.GroupMessage.Rejection;
+import io.fencewire.protocol.wire.GroupMessage.StatePart;
+import io.fencewire.protocol.wire.GroupMessage.Update;
+import io.fencewire.protocol.wire.GroupMessage.Updated;
+import io.fencewire.protocol.wire.WireException;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Exchanges a group's state with its other hubs, and tells the {@link GroupFailover} what they say. It exists while this JVM
+ * holds the name of the group's reader. Use it from the hub's context.
+ */
+final class GroupReplicator {
+  /** A hub gets a status at least so often, and changes at each tick. */
+  private static final long STATUS_MILLIS = 1_000;
+
+  /** The longest pause between two attempts to reach a hub. It is asked at once if it is heard. */
+  private static final long RETRY_MILLIS_MAX = 4_000;
+
+  private final NetworkPort network;
+  private final GroupAccess access;
+  private final GroupFailover failover;
+  private final Function<Supplier<ReaderCommand>, Future<ReaderMessage>> reader;
+  private final ReplicationListener listener;
+  private final LongSupplier millis;
+  private final long run;
+  private final Map<PeerId, HubExchange> hubs = new LinkedHashMap<>();
+  private final List<Confirmation> confirmations = new ArrayList<>();
+  private long round;
+  private boolean hasMerged;
+  private boolean isClosed;
+
+  /** Is told what the other hubs have caused. */
+  interface ReplicationListener {
+    /** A hub has said something, so the failover may have a step to take. */
+    void heard();
+
+    /** Another hub has handled messages that this one had not passed. */
+    void overtaken();
+  }
+
+  /** Waits until each hub has confirmed the changes that were taken in this round or a later one. */
+  private record Confirmation(long round, Promise<Void> done) {}
+
+  /** The exchange with one other hub. */
+  private static final class HubExchange {
+    private final PeerId identity;
+    private final HubConnector connector;
+    private final HubLink link = new HubLink();
+    private boolean isAsking;
+    private long dueAt = Long.MIN_VALUE;
+    private long takenRound = -1;
+    private long confirmedRound = -1;
+    private @Nullable HubPhase toldPhase;
+    private int failures;
+    private String problem = "";
+
+    private HubExchange(PeerId identity, HubConnector connector) {
+      this.identity = identity;
+      this.connector = connector;
+    }
+  }
+
+  GroupReplicator(
+      NetworkPort network,
+      GroupAccess access,
+      GroupFailover failover,
+      long run,
+      Function<Supplier<ReaderCommand>, Future<ReaderMessage>> reader,
+      ReplicationListener listener,
+      LongSupplier millis) {
+    this.network = network;
+    this.access = access;
+    this.failover = failover;
+    this.run = run;
+    this.reader = reader;
+    this.listener = listener;
+    this.millis = millis;
+  }
+
+  void setOtherHubs(List<PeerId> others) {
+    hubs.keySet().retainAll(others);
+    others.forEach(hub -> hubs.computeIfAbsent(
+        hub, met -> new HubExchange(hub, new HubConnector(network, access, hub))));
+    settleConfirmations();
+  }
+
+  // Sending.
+
+  /** Sends the changes and the statuses that are due. */
+  void tick() {
+    long now = millis.getAsLong();
+    for (HubExchange hub : List.copyOf(hubs.values())) {
+      if (failover.isSilent(hub.identity, now)) {
+        hub.link.restart();
+      }
+      send(hub, false);
+    }
+    settleConfirmations();
+  }
+
+  /** Tells the others a new phase without waiting for the tick. */
+  void announce() {
+    List.copyOf(hubs.values()).stream()
+        .filter(hub -> hub.toldPhase != announcedPhase(hub))
+        .forEach(hub -> send(hub, false));
+  }
+
+  private void send(HubExchange hub, boolean isForced) {
+    if (isClosed || hub.isAsking || (hub.failures > 0 && millis.getAsLong() < hub.dueAt)) {
+      return;
+    }
+    hub.isAsking = true;
+    network
+        .call(hub.connector::check)
+        .compose(checked -> takeChanges(hub))
+        .compose(taken -> isForced || isDue(hub) ? exchange(hub) : Future.succeededFuture(false))
+        .onComplete(sent -> {
+          hub.isAsking = false;
+          if (sent.failed()) {
+            hub.problem = String.valueOf(sent.cause().getMessage());
+            hub.dueAt = millis.getAsLong()
+                + Math.min(
+                    RETRY_MILLIS_MAX, GroupMessage.TICK_MILLIS << Math.min(hub.failures++, 8));
+          } else if (sent.result() && hasMore(hub)) {
+            send(hub, true);
+          }
+          settleConfirmations();
+        });
+  }
+
+  private boolean isDue(HubExchange hub) {
+    return hasMore(hub) || failover.phase() == HubPhase.CLAIMING || millis.getAsLong() >= hub.dueAt;
+  }
+
+  private boolean hasMore(HubExchange hub) {
+    return hubs.containsKey(hub.identity)
+        && (!hub.link.isIdle()
+            || hub.link.needsAll()
+            || hub.toldPhase != announcedPhase(hub)
+            || hub.confirmedRound < round)
+        && !failover.isSilent(hub.identity, millis.getAsLong());
+  }
+
+  /** Another hub takes over as soon as it hears that this one has stopped, so it gets the last changes first. */
+  private HubPhase announcedPhase(HubExchange hub) {
+    return failover.phase() == HubPhase.STOPPED && hub.confirmedRound < round
+        ? HubPhase.DRAINING
+        : failover.phase();
+  }
+
+  private HubStatus statusFor(HubExchange hub) {
+    return failover.status(millis.getAsLong()).in(announcedPhase(hub));
+  }
+
+  /** Begins the next transfer, unless one runs. A hub that has not been heard gets none. */
+  private Future<?> takeChanges(HubExchange hub) {
+    if (!hub.link.isIdle() || failover.phaseOf(hub.identity, millis.getAsLong()) == null) {
+      return Future.succeededFuture();
+    }
+    hub.takenRound = round;
+    return reader
+        .apply(() -> new ReaderCommand.TakeChanges(hub.identity, hub.link.needsAll()))
+        .map(reply -> {
+          ((ReaderMessage.ReaderList) reply)
+              .readers()
+              .forEach(changes -> hub.link.send(GroupStateCodec.encode(changes)));
+          return reply;
+        });
+  }
+
+  private Future<Boolean> exchange(HubExchange hub) {
+    StatePart part = hub.link.nextPart();
+    HubStatus status = statusFor(hub);
+    long takenRound = hub.takenRound;
+    return hub.connector
+        .send(new Update(access.name(), access.selector(), status, part))
+        .map(reply -> {
+          long now = millis.getAsLong();
+          hub.failures = 0;
+          hub.problem = "";
+          hub.toldPhase = status.phase();
+          hub.dueAt = now + STATUS_MILLIS;
+          hear(hub, reply.status());
+          if (part != null) {
+            hub.link.confirmed(part, reply.received());
+          }
+          if (hub.link.isIdle() && !hub.link.needsAll()) {
+            hub.confirmedRound = takenRound;
+          }
+          if (reply.isFlushed()) {
+            failover.flushed(hub.identity, status, reply.status());
+          }
+          listener.heard();
+          return true;
+        });
+  }
+
+  private void hear(HubExchange hub, HubStatus status) {
+    if (failover.heard(hub.identity, status, millis.getAsLong())) {
+      hub.link.setPeerRun(status.run());
+    }
+  }
+
+  // Receiving.
+
+  Future<GroupMessage> answer(PeerId peer, Update update) {
+    HubExchange hub = hubs.get(peer);
+    if (hub == null) {
+      return Future.succeededFuture(
+          new Rejected(Rejection.DENIED, "it does not have this node among the group's hubs"));
+    }
+    StatePart part = update.part();
+    return network
+        .call(hub.connector::check)
+        .compose(
+            checked -> {
+              if (!update.selector().equals(access.selector())) {
+                return Future.succeededFuture(new Rejected(
+                    Rejection.MISMATCH,
+                    "its group reads " + GroupDispatcher.describe(access.selector())));
+              }
+              if (failover.phaseOf(peer, millis.getAsLong()) == null) {
+                hub.dueAt = Long.MIN_VALUE;
+              }
+              hear(hub, update.status());
+              boolean isMine = part != null
+                  && part.receiverRun() == run
+                  && hub.link.isFrom(update.status().run());
+              return (isMine && part != null ? merge(hub, part) : Future.succeededFuture(0))
+                  .compose(received -> {
+                    listener.heard();
+                    return takeChanges(hub).map(taken -> {
+                      Updated reply = new Updated(
+                          statusFor(hub), received, hub.link.isIdle() && !hub.link.needsAll());
+                      if (!hub.link.isIdle() && failover.phase() != HubPhase.ACTIVE) {
+                        send(hub, false); // the other hub may wait for it
+                      }
+                      settleConfirmations();
+                      return reply;
+                    });
+                  });
+            },
+            problem -> Future.succeededFuture(new Rejected(
+                Rejection.DENIED, "it can't accept this node as a hub: " + problem.getMessage())));
+  }
+
+  /** Completes with the bytes of the part's transfer that are here. */
+  private Future<Integer> merge(HubExchange hub, StatePart part) {
+    Bytes whole = hub.link.receive(part);
+    if (whole == null) {
+      return Future.succeededFuture(hub.link.receivedBytes(part));
+    }
+    ReaderProgress changes;
+    try {
+      changes = GroupStateCodec.decode(access.selector(), access.name(), whole);
+    } catch (WireException problem) {
+      return Future.failedFuture(problem);
+    }
+    return reader
+        .apply(() -> new ReaderCommand.MergeChanges(hub.identity, changes))
+        .map(reply -> {
+          hub.link.merged(part);
+          hasMerged = true;
+          if (((ReaderMessage.Done) reply).count() > 0) {
+            listener.overtaken();
+          }
+          return part.total();
+        });
+  }
+
+  // Waiting for the others.
+
+  /** From now on a hub counts as up to date only when it has confirmed the changes up to now. */
+  long beginRound() {
+    return ++round;
+  }
+
+  /** Completes when each hub has all changes up to now, and has sent its own state. Fails when all that haven't are silent. */
+  Future<Void> confirm() {
+    Confirmation wait = new Confirmation(beginRound(), Promise.promise());
+    confirmations.add(wait);
+    tick();
+    return wait.done.future();
+  }
+
+  private void settleConfirmations() {
+    long now = millis.getAsLong();
+    for (Confirmation wait : List.copyOf(confirmations)) {
+      List<HubExchange> missing = hubs.values().stream()
+          .filter(hub -> hub.confirmedRound < wait.round
+              || !hub.link.hasMerged()
+              || failover.isSilent(hub.identity, now))
+          .toList();
+      if (missing.stream().allMatch(hub -> isClosed || failover.isSilent(hub.identity, now))
+          && confirmations.remove(wait)) {
+        wait.done.complete(
+            null, missing.isEmpty() ? null : new IllegalStateException(describe(missing.get(0))));
+      }
+    }
+  }
+
+  /** Whether each hub that answers knows that this one has stopped. */
+  boolean hasHandedOver() {
+    return hubs.values().stream()
+        .allMatch(hub -> hub.toldPhase == HubPhase.STOPPED
+            || failover.isSilent(hub.identity, millis.getAsLong()));
+  }
+
+  /** Whether the state of another hub has arrived. */
+  boolean hasMerged() {
+    return hasMerged;
+  }
+
+  /** Why each hub that lacks the group's changes does so. */
+  Map<PeerId, String> problems() {
+    long now = millis.getAsLong();
+    Map<PeerId, String> problems = new LinkedHashMap<>();
+    hubs.values().stream()
+        .filter(hub -> failover.isSilent(hub.identity, now) || hub.failures > 3)
+        .forEach(hub -> problems.put(hub.identity, describe(hub)));
+    return problems;
+  }
+
+  private static String describe(HubExchange hub) {
+    return "hub " + hub.identity.brief() + " does not replicate the group"
+        + (hub.problem.isEmpty() ? "" : " (" + hub.problem + ")");
+  }
+
+  void close() {
+    isClosed = true;
+    settleConfirmations();
+  }
+}

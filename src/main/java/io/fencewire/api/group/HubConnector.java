@@ -1,0 +1,80 @@
+package io.fencewire.api.group;
+
+import io.fencewire.api.PeerException;
+import io.fencewire.api.client.NetworkPort;
+import io.fencewire.bus.VertxInternals;
+import io.fencewire.bus.message.DirectMessage;
+import io.fencewire.peer.Failure;
+import io.fencewire.peer.PeerId;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.GroupMessage;
+import io.fencewire.protocol.wire.GroupMessage.Rejected;
+import io.fencewire.protocol.wire.GroupMessage.Update;
+import io.fencewire.protocol.wire.GroupMessage.Updated;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/** Carries a group's updates to one other hub, and decides whether that hub may have the group's state. */
+final class HubConnector {
+  /** A part of the state takes this long at 130 kbit/s. A longer wait would delay the end of a partition. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(4);
+
+  private final NetworkPort network;
+  private final GroupAccess access;
+  private final PeerId hub;
+  // Whether its connection has shown a release with standbys, and the invitation key of its
+  // certificate.
+  private boolean isIdentified;
+  private @Nullable PeerId issuer;
+
+  HubConnector(NetworkPort network, GroupAccess access, PeerId hub) {
+    this.network = network;
+    this.access = access;
+    this.hub = hub;
+  }
+
+  /** Connects if that is needed. Fails unless the hub can take the state, which has the bodies of dead letters. */
+  Future<Void> check() {
+    return (isIdentified ? Future.succeededFuture(Optional.ofNullable(issuer)) : identify())
+        .compose(key -> {
+          PolicyState policy = network.bus().policy();
+          issuer = key.orElse(null);
+          isIdentified =
+              policy == null || access.isReadable(policy.current().readScope(hub, issuer));
+          return isIdentified
+              ? Future.succeededFuture()
+              : Future.failedFuture("it may not read all topics of the group");
+        });
+  }
+
+  private Future<Optional<PeerId>> identify() {
+    return network
+        .network()
+        .request(hub, DirectMessage.EXTENSIONS_TOPIC, Buffer.buffer(), TIMEOUT)
+        .compose(version -> version.getUnsignedByte(0) >= GroupMessage.STANDBY_SINCE
+            ? GroupExchange.issuerOf(network, hub)
+            : Future.failedFuture("it runs a release without standby hubs"));
+  }
+
+  /** After a failure the hub is identified again, because it may have restarted as another release or member. */
+  Future<Updated> send(Update update) {
+    return network
+        .requestEncoded(
+            hub, GroupMessage.TOPIC, Buffer.buffer(GroupCodec.encode(update).unwrap()), TIMEOUT)
+        .compose(
+            reply -> GroupExchange.decode(Bytes.wrap(VertxInternals.takeBytes(reply))),
+            problem ->
+                problem instanceof PeerException failed && failed.failure() == Failure.NO_HANDLER
+                    ? Future.failedFuture("it has no key 'groups'")
+                    : Future.failedFuture(problem))
+        .<Updated>compose(reply -> reply instanceof Updated updated
+            ? Future.succeededFuture(updated)
+            : Future.failedFuture(
+                reply instanceof Rejected rejected ? rejected.why() : "its reply is malformed"))
+        .onFailure(problem -> isIdentified = false);
+  }
+}
