@@ -23,6 +23,7 @@ import io.fencewire.bus.message.SyncMessage.TopicUse;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
+import io.fencewire.policy.GroupHubList;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.ReadScope;
@@ -122,6 +123,12 @@ final class ReplicationAdapter implements ReplicationPort {
               return status.isActive() && status.name().equals(member);
             })
             .toList();
+  }
+
+  @Override
+  public List<PeerId> resolve(GroupHubList hubs) {
+    PolicyState policy = bus.policy();
+    return policy == null ? hubs.identities() : hubs.resolve(policy);
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.fencewire.options;
 
+import io.fencewire.policy.GroupHubList;
 import io.fencewire.storage.journal.Backpressure;
 import io.vertx.core.json.JsonObject;
 import java.text.Normalizer;
@@ -21,7 +22,7 @@ final class BackpressureFields {
   private static final OptionType<List<Backpressure.AwaitedReader>> READERS = RuleList.kind(
       "a list such as [{\"name\": \"billing\", \"node\": \"office\"}], or [] to wait only for copies",
       READERS_MAX,
-      List.of("name", "node"),
+      List.of("name", "node", "hubs", "hubRole"),
       (entry, earlier) -> readReader(entry),
       BackpressureFields::writeReader,
       entry -> Optional.empty());
@@ -60,6 +61,13 @@ final class BackpressureFields {
   }
 
   private static Backpressure.AwaitedReader readReader(RuleList.Entry entry) {
+    GroupHubList hubs = GroupKeys.hubs(entry);
+    if (!hubs.isEmpty()) {
+      if (entry.optional("node", NODE) != null) {
+        throw entry.wrong("give only one of node, hubs and hubRole");
+      }
+      return new Backpressure.AwaitedReader(entry.required("name", NAME), hubs);
+    }
     return new Backpressure.AwaitedReader(
         entry.required("name", NAME),
         Normalizer.normalize(
@@ -81,6 +89,9 @@ final class BackpressureFields {
 
   private static JsonObject writeReader(Backpressure.AwaitedReader reader) {
     JsonObject json = JsonObject.of("name", reader.name());
-    return reader.node().isEmpty() ? json : json.put("node", reader.node());
+    GroupKeys.writeHubs(reader.hubs(), json);
+    return reader.node().isEmpty() || !reader.hubs().isEmpty()
+        ? json
+        : json.put("node", reader.node());
   }
 }

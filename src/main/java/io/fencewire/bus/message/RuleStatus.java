@@ -30,7 +30,9 @@ public record RuleStatus(
     /** A reader first needs earlier messages, which no reachable node has. */
     HOLE,
     /** They are this node's own, and have no copy. */
-    COPY
+    COPY,
+    /** They are dead letters of a reader on another node, and take more than the space for those. */
+    DEAD_LETTERS
   }
 
   /**

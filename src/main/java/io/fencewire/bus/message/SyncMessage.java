@@ -316,18 +316,24 @@ public sealed interface SyncMessage extends BusRecord {
    *
    * @param rule the rule's topic or prefix
    * @param wantsSelectors whether the reply is to say what the reader reads
+   * @param wantsLetters whether the reply is to name the messages that are dead letters
    */
-  record OffsetRequest(String rule, String reader, List<OffsetQuery> logs, boolean wantsSelectors)
+  record OffsetRequest(
+      String rule,
+      String reader,
+      List<OffsetQuery> logs,
+      boolean wantsSelectors,
+      boolean wantsLetters)
       implements SyncRequest {
     /** The most logs in one request. */
     public static final int LOGS_MAX = 96;
 
-    /** The first extension version that may be asked for selectors. */
+    /** The first extension version that may be asked for selectors or dead letters. */
     public static final int SELECTORS_SINCE = 6;
 
     /** A request for offsets alone. */
     public OffsetRequest(String rule, String reader, List<OffsetQuery> logs) {
-      this(rule, reader, logs, false);
+      this(rule, reader, logs, false, false);
     }
   }
 
@@ -366,8 +372,23 @@ public sealed interface SyncMessage extends BusRecord {
    *
    * @param missed the last batches before it that were in a gap, and have not arrived since
    * @param gaps the messages of its last gaps, while a batch is missed
+   * @param letters the messages that are dead letters, if they were asked for
    */
-  record OffsetReport(Position offset, List<LogRange> missed, List<LogRange> gaps) {
+  record OffsetReport(
+      Position offset, List<LogRange> missed, List<LogRange> gaps, List<LogRange> letters) {
+    /** The most ranges of dead letters in one reply. Several readers may have one name. */
+    public static final int LETTER_RANGES_MAX = 65_536;
+
+    /** A report without dead letters. */
+    public OffsetReport(Position offset, List<LogRange> missed, List<LogRange> gaps) {
+      this(offset, missed, gaps, List.of());
+    }
+
+    /** The same with these dead letters. */
+    public OffsetReport withLetters(List<LogRange> messages) {
+      return new OffsetReport(offset, missed, gaps, messages);
+    }
+
     /** That of a reader which has passed nothing. */
     public static OffsetReport none(LogId log) {
       return new OffsetReport(new Position(log, 1, 1), List.of(), List.of());

@@ -77,7 +77,8 @@ final class SyncClient {
   }
 
   Future<SyncReply> send(SendRequest command) {
-    if (!(command.request() instanceof OffsetRequest ask) || !ask.wantsSelectors()) {
+    if (!(command.request() instanceof OffsetRequest ask)
+        || !(ask.wantsSelectors() || ask.wantsLetters())) {
       return sendAccepted(command);
     }
     return peers

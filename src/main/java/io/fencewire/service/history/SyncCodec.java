@@ -117,7 +117,10 @@ final class SyncCodec {
           .text(ask.reader())
           .number(ask.logs().size());
       ask.logs().forEach(one -> out.topic(one.topic()).log(one.log()).ranges(one.gone()));
-      return (ask.wantsSelectors() ? out.flag(true) : out).finish();
+      return (ask.wantsSelectors() || ask.wantsLetters()
+              ? out.flag(ask.wantsSelectors()).flag(ask.wantsLetters())
+              : out)
+          .finish();
     }
     if (to.request instanceof AckRequest ack) {
       Encoder out = new Encoder(ACK).fixed(to.store);
@@ -183,8 +186,10 @@ final class SyncCodec {
       LogId log = in.log();
       logs.add(new OffsetQuery(topic, log, in.ranges(log, AckRequest.RANGES_MAX)));
     }
-    return new OffsetRequest(
-        rule, reader, logs, in.bytes.remaining() > 0 && in.bytes.flag("selectors"));
+    return in.bytes.remaining() == 0
+        ? new OffsetRequest(rule, reader, logs)
+        : new OffsetRequest(
+            rule, reader, logs, in.bytes.flag("selectors"), in.bytes.flag("dead letters"));
   }
 
   private static OffsetReply offsetReply(Decoder in, OffsetRequest request) throws WireException {
@@ -197,12 +202,21 @@ final class SyncCodec {
           in.ranges(log, AckRequest.RANGES_MAX)));
     }
     long deadLetters = in.number("dead letters", NUMBER_MAX);
-    if (!request.wantsSelectors() || in.bytes.remaining() == 0) {
+    if (!(request.wantsSelectors() || request.wantsLetters()) || in.bytes.remaining() == 0) {
       return new OffsetReply(logs, deadLetters);
     }
-    List<String> selectors = new ArrayList<>();
-    for (int left = in.count("selectors", OffsetReply.SELECTORS_MAX); left > 0; left--) {
-      selectors.add(TopicMessage.decode(in.bytes));
+    List<String> selectors = null;
+    if (in.bytes.flag("selectors")) {
+      selectors = new ArrayList<>();
+      for (int left = in.count("selectors", OffsetReply.SELECTORS_MAX); left > 0; left--) {
+        selectors.add(TopicMessage.decode(in.bytes));
+      }
+    }
+    int rangesLeft = OffsetReport.LETTER_RANGES_MAX;
+    for (int i = 0; i < logs.size(); i++) {
+      List<LogRange> letters = in.ranges(logs.get(i).offset().log(), rangesLeft);
+      logs.set(i, logs.get(i).withLetters(letters));
+      rangesLeft -= letters.size();
     }
     return new OffsetReply(logs, deadLetters, selectors);
   }
@@ -274,9 +288,14 @@ final class SyncCodec {
       }
       out.number(offsets.deadLetters());
       List<String> selectors = offsets.selectors();
-      if (selectors != null) {
-        out.number(selectors.size());
-        selectors.forEach(out::topic);
+      if (selectors != null
+          || offsets.logs().stream().anyMatch(one -> !one.letters().isEmpty())) {
+        out.flag(selectors != null);
+        if (selectors != null) {
+          out.number(selectors.size());
+          selectors.forEach(out::topic);
+        }
+        offsets.logs().forEach(one -> out.ranges(one.letters()));
       }
       return out.finish();
     }

@@ -6,6 +6,7 @@ import io.fencewire.bus.message.SyncMessage.OffsetQuery;
 import io.fencewire.bus.message.SyncMessage.OffsetReply;
 import io.fencewire.bus.message.SyncMessage.OffsetReport;
 import io.fencewire.bus.message.SyncMessage.OffsetRequest;
+import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
@@ -52,6 +53,16 @@ public final class OffsetReporter {
       handled.add(withUnsavedLetters(report, stores));
       asked.addAll(stores);
     }
+    // An offset passes a message only after it has become a letter, so the letters are read second.
+    if (request.wantsLetters()) {
+      RangeMap<LogId> letters = new RangeMap<>();
+      asked.forEach(store -> store
+          .withLetters(DeadLetterQueue::valid)
+          .forEach(
+              one -> letters.add(one.id().log(), one.id().number(), one.id().number())));
+      offsets.replaceAll(report -> withLetters(report, letters));
+      handled.replaceAll(report -> withLetters(report, letters));
+    }
     long deadLetters = named.stream()
         .flatMap(one -> one.withLetters(DeadLetterQueue::letters).stream().map(one::topicOf))
         .filter(topic -> RetentionRule.matches(request.rule(), topic))
@@ -70,6 +81,16 @@ public final class OffsetReporter {
     return Future.all(asked.stream().map(readers::flush).toList())
         .map(reply)
         .otherwise(reply.with(handled));
+  }
+
+  /** If a reply has no room for all, one range spans those of a log. */
+  private static OffsetReport withLetters(OffsetReport report, RangeMap<LogId> letters) {
+    LogId log = report.offset().log();
+    RangeSet numbers = letters.get(log);
+    return report.withLetters(
+        letters.rangeCount() > OffsetReport.LETTER_RANGES_MAX && !numbers.isEmpty()
+            ? List.of(new LogRange(log, numbers.next(0), numbers.last()))
+            : letters.list(Set.of(log), LogRange::new));
   }
 
   /** Their batches count as missed, so they stay. The last ranges are joined if a report has no room for all. */

@@ -49,6 +49,16 @@ record BacklogFile(
         }
       }
     });
+    List<OffsetClient.NodeReport> all =
+        readers.values().stream().flatMap(List::stream).toList();
+    if (coverage.isEmpty()
+        && all.stream().allMatch(one -> one.report().letters().isEmpty())) {
+      return StateFileCodec.finish(out);
+    }
+    for (OffsetClient.NodeReport one : all) {
+      out.u32(one.report().letters().size());
+      one.report().letters().forEach(range -> out.u64(range.from()).u64(range.to()));
+    }
     coverage.forEach((key, answers) -> {
       Stream.of(key.rule, key.reader.name(), key.reader.node()).forEach(text -> write(text, out));
       out.u32(answers.size());
@@ -81,7 +91,23 @@ record BacklogFile(
         PeerId node = PeerId.of(in.array(PeerId.SIZE, "node"));
         Position offset = new Position(in.log(), in.u64("batch"), in.u64("message"));
         reports.add(new OffsetClient.NodeReport(
-            node, new OffsetReport(offset, ranges(offset.log(), in), ranges(offset.log(), in))));
+            node,
+            new OffsetReport(
+                offset,
+                ranges(offset.log(), in.u8("ranges"), in),
+                ranges(offset.log(), in.u8("ranges"), in))));
+      }
+    }
+    if (in.remaining() > 0) { // release 4 ends here
+      for (List<OffsetClient.NodeReport> reports : file.readers.values()) {
+        for (int i = 0; i < reports.size(); i++) {
+          OffsetReport report = reports.get(i).report();
+          reports.set(
+              i,
+              new OffsetClient.NodeReport(
+                  reports.get(i).node(),
+                  report.withLetters(ranges(report.offset().log(), in.u32("dead letters"), in))));
+        }
       }
     }
     while (in.remaining() > 0) {
@@ -109,9 +135,9 @@ record BacklogFile(
     return new String(in.array(in.u16("length"), "text"), StandardCharsets.UTF_8);
   }
 
-  private static List<LogRange> ranges(LogId log, ByteReader in) throws WireException {
+  private static List<LogRange> ranges(LogId log, long count, ByteReader in) throws WireException {
     List<LogRange> ranges = new ArrayList<>();
-    for (int left = in.u8("ranges"); left > 0; left--) {
+    for (long left = count; left > 0; left--) {
       ranges.add(new LogRange(log, in.u64("first"), in.u64("last")));
     }
     return ranges;

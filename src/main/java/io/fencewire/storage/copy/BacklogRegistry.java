@@ -84,7 +84,7 @@ public final class BacklogRegistry implements BatchAdmission {
       server.rules().putAll(file.rules());
       for (OffsetClient client : clients()) {
         file.readers()
-            .getOrDefault(client.reader, List.of())
+            .getOrDefault(client.reader.key(), List.of())
             .forEach(one -> client.reports.put(one.report().offset().log(), one));
       }
       remoteCoverage()
@@ -107,8 +107,8 @@ public final class BacklogRegistry implements BatchAdmission {
         .values()
         .forEach(rule -> rule.readers.stream()
             .filter(one -> !one.reader.node().isEmpty())
-            .forEach(one ->
-                all.put(new BacklogFile.RuleReader(rule.pattern(), one.reader), one.coverage)));
+            .forEach(one -> all.put(
+                new BacklogFile.RuleReader(rule.pattern(), one.reader.key()), one.coverage)));
     return all;
   }
 
@@ -239,7 +239,7 @@ public final class BacklogRegistry implements BatchAdmission {
           new LinkedHashMap<>();
       clients()
           .forEach(client -> readers
-              .computeIfAbsent(client.reader, none -> new ArrayList<>())
+              .computeIfAbsent(client.reader.key(), none -> new ArrayList<>())
               .addAll(client.reports.values()));
       Map<BacklogFile.RuleReader, List<ReaderCoverage.NodeAnswer>> answers = new LinkedHashMap<>();
       remoteCoverage().forEach((key, coverage) -> answers.put(key, coverage.answers()));

@@ -59,6 +59,7 @@ final class OffsetClient {
   final Map<LogId, NodeReport> reports = new LinkedHashMap<>();
 
   final ReaderCoverage coverage;
+  private final PeerId self;
   private final ReplicaContext node;
   private final RuleBacklog rule;
   private final OffsetPort port;
@@ -86,6 +87,7 @@ final class OffsetClient {
       RuleBacklog rule,
       Backpressure.AwaitedReader reader,
       OffsetPort port) {
+    this.self = self;
     this.node = node;
     this.rule = rule;
     this.reader = reader;
@@ -133,9 +135,13 @@ final class OffsetClient {
   }
 
   private void poll() {
-    List<MemberNode> members = identity == null ? node.port().nodesOf(reader.node()) : List.of();
-    List<PeerId> nodes =
-        identity == null ? members.stream().map(MemberNode::identity).toList() : List.of(identity);
+    boolean isMember = identity == null && reader.hubs().isEmpty();
+    List<MemberNode> members = isMember ? node.port().nodesOf(reader.node()) : List.of();
+    List<PeerId> nodes = identity != null
+        ? List.of(identity)
+        : isMember
+            ? members.stream().map(MemberNode::identity).toList()
+            : node.port().resolve(reader.hubs());
     polls.keySet().retainAll(Set.copyOf(nodes));
     long now = node.clock().now();
     polledAt = now;
@@ -241,12 +247,17 @@ final class OffsetClient {
         .toList();
   }
 
+  /** A dead letter of this node is a copy of its own. That of another node needs its batch here. */
   private void ask(PeerId peer, NodePoll poll, List<OffsetQuery> queries, int from) {
     int to = Math.min(queries.size(), from + OffsetRequest.LOGS_MAX);
     port.send(
         peer,
         new OffsetRequest(
-            rule.pattern(), reader.name(), List.copyOf(queries.subList(from, to)), from == 0),
+            rule.pattern(),
+            reader.name(),
+            List.copyOf(queries.subList(from, to)),
+            from == 0,
+            !peer.equals(self)),
         answer -> {
           long now = node.clock().now();
           if (!poll.equals(polls.get(peer))) {
@@ -280,14 +291,17 @@ final class OffsetClient {
         });
   }
 
-  /** Among a member's nodes the furthest counts: a replaced device never reports again. */
+  /** Among a member's nodes or a group's hubs the furthest counts: a replaced one never reports again. */
   private boolean take(NodeReport next) {
     Position offset = next.report.offset();
     NodeReport known = reports.get(offset.log());
     boolean isNews = known == null
         || (known.node.equals(next.node)
             ? !known.equals(next)
-            : offset.message() > known.report.offset().message());
+            : offset.message() > known.report.offset().message()
+                || (!reader.hubs().isEmpty()
+                    && offset.equals(known.report.offset())
+                    && !known.report.equals(next.report)));
     if (isNews) {
       reports.put(offset.log(), next);
       rule.offsetChanged();

@@ -82,7 +82,10 @@ final class OffsetServer {
         offset.message() >= log.deliverableEnd(store.get().verdicts()).message()
             && offset.message() < log.nextMessage();
     return new OffsetReport(
-        isAtEnd ? log.end() : offset, MessageRanges.toList(log.id(), missed, 1), report.gaps());
+        isAtEnd ? log.end() : offset,
+        MessageRanges.toList(log.id(), missed, 1),
+        report.gaps(),
+        report.letters());
   }
 
   /** See {@link BatchAdmission#isExpected}. */

@@ -92,7 +92,8 @@ final class RuleBacklog {
     this.readers = backpressure.readers().stream()
         .map(reader -> new OffsetClient(self, node, this, reader, port))
         .toList();
-    this.waits = new RuleWaitResolver(node, copies, readers, backpressure.isWorkQueue());
+    this.waits = new RuleWaitResolver(
+        node, copies, readers, backpressure.isWorkQueue(), quota::hasSurplusLetters);
     this.reporter = new RuleWaitReporter(node, waits);
     sweep.soon();
   }
@@ -110,7 +111,7 @@ final class RuleBacklog {
   }
 
   private long usedBytes() {
-    return disk.usedBytes(retentionClass);
+    return disk.usedBytes(retentionClass) - quota.exemptBytes();
   }
 
   // Admission.
@@ -269,13 +270,18 @@ final class RuleBacklog {
     }
     long begunAt = node.clock().now();
     long largest = deferred.values().stream().mapToLong(Long::longValue).max().orElse(0);
-    long targetBytes = Math.min(quota.targetBytes(), quota.limitBytes() - largest);
+    long targetBytes =
+        Math.min(quota.targetBytes(), quota.limitBytes() - largest) + quota.exemptBytes();
     quota.beginMeasuring();
     node.port()
         .readDisk(
             () -> disk.free(retentionClass, backlogs, targetBytes),
-            authors -> {
-              quota.measured(authors);
+            size -> {
+              long exemptBefore = quota.exemptBytes();
+              quota.measured(size);
+              if (quota.exemptBytes() < exemptBefore) { // their batches can go now
+                isOutdated = true;
+              }
               sweptOwnBatches = seenOwnBatches;
               swept(Math.min(SWEEP_MILLIS, 10 + 2 * (node.clock().now() - begunAt)));
             },

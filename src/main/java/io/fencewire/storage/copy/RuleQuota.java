@@ -2,6 +2,7 @@ package io.fencewire.storage.copy;
 
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.WireLimits;
+import io.fencewire.storage.journal.BacklogSize;
 import io.fencewire.storage.journal.Backpressure;
 import java.util.HashMap;
 import java.util.Map;
@@ -14,6 +15,9 @@ final class RuleQuota {
   /** More than the batch of the longest message takes. */
   private static final long BATCH_BYTES_MAX = WireLimits.PRIVATE_BODY_MAX + 4_096L;
 
+  /** Batches that stay for dead letters take this much beside the rule's space. That is twice the limit of a reader's letters. */
+  static final long LETTER_BYTES = 32 << 20;
+
   private final long keepBytes;
   private final long segmentBytes;
   private final long authorBytes;
@@ -21,6 +25,7 @@ final class RuleQuota {
   private Map<PeerId, Long> authors = new HashMap<>();
   private Map<PeerId, Long> added = new HashMap<>();
   private long backlogBytes;
+  private long letterBytes;
   private boolean isMeasured;
 
   RuleQuota(long keepBytes, long segmentBytes, long authorBytes) {
@@ -76,11 +81,23 @@ final class RuleQuota {
     added = new HashMap<>();
   }
 
-  void measured(Map<PeerId, Long> backlogs) {
-    authors = new HashMap<>(backlogs);
+  void measured(BacklogSize size) {
+    authors = new HashMap<>(size.authors());
     added.forEach((author, bytes) -> authors.merge(author, bytes, Long::sum));
-    backlogBytes = authors.values().stream().mapToLong(Long::longValue).sum();
+    letterBytes = size.letterBytes();
+    backlogBytes =
+        authors.values().stream().mapToLong(Long::longValue).sum() + letterBytes - exemptBytes();
     isMeasured = true;
+  }
+
+  /** The bytes on disk that do not count, because they stay for dead letters. */
+  long exemptBytes() {
+    return Math.min(letterBytes, LETTER_BYTES);
+  }
+
+  /** Whether dead letters take space from other messages. */
+  boolean hasSurplusLetters() {
+    return letterBytes > LETTER_BYTES;
   }
 
   long backlogBytes() {

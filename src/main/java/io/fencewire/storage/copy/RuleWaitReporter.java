@@ -107,6 +107,8 @@ final class RuleWaitReporter {
           ? "a copy of its own " + messages
               + (resolver.isCopyOptional(log) ? " (" + COPY_HINT + ")" : "")
           : "a reader of " + messages + ", which none of its readers covers";
+    } else if (reason == Reason.DEAD_LETTERS) {
+      text = "a retry or discard of the dead letters of " + name(reader) + " (" + messages + ")";
     } else if (reader.silentMillis() < RuleStatus.STALL_MILLIS
         && reader.coverage.isRead(log.topic().name)
         && resolver.isAtHole(reader, log)) {
@@ -169,11 +171,14 @@ final class RuleWaitReporter {
     Map<OffsetClient, Long> lags = new LinkedHashMap<>();
     String uncovered = null;
     long uncopied = 0;
+    long letters = 0;
     boolean isCopyOptional = false;
     for (LogWait wait :
         logs.stream().flatMap(log -> resolver.waits(log).stream()).toList()) {
       OffsetClient reader = wait.reader();
-      if (reader != null) {
+      if (wait.reason() == Reason.DEAD_LETTERS) {
+        letters += wait.messages();
+      } else if (reader != null) {
         lags.merge(reader, wait.messages(), Long::sum);
       } else if (wait.reason() == Reason.COPY) {
         uncopied += wait.messages();
@@ -185,6 +190,9 @@ final class RuleWaitReporter {
     List<String> causes = new ArrayList<>();
     lags.forEach(
         (one, lag) -> causes.add("reader '" + one.reader + "' is " + lag + " messages behind"));
+    if (letters > 0) {
+      causes.add(letters + " dead letters of its readers take its space; retry or discard them");
+    }
     if (uncovered != null) {
       causes.add("none of its readers covers " + InvisibleCharacters.quoted(uncovered));
     }

@@ -18,6 +18,7 @@ import io.fencewire.storage.replica.ReplicaContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>It waits for each reader that reads the log's topic, or has not started.
  *   <li>If the topic is outside the patterns of all readers, it waits until one covers it.
  *   <li>In an own log it also waits for a copy, unless the rule is a work queue.
+ *   <li>It keeps the batches of other nodes' dead letters. They are a wait only once they exceed their own space.
  * </ul>
  */
 final class RuleWaitResolver {
@@ -37,6 +39,7 @@ final class RuleWaitResolver {
   private final BatchStore disk;
   private final CopyTracker copies;
   private final List<OffsetClient> readers;
+  private final BooleanSupplier hasSurplusLetters;
 
   /**
    * One thing that a log waits for.
@@ -48,7 +51,12 @@ final class RuleWaitResolver {
       LogIndex log, Reason reason, @Nullable OffsetClient reader, long first, long messages) {}
 
   RuleWaitResolver(
-      ReplicaContext node, CopyTracker copies, List<OffsetClient> readers, boolean isWorkQueue) {
+      ReplicaContext node,
+      CopyTracker copies,
+      List<OffsetClient> readers,
+      boolean isWorkQueue,
+      BooleanSupplier hasSurplusLetters) {
+    this.hasSurplusLetters = hasSurplusLetters;
     this.node = node;
     this.store = node.store();
     this.disk = Objects.requireNonNull(store.disk());
@@ -71,12 +79,14 @@ final class RuleWaitResolver {
   LogBacklog backlog(LogIndex log) {
     List<Position> offsets = new ArrayList<>(List.of(log.end())); // what comes during a sweep stays
     RangeSet missed = new RangeSet();
+    RangeSet letters = new RangeSet();
     for (OffsetClient reader : readersOf(log.topic().name)) {
       OffsetReport report = reader.report(log.id());
       offsets.add(report.offset());
       missed.addAll(MessageRanges.toSet(report.missed()));
+      letters.addAll(MessageRanges.toSet(report.letters()));
     }
-    return new LogBacklog(offsets, missed, uncopied(log));
+    return new LogBacklog(offsets, missed, uncopied(log), letters);
   }
 
   /** Why that must stay. */
@@ -89,6 +99,10 @@ final class RuleWaitResolver {
       long late = report.missed().isEmpty()
           ? 0
           : MessageRanges.toSet(report.missed()).intersect(log.onDisk()).count();
+      if (!report.letters().isEmpty() && hasSurplusLetters.getAsBoolean()) {
+        RangeSet letters = MessageRanges.toSet(report.letters());
+        waits.add(new LogWait(log, Reason.DEAD_LETTERS, reader, letters.next(0), letters.count()));
+      }
       long messages = reader.lag(log) + late;
       if (messages > 0 && reader.coverage.isOutside(log.topic().name)) {
         waits.add(new LogWait(log, Reason.UNCOVERED_TOPIC, null, 1, messages));

@@ -41,7 +41,12 @@ final class BacklogSweeper {
   private static final class SegmentBacklog {
     private final List<ExtentCut> cuts = new ArrayList<>();
     private long bytes;
+    private long letterBytes;
     private boolean hasBatches;
+
+    private boolean isOnlyLetters() {
+      return letterBytes > 0 && letterBytes == bytes && cuts.isEmpty();
+    }
   }
 
   BacklogSweeper(SegmentStore store, DiskJournal journal, RetentionClass retentionClass) {
@@ -54,7 +59,7 @@ final class BacklogSweeper {
   }
 
   /** See {@link BatchStore#free}. */
-  Map<PeerId, Long> sweep(Map<LogId, LogBacklog> backlogs, long targetBytes) throws IOException {
+  BacklogSize sweep(Map<LogId, LogBacklog> backlogs, long targetBytes) throws IOException {
     Authorizer policy = store.authorizer.get();
     Map<SegmentInfo, SegmentBacklog> closed = new LinkedHashMap<>();
     if (policy.isOpen() || policy.isComplete()) { // else valid batches may be hidden
@@ -62,7 +67,7 @@ final class BacklogSweeper {
           .filter(one -> one.kind.retentionClass() == retentionClass && !one.isOpen())
           .forEach(one -> closed.put(one, new SegmentBacklog()));
     }
-    Map<PeerId, Long> authors = measure(backlogs, closed);
+    BacklogSize size = measure(backlogs, closed);
     List<Map.Entry<SegmentInfo, SegmentBacklog>> emptiestFirst = new ArrayList<>(closed.entrySet());
     emptiestFirst.sort(Comparator.comparingLong(one -> one.getValue().bytes));
     // The owner may still approve void batches, so they go last.
@@ -81,7 +86,7 @@ final class BacklogSweeper {
       }
     }
     unfinished.removeIf(segment -> !index.isListed(segment));
-    return authors;
+    return size;
   }
 
   /** The volume may fill before the rule does. Freeing begins early, because a compaction needs space too. */
@@ -98,11 +103,12 @@ final class BacklogSweeper {
             || journal.usedBytes(retentionClass) >= store.options.keepBytes(retentionClass));
   }
 
-  /** Fills in the backlog of these segments. Returns that of each author, in bytes. */
-  private Map<PeerId, Long> measure(
+  /** Fills in the backlog of these segments. */
+  private BacklogSize measure(
       Map<LogId, LogBacklog> backlogs, Map<SegmentInfo, SegmentBacklog> closed) throws IOException {
     Map<PeerId, Long> authors = new HashMap<>();
     Map<SegmentBatchRange, Long> whole = new HashMap<>();
+    SegmentBacklog others = new SegmentBacklog();
     for (LogLocations log : index.logs()) {
       if (store.options.rules().retentionClass(log.topic) != retentionClass) {
         continue;
@@ -115,22 +121,32 @@ final class BacklogSweeper {
       }
       LogBacklog backlog = backlogs.get(log.id);
       for (SegmentBatchRange extent : extents) {
-        SegmentBacklog ofSegment = closed.getOrDefault(extent.segment(), new SegmentBacklog());
+        SegmentBacklog ofSegment = closed.getOrDefault(extent.segment(), others);
+        long lettersBefore = ofSegment.letterBytes;
         long kept;
-        if (backlog == null || backlog.hasAll(extent)) {
+        if (backlog == null || backlog.hasAll(extent) || backlog.hasOnlyLetters(extent)) {
           kept = size(log.id, extent);
+          ofSegment.letterBytes += backlog != null && backlog.hasOnlyLetters(extent) ? kept : 0;
           whole.put(extent, kept);
           ofSegment.hasBatches = true;
         } else {
           kept = measurePart(log.id, extent, backlog, ofSegment);
         }
         ofSegment.bytes += kept;
-        bytes += kept;
+        bytes += kept - (ofSegment.letterBytes - lettersBefore);
       }
       authors.merge(log.id.author(), bytes, Long::sum);
     }
     sizes = whole;
-    return authors;
+    // A segment that has nothing else stays for them with its header and its index.
+    return new BacklogSize(
+        authors,
+        others.letterBytes
+            + closed.entrySet().stream()
+                .mapToLong(one -> one.getValue().isOnlyLetters()
+                    ? one.getKey().bytes
+                    : one.getValue().letterBytes)
+                .sum());
   }
 
   private long size(LogId log, SegmentBatchRange extent) throws IOException {
@@ -152,9 +168,12 @@ final class BacklogSweeper {
       kept.add(extent.from(), extent.to());
       entries = entries(log, extent);
       for (IndexEntry entry : entries) {
-        if (backlog.hasAny(
-            SegmentBatchRange.of(extent.segment(), entry, SegmentBatchRange.UNSAVED))) {
+        SegmentBatchRange batch =
+            SegmentBatchRange.of(extent.segment(), entry, SegmentBatchRange.UNSAVED);
+        if (backlog.hasAny(batch)) {
           bytes += entry.size() + BatchStore.BATCH_OVERHEAD;
+          into.letterBytes +=
+              backlog.hasOnlyLetters(batch) ? entry.size() + BatchStore.BATCH_OVERHEAD : 0;
         } else {
           kept.remove(entry.number(), entry.number());
         }

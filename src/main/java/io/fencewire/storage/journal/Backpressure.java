@@ -1,5 +1,6 @@
 package io.fencewire.storage.journal;
 
+import io.fencewire.policy.GroupHubList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -28,9 +29,25 @@ public record Backpressure(
   /**
    * A reader that a rule names.
    *
-   * @param node an identity or a member's name; empty for this node
+   * @param node an identity or a member's name; empty for this node. For the hubs of a group it only describes them
+   * @param hubs those of a group, any of which may report its offsets
    */
-  public record AwaitedReader(String name, String node) {
+  public record AwaitedReader(String name, String node, GroupHubList hubs) {
+    /** The reader of one node or member. */
+    public AwaitedReader(String name, String node) {
+      this(name, node, GroupHubList.NONE);
+    }
+
+    /** The reader of a group with standby hubs. */
+    public AwaitedReader(String name, GroupHubList hubs) {
+      this(name, hubs.toString(), hubs);
+    }
+
+    /** The same as a file names it. */
+    public AwaitedReader key() {
+      return new AwaitedReader(name, node);
+    }
+
     @Override
     public String toString() {
       return node.isEmpty() ? name : name + "@" + node;

@@ -4,7 +4,6 @@ import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
-import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.BatchId;
 import io.fencewire.protocol.wire.LogRange;
@@ -181,10 +180,8 @@ public interface BatchStore {
    * Shrinks a refusing class towards a size, and keeps its backlog.
    *
    * @param backlogs a log that it lacks is kept whole
-   * @return the size of each author's backlog
    */
-  Map<PeerId, Long> free(
-      RetentionClass retentionClass, Map<LogId, LogBacklog> backlogs, long targetBytes)
+  BacklogSize free(RetentionClass retentionClass, Map<LogId, LogBacklog> backlogs, long targetBytes)
       throws IOException;
 
   /** The numbers of a log's messages that are fsynced. The caller may change the result. */

@@ -5,7 +5,6 @@ import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
-import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.BatchId;
@@ -315,7 +314,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   }
 
   @Override
-  public Map<PeerId, Long> free(
+  public BacklogSize free(
       RetentionClass retentionClass, Map<LogId, LogBacklog> backlogs, long targetBytes)
       throws IOException {
     if (usedBytes(retentionClass) > targetBytes
@@ -324,7 +323,7 @@ public final class DiskJournal implements BatchStore, Closeable {
     }
     synchronized (rewriting) {
       return writer.hasEnded()
-          ? Map.of()
+          ? new BacklogSize(Map.of(), 0)
           : backlogSweepers
               .computeIfAbsent(
                   retentionClass, none -> new BacklogSweeper(store, this, retentionClass))

@@ -10,10 +10,24 @@ import java.util.List;
  * @param offsets one for each reader; all from there on is kept
  * @param missed batches before an offset that the reader has yet to get
  * @param uncopied the numbers of own messages without a copy
+ * @param letters the numbers of messages that are dead letters on other nodes
  */
-public record LogBacklog(List<Position> offsets, RangeSet missed, RangeSet uncopied) {
+public record LogBacklog(
+    List<Position> offsets, RangeSet missed, RangeSet uncopied, RangeSet letters) {
   /** Whether it has any of these batches. */
   boolean hasAny(SegmentBatchRange range) {
+    return isAwaited(range) || letters.next(range.firstMessage()) < range.nextMessage();
+  }
+
+  /** Whether it surely has all of them, and only for their dead letters. */
+  boolean hasOnlyLetters(SegmentBatchRange range) {
+    return !isAwaited(range)
+        && (range.count() == 1
+            ? hasAny(range)
+            : letters.nextAbsent(range.firstMessage()) >= range.nextMessage());
+  }
+
+  private boolean isAwaited(SegmentBatchRange range) {
     return isUnread(range.to(), range.nextMessage() - 1)
         || missed.next(range.from()) <= range.to()
         || uncopied.next(range.firstMessage()) < range.nextMessage();

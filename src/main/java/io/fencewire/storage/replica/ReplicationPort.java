@@ -11,6 +11,7 @@ import io.fencewire.bus.message.SyncMessage.TopicUse;
 import io.fencewire.bus.message.SyncMessage.UnmirroredTopics;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
+import io.fencewire.policy.GroupHubList;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.ReadScope;
 import java.util.List;
@@ -34,6 +35,11 @@ public interface ReplicationPort {
 
   /** The nodes of a member that this node has met, the latest last. None in an open network. */
   List<MemberNode> nodesOf(String member);
+
+  /** The hubs of a group that are known now; none for a role in an open network. */
+  default List<PeerId> resolve(GroupHubList hubs) {
+    return hubs.identities();
+  }
 
   /** What a node may read. It is everything unless the node is known as an active member. */
   ReadScope scopeOf(PeerId node);

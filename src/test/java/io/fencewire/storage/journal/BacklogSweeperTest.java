@@ -77,7 +77,10 @@ class BacklogSweeperTest {
 
   private void freeBefore(long batch) throws IOException {
     LogBacklog unread = new LogBacklog(
-        List.of(new Position(log(2), batch, 2 * batch - 1)), new RangeSet(), new RangeSet());
+        List.of(new Position(log(2), batch, 2 * batch - 1)),
+        new RangeSet(),
+        new RangeSet(),
+        new RangeSet());
     store.journal.free(retentionClass(), Map.of(log(2), unread), 0);
   }
 

@@ -1,0 +1,12 @@
+package io.fencewire.storage.journal;
+
+import io.fencewire.peer.PeerId;
+import java.util.Map;
+
+/**
+ * What a sweep has found that a refusing rule must keep, in bytes.
+ *
+ * @param authors the backlog of each author
+ * @param letterBytes the batches that stay only because they have dead letters of other nodes
+ */
+public record BacklogSize(Map<PeerId, Long> authors, long letterBytes) {}

@@ -1,0 +1,327 @@
+package io.fencewire.sim;
+
+import static io.fencewire.sim.FleetSchedule.onApp;
+import static io.fencewire.sim.ReplicaNetwork.SECOND;
+import static io.fencewire.sim.SiteNetwork.id;
+import static io.fencewire.sim.StandbyNetwork.GROUP;
+import static io.fencewire.sim.StandbyNetwork.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.api.GroupHub;
+import io.fencewire.api.ReaderAdmin;
+import io.fencewire.peer.MemberState;
+import io.fencewire.peer.MessageId;
+import io.fencewire.policy.GroupHubList;
+import io.fencewire.policy.HubRole;
+import io.fencewire.storage.journal.Backpressure;
+import io.fencewire.storage.journal.RetentionRule;
+import io.fencewire.storage.journal.StorageRules;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A group on two hubs, of which one is lost in some way. */
+@Tag("slow")
+class StandbyHubTest {
+  private static final long INTERVAL_MILLIS = 50;
+
+  private final Silence silence = new Silence();
+  private final World world = new World(new SeededChoices(1), Trace.silent());
+  private StandbyNetwork site = new StandbyNetwork(world, 2, true);
+
+  @AfterEach
+  void noRuleIsBroken() {
+    silence.close();
+    assertThat(site.world.violation()).isNull();
+  }
+
+  private void useListedHubs() {
+    site = new StandbyNetwork(new World(new SeededChoices(1), Trace.silent()), 2, false);
+  }
+
+  /** Starts all nodes and a stream of orders. Returns the hub that delivers. */
+  private ReplicaHost start() {
+    site.net.start();
+    site.stream(INTERVAL_MILLIS);
+    site.net.run(5);
+    site.takePauseMillis();
+    assertThat(site.handled).isNotEmpty();
+    return active();
+  }
+
+  private ReplicaHost active() {
+    List<ReplicaHost> active = site.active();
+    assertThat(active).hasSize(1);
+    return active.get(0);
+  }
+
+  private ReplicaHost other(ReplicaHost hub) {
+    return site.hubs.get(1 - site.hubs.indexOf(hub));
+  }
+
+  private void finish() {
+    site.endStream();
+    site.net.run(2);
+    assertThat(site.net.await(site::isAllHandled)).isTrue();
+  }
+
+  private void publishAndWait(int count, int copies, boolean isPoisoned) {
+    Set<MessageId> all = isPoisoned ? site.poisoned : site.orders;
+    for (int left = count; left > 0; left--) {
+      int before = all.size();
+      site.publish(copies, isPoisoned);
+      assertThat(site.net.await(() -> all.size() > before)).isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,true", "true,false", "false,true", "false,false"})
+  void aStandbyTakesOverFromAKilledHub(boolean isByRole, boolean isPowerCut) {
+    if (!isByRole) {
+      useListedHubs();
+    }
+    ReplicaHost hub = start();
+    hub.crash(isPowerCut);
+    site.net.run(20);
+    assertThat(site.takePauseMillis()).isBetween(5_000L, 9_000L);
+    finish();
+    assertThat(site.repeats()).isLessThan(1_000 / INTERVAL_MILLIS);
+    assertThat(site.net.causes(other(hub)).get("redundancy"))
+        .contains("group 'billing': hub " + id(hub).brief() + " does not replicate");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aHubThatStopsHandsTheGroupOverAndReturnsAsAStandby(boolean isByRole) {
+    if (!isByRole) {
+      useListedHubs();
+    }
+    site.callMillis = 300;
+    ReplicaHost hub = start();
+    hub.stop(() -> site.world.after(5 * SECOND, hub::start));
+    site.net.run(20);
+    assertThat(site.takePauseMillis()).isLessThan(2_000);
+    finish();
+    assertThat(site.repeats()).isZero();
+    assertThat(active()).isSameAs(other(hub));
+    site.hubs.forEach(one -> assertThat(site.net.causes(one)).isEmpty());
+  }
+
+  @Test
+  void theInstancesMoveToTheHubThatTheyCanReach() {
+    ReplicaHost hub = start();
+    site.cut(hub, site.workers, true);
+    site.net.run(25);
+    assertThat(site.takePauseMillis()).isLessThan(15_000);
+    assertThat(active()).isSameAs(other(hub));
+    finish();
+  }
+
+  @Test
+  void bothSidesOfAPartitionDeliverAndOneHubAfterIt() {
+    ReplicaHost hub = start();
+    for (boolean isCut : List.of(true, false)) {
+      site.cut(hub, List.of(other(hub), site.workers.get(1)), isCut);
+      site.cut(other(hub), List.of(site.workers.get(0)), isCut);
+      site.cut(site.till, List.of(other(hub)), isCut);
+      site.net.run(isCut ? 20 : 10);
+      assertThat(site.active()).hasSize(isCut ? 2 : 1);
+    }
+    finish();
+    assertThat(site.repeats())
+        .as("the hub that goes on skips what the other has handled")
+        .isLessThan(2_000 / INTERVAL_MILLIS);
+  }
+
+  @Test
+  void eachHubFreesWhatTheGroupHasHandled() {
+    site.hubs.forEach(hub -> site.net.refuse(hub, TOPIC, 1 << 20, GROUP));
+    site.padding = 30_000;
+    site.net.start();
+    publishAndWait(100, 2, false);
+    finish();
+    assertThat(site.repeats()).isZero();
+  }
+
+  @Test
+  void theRuleOfAnotherNodeTakesTheOffsetsOfEitherHub() {
+    RetentionRule rule = new RetentionRule(
+        TOPIC,
+        1 << 20,
+        null,
+        new Backpressure(
+            List.of(new Backpressure.AwaitedReader(
+                GROUP, new GroupHubList(List.of(), new HubRole(StandbyNetwork.ROLE)))),
+            Backpressure.NO_SHARE));
+    site.till.configure(
+        site.net.replicas.journalOptions(true).with(new StorageRules(List.of(rule), List.of())));
+    site.padding = 30_000;
+    site.net.start();
+    for (int round = 0; round < 2; round++) {
+      for (int left = 50; left > 0; left--) {
+        publishAndWait(1, 1, false);
+        assertThat(site.net.await(site::isAllHandled)).isTrue();
+        site.net.run(1);
+      }
+      active().crash(true);
+    }
+  }
+
+  @Test
+  void deadLettersAndTheirRetriesAndRemovalsReachTheOtherHub() {
+    site.padding = 100_000; // a letter is larger than a part
+    site.net.start();
+    publishAndWait(3, 2, true);
+    ReplicaHost hub = active();
+    ReplicaHost standby = other(hub);
+    assertThat(site.net.await(() -> site.letters(standby).equals(site.poisoned)))
+        .isTrue();
+    List<MessageId> ids = List.copyOf(site.poisoned);
+    int calls = site.poisonCalls;
+
+    assertThat(site.admin(standby, reader -> reader.retry(ids.get(0))).succeeded())
+        .isTrue();
+    assertThat(site.admin(standby, reader -> reader.discard(ids.get(1))).succeeded())
+        .isTrue();
+    site.net.run(5);
+    assertThat(site.poisonCalls).isGreaterThan(calls);
+    assertThat(site.letters(hub)).containsOnly(ids.get(0), ids.get(2));
+
+    hub.crash(true);
+    hub.loseFolder();
+    hub.start();
+    site.net.run(10);
+    assertThat(site.letters(hub)).containsOnly(ids.get(0), ids.get(2));
+  }
+
+  @Test
+  void theStandbyGoesOnWithTheAttemptsOfAMessage() {
+    site.options.setMaxAttempts(3).setBackoff(Duration.ofSeconds(4), Duration.ofSeconds(4));
+    site.net.start();
+    publishAndWait(1, 2, true);
+    assertThat(site.net.await(() -> site.poisonCalls >= 2)).isTrue();
+    site.net.run(1);
+    ReplicaHost hub = active();
+    hub.crash(true);
+    assertThat(site.net.await(() -> !site.letters(other(hub)).isEmpty())).isTrue();
+    assertThat(site.poisonCalls).isEqualTo(3);
+  }
+
+  @Test
+  void aSeekAtTheStandbyMovesTheGroupAndIsRefusedWhileAHubIsSilent() {
+    ReplicaHost hub = start();
+    finish();
+    assertThat(site.admin(other(hub), ReaderAdmin::seekToStart).succeeded()).isTrue();
+    assertThat(site.net.await(() -> site.repeats() == site.orders.size())).isTrue();
+
+    hub.crash(true);
+    assertThat(site.admin(other(hub), ReaderAdmin::seekToStart).cause())
+        .hasMessageContaining(
+            "can't seek until all its hubs answer: hub " + id(hub).brief());
+    assertThat(
+            site.net.call(other(hub), peers -> peers.deleteReader(TOPIC, GROUP)).failed())
+        .isTrue();
+    site.net.run(20);
+    assertThat(site.repeats()).isEqualTo(site.orders.size());
+  }
+
+  @Test
+  void aRemovedHubIsNotAwaited() {
+    ReplicaHost hub = start();
+    ReplicaHost standby = other(hub);
+    hub.crash(true);
+    site.net.run(10);
+    site.net.edit(draft -> draft.setState(List.of(StandbyNetwork.key(hub)), MemberState.REMOVED));
+    site.net.announce(standby);
+    site.net.run(2);
+    assertThat(site.admin(standby, ReaderAdmin::seekToEnd).succeeded()).isTrue();
+    assertThat(site.net.causes(standby).get("redundancy"))
+        .isEqualTo("group 'billing': no other node with the role 'hubs' is known");
+  }
+
+  /** The hubs store ten orders, and then get the group. Returns those orders. */
+  private Set<MessageId> startWithHistory() {
+    Map<ReplicaHost, Supplier<GroupHub>> groups = new HashMap<>();
+    for (ReplicaHost hub : site.hubs) {
+      groups.put(hub, Objects.requireNonNull(hub.groups));
+      hub.groups = null;
+      hub.start();
+    }
+    site.till.start();
+    site.net.run(3);
+    publishAndWait(10, 2, false);
+    site.hubs.forEach(hub -> hub.stop(() -> hub.groups = groups.get(hub)));
+    site.net.run(10);
+    site.options.setFromNow(true);
+    Set<MessageId> history = Set.copyOf(site.orders);
+    site.orders.clear();
+    return history;
+  }
+
+  @Test
+  void aGroupThatIsNewOnAllHubsSkipsTheHistoryAlsoAfterAFailover() {
+    Set<MessageId> history = startWithHistory();
+    site.hubs.get(0).start();
+    site.net.run(2);
+    publishAndWait(1, 1, false); // before the hubs have met
+    site.net.start();
+    finish();
+    active().crash(true);
+    publishAndWait(1, 1, false);
+    finish();
+    assertThat(site.handled.keySet()).hasSize(2).doesNotContainAnyElementsOf(history);
+  }
+
+  @Test
+  void aStandbyThatHasNeverSynchronizedSkipsNothing() {
+    Set<MessageId> history = startWithHistory();
+    site.hubs.get(1).start();
+    site.workers.forEach(ReplicaHost::start);
+    assertThat(site.net.await(() -> site.handled.keySet().containsAll(history))).isTrue();
+  }
+
+  @Test
+  void aWipedHubDoesNotMoveTheStartOfTheGroup() {
+    Set<MessageId> history = startWithHistory();
+    site.workers.forEach(worker -> worker.onStart = started -> {});
+    site.net.start();
+    publishAndWait(3, 2, false);
+    ReplicaHost hub = active();
+    other(hub).crash(true);
+    other(hub).loseFolder();
+    other(hub).start();
+    site.net.run(10);
+    hub.crash(true);
+    onApp(site.workers.get(0), () -> site.join(site.workers.get(0)));
+    finish();
+    assertThat(site.handled.keySet()).doesNotContainAnyElementsOf(history);
+  }
+
+  @Test
+  void aHubThatMayNotReadTheTopicGetsNoDeadLetter() {
+    ReplicaHost outsider = site.hubs.get(1);
+    site.net.edit(
+        draft -> draft.assign(List.of(StandbyNetwork.key(outsider)), outsider.node.name()));
+    site.net.setReads(outsider, "other");
+    site.hubs.forEach(hub -> hub.groups = () -> new GroupHub(hub.node.name(), id(hub))
+        .add(GROUP, TOPIC, List.of(), site.options)
+        .setHubs(GROUP, site.hubIds()));
+    site.net.start();
+    publishAndWait(1, 1, true);
+    site.net.run(20);
+    assertThat(site.letters(site.hubs.get(0))).hasSize(1);
+    assertThat(site.letters(outsider)).isEmpty();
+    assertThat(site.net.causes(site.hubs.get(0)).get("redundancy"))
+        .contains("it may not read all topics of the group");
+  }
+}
