@@ -29,7 +29,7 @@ final class RuleList {
           field + " = " + InvisibleCharacters.quoted(raw.toString()) + " is wrong: " + kind.form();
       try {
         return kind.read().apply(raw instanceof String text ? kind.fromText().apply(text) : raw);
-      } catch (QuantityParser.FormatException cause) {
+      } catch (QuantityParser.FormatException | OptionType.WrongItem cause) {
         throw wrong(setting + "; " + cause.getMessage());
       } catch (IllegalArgumentException | ArithmeticException cause) {
         throw wrong(setting);
