@@ -46,11 +46,18 @@ groups:
         annotations:
           summary: "{{ $labels.node }} has had no connection for 5 minutes"
       - alert: FencewireDegraded
-        expr: max by (node, cause) (last_over_time(fencewire_health_degraded[3m])) > 0
+        expr: max by (node, cause) (last_over_time(fencewire_health_degraded{cause!="redundancy"}[3m])) > 0
         for: 5m
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.node }} is degraded ({{ $labels.cause }}); /health/ready says why"
+      # A restart of the other machine is over within these minutes.
+      - alert: FencewireRedundancyLost
+        expr: max by (node) (last_over_time(fencewire_health_degraded{cause="redundancy"}[3m])) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.node }} has lost a hub or a gateway, and may not survive another loss; /health/ready names it"
       - alert: FencewireSilentCloses
         expr: sum by (node) (increase(fencewire_server_closes_total{reason=~"silent|stalled"}[10m])) > 5
         labels: {severity: warning}

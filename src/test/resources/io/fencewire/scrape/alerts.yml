@@ -343,7 +343,14 @@ tests:
     input_series:
       - {series: 'fencewire_health_degraded{node="alpha", cause="disk"}', values: 1x3 stale 1x5}
       - {series: 'fencewire_health_degraded{node="alpha", cause="reader"}', values: 1x2 0x7}
+      - {series: 'fencewire_health_degraded{node="beta", cause="redundancy"}', values: 1x9}
+      - {series: 'fencewire_health_degraded{node="gamma", cause="redundancy"}', values: 1x2 0x7}
     alert_rule_test:
+      - eval_time: 7m
+        alertname: FencewireRedundancyLost
+        exp_alerts:
+          - exp_labels: {severity: warning, node: beta}
+            exp_annotations: {summary: "beta has lost a hub or a gateway, and may not survive another loss; /health/ready names it"}
       - eval_time: 7m
         alertname: FencewireDegraded
         exp_alerts:

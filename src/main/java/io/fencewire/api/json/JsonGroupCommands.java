@@ -239,10 +239,14 @@ final class JsonGroupCommands {
             .completion();
   }
 
-  private static RoleStats stats(List<GroupStatus> groups) {
+  private RoleStats stats(List<GroupStatus> groups) {
     Map<String, Long> gauges = new LinkedHashMap<>();
     for (GroupStatus group : groups) {
-      gauges.put("members." + group.name(), (long) group.members().size());
+      // A standby never has members, which must raise no alert.
+      if (group.hubs().stream()
+          .noneMatch(one -> one.isActive() && !one.identity().equals(hub))) {
+        gauges.put("members." + group.name(), (long) group.members().size());
+      }
       gauges.put("lag." + group.name(), group.lag());
       if (!group.hubs().isEmpty()) {
         gauges.put(

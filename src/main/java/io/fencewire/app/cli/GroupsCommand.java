@@ -2,6 +2,7 @@ package io.fencewire.app.cli;
 
 import static io.fencewire.app.cli.ListFormatter.cell;
 
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
@@ -22,6 +23,8 @@ public final class GroupsCommand implements Callable<Integer> {
   private static final List<String> HEAD =
       List.of("GROUP", "TOPIC", "MEMBERS", "LAG", "DEAD-LETTERS");
   private static final List<String> MEMBER_HEAD = List.of("NODE", "NAME", "IN-FLIGHT", "HANDLED");
+
+  private static final List<String> HUB_HEAD = List.of("HUB", "STATE", "PROBLEM");
 
   @Mixin
   private final AdminPortMixin admin;
@@ -86,6 +89,25 @@ public final class GroupsCommand implements Callable<Integer> {
                 cell(member, "name"),
                 cell(member, "inFlight"),
                 cell(member, "handled"))));
+  }
+
+  @Command(
+      name = "hubs",
+      description = "Lists the hubs that share a group, and which of them delivers.",
+      mixinStandardHelpOptions = true)
+  void hubs(@Mixin GroupArgument group) throws IOException {
+    admin.print(
+        status(group),
+        one -> ListFormatter.table(
+            one.getJsonArray("hubs", new JsonArray()),
+            "this hub has the group alone; give the group hubs or hubRole",
+            HUB_HEAD,
+            hub -> List.of(
+                cell(hub, "peer"),
+                hub.getBoolean("active")
+                    ? "active"
+                    : hub.getBoolean("replicating") ? "standby" : "missing",
+                cell(hub, "problem"))));
   }
 
   @Command(

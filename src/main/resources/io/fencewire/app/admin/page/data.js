@@ -161,19 +161,27 @@ export class Data {
     const byKey = new Map(all.map(one => [JSON.stringify([one.group, one.topic, one.pattern]), one]));
     const made = rows(find('groups'), [...byKey.keys()], key => {
       const { group: as, topic, pattern } = byKey.get(key);
-      const one = row(8);
+      const one = row(9);
       name(one.cells[0], as);
       name(one.cells[1], pattern ? `${pattern} (pattern)` : topic);
-      one.cells[7].append(button('Manage', () => this.onReader(this.node, pattern ? { pattern, as } : { topic, as })));
+      one.cells[8].append(button('Manage', () => this.onReader(this.node, pattern ? { pattern, as } : { topic, as })));
       return one;
     });
-    byKey.forEach(({ lag, deadLetters, members }, key) => {
+    byKey.forEach(({ lag, deadLetters, members, hubs }, key) => {
       const { cells } = made.get(key);
+      const active = hubs?.find(hub => hub.active);
+      const replicating = hubs?.filter(hub => hub.replicating).length;
+      if (hubs) {
+        badge(cells[7], `${replicating} of ${hubs.length}, ${active ? `${active.peer.slice(0, 12)} active` : 'none active'}`,
+          replicating === hubs.length && replicating > 1 ? 'good' : 'warn');
+      } else {
+        badge(cells[7], 'no standby', 'plain');
+      }
       set(cells[2], count(lag));
       set(cells[3], count(deadLetters));
       cells[3].classList.toggle('error', deadLetters > 0);
       set(cells[4], count(members.reduce((sum, member) => sum + member.inFlight, 0)));
-      badge(cells[5], words.count(members.length, 'member'), members.length > 0 ? 'good' : lag > 0 ? 'warn' : 'plain');
+      badge(cells[5], words.count(members.length, 'member'), members.length > 0 ? 'good' : lag > 0 && !active ? 'warn' : 'plain');
       name(cells[6], [...new Set(members.map(member => member.name ?? member.peer.slice(0, 12)))].join(', ') || '–');
     });
   }
