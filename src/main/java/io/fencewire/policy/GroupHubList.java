@@ -1,7 +1,9 @@
 package io.fencewire.policy;
 
 import io.fencewire.peer.PeerId;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -38,6 +40,23 @@ public record GroupHubList(
   /** Whether a node is one of them now. */
   public boolean includes(@Nullable PolicyState policy, PeerId node) {
     return role == null ? identities.contains(node) : policy != null && role.includes(policy, node);
+  }
+
+  /**
+   * Whether no hub is likely to be missing among these. For a role, each of its keys in the policy must have a hub. One
+   * alone is not enough, because hubs may share an invitation.
+   */
+  public boolean isComplete(@Nullable PolicyState state, List<PeerId> known) {
+    Policy policy = state == null ? null : state.current().policy();
+    if (role == null || state == null || policy == null) {
+      return role == null;
+    }
+    Set<@Nullable PeerId> keys = new HashSet<>(known);
+    known.forEach(hub -> keys.add(state.issuerOf(hub)));
+    return known.size() > 1
+        && policy.content().entries().stream()
+            .filter(entry -> entry.member().isActive() && entry.member().role().equals(role.name()))
+            .allMatch(entry -> keys.contains(entry.key()));
   }
 
   /** It has a space, which no identity and no member's name has. */

@@ -288,7 +288,7 @@ final class HouseRules {
       room(
           "api.group",
           "GroupClient GroupCodec GroupDispatcher GroupExchange GroupInstance"
-              + " GroupRevocationReceiver GroupRevocationSender GroupServer InstanceSettings"),
+              + " GroupReplicator GroupRevocationReceiver GroupRevocationSender GroupServer GroupStandby HubConnector InstanceSettings"),
       room(
           "api.table",
           "ChangeListeners ConfiguredTableRunner DeferredMessageTimer KeyFieldProbe"

@@ -223,6 +223,7 @@ class StandbyHubTest {
     finish();
     assertThat(site.admin(other(hub), ReaderAdmin::seekToStart).succeeded()).isTrue();
     assertThat(site.net.await(() -> site.repeats() == site.orders.size())).isTrue();
+    site.net.run(1);
 
     hub.crash(true);
     assertThat(site.admin(other(hub), ReaderAdmin::seekToStart).cause())
@@ -287,6 +288,15 @@ class StandbyHubTest {
     Set<MessageId> history = startWithHistory();
     site.hubs.get(1).start();
     site.workers.forEach(ReplicaHost::start);
+    assertThat(site.net.await(() -> site.handled.keySet().containsAll(history))).isTrue();
+  }
+
+  @Test
+  void twoNewHubsSkipNothingWhileThePolicyHasAThirdThatTheyHaveNotMet() {
+    site.net.edit(
+        draft -> draft.add(new ToyIdentity(300).peerId(), true, "earlier", StandbyNetwork.ROLE));
+    Set<MessageId> history = startWithHistory();
+    site.net.start();
     assertThat(site.net.await(() -> site.handled.keySet().containsAll(history))).isTrue();
   }
 

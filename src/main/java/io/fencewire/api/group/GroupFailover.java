@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +45,7 @@ final class GroupFailover {
   private HubPhase phase = HubPhase.DRAINING; // a call of an earlier run may still begin
   private int rank;
   private boolean isEligible;
-  private boolean mayKnowAll;
+  private boolean knowsAll;
   private boolean isLeaving;
   private boolean isNew;
   private boolean isAsked;
@@ -71,7 +70,7 @@ final class GroupFailover {
   }
 
   /** The status of a hub that is not silent. */
-  private record LiveHub(PeerId identity, HubStatus status) {}
+  private record LiveHub(PeerId identity, HubStatus status, long heardAt) {}
 
   /** With {@code isNew}, this hub has just created the group's reader. */
   GroupFailover(PeerId self, long run, boolean isNew, long now) {
@@ -86,11 +85,12 @@ final class GroupFailover {
   /**
    * Sets the group's hubs. This hub delivers only while it is one of them.
    *
-   * @param isListed false for the hubs of a role: their identities order them, and this hub may not have met all
+   * @param isListed false for the hubs of a role, which their identities order
+   * @param isComplete false if there may be hubs that this one has not met
    */
-  void setHubs(List<PeerId> hubs, boolean isListed, long now) {
+  void setHubs(List<PeerId> hubs, boolean isListed, boolean isComplete, long now) {
     isEligible = hubs.contains(self);
-    mayKnowAll = isListed;
+    knowsAll = isComplete;
     rank = isListed ? Math.max(0, hubs.indexOf(self)) : 0;
     others.keySet().retainAll(hubs);
     hubs.stream()
@@ -100,6 +100,11 @@ final class GroupFailover {
 
   HubPhase phase() {
     return phase;
+  }
+
+  /** Whether no hub is known to have had the group before, or to have run it. */
+  boolean isNew() {
+    return isNew;
   }
 
   /** The next status to send. */
@@ -145,6 +150,14 @@ final class GroupFailover {
     }
   }
 
+  /** A hub can't take this one's updates. It is not awaited, though what it says still counts. */
+  void excuse(PeerId hub) {
+    OtherHub other = others.get(hub);
+    if (other != null) {
+      other.yieldedTo = sequence + 1;
+    }
+  }
+
   /**
    * Takes the steps that are due. Call it at each tick, and after each event.
    *
@@ -183,7 +196,7 @@ final class GroupFailover {
     List<LiveHub> live = new ArrayList<>();
     others.forEach((hub, other) -> {
       if (other.status != null && !isSilent(other, now)) {
-        live.add(new LiveHub(hub, other.status));
+        live.add(new LiveHub(hub, other.status, other.heardAt));
       }
     });
     return live;
@@ -200,7 +213,7 @@ final class GroupFailover {
     }
     return isAsked
         || (live.size() == others.size()
-            && (mayKnowAll || !live.isEmpty())
+            && (knowsAll || !isNew)
             && live.stream().noneMatch(one -> one.status.isAsked())
             && (phase == HubPhase.ACTIVE || live.stream().noneMatch(this::isEarlier)));
   }
@@ -222,18 +235,17 @@ final class GroupFailover {
         || (other.status.phase() == HubPhase.CLAIMING && isEarlier(other));
   }
 
-  /** A hub that has heard no other gives those that it has not met time to appear. */
+  /** A hub that has heard no other with the group gives those that it has not met time to appear. */
   private boolean isClaimAnswered(List<LiveHub> live, long now) {
-    return (mayKnowAll || !live.isEmpty() || now - createdAt >= SILENCE_MILLIS)
+    return (knowsAll || (!isNew && !live.isEmpty()) || now - createdAt >= SILENCE_MILLIS)
         && others.values().stream()
             .allMatch(other -> isSilent(other, now) || other.yieldedTo >= claimSequence);
   }
 
   private void activate(List<LiveHub> live) {
-    if (isNew && live.size() == others.size() && (mayKnowAll || !live.isEmpty())) {
-      groupCreatedAt = others.values().stream()
-          .mapToLong(
-              other -> other.heardAt - Objects.requireNonNull(other.status).newMillis())
+    if (isNew && knowsAll && live.size() == others.size()) {
+      groupCreatedAt = live.stream()
+          .mapToLong(one -> one.heardAt - one.status.newMillis())
           .reduce(createdAt, Math::min);
     }
     isNew = false;

@@ -37,6 +37,9 @@ final class GroupReplicator {
   /** The longest pause between two attempts to reach a hub. It is asked at once if it is heard. */
   private static final long RETRY_MILLIS_MAX = 4_000;
 
+  /** After more failed updates in a row, no takeover waits for them. A hub that can't take the state must not stop the group. */
+  private static final int FAILURES_MAX = 3;
+
   private final NetworkPort network;
   private final GroupAccess access;
   private final GroupFailover failover;
@@ -47,7 +50,7 @@ final class GroupReplicator {
   private final Map<PeerId, HubExchange> hubs = new LinkedHashMap<>();
   private final List<Confirmation> confirmations = new ArrayList<>();
   private long round;
-  private boolean hasMerged;
+
   private boolean isClosed;
 
   /** Is told what the other hubs have caused. */
@@ -78,6 +81,10 @@ final class GroupReplicator {
     private HubExchange(PeerId identity, HubConnector connector) {
       this.identity = identity;
       this.connector = connector;
+    }
+
+    private boolean isFailing() {
+      return failures > FAILURES_MAX;
     }
   }
 
@@ -142,6 +149,10 @@ final class GroupReplicator {
             hub.dueAt = millis.getAsLong()
                 + Math.min(
                     RETRY_MILLIS_MAX, GroupMessage.TICK_MILLIS << Math.min(hub.failures++, 8));
+            if (hub.isFailing()
+                && failover.phaseOf(hub.identity, millis.getAsLong()) == HubPhase.STANDBY) {
+              failover.excuse(hub.identity);
+            }
           } else if (sent.result() && hasMore(hub)) {
             send(hub, true);
           }
@@ -190,7 +201,8 @@ final class GroupReplicator {
   }
 
   private Future<Boolean> exchange(HubExchange hub) {
-    StatePart part = hub.link.nextPart();
+    StatePart part = hub.link.nextPart(
+        GroupMessage.PART_BYTES >> Math.min(hub.failures, 5)); // the link may be slow
     HubStatus status = statusFor(hub);
     long takenRound = hub.takenRound;
     return hub.connector
@@ -252,7 +264,9 @@ final class GroupReplicator {
                     listener.heard();
                     return takeChanges(hub).map(taken -> {
                       Updated reply = new Updated(
-                          statusFor(hub), received, hub.link.isIdle() && !hub.link.needsAll());
+                          statusFor(hub),
+                          received,
+                          (hub.link.isIdle() && !hub.link.needsAll()) || hub.isFailing());
                       if (!hub.link.isIdle() && failover.phase() != HubPhase.ACTIVE) {
                         send(hub, false); // the other hub may wait for it
                       }
@@ -281,7 +295,7 @@ final class GroupReplicator {
         .apply(() -> new ReaderCommand.MergeChanges(hub.identity, changes))
         .map(reply -> {
           hub.link.merged(part);
-          hasMerged = true;
+
           if (((ReaderMessage.Done) reply).count() > 0) {
             listener.overtaken();
           }
@@ -327,17 +341,12 @@ final class GroupReplicator {
             || failover.isSilent(hub.identity, millis.getAsLong()));
   }
 
-  /** Whether the state of another hub has arrived. */
-  boolean hasMerged() {
-    return hasMerged;
-  }
-
   /** Why each hub that lacks the group's changes does so. */
   Map<PeerId, String> problems() {
     long now = millis.getAsLong();
     Map<PeerId, String> problems = new LinkedHashMap<>();
     hubs.values().stream()
-        .filter(hub -> failover.isSilent(hub.identity, now) || hub.failures > 3)
+        .filter(hub -> failover.isSilent(hub.identity, now) || hub.isFailing())
         .forEach(hub -> problems.put(hub.identity, describe(hub)));
     return problems;
   }

@@ -51,7 +51,7 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
   private final Runnable removeCheck;
   private final ArrayDeque<HeldJoin> joins = new ArrayDeque<>();
   private final Promise<Void> left = Promise.promise();
-  private final boolean isNew;
+
   private final long startedAt;
   private List<PeerId> hubs = List.of();
   private HubPhase appliedPhase = HubPhase.DRAINING;
@@ -95,7 +95,7 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
     this.bus = network.bus();
     this.self = self;
     this.access = access;
-    this.isNew = isNew;
+
     this.isStartOpen = isNew && isFromNow;
     this.reader = reader;
     this.delivery = delivery;
@@ -136,7 +136,11 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
 
   private void updateHubs() {
     hubs = access.hubs().resolve(bus.policy());
-    failover.setHubs(hubs, access.hubs().role() == null, millis.getAsLong());
+    failover.setHubs(
+        hubs,
+        access.hubs().role() == null,
+        access.hubs().isComplete(bus.policy(), hubs),
+        millis.getAsLong());
     replicator.setOtherHubs(hubs.stream().filter(hub -> !hub.equals(self)).toList());
   }
 
@@ -183,12 +187,13 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
   void step() {
     long now = millis.getAsLong();
     boolean wasDelivering = appliedPhase == HubPhase.ACTIVE;
+    boolean wasNew = failover.isNew();
     isOutdated &= delivery.isActive();
     failover.step(delivery.hasInstances(), delivery.isActive() || now < delivery.quietAt(), now);
     HubPhase phase = failover.phase();
     if (phase != appliedPhase) {
       appliedPhase = phase;
-      begin(phase, wasDelivering, now);
+      begin(phase, wasDelivering, wasNew, now);
     }
     if (phase == HubPhase.ACTIVE && isStartOpen && skipped.isComplete()) {
       skipHistory(now);
@@ -212,7 +217,7 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
     }
   }
 
-  private void begin(HubPhase phase, boolean wasDelivering, long now) {
+  private void begin(HubPhase phase, boolean wasDelivering, boolean wasNew, long now) {
     String node = bus.addresses().node();
     if (wasDelivering) {
       LOG.info("{}: this hub stops delivering group '{}'", node, access.name());
@@ -221,11 +226,10 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
       stoppedAt = now;
       replicator.beginRound();
     } else if (phase == HubPhase.ACTIVE) {
-      boolean isNewGroup = failover.groupCreatedAt() != Long.MAX_VALUE;
-      isStartOpen &= isNewGroup;
-      if (isNew && !isNewGroup && !replicator.hasMerged()) {
+      isStartOpen &= failover.groupCreatedAt() != Long.MAX_VALUE;
+      if (wasNew && failover.groupCreatedAt() == Long.MAX_VALUE) {
         LOG.warn(
-            "{}: this hub delivers group '{}' from the oldest message, because no other hub has sent it the group's offsets",
+            "{}: this hub delivers group '{}' from the oldest message, because it has not reached all hubs, and none that had the group before",
             node,
             access.name());
       } else {

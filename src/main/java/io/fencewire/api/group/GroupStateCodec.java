@@ -116,7 +116,15 @@ final class GroupStateCodec {
 
   /** Reads the state of the group with this selector and name. */
   static ReaderProgress decode(String selector, String group, Bytes bytes) throws WireException {
-    ByteReader in = ByteReader.of(bytes);
+    try {
+      return read(selector, group, ByteReader.of(bytes));
+    } catch (IllegalArgumentException wrong) {
+      throw new WireException("the group's state has a wrong value: " + wrong.getMessage());
+    }
+  }
+
+  private static ReaderProgress read(String selector, String group, ByteReader in)
+      throws WireException {
     GroupCodec.within(in.u8("version"), VERSION, VERSION, "the version of the group's state");
     return new ReaderProgress(
         selector,
@@ -166,9 +174,11 @@ final class GroupStateCodec {
   }
 
   private static Gap readGap(ByteReader in) throws WireException {
-    LogRange range = readRange(in);
+    LogId log = in.log();
+    long from = readNumber(in, 0, "first");
+    long to = readNumber(in, from, "last");
     int reason = (int) GroupCodec.within(in.u8("reason"), 0, REASONS.size() - 1L, "reason");
-    return new Gap(range.log(), range.from(), range.to(), REASONS.get(reason));
+    return new Gap(log, from, to, REASONS.get(reason));
   }
 
   private static Letter.KeyRange readKeys(ByteReader in) throws WireException {

@@ -76,7 +76,7 @@ final class HubLink {
 
   /** The first part that is not confirmed; null if there is none. */
   @Nullable
-  StatePart nextPart() {
+  StatePart nextPart(int bytesMax) {
     return outgoing == null
         ? null
         : new StatePart(
@@ -84,9 +84,7 @@ final class HubLink {
             outgoingNumber,
             outgoing.size(),
             confirmedBytes,
-            outgoing.slice(
-                confirmedBytes,
-                Math.min(outgoing.size(), confirmedBytes + GroupMessage.PART_BYTES)));
+            outgoing.slice(confirmedBytes, Math.min(outgoing.size(), confirmedBytes + bytesMax)));
   }
 
   /** The other hub has so many bytes of that part's transfer. */

@@ -56,8 +56,8 @@ public final class OffsetReporter {
     // An offset passes a message only after it has become a letter, so the letters are read second.
     if (request.wantsLetters()) {
       RangeMap<LogId> letters = new RangeMap<>();
-      asked.forEach(store -> store
-          .withLetters(DeadLetterQueue::valid)
+      asked.forEach(store -> store.withLetters(DeadLetterQueue::valid).stream()
+          .filter(one -> one.id().number() <= LogRange.NUMBER_MAX)
           .forEach(
               one -> letters.add(one.id().log(), one.id().number(), one.id().number())));
       offsets.replaceAll(report -> withLetters(report, letters));

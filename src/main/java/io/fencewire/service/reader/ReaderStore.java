@@ -267,7 +267,10 @@ final class ReaderStore {
   /** See {@link ReaderLease#finish}. */
   synchronized void finish(long generation, List<MessageId> ids) {
     if (generation == state.generation()) {
-      ids.forEach(id -> finish(new LogRange(id.log(), id.number(), id.number())));
+      ids.stream()
+          .filter(
+              id -> id.number() <= LogRange.NUMBER_MAX) // a batch may begin just below the limit
+          .forEach(id -> finish(new LogRange(id.log(), id.number(), id.number())));
     }
   }
 

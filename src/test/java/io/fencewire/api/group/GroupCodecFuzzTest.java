@@ -4,6 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.Message;
 import io.fencewire.api.group.GroupCodec.GroupCall;
+import io.fencewire.bus.message.Attempts;
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.Letter;
+import io.fencewire.bus.message.ReaderMessage;
+import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
@@ -35,11 +40,16 @@ import org.junit.jupiter.api.Test;
 
 /** The codec returns what it was given, and throws only its own exception for damaged bytes. */
 class GroupCodecFuzzTest {
+  private static final GroupMessage.HubStatus STATUS =
+      new GroupMessage.HubStatus(-3, 4, GroupMessage.HubPhase.CLAIMING, 5, 1, true, -1);
   private static final List<GroupMessage> SAMPLES = List.of(
       new Join("g", "orders", 500, 7),
       new Poll(
           "g", -1, Intent.DRAIN, 3, 9, List.of(new CallResult(1, CallEnd.UNDECODABLE, 2, "bad"))),
-      new Joined(5, 6),
+      new Joined(5, 6, true),
+      new GroupMessage.Update(
+          "g", "orders", STATUS, new GroupMessage.StatePart(1, 2, 9, 3, Bytes.parse("ff00"))),
+      new GroupMessage.Updated(STATUS, 5, true),
       new Chunk(Bytes.parse("ff00")),
       new Rejected(Rejection.DENIED, "no"));
 
@@ -100,6 +110,54 @@ class GroupCodecFuzzTest {
             damage(GroupCodec.encodeCall(call(random)), random),
             new ArrayList<>(),
             revoked -> {});
+      } catch (WireException expected) {
+        refused++;
+      } catch (RuntimeException problem) {
+        throw new AssertionError("seed " + seed, problem);
+      }
+    }
+    assertThat(refused).isBetween(1_000, 9_000);
+  }
+
+  @Test
+  void aGroupsStateSurvivesTheCodecAndDamageIsAWireException() throws WireException {
+    PeerId author = PeerId.of(new byte[32]);
+    LogId log = new LogId(author, 7);
+    Letter letter = new Letter(
+        new Letter.Key(-1, 2),
+        3,
+        new MessageId(log, 4),
+        5,
+        Bytes.parse("ff00"),
+        new Letter.Status(Letter.Reason.LATE, "zu spät", 6, true),
+        -7L,
+        "orders.a",
+        new Letter.Proof(Bytes.parse("0102"), author));
+    ReaderMessage.ReaderProgress state = new ReaderMessage.ReaderProgress(
+        "orders",
+        "g",
+        8,
+        new ReaderMessage.ReaderStart(9, -1),
+        List.of(new Position(log, 1, 0)),
+        List.of(new Position(log, 2, 10)),
+        List.of(new Gap(log, 2, 3, Gap.Reason.TOO_LATE)),
+        List.of(new LogRange(log, 1, 2)),
+        List.of(new LogRange(log, 2, 2)),
+        new Letter.Changes(
+            List.of(
+                letter,
+                new Letter(
+                    letter.key(), 0, letter.id(), 0, Bytes.EMPTY, letter.status(), null, "", null)),
+            List.of(new Letter.KeyRange(-1, 1, 1))),
+        new Attempts(
+            11, true, List.of(new Attempts.Count(letter.id(), 1, 2, Attempts.Phase.SUSPECT))),
+        List.of(new LogRange(log, 12, 13)));
+    Bytes encoded = GroupStateCodec.encode(state);
+    assertThat(GroupStateCodec.decode("orders", "g", encoded)).isEqualTo(state);
+    int refused = 0;
+    for (int seed = 0; seed < 10_000; seed++) {
+      try {
+        GroupStateCodec.decode("orders", "g", damage(encoded, new Random(seed)));
       } catch (WireException expected) {
         refused++;
       } catch (RuntimeException problem) {
