@@ -95,6 +95,14 @@ public final class FencewireOptions {
   }
 
   /**
+   * Sets whether this node is a site's device with failover. It is an edge node that uses one gateway, and dials the hubs
+   * only while it has none. Name the gateways in {@code peers.trusted}, or let the node discover them.
+   */
+  public FencewireOptions setPreferGateway(boolean prefers) {
+    return set("peers.preferGateway", prefers);
+  }
+
+  /**
    * Sets the proxy through which the node dials. By default, local IP addresses bypass it: see {@code proxy.bypass}. A
    * connect timeout other than the default becomes {@code server.connectTimeout}.
    */

@@ -88,6 +88,11 @@ final class OnDemandServers implements ReachVerticle.Guests, Deployable {
   }
 
   @Override
+  public Future<ConnectAnswer> look(PeerStream stream, PeerId peer) {
+    return with(Purpose.RELAYED, server -> server.look(circuit(stream), stream.peer(), peer));
+  }
+
+  @Override
   public Future<ConnectAnswer> visit(ListenAddress address, PeerId peer) {
     return with(Purpose.VISITS, server -> server.visit(address, peer));
   }

@@ -15,7 +15,6 @@ import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.Lease;
-import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.ServerClock;
@@ -184,7 +183,7 @@ public final class ServerClient {
   }
 
   /** Probes an address: the server dials, and closes as soon as the peer has authenticated. */
-  public Future<ConnectAnswer> look(ServerId server, ListenAddress address) {
+  public Future<ConnectAnswer> look(ServerId server, DialTarget address) {
     return dial(server, address, true);
   }
 

@@ -99,6 +99,10 @@ final class BatchSender {
     rank = next;
   }
 
+  Rank rank() {
+    return rank;
+  }
+
   void sendDirectly(long now) {
     directUntil = now + DIRECT_NANOS;
   }

@@ -27,6 +27,7 @@ import io.fencewire.bus.message.SyncMessage.NodeStatus;
 import io.fencewire.peer.Budget;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Direction;
+import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicMessage;
@@ -108,6 +109,10 @@ final class GossipBusHandler {
         RoleMessage.Snapshot.class,
         (event, now) -> links.reconciled(event.serverId(), event.holdings(), now));
     onEvent(Frames.class, (frames, now) -> siblings.heard(frames, links, now));
+    onEvent(
+        SyncMessage.GatewayChoice.class,
+        (choice, now) ->
+            bus.publish(bus.addresses().role(Role.REFRESH), gossip.chooseGateway(choice)));
     on(RoleQuestion.AskHeard.class, this::awaitDelivery);
     onQuery(RoleQuestion.AskLinger.class, () -> new RoleAnswer.LingerAnswer(linger.awaitPeer()));
 

@@ -4,7 +4,10 @@ import io.fencewire.bus.message.GossipCommand.Publish;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.GossipCommand.Took;
 import io.fencewire.bus.message.RoleAnswer.Published;
+import io.fencewire.bus.message.SyncMessage.GatewayChoice;
+import io.fencewire.bus.message.SyncMessage.GatewayFaults;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Batch;
@@ -23,6 +26,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -101,6 +105,8 @@ final class GossipEngine {
         logs,
         hubs -> replication().gatewaysChanged(hubs),
         cause -> replication().reportDeniedDevice(cause),
+        link -> replication().useChanged(link.replica(writer.self())),
+        options.prefersGateway(),
         now);
     this.policy = new PolicyEnforcer(port, counters);
     writer.certify(policy::certificate);
@@ -200,6 +206,10 @@ final class GossipEngine {
 
   LinkRegistry links() {
     return registry;
+  }
+
+  TopicFilterExchange filters() {
+    return filters;
   }
 
   ValidationPipeline validation() {
@@ -328,6 +338,22 @@ final class GossipEngine {
         link.reconsider(wanted::has).forEach(log -> repair.suspect(link, log, 0, now));
       }
     }
+  }
+
+  /** Uses the gateway that the refresher has chosen. Returns why each connected one can't serve this device. */
+  GatewayFaults chooseGateway(GatewayChoice choice) {
+    filters.choose(choice);
+
+    Map<PeerId, String> faults = new LinkedHashMap<>();
+    filters.gateways().forEach(link -> {
+      String denied = link.scope().isAll()
+          ? null
+          : replication.cursors().uplinkRights().firstDenied(List.of(link.scope()));
+      faults.put(
+          Objects.requireNonNull(link.peer()),
+          denied == null ? "" : "it may not read '" + denied + "'");
+    });
+    return new GatewayFaults(faults);
   }
 
   /** Sets the topics of the stored readers and tables, and drops those that are long unused. */

@@ -65,6 +65,7 @@ final class GossipLink {
   private @Nullable TopicFilter requested;
   private @Nullable TopicFilter filter;
   private boolean awaitsFilter;
+  private boolean isUnused;
   private boolean takesLookups = true;
   private @Nullable LinkScheduler scheduler;
 
@@ -226,9 +227,19 @@ final class GossipLink {
     awaitsFilter = value;
   }
 
+  /** Whether this device or gateway keeps the link in reserve. Neither end then pushes or announces messages. */
+  boolean isUnused() {
+    return isUnused;
+  }
+
+  void setUnused(boolean value) {
+    isUnused = value;
+  }
+
   boolean wants(String topic) {
-    return filter == null
-        || (TopicMessage.isInternal(topic) ? takesLookups : filter.matches(topic));
+    return !isUnused
+        && (filter == null
+            || (TopicMessage.isInternal(topic) ? takesLookups : filter.matches(topic)));
   }
 
   /** If this node is a hub, an edge peer that knows hubs gets its lookups as requests. */
@@ -238,7 +249,7 @@ final class GossipLink {
 
   /** Whether it is a peer that forwards the batches of every topic. */
   boolean forwardsAll() {
-    return !isOurs() && !isPlain() && filter == null;
+    return !isOurs() && !isPlain() && filter == null && !isUnused;
   }
 
   /** What the server needs to know to write to it. */

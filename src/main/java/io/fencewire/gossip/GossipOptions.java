@@ -24,7 +24,8 @@ public record GossipOptions(
     Duration linger,
     Carry carry,
     Duration validationRetry,
-    boolean deduplicates) {
+    boolean deduplicates,
+    boolean prefersGateway) {
   /** Which topics a node receives. */
   public enum Carry {
     ALL,
@@ -45,6 +46,20 @@ public record GossipOptions(
 
   /** The default of {@code validationRetry}. */
   public static final Duration VALIDATION_RETRY = Duration.ofSeconds(30);
+
+  /** For a node that uses every gateway that it has dialled. */
+  public GossipOptions(
+      long journalBytes,
+      Duration validate,
+      ItemFormat form,
+      Bytes network,
+      Duration linger,
+      Carry carry,
+      Duration validationRetry,
+      boolean deduplicates) {
+    this(
+        journalBytes, validate, form, network, linger, carry, validationRetry, deduplicates, false);
+  }
 
   /** With the default retry time, and with deduplication. */
   public GossipOptions(

@@ -144,6 +144,7 @@ final class LinkRegistry {
       writer.sawSibling();
     }
     link.withholdLookups(isHub());
+    link.setUnused(filters.isUnused(link));
     if (!link.scope().isAll()) {
       filters.updateDevice(link); // it may never send a filter
     }

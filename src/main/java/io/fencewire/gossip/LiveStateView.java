@@ -173,6 +173,17 @@ final class LiveStateView implements GossipView, LinkView {
   }
 
   @Override
+  public boolean prefersGateway() {
+    return engine.filters().prefersGateway();
+  }
+
+  @Override
+  public boolean isUnused(PeerId peer) {
+    GossipLink link = engine.links().of(peer);
+    return link != null && link.isUnused();
+  }
+
+  @Override
   public @Nullable TopicFilter filter() {
     return wanted.isEdge() ? wanted.ofNode() : null;
   }
@@ -282,6 +293,7 @@ final class LiveStateView implements GossipView, LinkView {
             .setRank(hub.equals(hubs.get(0)) ? BatchSender.Rank.PRIMARY : BatchSender.Rank.STANDBY);
       }
     }
+    engine.filters().hubsRanked();
   }
 
   @Override

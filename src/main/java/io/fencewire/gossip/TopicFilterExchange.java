@@ -1,6 +1,7 @@
 package io.fencewire.gossip;
 
 import io.fencewire.bus.message.Holding;
+import io.fencewire.bus.message.SyncMessage.GatewayChoice;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.policy.ReadScope;
@@ -42,8 +43,15 @@ final class TopicFilterExchange {
   private final Map<GossipLink, FilterChange> unannounced = new LinkedHashMap<>();
   private final Consumer<Map<PeerId, List<PeerId>>> onGateways;
   private final Consumer<String> onDeniedDevice;
+  private final Consumer<GossipLink> onUseChanged;
   private TopicFilter toDevices = TopicFilter.ofGateway(Stream.empty());
   private Map<PeerId, List<PeerId>> hubsByGateway = Map.of();
+  /** Null unless this node prefers a gateway. */
+  private @Nullable GatewayChoice choice;
+
+  /** Whether this is a gateway that a device with failover has dialled. It then uses one hub at a time. */
+  private boolean servesFailover;
+
   private long sendAt;
   private long announceAt;
 
@@ -72,7 +80,11 @@ final class TopicFilterExchange {
       LogRegistry logs,
       Consumer<Map<PeerId, List<PeerId>>> onGateways,
       Consumer<String> onDeniedDevice,
+      Consumer<GossipLink> onUseChanged,
+      boolean prefersGateway,
       long now) {
+    this.choice = prefersGateway ? GatewayChoice.NONE : null;
+    this.onUseChanged = onUseChanged;
     this.onDeniedDevice = onDeniedDevice;
     this.onGateways = onGateways;
     this.wanted = wanted;
@@ -98,6 +110,9 @@ final class TopicFilterExchange {
   }
 
   private TopicFilter wantedFrom(GossipLink link) {
+    if (link.isUnused()) {
+      return wanted.isGateway() ? TopicFilter.STANDBY.withSiteMark() : TopicFilter.STANDBY;
+    }
     if (wanted.isDownlink(link)) {
       return wanted.isDevice(link) ? toDevices : wanted.ofNode().withGatewayMark();
     }
@@ -112,21 +127,93 @@ final class TopicFilterExchange {
     if ((!wanted.isEdge() && hubsByGateway.isEmpty()) || changed.isInbound() || changed.isOurs()) {
       return;
     }
-    List<GossipLink> dialled =
-        links.stream().filter(link -> !link.isInbound() && !link.isOurs()).toList();
+    updateUplinks();
+  }
+
+  boolean prefersGateway() {
+    return choice != null;
+  }
+
+  /** The refresher has chosen this device's gateway. */
+  void choose(GatewayChoice next) {
+    if (choice != null && !next.equals(choice)) {
+      choice = next;
+      updateUplinks();
+    }
+  }
+
+  /** The hubs of this edge node have other ranks. */
+  void hubsRanked() {
+    if (servesFailover) {
+      updateUplinks();
+    }
+  }
+
+  /** The links to the gateways that this node has dialled. */
+  Stream<GossipLink> gateways() {
+    return dialled().stream().filter(TopicFilterExchange::isToGateway);
+  }
+
+  private List<GossipLink> dialled() {
+    return links.stream().filter(link -> !link.isInbound() && !link.isOurs()).toList();
+  }
+
+  private static boolean isToGateway(GossipLink link) {
+    TopicFilter theirs = link.filter();
+    return theirs != null && theirs.isOfGateway();
+  }
+
+  /** Whether a link is in reserve. An edge node that has not sent its filter may be a second gateway. */
+  boolean isUnused(GossipLink link) {
+    if (link.isInbound() || link.isOurs()) {
+      return false;
+    }
+    if (choice == null) {
+      return servesFailover
+          && link.sender().rank() == BatchSender.Rank.STANDBY
+          && link.takesFilters();
+    }
+    if (link.filter() == null) {
+      return choice.replacesHubs() && link.takesFilters();
+    }
+    return link.awaitsFilter()
+        || (isToGateway(link) && !Objects.equals(link.peer(), choice.gateway()));
+  }
+
+  private void updateUse(GossipLink link) {
+    if (link.isUnused() != isUnused(link)) {
+      link.setUnused(isUnused(link));
+      unannounced.computeIfAbsent(link, none -> new FilterChange()).add(TopicFilter.NONE, false);
+      send(link);
+      onUseChanged.accept(link);
+    }
+  }
+
+  private void updateUplinks() {
+    List<GossipLink> dialled = dialled();
+    dialled.forEach(this::updateUse);
     TopicFilter next = TopicFilter.ofGateway(dialled.stream()
-        .filter(link -> link.forwardsAll() && link.isResponsive())
+        .filter(link -> (link.forwardsAll() || (link.isUnused() && link.filter() == null))
+            && link.isResponsive())
         .map(GossipLink::peer));
     if (!next.equals(toDevices)) {
       toDevices = next;
       links.stream().filter(wanted::isDevice).forEach(this::send);
     }
     Map<PeerId, List<PeerId>> gateways = new LinkedHashMap<>();
+    // While a device has yet to choose, its cursors wait as if the gateways had no hub.
+    boolean hasChosen = dialled.stream()
+        .anyMatch(link -> link.forwardsAll() || (isToGateway(link) && !link.isUnused()));
     for (GossipLink link : dialled) {
-      TopicFilter theirs = link.filter();
-      if (theirs != null && theirs.isOfGateway() && wanted.isEdge() && !wanted.isGateway()) {
+      if (isToGateway(link)
+          && wanted.isEdge()
+          && !wanted.isGateway()
+          && !(hasChosen && link.isUnused())) {
         gateways.put(
-            Objects.requireNonNull(link.peer()), link.isResponsive() ? theirs.hubs() : List.of());
+            Objects.requireNonNull(link.peer()),
+            link.isResponsive() && !link.isUnused()
+                ? Objects.requireNonNull(link.filter()).hubs()
+                : List.of());
       }
     }
     if (!gateways.equals(hubsByGateway)) {
@@ -160,10 +247,17 @@ final class TopicFilterExchange {
       unannounced.computeIfAbsent(link, none -> new FilterChange()).add(before, !isFirst);
       if (wanted.isDevice(link)) {
         updateDevice(link);
+        if (filter.isStandby() != before.isStandby()) {
+          onUseChanged.accept(link);
+          servesFailover = true;
+          updateUplinks();
+        }
       } else if (!wanted.isEdge() && filter.isOfGateway()) {
         onGateways.accept(Map.of()); // it forwards nothing for this node, whose status may change
       }
       linkChanged(link);
+    } else if (link.isUnused()) {
+      linkChanged(link); // a neighbour without topics
     }
   }
 

@@ -4,7 +4,9 @@ import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.VertxInternals;
+import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
+import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.RuleStatus;
 import io.fencewire.bus.message.ServerAnswer.ServerStats;
 import io.fencewire.bus.message.ServerCommand.AskStats;
@@ -39,10 +41,30 @@ public final class HealthProbe {
             .findings(HealthRegistry.Subject.EXPOSURE)
             .compose(found -> servers(parts, node, String.join("; ", found))));
     PartClient.ROLES.forEach(role -> checks.put(role.word(), () -> role(parts, role)));
+    checks.put("uplink", () -> uplink(parts));
     if (PolicyRegistry.ofNode(vertx, node) != null) {
       checks.put("membership", () -> membership(new NodeBus(vertx, node)));
     }
     return checks;
+  }
+
+  /** A node without an uplink still serves its site, so this is always up. A silent refresher fails its own check. */
+  private static Future<PartHealth> uplink(PartClient parts) {
+    return parts
+        .ask(Role.REFRESH, new RoleQuestion.AskUplink(), RoleAnswer.UplinkAnswer.class)
+        .map(uplink -> {
+          Map<String, Object> data = new LinkedHashMap<>();
+          data.put("via", uplink.via());
+          data.put("fallback", uplink.isFallback());
+          data.put("gateways", uplink.gateways());
+          data.put("gatewaysLost", uplink.lostGateways());
+          if (!uplink.problem().isEmpty()) {
+            data.put("problem", uplink.problem());
+          }
+          return new PartHealth(true, data);
+        })
+        .otherwise(problem ->
+            new PartHealth(true, Map.of("problem", String.valueOf(problem.getMessage()))));
   }
 
   /** A node that is no member is still up: else the owner could not reach it to change that. */

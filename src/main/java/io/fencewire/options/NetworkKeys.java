@@ -140,6 +140,7 @@ final class NetworkKeys {
           OptionKeys.isEdge(all) ? network.asEdge() : network, NodeType.CLIENT);
     }
     mustBeLeftOut(all, OptionKeys.GOSSIP_GATEWAY, false, "an Aleo network has no edge nodes");
+    mustBeLeftOut(all, OptionKeys.PEERS_PREFER_GATEWAY, false, "an Aleo network has no gateways");
     mustBeLeftOut(
         all, OptionKeys.GOSSIP_EDGE, Carry.ALL, "the nodes of an Aleo network send every topic");
     mustSuit(all, server, chosen);

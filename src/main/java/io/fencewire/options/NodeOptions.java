@@ -254,7 +254,8 @@ public record NodeOptions(
             gossip.linger(),
             gossip.carry(),
             gossip.validationRetry(),
-            gossip.deduplicates()),
+            gossip.deduplicates(),
+            gossip.prefersGateway()),
         refresh,
         relay,
         journal,
@@ -351,10 +352,23 @@ public record NodeOptions(
         carry(all),
         all.get(OptionKeys.GOSSIP_VALIDATION_RETRY),
         all.get(OptionKeys.GOSSIP_DEDUPLICATE)
-            || server.profile().protocol() == ProtocolFamily.ALEO);
+            || server.profile().protocol() == ProtocolFamily.ALEO,
+        OptionKeys.prefersGateway(all));
   }
 
   private static GossipOptions.Carry carry(NodeSettings all) {
+    if (OptionKeys.prefersGateway(all) && all.get(OptionKeys.GOSSIP_GATEWAY)) {
+      throw all.wrong(
+          OptionKeys.PEERS_PREFER_GATEWAY,
+          true,
+          "a gateway can't be behind another gateway; set it only on devices");
+    }
+    if (OptionKeys.prefersGateway(all) && !OptionKeys.isEdge(all)) {
+      throw all.wrong(
+          OptionKeys.GOSSIP_EDGE,
+          false,
+          "a node with peers.preferGateway is an edge node; leave it out");
+    }
     if (!all.get(OptionKeys.GOSSIP_GATEWAY)) {
       return all.get(OptionKeys.GOSSIP_EDGE);
     }
@@ -382,7 +396,8 @@ public record NodeOptions(
         all.get(OptionKeys.PEERS_BOOTSTRAP),
         all.get(OptionKeys.PEERS_TRUSTED),
         book.isEmpty() ? null : Path.of(book),
-        server.access().trustedOnly());
+        server.access().trustedOnly(),
+        OptionKeys.prefersGateway(all));
     if (refresh.trustedOnly() && refresh.trusted().isEmpty()) {
       throw new IllegalArgumentException(
           "peers.trustedOnly = true needs peers.trusted: without it no peer could connect");

@@ -82,8 +82,10 @@ final class OptionKeys {
   static final OptionKey<Integer> PEERS_OUTBOUND = add(new OptionKey<>(
       "peers.outbound",
       integer(0, 1_000),
-      all -> NetworkKeys.isAleo(all) ? 6 : isEdge(all) ? 3 : REFRESH.dialled(),
-      REFRESH.dialled() + "; 6 in Aleo networks; 3 on an edge node",
+      all -> NetworkKeys.isAleo(all)
+          ? 6
+          : prefersGateway(all) ? 1 : isEdge(all) ? 3 : REFRESH.dialled(),
+      REFRESH.dialled() + "; 6 in Aleo networks; 3 on an edge node; 1 if it prefers a gateway",
       "the target number of outbound peers"));
   static final OptionKey<Integer> PEERS_INBOUND = key(
       "peers.inbound",
@@ -97,6 +99,12 @@ final class OptionKeys {
       key("peers.trusted", trusted(), List.of(), "addresses that are always redialled");
   static final OptionKey<Boolean> PEERS_TRUSTED_ONLY = key(
       "peers.trustedOnly", flag(), false, "whether only identities in peers.trusted may connect");
+
+  static final OptionKey<Boolean> PEERS_PREFER_GATEWAY = key(
+      "peers.preferGateway",
+      flag(),
+      false,
+      "whether this is a site's device, which uses one gateway, and dials the hubs only while it has none");
   static final OptionKey<Admit> PEERS_ADMIT = key(
       "peers.admit",
       choice(Admit.class),
@@ -164,8 +172,8 @@ final class OptionKeys {
   static final OptionKey<Carry> GOSSIP_EDGE = add(new OptionKey<>(
       "gossip.edge",
       flag(Carry.WANTED, Carry.ALL),
-      all -> all.get(GOSSIP_GATEWAY) ? Carry.WANTED : Carry.ALL,
-      "false; true on a gateway",
+      all -> all.get(GOSSIP_GATEWAY) || prefersGateway(all) ? Carry.WANTED : Carry.ALL,
+      "false; true on a gateway, and on a node that prefers one",
       "whether this is an edge node, which receives only the topics that it uses"));
   static final OptionKey<String> STORAGE_DIRECTORY = add(new OptionKey<>(
       "storage.directory",
@@ -304,6 +312,10 @@ final class OptionKeys {
 
   static boolean isEdge(NodeSettings all) {
     return all.get(GOSSIP_EDGE) == Carry.WANTED;
+  }
+
+  static boolean prefersGateway(NodeSettings all) {
+    return all.get(PEERS_PREFER_GATEWAY);
   }
 
   /** All of them, in the order in which they are printed. */

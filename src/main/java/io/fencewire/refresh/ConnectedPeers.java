@@ -41,6 +41,7 @@ final class ConnectedPeers {
   private int dialled;
   private boolean isEdge;
   private boolean isGateway;
+  private final boolean prefersGateway;
   private final Map<DialTarget, PeerId> owners = new BoundedMap<>(OWNERS_MAX);
 
   /**
@@ -50,13 +51,15 @@ final class ConnectedPeers {
    * @param since when it was first seen LIVE, or first seen at all
    * @param busy whether bytes are queued or unacknowledged on it
    * @param topics what it wants; null unless it is an edge node
+   * @param isResponsive false from an unanswered probe until its next byte
    */
   record Peer(
       PeerConnection connection,
       boolean live,
       long since,
       boolean busy,
-      @Nullable TopicFilter topics) {
+      @Nullable TopicFilter topics,
+      boolean isResponsive) {
     boolean isEdge() {
       return topics != null;
     }
@@ -68,7 +71,12 @@ final class ConnectedPeers {
 
     /** Whether it carries every topic, or is a gateway to a node that does. */
     boolean isUplink() {
-      return topics == null || !topics.hubs().isEmpty();
+      return topics == null || !hubs().isEmpty();
+    }
+
+    /** The hubs that it claims to have, if it is a gateway. */
+    List<PeerId> hubs() {
+      return topics == null ? List.of() : topics.hubs();
     }
 
     ConnectionToken token() {
@@ -90,6 +98,10 @@ final class ConnectedPeers {
     }
   }
 
+  ConnectedPeers(boolean prefersGateway) {
+    this.prefersGateway = prefersGateway;
+  }
+
   /** Replaces the state with the current connections. */
   void update(List<Holding> connections, long now) {
     Map<ConnectionToken, Peer> next = new LinkedHashMap<>();
@@ -99,7 +111,13 @@ final class ConnectedPeers {
       long since = before != null && before.live() == isLive ? before.since() : now;
       next.put(
           held.connection().token(),
-          new Peer(held.connection(), isLive, since, held.busy(), held.peerTopics()));
+          new Peer(
+              held.connection(),
+              isLive,
+              since,
+              held.busy(),
+              held.peerTopics(),
+              held.isResponsive()));
     }
     // A member is an edge node only while its policy or its options say so.
     isEdge &= connections.stream().allMatch(held -> held.member() == null);
@@ -119,7 +137,7 @@ final class ConnectedPeers {
     for (Peer peer : current.values()) {
       counts.merge(peer.id(), 1, Integer::sum);
       if (peer.isDialled()) {
-        if (isGateway ? !peer.isEdge() : peer.isUplink()) { // gateways can't be chained
+        if (fillsSlot(peer)) {
           dialledIds.add(peer.id());
         }
         met(peer.address(), peer.id());
@@ -135,6 +153,14 @@ final class ConnectedPeers {
     claimed = claims;
     live = List.copyOf(liveById.values());
     fullNodes = live.stream().filter(peer -> !peer.isEdge()).toList();
+  }
+
+  /** Gateways can't be chained. A device with failover keeps its outbound slots for hubs that answer. */
+  private boolean fillsSlot(Peer peer) {
+    if (prefersGateway) {
+      return !peer.isEdge() && peer.isResponsive();
+    }
+    return isGateway ? !peer.isEdge() : peer.isUplink();
   }
 
   /** We dialled this address, and this peer has authenticated there. */
@@ -175,14 +201,6 @@ final class ConnectedPeers {
   /** Whether this is an edge node. */
   boolean isEdge() {
     return isEdge;
-  }
-
-  /** Whether this is an edge node that has peers, and neither a hub nor a gateway. */
-  boolean isEdgeAmongEdges() {
-    return isEdge
-        && !live.isEmpty()
-        && !hasFullNode()
-        && (isGateway || live.stream().noneMatch(Peer::isGateway));
   }
 
   /** Whether this node is a site's gateway. */

@@ -222,6 +222,23 @@ final class DialCandidatePicker {
     return due;
   }
 
+  /** A bootstrap address for a device without an uplink: one that has not failed, if there is any. */
+  List<DialTarget> nextHub(long now) {
+    Map<Boolean, List<DialTarget>> byFailure = bootstrap.get().stream()
+        .filter(address -> mayRedial(address, now))
+        .collect(Collectors.partitioningBy(backoff::hasFailed));
+    List<DialTarget> good = byFailure.getOrDefault(false, List.of());
+    return RandomSample.draw(
+        good.isEmpty() ? byFailure.getOrDefault(true, List.of()) : good, 1, random);
+  }
+
+  /** Whether an uplink's address may be dialled now. Its backoff is short, and it has no cooldown. */
+  boolean mayRedial(DialTarget address, long now) {
+    return isFree(address)
+        && !peers.isConnected(address)
+        && backoff.isOverWithoutPeers(address, now);
+  }
+
   private boolean mayDialNow(DialTarget address, long now) {
     return isFree(address) && !peers.isConnected(address) && backoff.isOver(address, now);
   }

@@ -59,7 +59,8 @@ final class NoPeerReporter {
     return since + String.join(". ", failures.values());
   }
 
-  private static String cause(CloseReason reason, String detail) {
+  /** Why a dial has failed, in words. */
+  static String cause(CloseReason reason, String detail) {
     return switch (reason) {
       case SELF_CONNECTION ->
         "it is this node, which waits to be dialled; or another node has the same key";

@@ -1,9 +1,12 @@
 package io.fencewire.refresh;
 
+import io.fencewire.bus.message.DirectMessage.Reached;
 import io.fencewire.bus.message.KnownAddress;
 import io.fencewire.bus.message.LanPeer;
+import io.fencewire.bus.message.RoleAnswer.UplinkAnswer;
 import io.fencewire.bus.message.RoleMessage.Snapshot;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.SyncMessage.GatewayChoice;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
@@ -15,11 +18,13 @@ import io.fencewire.refresh.ConnectedPeers.Peer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -53,8 +58,14 @@ final class PeerSelector {
   /** For this long after its start, a node expects that an operator is about to list it. */
   private static final long NEW_NODE_NANOS = 600_000_000_000L;
 
-  /** How long an edge node looks for a full node before it warns. */
-  private static final long EDGE_WARNING_NANOS = 10_000_000_000L;
+  /** A device without an uplink dials the next hub after this time, though a dial is in flight. */
+  private static final long NEXT_HUB_NANOS = 1_000_000_000L;
+
+  private static final long FILTER_NANOS = 5_000_000_000L;
+
+  // Of discovered gateways: the connections, and the dials in flight.
+  private static final int LAN_GATEWAYS_MAX = 8;
+  private static final int LAN_DIALS_MAX = 3;
 
   private final RefreshOptions options;
   private final long cooldownNanos;
@@ -62,7 +73,9 @@ final class PeerSelector {
   private final AddressRules rules;
   private final AddressBook book = new AddressBook();
   private final DialBackoff backoff;
-  private final ConnectedPeers peers = new ConnectedPeers();
+  private final ConnectedPeers peers;
+  private final GatewaySelector gateways;
+  private final UplinkReporter uplinkReporter;
   private final PendingDials dials = new PendingDials();
   private final AddressExchange exchange;
   private final PeerRotation rotation;
@@ -74,6 +87,10 @@ final class PeerSelector {
   private final List<Close> closesNow = new ArrayList<>();
   private final Map<ConnectionToken, DialTarget> ownDials =
       new BoundedMap<>(ConnectedPeers.OWNERS_MAX);
+  // Whether a gateway was there when we last dialled these addresses.
+  private final Map<DialTarget, Boolean> isGatewayAt = new BoundedMap<>(ConnectedPeers.OWNERS_MAX);
+  private final Set<DialTarget> probedHubs = new HashSet<>(); // in flight
+  private List<PeerId> ownHubs = List.of();
   private List<DialTarget> configured; // by the operator, or by the owner of the network
   private List<DialTarget> discovered = List.of();
   private List<DialTarget> bootstrap; // both
@@ -81,8 +98,8 @@ final class PeerSelector {
   private boolean lacksReplacement; // for a peer that is to be rotated away
   private final long startedAt;
   private boolean isPrivate;
+  private long hubDialAt;
   private boolean seeksLanHub;
-  private long edgeWarningAt;
   private long dialFailures;
   private long failuresBefore; // when no peer was missing
 
@@ -102,6 +119,9 @@ final class PeerSelector {
     this.options = options;
 
     this.cooldownNanos = Math.min(COOLDOWN_NANOS, 2 * options.interval().toNanos());
+    this.peers = new ConnectedPeers(options.prefersGateway());
+    this.gateways = new GatewaySelector(peers, id -> configuredPeers().contains(id));
+    this.uplinkReporter = new UplinkReporter(options, peers, gateways);
     this.rules = new AddressRules(options);
     this.backoff = new DialBackoff(random);
     this.exchange = new AddressExchange(book, rules, peers, random);
@@ -124,7 +144,7 @@ final class PeerSelector {
     this.missing = options.dialled();
     this.startedAt = now;
 
-    this.edgeWarningAt = now + EDGE_WARNING_NANOS;
+    this.hubDialAt = now;
   }
 
   /** Adds addresses to those of the configuration, instead of what was found before. */
@@ -193,6 +213,7 @@ final class PeerSelector {
   /** Whether no peer is missing, so that ticks can be less frequent. */
   boolean isSettled() {
     return missing <= 0
+        && !options.prefersGateway()
         && !rotation.isRunning()
         && options.trusted().stream().allMatch(picker::isConnected);
   }
@@ -207,13 +228,15 @@ final class PeerSelector {
     return peers.isEdge();
   }
 
-  /** Whether to warn that this edge node has only edge nodes as peers. */
-  boolean lacksFullNode(long now) {
-    boolean isDue = peers.isEdgeAmongEdges() && now - edgeWarningAt >= 0;
-    if (isDue || !peers.isEdgeAmongEdges()) {
-      edgeWarningAt = now + (isDue ? COOLDOWN_NANOS : EDGE_WARNING_NANOS);
-    }
-    return isDue;
+  /** What is wrong with the uplink of this edge node, if it is time to say so; null most of the time. */
+  @Nullable
+  String explainUplink(long now) {
+    return uplinkReporter.warning(now);
+  }
+
+  /** How the node reaches its network. */
+  UplinkAnswer uplink() {
+    return uplinkReporter.status();
   }
 
   /** Loads a saved book, as far as the current rules allow its addresses. */
@@ -232,9 +255,16 @@ final class PeerSelector {
     closesNow.clear();
     update(snapshots, now);
     lacksReplacement = false;
-    rotation.step(now);
+    if (!options.prefersGateway()) {
+      rotation.step(now);
+    }
     picker.missingTrusted(now).forEach(this::dial);
-    missing = options.dialled() - peers.dialled() - dials.unseen(peers);
+    if (options.prefersGateway()) {
+      failOver(now);
+    }
+    uplinkReporter.update(configuredGateways(), now);
+    boolean needsHubs = !options.prefersGateway() || gateways.needsHubs();
+    missing = needsHubs ? options.dialled() - peers.dialled() - dials.unseen(peers) : 0;
     boolean waits = peers.dialled() > 0 && dials.mayWait(now);
     List<DialTarget> candidates = picker.candidates(waits ? 0 : missing, now);
     candidates.forEach(this::dial);
@@ -244,8 +274,11 @@ final class PeerSelector {
     boolean knowsTooFew =
         candidates.size() < missing || dialFailures > failuresBefore || lacksReplacement;
     boolean asks = knowsTooFew && !options.trustedOnly();
-    picker.lostBootstrap(now).forEach(this::dial);
-    lanHub(now).ifPresent(this::dial);
+    if (needsHubs) {
+      picker.lostBootstrap(now).forEach(this::dial);
+      lanHub(now).ifPresent(this::dial);
+    }
+
     dialsNow.forEach(address -> bootstrapTracker.dialled(address, now));
     closeSurplus(now);
     return new Actions(
@@ -326,6 +359,7 @@ final class PeerSelector {
     }
     book.forget(address);
     if (!isNeighbour
+        && !(options.prefersGateway() && mayBeGateway(peer, now))
         && ownDials.containsKey(peer.token())
         && !isTrusted(peer)
         && peers.hasFullNode()
@@ -348,6 +382,142 @@ final class PeerSelector {
         .flatMap(Function.identity())
         .distinct()
         .limit(ANCHORS)
+        .toList();
+  }
+
+  // A device that prefers a gateway.
+
+  private void failOver(long now) {
+    peers.live().stream()
+        .filter(peer -> peer.isDialled() && peer.isGateway() == mayBeGateway(peer, now))
+        .forEach(peer -> peers
+            .addressesOf(peer.id())
+            .forEach(address -> isGatewayAt.put(address, peer.isGateway())));
+    List<DialTarget> candidates = gatewayCandidates();
+    candidates.stream().filter(address -> picker.mayRedial(address, now)).forEach(this::dial);
+    lanGateways(now).forEach(this::dial);
+    ownHubs = probedHubs.isEmpty()
+        ? findOwnHubs()
+        : ownHubs; // a partial list would rule out a good gateway
+    gateways.update(
+        Math.max(candidates.size(), configuredGateways()) + (seeksLanHub ? 2 : 0), ownHubs, now);
+    gateways.dead().forEach(token -> closesNow.add(new Close(token, CloseReason.SILENT)));
+    if (gateways.usesGateway()) { // a server refuses this while a request or a stream is open
+      peers.fullNodes().stream()
+          .filter(peer -> ownDials.containsKey(peer.token()) && !isTrusted(peer))
+          .forEach(peer -> closesNow.add(new Close(peer.token(), CloseReason.ROTATION)));
+    } else if (gateways.needsHubs()
+        && options.dialled() > 0
+        && peers.dialled() == 0
+        && now - hubDialAt >= 0) {
+      picker.nextHub(now).forEach(this::dial); // dials to dead gateways and hubs must not delay it
+      hubDialAt = now + NEXT_HUB_NANOS;
+    }
+  }
+
+  /** An edge node shows that it is a gateway with its first filter. */
+  private static boolean mayBeGateway(Peer peer, long now) {
+    return peer.isGateway() || (peer.isEdge() && now - peer.since() < FILTER_NANOS);
+  }
+
+  /** The connection to ping unless it has had traffic lately. */
+  Optional<ConnectionToken> watchedGateway() {
+    return gateways.watched();
+  }
+
+  /** The gateways whose dead circuits are to be closed. */
+  List<PeerId> cutOffGateways() {
+    return gateways.cutOff();
+  }
+
+  /** The addresses of gateways beside the trusted ones. Without those or a LAN, any of {@code peers.bootstrap} may be one. */
+  private List<DialTarget> gatewayCandidates() {
+    return bootstrap.stream()
+        .filter(address -> isGatewayAt.getOrDefault(
+            address,
+            !seeksLanHub && options.trusted().isEmpty() && options.bootstrap().contains(address)))
+        .toList();
+  }
+
+  /** The gateways that beacons announce. Few are dialled at a time, so that false beacons leave room for the hubs. */
+  private List<ListenAddress> lanGateways(long now) {
+    List<LanPeer> announced = lan.peers(now).stream()
+        .filter(peer -> peer.kind() == LanPeer.Kind.GATEWAY)
+        .toList();
+    long inFlight =
+        announced.stream().filter(peer -> dials.contains(peer.target())).count();
+    long connected =
+        announced.stream().filter(peer -> peers.isConnected(peer.target())).count();
+    Set<PeerId> chosen = announced.stream()
+        .filter(peer -> dials.contains(peer.target()))
+        .map(LanPeer::identity)
+        .collect(Collectors.toCollection(HashSet::new));
+    return announced.stream()
+        .filter(peer -> !peers.isConnected(peer.identity()) && picker.mayRedial(peer.target(), now))
+        .filter(peer ->
+            isGatewayAt.getOrDefault(peer.target(), true) || backoff.isOver(peer.target(), now))
+        .filter(peer -> chosen.add(peer.identity()))
+        .map(LanPeer::target)
+        .limit(Math.max(0, Math.min(LAN_DIALS_MAX, LAN_GATEWAYS_MAX - connected) - inFlight))
+        .toList();
+  }
+
+  /** Whether this is a gateway that would not carry this device's messages to its neighbours. */
+  boolean isUnfitGateway(PeerId peer) {
+    return gateways.isUnfit(peer);
+  }
+
+  private int configuredGateways() {
+    return (int)
+        Stream.concat(options.trusted().stream().map(TrustedPeer::address), configured.stream())
+            .distinct()
+            .filter(address -> isGatewayAt.getOrDefault(address, isTrustedAddress(address)))
+            .count();
+  }
+
+  /** Gossip has judged the gateways. Returns whether that is news. */
+  boolean gatewaysJudged(Map<PeerId, String> faults) {
+    return gateways.judged(faults);
+  }
+
+  /** The gateway that gossip is to use. */
+  GatewayChoice gatewayChoice() {
+    return gateways.choice();
+  }
+
+  /** Hubs to probe through gateways. Each must be answered by {@link #audited}. */
+  List<GatewayAuditor.Probe> audits(long now) {
+    return gateways.audits(now);
+  }
+
+  void audited(GatewayAuditor.Probe probe, Reached result, long now) {
+    gateways.audited(probe, result, isPrivate, now);
+  }
+
+  /** Addresses to probe, to learn the identities of the hubs. Each must be answered by {@link #probed}. */
+  List<DialTarget> hubProbes(long now) {
+    List<DialTarget> due = gateways.probesHubs(now)
+        ? hubAddresses()
+            .filter(address -> !peers.isConnected(address))
+            .limit(PendingDials.IN_FLIGHT_MAX)
+            .toList()
+        : List.of();
+    probedHubs.addAll(due);
+    return due;
+  }
+
+  private Stream<DialTarget> hubAddresses() {
+    return configured.stream().filter(address -> !isGatewayAt.getOrDefault(address, false));
+  }
+
+  private List<PeerId> findOwnHubs() {
+    List<PeerId> edges =
+        peers.live().stream().filter(Peer::isEdge).map(Peer::id).toList();
+    return hubAddresses()
+        .map(peers::ownerOf)
+        .filter(Objects::nonNull)
+        .filter(id -> !edges.contains(id))
+        .distinct()
         .toList();
   }
 
@@ -416,6 +586,7 @@ final class PeerSelector {
     List<Peer> own = peers.live().stream()
         .filter(peer -> peer.isDialled() && ownDials.containsKey(peer.token()))
         .filter(peer -> !peer.isEdge() && !isTrusted(peer) && peers.isConnectedOnce(peer))
+        .filter(peer -> peer.isResponsive() || !options.prefersGateway())
         .toList();
     if (own.size() <= options.dialled() || rotation.isRunning()) {
       return;
@@ -490,6 +661,7 @@ final class PeerSelector {
     }
     bootstrapTracker.ended(address, answer.refusal(), now);
     noPeerReporter.failed(address, answer.refusal(), answer.detail());
+    uplinkReporter.failed(address, answer.refusal(), answer.detail());
     refused(address, answer.refusal(), now);
   }
 
@@ -503,12 +675,15 @@ final class PeerSelector {
   }
 
   /** A probe has ended. */
-  void probed(ListenAddress address, ConnectAnswer answer, long now) {
+  void probed(DialTarget address, ConnectAnswer answer, long now) {
+    probedHubs.remove(address);
     if (answer.peer() != null) {
       peers.met(address, answer.peer());
     }
     if (answer.refusal() == CloseReason.LOOKED || answer.token() != null) {
-      book.reached(address, now);
+      if (address instanceof ListenAddress listener) {
+        book.reached(listener, now);
+      }
     } else if (answer.refusal() != null) {
       refused(address, answer.refusal(), now);
     }
@@ -521,7 +696,8 @@ final class PeerSelector {
       return;
     }
     // We never rotate a trusted peer away: it did that, and has a slot for an inbound peer.
-    boolean wanted = reason == CloseReason.ROTATION && isTrusted(peer);
+    // A device that has left a hub for its gateway may need it again at any time.
+    boolean wanted = reason == CloseReason.ROTATION && (isTrusted(peer) || gateways.usesGateway());
     RedialPolicy policy = wanted
         ? RedialPolicy.AT_ONCE
         : peer.live() ? RedialPolicy.afterLive(reason) : RedialPolicy.after(reason);

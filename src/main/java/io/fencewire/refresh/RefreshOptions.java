@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param book where the address book is kept, or null to keep it in memory only
  * @param trustedOnly whether only trusted addresses are dialled, requested or advertised; then
  *     there are no bootstrap peers
+ * @param prefersGateway whether hubs are dialled only while no gateway can be used
  */
 public record RefreshOptions(
     int dialled,
@@ -24,7 +25,19 @@ public record RefreshOptions(
     List<DialTarget> bootstrap,
     List<TrustedPeer> trusted,
     @Nullable Path book,
-    boolean trustedOnly) {
+    boolean trustedOnly,
+    boolean prefersGateway) {
+
+  /** For a node that dials hubs and gateways alike. */
+  public RefreshOptions(
+      int dialled,
+      Duration interval,
+      List<DialTarget> bootstrap,
+      List<TrustedPeer> trusted,
+      @Nullable Path book,
+      boolean trustedOnly) {
+    this(dialled, interval, bootstrap, trusted, book, trustedOnly, false);
+  }
 
   /** Checks that all addresses can be dialled, and that the keys go together. */
   public RefreshOptions {

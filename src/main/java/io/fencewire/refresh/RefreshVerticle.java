@@ -9,6 +9,9 @@ import io.fencewire.bus.RoleAnnouncer;
 import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.TimerSet;
 import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.DirectMessage;
+import io.fencewire.bus.message.DirectMessage.ProbeRelay;
+import io.fencewire.bus.message.DirectMessage.Reached;
 import io.fencewire.bus.message.Holding;
 import io.fencewire.bus.message.KnownAddress;
 import io.fencewire.bus.message.LanMessage;
@@ -21,6 +24,7 @@ import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.bus.message.SyncMessage.ConfiguredPeers;
 import io.fencewire.bus.message.SyncMessage.DialFailed;
+import io.fencewire.bus.message.SyncMessage.GatewayFaults;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
@@ -33,6 +37,7 @@ import io.fencewire.peer.ServerId;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.AddressRequest;
 import io.fencewire.protocol.wire.AddressResponse;
+import io.fencewire.protocol.wire.NoncePing;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.eventbus.Message;
@@ -68,6 +73,10 @@ public final class RefreshVerticle extends VerticleBase {
   private static final long SOON_NANOS_PER_PEER = 500_000L;
 
   private static final long DISCOVERY_NANOS = 30_000_000_000L;
+  /** A device pings its gateway after this time without traffic. */
+  private static final long GATEWAY_IDLE_NANOS = 2_000_000_000L;
+
+  private static final long REACH_MILLIS = 30_000;
   private static final String TICK = "tick";
 
   private final String node;
@@ -93,6 +102,7 @@ public final class RefreshVerticle extends VerticleBase {
   private AddressBookSaver saver;
 
   private Runnable removeHealthCheck = () -> {};
+  private Runnable removeRedundancyCheck = () -> {};
 
   @SuppressWarnings("NullAway.Init")
   private RoleAnnouncer announcer;
@@ -206,6 +216,10 @@ public final class RefreshVerticle extends VerticleBase {
                 () -> Future.succeededFuture(
                     saver.isFailing() ? options.book() + " can't be written" : ""));
       }
+      if (options.prefersGateway()) {
+        removeRedundancyCheck = bus.health()
+            .add(HealthRegistry.Subject.REDUNDANCY, () -> Future.succeededFuture(lostGateways()));
+      }
       var start = new RoleAnnouncer.Start(Role.REFRESH, random.nextLong(), nanoTime);
       announcer = new RoleAnnouncer(vertx, bus, start, this::hear);
       if (!vertx.isClustered()) {
@@ -224,6 +238,12 @@ public final class RefreshVerticle extends VerticleBase {
     });
   }
 
+  /** Empty unless this device lacks a gateway. Only the leading refresher knows. */
+  private String lostGateways() {
+    RoleAnswer.UplinkAnswer uplink = selector.uplink();
+    return nextTick != NextTick.NONE && uplink.lostGateways() > 0 ? uplink.problem() : "";
+  }
+
   @Override
   public Future<?> stop() {
     return new DialWaiter(vertx, bus, this::isJoining).await().compose(waited -> end());
@@ -237,6 +257,7 @@ public final class RefreshVerticle extends VerticleBase {
 
   private Future<?> end() {
     removeHealthCheck.run();
+    removeRedundancyCheck.run();
     stopWatchingPolicy.run();
     stopTicks();
     Future<?> left = failover == null ? Future.succeededFuture() : failover.end();
@@ -268,6 +289,12 @@ public final class RefreshVerticle extends VerticleBase {
       tickSoon();
     } else if (record instanceof LanMessage said) {
       hearLan(said, message, now);
+    } else if (record instanceof GatewayFaults judged) {
+      if (selector.gatewaysJudged(judged.faults())) {
+        tickSoon();
+      }
+    } else if (record instanceof RoleQuestion.AskUplink) {
+      NodeBus.answer(message, selector.uplink());
     } else if (record instanceof RoleQuestion.AskStats) {
       NodeBus.answer(message, stats());
     } else if (record instanceof RoleQuestion.AskDials) {
@@ -362,6 +389,9 @@ public final class RefreshVerticle extends VerticleBase {
       bus.publish(
           bus.addresses().role(Role.GOSSIP), new ConfiguredPeers(selector.configuredPeers()));
     }
+    if (options.prefersGateway()) {
+      useGateways(nanoTime.getAsLong());
+    }
     actions.closes().forEach(close -> close(close.token(), close.reason()));
     actions.dials().forEach(this::dial);
     actions.probes().forEach(this::probe);
@@ -372,9 +402,25 @@ public final class RefreshVerticle extends VerticleBase {
             client.send(answer.token(), Lease.NONE, new AddressResponse(answer.addresses())));
   }
 
+  private void useGateways(long now) {
+    bus.publish(bus.addresses().role(Role.GOSSIP), selector.gatewayChoice());
+    selector.hubProbes(now).forEach(this::probe);
+    selector.audits(now).forEach(this::audit);
+    selector
+        .watchedGateway()
+        .ifPresent(
+            token -> client.ping(token, Lease.NONE, NoncePing.PROBE.nonce(), GATEWAY_IDLE_NANOS));
+    selector
+        .cutOffGateways()
+        .forEach(gateway ->
+            bus.publish(bus.addresses().reach(), new DirectMessage.CloseDeadCircuits(gateway)));
+  }
+
   private void selectNeighbours(LanNeighbourSelector lan, List<Snapshot> snapshots, long askedAt) {
-    List<Holding> connections =
-        snapshots.stream().flatMap(one -> one.holdings().stream()).toList();
+    List<Holding> connections = snapshots.stream()
+        .flatMap(one -> one.holdings().stream())
+        .filter(held -> !selector.isUnfitGateway(held.connection().peer()))
+        .toList();
     LanNeighbourSelector.Actions actions =
         lan.tick(kind(), connections, selector.dialing() > 0, askedAt);
     actions.closes().forEach(token -> close(token, CloseReason.ROTATION));
@@ -397,12 +443,9 @@ public final class RefreshVerticle extends VerticleBase {
     if (why != null) {
       LOG.warn("{}: {}", node, why);
     }
-    if (selector.lacksFullNode(nanoTime.getAsLong())) {
-      LOG.warn(
-          "{}: this edge node has no way to a hub, so its messages reach only its neighbours."
-              + " If a neighbour is meant to forward them, set gossip.gateway = true there."
-              + " A gateway itself must dial a hub",
-          node);
+    String problem = selector.explainUplink(nanoTime.getAsLong());
+    if (problem != null) {
+      LOG.warn("{}: {}", node, problem);
     }
   }
 
@@ -433,7 +476,7 @@ public final class RefreshVerticle extends VerticleBase {
   }
 
   private void dial(DialTarget target) {
-    connect(target).onSuccess(answer -> {
+    connect(target).compose(answer -> replaceVisit(target, answer)).onSuccess(answer -> {
       selector.dialed(target, answer, nanoTime.getAsLong());
       if (selector.peerCount() == 0 && answer.refusal() != null) {
         bus.publish(
@@ -444,12 +487,41 @@ public final class RefreshVerticle extends VerticleBase {
     });
   }
 
-  private void probe(ListenAddress address) {
+  /** A hub refuses a second connection. One that was made for requests carries no messages, and may never be idle. */
+  private Future<ConnectAnswer> replaceVisit(DialTarget target, ConnectAnswer answer) {
+    PeerId peer = answer.peer();
+    if (!options.prefersGateway()
+        || peer == null
+        || answer.refusal() != CloseReason.ALREADY_CONNECTED) {
+      return Future.succeededFuture(answer);
+    }
+    return bus.askNear(
+            bus.addresses().reach(),
+            new DirectMessage.CloseVisit(peer),
+            REACH_MILLIS,
+            RoleAnswer.Taken.class)
+        .transform(closed -> closed.succeeded() ? connect(target) : Future.succeededFuture(answer));
+  }
+
+  private void probe(DialTarget address) {
     servers
         .takeLeastLoaded()
         .ifPresent(server -> client
             .look(server, address)
             .onSuccess(answer -> selector.probed(address, answer, nanoTime.getAsLong())));
+  }
+
+  private void audit(GatewayAuditor.Probe probe) {
+    bus.askNear(
+            bus.addresses().reach(),
+            new ProbeRelay(probe.gateway(), probe.hub()),
+            REACH_MILLIS,
+            Reached.class)
+        .otherwise(problem -> new Reached(false, String.valueOf(problem.getMessage())))
+        .onSuccess(result -> {
+          LOG.debug("{}: {}: {}", node, probe, result);
+          selector.audited(probe, result, nanoTime.getAsLong());
+        });
   }
 
   private RoleStats stats() {
@@ -459,7 +531,12 @@ public final class RefreshVerticle extends VerticleBase {
     counters.put("unknown", client.unknownCount());
     counters.put("bus_refused", bus.refusedCount());
     counters.put("refused", client.refusedCount());
+    RoleAnswer.UplinkAnswer uplink = selector.uplink();
     Map<String, Long> gauges = Map.of(
+        "uplink_missing", uplink.via().equals("none") && !uplink.problem().isEmpty() ? 1L : 0L,
+        "gateway_fallback", uplink.isFallback() ? 1L : 0L,
+        "gateways", (long) uplink.gateways(),
+        "gateways_lost", (long) uplink.lostGateways(),
         "timers", 0L,
         "book", (long) selector.book().size(),
         "servers", (long) servers.size(),

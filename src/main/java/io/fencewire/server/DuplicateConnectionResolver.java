@@ -98,6 +98,7 @@ record DuplicateConnectionResolver(
     PeerId peer = newer.handshake().proven().peer();
     return newer.direction() == Direction.INBOUND
         && dial.direction() == Direction.OUTBOUND
+        && !dial.looks()
         && peer.equals(dial.shown())
         && settings.identity().peerId().compareTo(peer) < 0;
   }
@@ -179,7 +180,7 @@ record DuplicateConnectionResolver(
     if (connection.remote().isThrough()) {
       PeerId peer = connection.handshake().proven().peer();
       table.listWithoutToken().stream()
-          .filter(dial -> peer.equals(dial.expected()) && !dial.isProven())
+          .filter(dial -> peer.equals(dial.expected()) && !dial.isProven() && !dial.looks())
           .toList()
           .forEach(dial -> cancel(dial, now));
     }
@@ -189,7 +190,9 @@ record DuplicateConnectionResolver(
   boolean mayBegin(ServerConnection dial, long now) {
     PeerId peer = dial.expected();
     ServerConnection held = peer != null && dial.remote().isThrough() ? table.of(peer) : null;
-    if (held == null || (!held.replies().isResponsive() && held.streams().open() == 0)) {
+    if (held == null
+        || dial.looks()
+        || (!held.replies().isResponsive() && held.streams().open() == 0)) {
       return true;
     }
     cancel(dial, now);

@@ -93,8 +93,10 @@ final class MessageSender {
       WireMessage ping = connection.protocol().ping(nonce, now);
       outcome = ping(connection, ping);
       if (outcome == Outcome.WRITTEN) {
-        connection.questions().pinged(ping);
-        connection.activity().pinged(nonce, now);
+        if (nonce != NoncePing.PROBE.nonce()) {
+          connection.questions().pinged(ping);
+          connection.activity().pinged(nonce, now);
+        }
         connection.replies().pinged(now);
       }
     }

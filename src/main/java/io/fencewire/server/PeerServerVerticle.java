@@ -181,10 +181,20 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
 
   /** Goes to a peer through another one; answers once there is a LIVE connection, or none. */
   public Future<ConnectAnswer> connect(RelayCircuit passage, PeerId relay, PeerId peer) {
+    return dialThrough(passage, relay, peer, false);
+  }
+
+  /** The same, but it closes as soon as the peer has authenticated. */
+  public Future<ConnectAnswer> look(RelayCircuit passage, PeerId relay, PeerId peer) {
+    return dialThrough(passage, relay, peer, true);
+  }
+
+  private Future<ConnectAnswer> dialThrough(
+      RelayCircuit passage, PeerId relay, PeerId peer, boolean looks) {
     Promise<ConnectAnswer> promise = Promise.promise();
     context.runOnContext(turn -> ((RelayedSocketProvider) network)
         .lead(passage, relay)
-        .onSuccess(address -> dial(address, peer, promise))
+        .onSuccess(address -> dial(address, peer, looks, promise))
         .onFailure(promise::tryFail));
     return promise.future();
   }
@@ -195,7 +205,7 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
     context.runOnContext(turn -> {
       CloseReason refusal = server().refusalToDial(address, now());
       if (refusal == null) {
-        dial(address, peer, promise);
+        dial(address, peer, false, promise);
       } else {
         promise.complete(ConnectAnswer.refused(null, refusal, "", now()));
       }
@@ -203,9 +213,10 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
     return promise.future();
   }
 
-  void dial(ListenAddress address, PeerId peer, Promise<ConnectAnswer> promise) {
-    bus.whenDialled(
-        server().dial(address, peer, server().dialNanos(), now()), promise::tryComplete);
+  void dial(ListenAddress address, PeerId peer, boolean looks, Promise<ConnectAnswer> promise) {
+    ServerConnection connection = server().dial(address, peer, server().dialNanos(), now());
+    connection.looks(looks);
+    bus.whenDialled(connection, promise::tryComplete);
   }
 
   /** Closes a peer's connection through this relay, if it is idle. Answers whether it was. */

@@ -12,7 +12,6 @@ import io.fencewire.protocol.wire.NoncePong;
  * <p>All times are read from {@link PeerActivity#silentNanos}, which stops during our own pauses.
  */
 final class ReplyMonitor {
-  private static final NoncePing PROBE = new NoncePing(0x70726f6265L);
 
   /** The least wait for a reply, and then for the probe. */
   private static final long WAIT_NANOS = 2_000_000_000L;
@@ -45,7 +44,7 @@ final class ReplyMonitor {
   }
 
   static boolean isOfProbe(NoncePong pong) {
-    return pong.nonce() == PROBE.nonce();
+    return pong.nonce() == NoncePing.PROBE.nonce();
   }
 
   boolean isResponsive() {
@@ -92,7 +91,7 @@ final class ReplyMonitor {
     switch (state) {
       case HEARD, WAITING -> {
         if (isOver(waitNanos(), now)) {
-          sender.ping(connection, PROBE); // a full queue has other frames to answer
+          sender.ping(connection, NoncePing.PROBE); // a full queue has other frames to answer
           awaitPong(waitNanos(), now);
         }
       }

@@ -50,7 +50,7 @@ class MonitoringGuideTest {
 
     assertThat(check.getString("status")).isEqualTo("UP");
     assertThat(check.getJsonObject("data").fieldNames())
-        .containsOnly("server", "heartbeat", "gossip", "refresh");
+        .containsOnly("server", "heartbeat", "gossip", "refresh", "uplink");
     assertThat(check.encode()).contains("\"connections\":0");
   }
 }

@@ -131,7 +131,7 @@ class NodeSettingsTest {
         .containsExactly(
             "peers.outbound: the target number of outbound peers",
             "  takes     a whole number from 0 to 1000",
-            "  default   8; 6 in Aleo networks; 3 on an edge node",
+            "  default   8; 6 in Aleo networks; 3 on an edge node; 1 if it prefers a gateway",
             "  variable  FENCEWIRE_PEERS_OUTBOUND",
             "  here      5, from configuration");
     assertThatThrownBy(() -> settings.explain("peers.maxx"))

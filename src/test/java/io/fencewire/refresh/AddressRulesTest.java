@@ -73,7 +73,7 @@ class AddressRulesTest {
       })
   void aReservedAddressIsDialledOnlyIfAnOperatorNamesIt(String text) {
     ListenAddress address = ListenAddress.parse(text);
-    Peer anybody = new Peer(Stage.connection(1, 1), true, 0, false, null);
+    Peer anybody = new Peer(Stage.connection(1, 1), true, 0, false, null, true);
     assertThat(rules.mayBelieve(address, anybody)).isFalse();
     assertThat(rules.mayTell(address, anybody)).isFalse();
     assertThat(rules.mayDial(address)).isTrue();

@@ -51,7 +51,7 @@ class EdgePeersTest {
     stage.asEdge(NEIGHBOUR, TopicFilter.ofGateway(Stream.of(Stage.id(HUB))));
     stage.tickAfter(60);
 
-    assertThat(stage.refresh.lacksFullNode(stage.now)).isFalse();
+    assertThat(stage.refresh.explainUplink(stage.now)).isNull();
     assertThat(stage.refresh.isShort()).isFalse();
   }
 
@@ -70,10 +70,11 @@ class EdgePeersTest {
     Stage stage = stage(1, 1, NEIGHBOUR);
     stage.asEdge(NEIGHBOUR, TopicFilter.ofGateway(Stream.of(Stage.id(HUB))));
     stage.asEdge(4, Direction.INBOUND, TopicFilter.NONE, TopicFilter.ofGateway(Stream.empty()));
+    stage.tick();
     stage.tickAfter(60);
 
     assertThat(stage.refresh.isShort()).isTrue();
-    assertThat(stage.refresh.lacksFullNode(stage.now)).isTrue();
+    assertThat(stage.refresh.explainUplink(stage.now)).startsWith("this node has no uplink");
   }
 
   private static Stage stage(int seed, int outbound, int... bootstrap) {

@@ -294,14 +294,14 @@ class PeerSelectorTest {
   void anEdgeNodeAmongEdgeNodesAsksThemForAddressesAndWarns() {
     ConnectionToken edge = stage.asEdge(1, true);
     assertThat(stage.tick().asks()).containsExactly(edge);
-    assertThat(stage.refresh.lacksFullNode(stage.now)).isFalse();
+    assertThat(stage.refresh.explainUplink(stage.now)).isNull();
     stage.tickAfter(11);
-    assertThat(stage.refresh.lacksFullNode(stage.now)).isTrue();
-    assertThat(stage.refresh.lacksFullNode(stage.now)).as("at once again").isFalse();
+    assertThat(stage.refresh.explainUplink(stage.now)).startsWith("this node has no uplink");
+    assertThat(stage.refresh.explainUplink(stage.now)).as("at once again").isNull();
 
     ConnectionToken full = stage.asEdge(2, false);
     assertThat(stage.tickAfter(700).asks()).containsExactly(full);
-    assertThat(stage.refresh.lacksFullNode(stage.now)).isFalse();
+    assertThat(stage.refresh.explainUplink(stage.now)).isNull();
   }
 
   @Test

@@ -19,7 +19,7 @@ abstract class RotationStage implements PeerRotation.Port {
   final List<DialTarget> dialed = new ArrayList<>();
   final List<ConnectionToken> closed = new ArrayList<>();
   final List<Phase> phases = new ArrayList<>();
-  private final ConnectedPeers peers = new ConnectedPeers();
+  private final ConnectedPeers peers = new ConnectedPeers(false);
   final RefreshOptions options = Stage.options(3);
   long now;
   private long sequence;

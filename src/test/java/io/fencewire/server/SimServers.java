@@ -153,7 +153,14 @@ public final class SimServers implements ReachVerticle.Guests {
   public Future<ConnectAnswer> connect(PeerStream stream, PeerId peer) {
     return guest(Purpose.RELAYED)
         .compose(server -> Future.future(
-            answer -> relayed.lead(stream, address -> server.dial(address, peer, answer))));
+            answer -> relayed.lead(stream, address -> server.dial(address, peer, false, answer))));
+  }
+
+  @Override
+  public Future<ConnectAnswer> look(PeerStream stream, PeerId peer) {
+    return guest(Purpose.RELAYED)
+        .compose(server -> Future.future(
+            answer -> relayed.lead(stream, address -> server.dial(address, peer, true, answer))));
   }
 
   @Override

@@ -20,7 +20,7 @@ import picocli.CommandLine.Option;
 public final class NodeFlags {
   /** Their names. */
   public static final List<String> NAMES =
-      List.of("--listen", "--bootstrap", "--data", "--invitation", "--admin");
+      List.of("--listen", "--bootstrap", "--data", "--invitation", "--admin", "--prefer-gateway");
 
   /** The key of {@code publish} and {@code subscribe}. With a node's key, that node would stop counting as a replica. */
   public static final String COMMAND_KEY = "command.key";
@@ -60,6 +60,11 @@ public final class NodeFlags {
           "Open the dashboard and the REST API, for example at 4180. A port alone means loopback.")
   private @Nullable String admin;
 
+  @Option(
+      names = "--prefer-gateway",
+      description = "Use a gateway of this site, and dial the hubs only while there is none.")
+  private boolean prefersGateway;
+
   /** For the command-line parser. */
   public NodeFlags() {}
 
@@ -78,6 +83,9 @@ public final class NodeFlags {
           AddressArgument.targets("--bootstrap", bootstrap).stream()
               .map(String::valueOf)
               .collect(Collectors.joining(",")));
+    }
+    if (prefersGateway) {
+      all = all.withFlag("--prefer-gateway", "peers.preferGateway", "true");
     }
     if (invitation != null) {
       all = all.withFlag(

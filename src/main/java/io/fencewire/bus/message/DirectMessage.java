@@ -67,6 +67,15 @@ public sealed interface DirectMessage extends BusRecord {
   /** If this peer is reached through a relay, a direct connection is worth a try. Not answered. */
   record BypassRelay(PeerId peer) implements DirectMessage {}
 
+  /** Closes the direct on-demand connection to a peer, so that a lasting one can be made. Answered with {@link RoleAnswer.Taken}. */
+  record CloseVisit(PeerId peer) implements DirectMessage {}
+
+  /** Closes the unresponsive connections through a relay that has lost its uplink. Not answered. */
+  record CloseDeadCircuits(PeerId relay) implements DirectMessage {}
+
+  /** Does this relay lead to this peer? The peer authenticates, and no connection remains. Answered with {@link Reached}. */
+  record ProbeRelay(PeerId relay, PeerId peer) implements DirectMessage {}
+
   /**
    * There is a connection now, or the reason why there is none.
    *

@@ -46,6 +46,19 @@ public sealed interface RoleAnswer extends BusRecord {
    */
   record DialsAnswer(boolean isDialing, long dialable) implements RoleAnswer {}
 
+  /**
+   * How the node reaches its network.
+   *
+   * @param via {@code gateway}, {@code hubs}, {@code peers} or {@code none}
+   * @param isFallback whether it uses hubs although it prefers a gateway
+   * @param gateways how many gateways it could use now
+   * @param lostGateways how many more it should have
+   * @param problem what has failed; empty if nothing has
+   */
+  record UplinkAnswer(
+      String via, boolean isFallback, int gateways, int lostGateways, String problem)
+      implements RoleAnswer {}
+
   /** The addresses that the node knows. */
   record BookAnswer(List<KnownAddress> addresses) implements RoleAnswer {}
 

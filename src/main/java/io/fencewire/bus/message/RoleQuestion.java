@@ -39,6 +39,9 @@ public sealed interface RoleQuestion extends BusRecord {
   /** To the refresher: may it bring a peer? Answered with {@link RoleAnswer.DialsAnswer}. */
   record AskDials() implements RoleQuestion {}
 
+  /** To the refresher: how does the node reach its network? Answered with {@link RoleAnswer.UplinkAnswer}. */
+  record AskUplink() implements RoleQuestion {}
+
   /** To gossip in this JVM: should a stop wait for a dial? Answered with {@link RoleAnswer.LingerAnswer}. */
   record AskLinger() implements RoleQuestion {}
 

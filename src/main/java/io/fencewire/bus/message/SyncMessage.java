@@ -434,6 +434,20 @@ public sealed interface SyncMessage extends BusRecord {
   record ConfiguredPeers(List<PeerId> peers) implements SyncMessage {}
 
   /**
+   * The gateway that a device uses. Its other gateways stand by. Each gossip instance publishes {@link GatewayFaults} in return.
+   *
+   * @param gateway null if all stand by
+   * @param replacesHubs whether the hubs that are still connected stand by too
+   */
+  record GatewayChoice(@Nullable PeerId gateway, boolean replacesHubs) implements SyncMessage {
+    /** No gateway is used. */
+    public static final GatewayChoice NONE = new GatewayChoice(null, false);
+  }
+
+  /** To the refresher: why each connected gateway can't serve this device; an empty text if it can. Not answered. */
+  record GatewayFaults(Map<PeerId, String> faults) implements SyncMessage {}
+
+  /**
    * A dial has failed, and the node has no peer. Not answered.
    *
    * @param mayBeBusy whether it failed in the way that it does at an overloaded node

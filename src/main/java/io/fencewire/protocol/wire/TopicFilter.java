@@ -31,9 +31,18 @@ public record TopicFilter(List<String> topics, List<String> prefixes) implements
   // A gateway marks its filters with internal topics, which all releases accept.
   private static final String GATEWAY = TopicMessage.OF_NODES + "gateway";
   private static final String SITE = TopicMessage.OF_NODES + "site";
+  private static final String STANDBY_MARK = TopicMessage.OF_NODES + "standby";
   private static final String HUB = TopicMessage.OF_NODES + "hub.";
   private static final Pattern HUB_NAME = Pattern.compile(Pattern.quote(HUB) + "[0-9a-f]{64}");
   private static final int HUBS_MAX = 3;
+
+  /** What a node tells a gateway or a hub that it keeps connected, and does not use. */
+  public static final TopicFilter STANDBY = new TopicFilter(List.of(STANDBY_MARK), List.of());
+
+  /** Whether the sender uses another gateway or hub. */
+  public boolean isStandby() {
+    return Collections.binarySearch(topics, STANDBY_MARK) >= 0;
+  }
 
   /** What a gateway tells its devices: it takes every topic, and has these hubs. */
   public static TopicFilter ofGateway(Stream<PeerId> hubs) {

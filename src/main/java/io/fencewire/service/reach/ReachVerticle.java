@@ -13,6 +13,7 @@ import io.fencewire.bus.message.DirectMessage.BypassRelay;
 import io.fencewire.bus.message.DirectMessage.FindProviders;
 import io.fencewire.bus.message.DirectMessage.Reach;
 import io.fencewire.bus.message.DirectMessage.Searched;
+import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleAnswer.ServersAnswer;
 import io.fencewire.bus.message.RoleMessage.Responsiveness;
@@ -124,6 +125,9 @@ public final class ReachVerticle extends VerticleBase {
     /** Connects over this relay stream; completes when the connection is LIVE or has failed. */
     Future<ConnectAnswer> connect(PeerStream stream, PeerId peer);
 
+    /** The same, but it closes as soon as the peer has authenticated. */
+    Future<ConnectAnswer> look(PeerStream stream, PeerId peer);
+
     /** Dials a peer; completes when the connection is LIVE or has failed. */
     Future<ConnectAnswer> visit(ListenAddress address, PeerId peer);
 
@@ -213,6 +217,21 @@ public final class ReachVerticle extends VerticleBase {
               ? routes.reachForSync(reach.peer(), reach.millis() / 2)
               : routes.reach(reach.peer(), reach.millis() * 3 / 4))
           .onSuccess(reached -> NodeBus.answer(message, reached));
+    } else if (message.body() instanceof DirectMessage.ProbeRelay probe) {
+      routes
+          .probe(probe.relay(), probe.peer())
+          .onSuccess(reached -> NodeBus.answer(message, reached));
+    } else if (message.body() instanceof DirectMessage.CloseVisit visit) {
+      routes
+          .closeVisit(visit.peer())
+          .onComplete(
+              closed -> NodeBus.answer(message, new RoleAnswer.Taken()),
+              problem -> NodeBus.fail(message, 0, String.valueOf(problem.getMessage())));
+    } else if (message.body() instanceof DirectMessage.CloseDeadCircuits dead) {
+      routes
+          .closeDeadCircuits(dead.relay())
+          .onFailure(problem ->
+              LOG.debug("can't close dead circuits; it is retried: {}", problem.toString()));
     } else if (message.body() instanceof BypassRelay bypass) {
       if (!options.isGateway()) {
         routes.bypassRelay(bypass.peer());

@@ -435,6 +435,42 @@ final class RouteFinder {
                 : Future.succeededFuture(answer));
   }
 
+  /** Checks that a relay leads to a peer. That disturbs no connection to the peer. */
+  Future<Reached> probe(PeerId relay, PeerId peer) {
+    return openCircuit(relay, peer, true)
+        .compose(stream -> onDemand
+            .look(stream, peer)
+            .compose(answer -> peer.equals(answer.peer())
+                ? Future.succeededFuture(answer)
+                : orRelayFull(stream, answer)))
+        .map(answer -> new Reached(
+            peer.equals(answer.peer()), answer.detail(), answer.refusal() == CloseReason.SURPLUS))
+        .otherwise(problem ->
+            new Reached(false, String.valueOf(problem.getMessage()), RelayService.isFull(problem)));
+  }
+
+  /** Closes the direct on-demand connection to a peer. */
+  Future<?> closeVisit(PeerId peer) {
+    return neighbours
+        .connectionsOf(peer)
+        .compose(all -> Future.all(all.stream()
+            .filter(one -> !one.address().isThrough()
+                && onDemand.servers().contains(one.token().serverId()))
+            .map(one -> network.disconnect(one.token()))
+            .toList()));
+  }
+
+  /** Closes the unresponsive connections through a relay, so that their requests take another route. */
+  Future<?> closeDeadCircuits(PeerId relay) {
+    return neighbours
+        .peers()
+        .compose(all -> Future.all(all.stream()
+            .map(PeerStatus::connection)
+            .filter(one -> relay.equals(one.address().relay()) && !neighbours.isResponsive(one))
+            .map(one -> network.disconnect(one.token()))
+            .toList()));
+  }
+
   /** Dials the route's address, which is that of the peer or of its relay. */
   private Future<ConnectAnswer> dialRoute(PeerRoute route, PeerId peer) {
     ListenAddress address = Objects.requireNonNull(route.address());

@@ -56,7 +56,7 @@ public final class UplinkRightsMonitor {
       cursors.forEach(this::check);
       checkSubscribers();
     }
-    String next = uplinks.isEmpty() ? null : firstDenied();
+    String next = uplinks.isEmpty() ? null : firstDenied(uplinks.values());
     if (!Objects.equals(next, denied)) {
       denied = next;
 
@@ -70,14 +70,15 @@ public final class UplinkRightsMonitor {
     }
   }
 
-  private @Nullable String firstDenied() {
-    String wanted = ReadScope.firstDenied(uplinks.values(), node.topology().neededTopics());
+  /** The first topic that this node wants or has published on, and that none of the scopes allows; else null. */
+  public @Nullable String firstDenied(Collection<ReadScope> scopes) {
+    String wanted = ReadScope.firstDenied(scopes, node.topology().neededTopics());
     return wanted != null
         ? wanted
         : node.store().logs().stream()
             .filter(log -> node.store().isOwn(log) && !log.stored().isEmpty())
             .map(log -> log.topic().name)
-            .filter(topic -> uplinks.values().stream().noneMatch(one -> one.allows(topic)))
+            .filter(topic -> scopes.stream().noneMatch(one -> one.allows(topic)))
             .findFirst()
             .orElse(null);
   }
@@ -119,7 +120,7 @@ public final class UplinkRightsMonitor {
   }
 
   private long graceMillis() {
-    return node.topology().hasFixedUplinks() ? 0 : CompletenessPolicy.FIRST_PEER_MILLIS;
+    return node.topology().isDenialFinal() ? 0 : CompletenessPolicy.FIRST_PEER_MILLIS;
   }
 
   private PeerId firstUplink() {

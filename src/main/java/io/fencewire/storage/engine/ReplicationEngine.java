@@ -165,6 +165,7 @@ public final class ReplicationEngine {
     this.holderServer = new HolderServer(context);
     this.catalogs = new CatalogFetcher(context, copies.client());
     this.pushes = new PushMonitor(context, catalogs::noticed);
+
     this.sweeper = new StoreSweeper(clock, store, port);
     this.acks = new AckServer(context, backlogs, catalog, this::fetchFrom);
   }
@@ -313,6 +314,18 @@ public final class ReplicationEngine {
     holders.gatewaysChanged(replicas.gatewaysChanged(hubs));
     pulls.restartGatewayWait();
     uplinksChanged();
+  }
+
+  /** Either end of a link has put it in reserve, or uses it again. */
+  public void useChanged(ReplicaAddress address) {
+    ReplicaState replica = replicas.peer(address);
+    if (replica != null) {
+      catalogs.relist(replica);
+      notifier.notifyWatcher(address);
+      copies.client().sawStore(address.peer());
+      replicas.changed();
+      uplinksChanged();
+    }
   }
 
   /** A link that {@link LinkView#uplinkScopes} depends on has begun or ended. */

@@ -42,9 +42,12 @@ public final class CatalogFetcher {
 
   /** This edge node wants more topics, which no listing has covered. */
   public void relistAll() {
-    for (ReplicaState replica : replicas.all()) {
-      replica.catalog().widened();
-    }
+    replicas.all().forEach(this::relist);
+  }
+
+  /** This node lists other topics of a replica now. */
+  public void relist(ReplicaState replica) {
+    replica.catalog().widened();
     task.soon();
   }
 

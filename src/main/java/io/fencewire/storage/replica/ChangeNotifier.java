@@ -27,6 +27,9 @@ public final class ChangeNotifier {
   private static final long FAR_RETRY_MILLIS = 30_000;
   private static final int FAR_RETRIES = 5;
 
+  /** The delay of notices to a peer in reserve. It then fetches what has not reached it otherwise. */
+  private static final long RESERVE_MILLIS = 30_000;
+
   private final LocalStore store;
   private final ReplicaSet replicas;
   private final ReplicationPort port;
@@ -34,6 +37,8 @@ public final class ChangeNotifier {
   private final TaskScheduler.Task farRetry;
   private final Map<ReplicaAddress, Integer> retriesLeft = new BoundedMap<>(WATCHERS_MAX);
   private final NoticeFilter filter;
+  private final Set<ReplicaAddress> inReserve = new LinkedHashSet<>();
+  private final TaskScheduler.Task reserveTask;
   // The stores that wait for a notice: of any log, or as edge peers of their topics and own logs.
   private final Set<ReplicaAddress> watchingAll =
       Collections.newSetFromMap(new BoundedMap<>(WATCHERS_MAX));
@@ -55,6 +60,7 @@ public final class ChangeNotifier {
     this.port = port;
     this.task = clock.task(this::flush);
     this.farRetry = clock.task(this::retryFar);
+    this.reserveTask = clock.task(this::notifyReserve);
     replicas.onChange(this::checkSiblings);
   }
 
@@ -112,12 +118,15 @@ public final class ChangeNotifier {
 
   /** A log has changed in a way that gossip does not tell. */
   public void changed(LogIndex log) {
-    watchers(log).forEach(this::notifyWatcher);
+    watchers(log).stream().filter(address -> !postpone(address)).forEach(this::notifyWatcher);
   }
 
   /** A log has changed in a way that a peer may know from gossip. */
   public void changedLive(LogIndex log) {
     for (ReplicaAddress address : watchers(log)) {
+      if (postpone(address)) {
+        continue;
+      }
       ReplicaState peer = replicas.peer(address);
       if ((peer != null && replicas.topology().isListedByGossip(peer)) || isOfFleet(log, address)) {
         filter.changed(address, log);
@@ -125,6 +134,20 @@ public final class ChangeNotifier {
         notifyWatcher(address);
       }
     }
+  }
+
+  /** Returns whether this is a peer in reserve, which gets its notice later. */
+  private boolean postpone(ReplicaAddress address) {
+    boolean isLater = replicas.topology().isInReserve(address.peer());
+    if (isLater && inReserve.add(address)) {
+      reserveTask.after(RESERVE_MILLIS);
+    }
+    return isLater;
+  }
+
+  private void notifyReserve() {
+    inReserve.forEach(this::notifyWatcher);
+    inReserve.clear();
   }
 
   /** With many authors, the catalog has a changed entry for nearly each message. */

@@ -22,6 +22,12 @@ public interface LinkView {
   /** Whether this node is a gateway that this peer has dialled. */
   boolean isDownlink(PeerId peer);
 
+  /** Whether this node chooses one of its gateways, and dials the hubs without one. */
+  boolean prefersGateway();
+
+  /** Whether this node keeps its link to a gateway or a hub in reserve. */
+  boolean isUnused(PeerId peer);
+
   /** Whether a peer is an edge node by its options, and not only by its rights. */
   boolean isConfiguredEdge(PeerId peer);
 

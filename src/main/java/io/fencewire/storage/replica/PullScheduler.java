@@ -154,10 +154,10 @@ public final class PullScheduler {
   /** Gossip may complete a log long before its turn. Each status update would visit it till then. */
   public void gained(LogIndex log, long number) {
     SourceQueue source = inFlight.get(log);
-    if ((source == null || source.replica.isConnected())
+    if ((source == null || !isFar(source.replica))
         && !replicas.topology().storesBehindCaches().isEmpty()
         && log.listings().stream()
-            .anyMatch(one -> !one.replica().isConnected() && one.ranges().has(number))) {
+            .anyMatch(one -> isFar(one.replica()) && one.ranges().has(number))) {
       gateway.progressed();
     }
     if (incomplete.contains(log)
@@ -165,6 +165,10 @@ public final class PullScheduler {
       incomplete.remove(log);
       replicas.changed();
     }
+  }
+
+  private boolean isFar(ReplicaState replica) {
+    return !replica.isConnected() || replicas.topology().isFetchedByGateway(replica);
   }
 
   /** There is space for a log again, so its backoff ends. */
@@ -410,7 +414,13 @@ public final class PullScheduler {
   }
 
   private boolean isLeftToGateway(LogIndex log, LogIndex.Listing listing, long first) {
-    if (listing.table() != null || !replicas.topology().isFetchedByGateway(listing.replica())) {
+    ReplicaTopology topology = replicas.topology();
+    boolean isFetched = topology.isFetchedByGateway(listing.replica())
+        || (topology.isBeyondGateway(listing.replica())
+            && log.listings().stream()
+                .anyMatch(one ->
+                    topology.isFetchedByGateway(one.replica()) && one.ranges().has(first)));
+    if (listing.table() != null || !isFetched) {
       return false;
     }
     Deferral deferral = defer(log);

@@ -231,6 +231,10 @@ public final class ReplicaSet {
       aloneSince = Math.max(1, clock.now());
       cutOffEmptyTick = isEmptyInFleet() ? clock.tick() : cutOffEmptyTick;
       all.forEach(ReplicaState::lost);
+    } else if (!isConnected(address) && topology.storesBehindCaches().contains(address.peer())) {
+      found(
+          address, true,
+          false); // the device has returned to its gateway, and rounds still need this hub
     }
     trim();
     changed();

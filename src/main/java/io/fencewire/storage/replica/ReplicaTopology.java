@@ -49,7 +49,7 @@ public final class ReplicaTopology {
     EDGE_PEER,
     /** A gateway of this device. */
     GATEWAY,
-    /** A hub of that gateway, which is reached through it. */
+    /** A hub of that gateway. It is reached through it, or over a link that is in reserve. */
     GATEWAY_HUB,
     /** An edge node that is no peer. A peer of its own stores every topic. */
     FAR_EDGE,
@@ -122,6 +122,8 @@ public final class ReplicaTopology {
       return Relation.GATEWAY;
     } else if (links.filterOf(peer) != null) {
       return Relation.EDGE_PEER;
+    } else if (links.isUnused(peer) && links.prefersGateway()) {
+      return Relation.GATEWAY_HUB;
     } else if (replica.isConnected()) {
       return links.knowsHubs(peer) ? Relation.FULL_PEER : Relation.OLD_FULL_PEER;
     } else if (gatewayHubs.contains(peer)) {
@@ -181,10 +183,14 @@ public final class ReplicaTopology {
 
   // Catalogs.
 
-  /** The topics of which this node reads a replica's catalog; null for all. A gateway takes all that its devices have. */
+  /**
+   * The topics of which this node reads a replica's catalog; null for all. A gateway takes all that its devices have,
+   * unless they use another gateway.
+   */
   @Nullable
   TopicFilter topicsToList(ReplicaState replica) {
-    return links.isDownlink(replica.peer()) && links.filterOf(replica.peer()) != null
+    TopicFilter theirs = links.filterOf(replica.peer());
+    return links.isDownlink(replica.peer()) && theirs != null && !theirs.isStandby()
         ? null
         : links.filter();
   }
@@ -250,6 +256,11 @@ public final class ReplicaTopology {
     return kind() != Kind.FULL_NODE;
   }
 
+  /** Whether a peer gets this node's messages through another one, so that a prompt notice would only make it pull them too. */
+  boolean isInReserve(PeerId peer) {
+    return links.isUnused(peer);
+  }
+
   // Pulls.
 
   /** Whether the directory keeps old batches that were fetched for a cursor. */
@@ -260,6 +271,11 @@ public final class ReplicaTopology {
   /** Whether a gateway fetches what this replica lists, so that the batches need to cross the uplink only once. */
   boolean isFetchedByGateway(ReplicaState replica) {
     return relation(replica) == Relation.GATEWAY_HUB && hasStoringGateway();
+  }
+
+  /** Whether a pull from this replica would cross the uplink of a device with failover. It meets many during an outage. */
+  boolean isBeyondGateway(ReplicaState replica) {
+    return links.prefersGateway() && !replica.isConnected();
   }
 
   private boolean hasStoringGateway() {
@@ -340,9 +356,15 @@ public final class ReplicaTopology {
     return isEdge();
   }
 
-  /** Whether a store upstream names this node to the readers that need it. */
-  public boolean isNamedUpstream(Predicate<ReplicaState> isReliableHub) {
-    return hasStoringGateway() || copyHubs().stream().anyMatch(isReliableHub);
+  /**
+   * Whether a store upstream names this node to the readers that need it.
+   *
+   * @param isReliable whether a hub, or a gateway that may have been discovered, is no stranger
+   */
+  public boolean isNamedUpstream(Predicate<ReplicaState> isReliable) {
+    return (hasStoringGateway()
+            && (!links.prefersGateway() || with(Relation.GATEWAY).allMatch(isReliable)))
+        || copyHubs().stream().anyMatch(isReliable);
   }
 
   // Copies.
@@ -365,7 +387,7 @@ public final class ReplicaTopology {
   /** Whether a node gets the batches of a topic, and so can have a copy. */
   public boolean receives(PeerId peer, String topic) {
     TopicFilter filter = links.filterOf(peer);
-    return filter == null || filter.matches(topic);
+    return filter == null || (filter.matches(topic) && !links.isUnused(peer));
   }
 
   /** Whether it is not known yet which topics a new peer gets. */
@@ -395,6 +417,11 @@ public final class ReplicaTopology {
   /** Whether no other uplink is to be expected. Beside any other peer, a hub may be about to connect. */
   public boolean hasFixedUplinks() {
     return kind() == Kind.DEVICE;
+  }
+
+  /** Whether a topic that the uplinks may not read will stay out of reach. A device with failover dials a hub for it. */
+  public boolean isDenialFinal() {
+    return hasFixedUplinks() && !links.prefersGateway();
   }
 
   /** Whether these uplinks forward nothing, so that this node is as good as alone. */

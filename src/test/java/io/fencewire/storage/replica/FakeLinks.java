@@ -38,6 +38,16 @@ final class FakeLinks implements LinkView {
   }
 
   @Override
+  public boolean prefersGateway() {
+    return false;
+  }
+
+  @Override
+  public boolean isUnused(PeerId peer) {
+    return false;
+  }
+
+  @Override
   public boolean isConfiguredEdge(PeerId peer) {
     return filters.containsKey(peer);
   }
