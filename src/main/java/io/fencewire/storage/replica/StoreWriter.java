@@ -9,6 +9,10 @@ import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.BatchStore.AddResult;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.journal.RetentionClass;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Adds batches to the {@link LocalStore}. It gives each its order key, and decides whether it goes to the disk. */
@@ -16,11 +20,16 @@ public final class StoreWriter {
   /** Makes the order key of an evicted batch negative. */
   private static final long EVICTED_OFFSET = 1L << 60;
 
+  private static final long RETRY_MILLIS = 1_000;
+
   private final TaskScheduler clock;
   private final LocalStore store;
   private final ReplicationPort port;
   private final GossipView gossip;
   private final LocalStore.Observer observer;
+  // The logs with a batch that is only in memory, because the disk was behind.
+  private final Set<LogIndex> behind = new LinkedHashSet<>();
+  private final TaskScheduler.Task retry;
   private @Nullable BatchStore disk;
 
   StoreWriter(
@@ -34,6 +43,7 @@ public final class StoreWriter {
     this.port = port;
     this.gossip = gossip;
     this.observer = observer;
+    this.retry = clock.task(this::retryBehind);
   }
 
   void open(BatchStore folder) {
@@ -71,10 +81,33 @@ public final class StoreWriter {
         && disk != null
         && !log.onDisk().has(batch.number())
         && store.backlogs().admit(log, batch)
-        && disk.addLive(batch, order, retentionClass, store.isOwn(log))) {
+        && queue(log, batch, order, retentionClass, store.isOwn(log))) {
       log.written(batch.number());
     }
     return order;
+  }
+
+  /** Nobody fetches a batch that is in memory. So if the disk is behind, the write is retried. */
+  private boolean queue(
+      LogIndex log, Batch batch, long order, RetentionClass retentionClass, boolean isOwn) {
+    boolean isQueued = Objects.requireNonNull(disk).addLive(batch, order, retentionClass, isOwn);
+    if (!isQueued) {
+      behind.add(log);
+      retry.after(RETRY_MILLIS);
+    }
+    return isQueued;
+  }
+
+  /** Stops at the first log that the disk has no room for, and puts it last. */
+  private void retryBehind() {
+    behind.removeIf(log -> !log.equals(store.signedLog(log.id())));
+    for (LogIndex log : List.copyOf(behind)) {
+      behind.remove(log);
+      retryWrites(log);
+      if (behind.contains(log)) {
+        return;
+      }
+    }
   }
 
   /**
@@ -134,8 +167,8 @@ public final class StoreWriter {
       }
       if (held == null
           || !store.backlogs().admit(log, held.batch())
-          || !disk.addLive(
-              held.batch(), held.order(), gossip.retentionClass(log.topic().name), false)) {
+          || !queue(
+              log, held.batch(), held.order(), gossip.retentionClass(log.topic().name), false)) {
         return;
       }
       log.written(number);
