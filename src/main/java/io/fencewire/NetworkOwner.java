@@ -171,7 +171,10 @@ public final class NetworkOwner {
             OwnerFolder.key(seed).peerId(), true, given(name, "name"), given(role, "role"))));
   }
 
-  /** Adds one node by its identity. The invitation has no secret, and works only with that key. */
+  /**
+   * Adds one node by its identity. The invitation has no secret, and works only with that key. With
+   * the name and the role of a pinned member, it is a further node of that, such as a replacement.
+   */
   public Future<String> add(PeerId node, String name, String role) {
     return invitation(
         null,

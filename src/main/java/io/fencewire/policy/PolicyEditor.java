@@ -292,13 +292,10 @@ public final class PolicyEditor {
 
   // Members.
 
-  /** Adds the key of an invitation, or that of a node. */
+  /** Adds the key of an invitation, or that of a node. A node may also join a member that is pinned. */
   public PolicyEditor add(PeerId key, boolean isInvitation, String typedName, String role) {
     String name = unreserved("the member name", typedName);
-    if (named(name).stream().anyMatch(entry -> !entry.isRemoved())) {
-      throw new IllegalArgumentException("there is a member '" + name
-          + "' already; choose another name, or remove that member first");
-    }
+    checkName(name, isInvitation, role);
     PolicyEntry known = entries.get(key);
     if (known != null && (!known.isRemoved() || known.isInvitation())) {
       throw new IllegalArgumentException(
@@ -314,6 +311,35 @@ public final class PolicyEditor {
         new PolicyEntry(key, isInvitation, new MemberStatus(name, role(role), MemberState.ACTIVE)));
     hasAdded = true;
     return this;
+  }
+
+  /** The nodes of a member share its topics. So a further one must be meant for it, which its role shows. */
+  private void checkName(String name, boolean isInvitation, String role) {
+    List<String> present = named(name).stream()
+        .filter(entry -> !entry.isRemoved())
+        .map(entry -> entry.member().role())
+        .distinct()
+        .toList();
+    if (present.isEmpty()) {
+      return;
+    }
+    boolean isPinned = !openInvitations().contains(name);
+    if (isInvitation || !isPinned) {
+      throw new IllegalArgumentException("there is a member '" + name
+          + "' already; choose another name, or remove that member first. A further node of it "
+          + (isPinned
+              ? "is added by its identity"
+              : "joins with its invitation, or is added once the member is pinned"));
+    }
+    if (!present.contains(role(role))) {
+      throw new IllegalArgumentException("member '" + name + "' has the role '" + present.get(0)
+          + "', not '" + role(role) + "'; give a further node the same role");
+    }
+  }
+
+  /** Whether a member of this name exists, and is not removed. */
+  public boolean hasMember(String name) {
+    return named(normal(name)).stream().anyMatch(entry -> !entry.isRemoved());
   }
 
   /**

@@ -49,6 +49,9 @@ class PolicyEditorTest {
   void everyWrongArgumentIsNamed() {
     assertWrong(
         one -> one.add(id(1), true, "fleet", "member"), "there is a member 'fleet' already");
+    assertWrong(one -> one.add(id(1), false, "fleet", "member"), "joins with its invitation");
+    assertWrong(one -> one.add(id(1), true, "solo", "member"), "is added by its identity");
+    assertWrong(one -> one.add(id(1), false, "solo", "relay"), "give a further node the same role");
     assertWrong(
         one -> one.add(SOLO.peerId(), false, "new", "member"), "already in the policy, as 'solo'");
     assertWrong(one -> one.add(id(1), true, "new", "boss"), "known are [member, relay, sensor]");

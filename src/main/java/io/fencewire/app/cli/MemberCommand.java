@@ -59,7 +59,11 @@ public final class MemberCommand {
               paramLabel = "IDENTITY",
               description = "The node's identity, as 'fencewire keygen' prints it.")
           String identity,
-      @Parameters(index = "1", paramLabel = "NAME", description = "The member's name.") String name,
+      @Parameters(
+              index = "1",
+              paramLabel = "NAME",
+              description = "The name of a new member, or of a pinned one.")
+          String name,
       @Option(
               names = "--role",
               paramLabel = "ROLE",

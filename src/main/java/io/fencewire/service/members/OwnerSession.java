@@ -87,6 +87,17 @@ public final class OwnerSession {
 
   /** Lists a node. Its entry overrides the invitations that it has used, which must not void or revive messages. */
   public Future<OwnerReport> add(PeerId node, String name, String role) {
+    boolean isFurtherNode = writer.draft().hasMember(name);
+    return addNode(node, name, role).andThen(added -> {
+      if (added.succeeded() && isFurtherNode) {
+        warn(
+            "member '" + name
+                + "' has other nodes, whose topics this one shares. If it replaces one, remove that by its identity");
+      }
+    });
+  }
+
+  private Future<OwnerReport> addNode(PeerId node, String name, String role) {
     return add(
         writer.draft().add(node, false, name, role),
         () -> (writer.isOnline() ? survey.identify(node) : Future.succeededFuture())
