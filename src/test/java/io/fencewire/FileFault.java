@@ -94,6 +94,7 @@ record FileFault(
           MEMBERSHIP,
           NODES,
           PROFILES,
+          HUBS,
           HISTORY -> 12;
       case MANIFEST, MEMBER_MARKER -> 0;
     };

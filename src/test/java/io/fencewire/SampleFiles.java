@@ -8,6 +8,7 @@ import io.fencewire.api.Latest;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.ReaderOptions;
+import io.fencewire.api.RoleOptions;
 import io.fencewire.app.check.TextFileKind;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.PolicyVersion;
@@ -53,6 +54,10 @@ record SampleFiles(Path root, PeerId hub, PolicyVersion policy, String invitatio
         await(
             shops.owner.with(new OwnerOptions().setPurge(name.equals("thief"))).remove(name));
       }
+      // A node with the hubs' role leaves the list of hubs. It has no directory, so no command
+      // waits for it.
+      await(shops.owner.setRole(new RoleOptions("hub").addRead("*")));
+      await(shops.join(new FencewireOptions().setName("second"), "hub").close());
       String invitation = await(shops.owner.invite("anna", "member"));
       SampleFiles sample = new SampleFiles(
           root, shops.hub.identity(), shops.policy(shops.hub).current().version(), invitation);

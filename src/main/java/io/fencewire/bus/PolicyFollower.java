@@ -5,6 +5,7 @@ import io.fencewire.bus.message.MemberMessage.AskNotices;
 import io.fencewire.bus.message.MemberMessage.Document;
 import io.fencewire.bus.message.MemberMessage.PolicyNotice;
 import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.KnownHub;
 import io.fencewire.policy.Manifest;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.PolicyState;
@@ -17,6 +18,7 @@ import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.Future;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -25,7 +27,7 @@ import java.util.function.BiFunction;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Fetches newer policies and missing manifests from the other JVMs of a node. */
+/** Fetches newer policies, missing manifests and the known hubs from the other JVMs of a node. */
 public final class PolicyFollower {
   private static final Logger LOG = LoggerFactory.getLogger(PolicyFollower.class);
   private static final long TIMEOUT_MILLIS = 10_000;
@@ -53,7 +55,8 @@ public final class PolicyFollower {
         jvm,
         Bytes.wrap(member.toArray()),
         Bytes.wrap(version.toArray()),
-        current.manifests().keySet().stream().map(Manifest.Name::hash).toList());
+        current.manifests().keySet().stream().map(Manifest.Name::hash).toList(),
+        Bytes.wrap(KnownHub.encode(state.hubs().all())));
   }
 
   /** Listens on the calling context, and asks for the present notices. */
@@ -89,9 +92,11 @@ public final class PolicyFollower {
       PolicyState state = states.apply(PrivateNetwork.decode(member), MemberNode.decode(member));
       boolean isNewer = PolicyVersion.decode(ByteReader.of(notice.version()))
           .isAfter(state.current().version());
+      List<KnownHub> hubs = KnownHub.decode(ByteReader.of(notice.hubs()));
       return (isNewer
               ? ask(notice, Bytes.EMPTY).compose(policy -> offer(state, policy))
               : Future.<Void>succeededFuture())
+          .andThen(done -> state.restoreHubs(hubs))
           .compose(done -> Future.all(state.current().missingManifests().stream()
               .filter(name -> notice.manifests().contains(name.hash()))
               .map(name -> ask(notice, name.hash())

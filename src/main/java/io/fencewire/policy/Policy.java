@@ -162,6 +162,10 @@ public final class Policy {
     return content.extension == null ? List.of() : content.extension.bootstrap;
   }
 
+  boolean hasRole(String name) {
+    return roles.containsKey(name);
+  }
+
   /** The patterns that a role may read. */
   public List<String> reads(String role) {
     return content.extension == null || role.equals(OWNER.role())

@@ -8,6 +8,7 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.WireException;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ public final class PolicyState {
   private final Map<PeerId, MemberNode> nodes = new BoundedMap<>(NODES_MAX);
   private final Map<PeerId, PeerId> owners = new BoundedMap<>(OWNERS_MAX);
   private final Map<PeerId, NodeProfile> profiles = new BoundedMap<>(NODES_MAX, true);
+  private final HubDirectory hubs = new HubDirectory(this::current);
   private final List<Runnable> listeners = new ArrayList<>();
   private volatile Authorizer current = Authorizer.JOINING;
   private volatile boolean isFrozen;
@@ -196,8 +198,13 @@ public final class PolicyState {
     synchronized (listeners) {
       Authorizer before = current;
       current = step.apply(before);
-      due = current.equals(before) ? List.of() : List.copyOf(listeners);
+      if (current.equals(before)) {
+        return;
+      }
+      due = List.copyOf(listeners);
     }
+    hubs.policyChanged();
+    addMetHubs();
     due.forEach(Runnable::run);
   }
 
@@ -242,7 +249,9 @@ public final class PolicyState {
     synchronized (nodes) {
       known = nodes.get(node.identity());
     }
-    return node.equals(known) || node.certificate().isAuthentic(network, node.identity(), check);
+    return node.equals(known)
+        || node.equals(hubs.find(node.identity()))
+        || node.certificate().isAuthentic(network, node.identity(), check);
   }
 
   /** Whether an admitted node runs a command of the present owner. */
@@ -270,6 +279,34 @@ public final class PolicyState {
       }
       nodeChanges += node.equals(nodes.remove(node.identity())) ? 0 : 1;
       nodes.put(node.identity(), node);
+    }
+    hubs.add(new KnownHub(node, null, true));
+  }
+
+  /** The hubs that this node has met, or that peers have reported. */
+  public HubDirectory hubs() {
+    return hubs;
+  }
+
+  /** From now on {@link #hubs} has the nodes of this role, if the policy has it. */
+  public void followHubs(String role) {
+    if (hubs.follow(role)) {
+      addMetHubs();
+    }
+  }
+
+  private void addMetHubs() {
+    List<MemberNode> latestFirst = new ArrayList<>(nodes());
+    Collections.reverse(latestFirst);
+    latestFirst.forEach(node -> hubs.add(new KnownHub(node, null, false)));
+  }
+
+  /** Takes over hubs that this node has verified, in an earlier run or in another JVM. */
+  public void restoreHubs(List<KnownHub> verified) {
+    for (KnownHub hub : verified) {
+      MemberNode node = hub.node();
+      followHubs(current.member(node.identity(), node.certificate().issuer()).role());
+      hubs.add(hub);
     }
   }
 
@@ -305,7 +342,7 @@ public final class PolicyState {
     }
   }
 
-  /** The invitation key that a node has last shown in a handshake or a batch; null if there is none. */
+  /** The invitation key that a node has last shown in a handshake or a batch, or that of a reported hub; null if there is none. */
   public @Nullable PeerId issuerOf(PeerId node) {
     if (node.equals(self.identity())) {
       return ownIssuer;
@@ -318,7 +355,11 @@ public final class PolicyState {
     }
     synchronized (nodes) {
       MemberNode known = nodes.get(node);
-      return known == null ? owners.get(node) : known.certificate().issuer();
+      if (known != null || owners.containsKey(node)) {
+        return known == null ? owners.get(node) : known.certificate().issuer();
+      }
     }
+    MemberNode hub = hubs.find(node);
+    return hub == null ? null : hub.certificate().issuer();
   }
 }

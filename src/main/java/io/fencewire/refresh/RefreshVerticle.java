@@ -119,6 +119,7 @@ public final class RefreshVerticle extends VerticleBase {
   private int discoveries; // in flight
   private Supplier<List<DialTarget>> networkBootstrap = List::of;
   private Runnable stopWatchingPolicy = () -> {};
+  private Runnable stopWatchingHubs = () -> {};
 
   /** How the next tick comes about. */
   private enum NextTick {
@@ -166,7 +167,7 @@ public final class RefreshVerticle extends VerticleBase {
     this.discoveredAt = nanoTime.getAsLong() - DISCOVERY_NANOS;
   }
 
-  /** Sets the source of a private network's bootstrap addresses. It is asked after each new policy. */
+  /** Sets the source of a private network's bootstrap addresses. It is asked after each new policy or hub. */
   public RefreshVerticle withBootstrap(Supplier<List<DialTarget>> addresses) {
     networkBootstrap = addresses;
     return this;
@@ -203,6 +204,11 @@ public final class RefreshVerticle extends VerticleBase {
         applyPolicy();
         tickSoon();
       }));
+      stopWatchingHubs = policy
+          .hubs()
+          .onChange(() -> bus.run(
+              context,
+              () -> selector.setNetworkBootstrap(networkBootstrap.get(), nanoTime.getAsLong())));
       applyPolicy();
     }
     AddressBookFile file = options.book() == null ? null : new AddressBookFile(options.book());
@@ -259,6 +265,7 @@ public final class RefreshVerticle extends VerticleBase {
     removeHealthCheck.run();
     removeRedundancyCheck.run();
     stopWatchingPolicy.run();
+    stopWatchingHubs.run();
     stopTicks();
     Future<?> left = failover == null ? Future.succeededFuture() : failover.end();
     return Future.join(left, announcer.end()).eventually(() -> saver.close(nanoTime.getAsLong()));

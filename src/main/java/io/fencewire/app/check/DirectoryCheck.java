@@ -116,7 +116,7 @@ final class DirectoryCheck implements DamageHandler {
       case SEGMENT_LIST -> journal::checkList;
       case STORE_STATE -> journal::checkState;
       case LOG_ENDS -> journal::checkEnds;
-      case COPIES, BACKLOG, REVOKED, RESUME, NODES, PROFILES, HISTORY ->
+      case COPIES, BACKLOG, REVOKED, RESUME, NODES, PROFILES, HUBS, HISTORY ->
         guard.snapshot(name)::readBytes;
       case TABLE -> () -> checkTable(name, guard);
       case MEMBERSHIP ->

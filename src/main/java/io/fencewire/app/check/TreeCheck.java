@@ -68,7 +68,8 @@ public final class TreeCheck {
           && !files.containsKey(OwnerStore.OWNER_KEY)) {
         files
             .keySet()
-            .removeIf(name -> Stream.of(FileKind.HISTORY, FileKind.NODES, FileKind.PROFILES)
+            .removeIf(name -> Stream.of(
+                    FileKind.HISTORY, FileKind.NODES, FileKind.PROFILES, FileKind.HUBS)
                 .anyMatch(kind -> kind.matches(name)));
       }
       return files.isEmpty() ? null : files;

@@ -12,8 +12,9 @@ public sealed interface MemberMessage extends BusRecord {
    * @param member the network and this node's certificate, encoded
    * @param version the policy's version, encoded
    * @param manifests the hashes of the manifests that it has
+   * @param hubs those that it knows, encoded
    */
-  record PolicyNotice(String jvm, Bytes member, Bytes version, List<Bytes> manifests)
+  record PolicyNotice(String jvm, Bytes member, Bytes version, List<Bytes> manifests, Bytes hubs)
       implements MemberMessage {}
 
   /** Asks all JVMs for a {@link PolicyNotice}. */

@@ -36,6 +36,9 @@ final class MemberCodec {
   /** The same for the claims of dead letters, by their hashes, after the hash of the request. */
   static final int LETTERS = 5;
 
+  /** A {@link HubReport}, which has a layout of its own. */
+  static final int HUBS = 6;
+
   static final int LETTERS_PER_PAGE = 256;
   static final int PROFILE_PAGE_BYTES = 64 * 1024;
 

@@ -3,6 +3,7 @@ package io.fencewire.service.members;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.Invitation;
+import io.fencewire.policy.KnownHub;
 import io.fencewire.policy.Manifest;
 import io.fencewire.policy.MemberCertificate;
 import io.fencewire.policy.MemberNode;
@@ -24,6 +25,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Loads and saves a member's policy, its manifests and the nodes that it has met. It blocks. */
@@ -33,6 +35,8 @@ public final class MembershipStore {
   static final String NODES = "nodes";
 
   private static final String NODES_HEAD = "fwmnodes";
+  private static final String HUBS = "hubs";
+  private static final String HUBS_HEAD = "fwhublst";
 
   private final DirectoryGuard guard;
   private final MembershipFile file;
@@ -41,6 +45,7 @@ public final class MembershipStore {
   private PolicyVersion invitedUnder = PolicyVersion.NONE;
   private volatile Authorizer saved = Authorizer.OPEN;
   private volatile long savedNodeChanges;
+  private volatile long savedHubChanges;
 
   private MembershipStore(DirectoryGuard guard, MembershipFile file, SignatureCheck check) {
     this.guard = guard;
@@ -135,7 +140,9 @@ public final class MembershipStore {
     }
     readNodes(guard, NODES).forEach(store.state::met);
     ProfileFile.read(guard).forEach(store.state::addProfile);
+    store.state.restoreHubs(readHubs(guard));
     store.savedNodeChanges = store.state.nodeChanges();
+    store.savedHubChanges = store.state.hubs().changes();
     return store;
   }
 
@@ -144,12 +151,19 @@ public final class MembershipStore {
     return state;
   }
 
-  /** Where a member dials now: the policy's addresses, unless the invitation is newer. It does not block. */
+  /**
+   * Where a member dials now: the policy's addresses, unless the invitation is newer, and those of the
+   * known hubs. It does not block.
+   */
   public List<DialTarget> bootstrap() {
     Policy policy = state.current().policy();
-    return policy == null || policy.bootstrap().isEmpty() || invitedUnder.isAfter(policy.version())
-        ? file.addresses()
-        : policy.bootstrap();
+    List<DialTarget> given =
+        policy == null || policy.bootstrap().isEmpty() || invitedUnder.isAfter(policy.version())
+            ? file.addresses()
+            : policy.bootstrap();
+    return Stream.concat(given.stream(), state.hubs().addresses().stream())
+        .distinct()
+        .toList();
   }
 
   /** The addresses that the invitation or the owner has stored. */
@@ -172,9 +186,10 @@ public final class MembershipStore {
     return saved.equals(state.current());
   }
 
-  /** The same of the nodes. */
+  /** The same of the nodes and the hubs. */
   boolean areNodesSaved() {
-    return savedNodeChanges == state.nodeChanges();
+    return savedNodeChanges == state.nodeChanges()
+        && savedHubChanges == state.hubs().changes();
   }
 
   /** Manifests come first, so that a crash leaves no policy without one that was here. */
@@ -204,9 +219,30 @@ public final class MembershipStore {
 
   synchronized void saveNodes() throws IOException {
     long changes = state.nodeChanges();
-    ProfileFile.write(guard, state.profiles());
-    writeNodes(guard, NODES, state.nodes());
-    savedNodeChanges = changes;
+    if (changes != savedNodeChanges) {
+      ProfileFile.write(guard, state.profiles());
+      writeNodes(guard, NODES, state.nodes());
+      savedNodeChanges = changes;
+    }
+    long hubChanges = state.hubs().changes();
+    if (hubChanges != savedHubChanges) {
+      guard
+          .snapshot(HUBS)
+          .write(StateFileCodec.finish(
+              StateFileCodec.begin(HUBS_HEAD).bytes(KnownHub.encode(state.hubs().all()))));
+      savedHubChanges = hubChanges;
+    }
+  }
+
+  /** As connected ones, so that they get their order back. */
+  private static List<KnownHub> readHubs(DirectoryGuard guard) throws IOException {
+    List<KnownHub> saved =
+        guard.snapshot(HUBS).read(bytes -> KnownHub.decode(StateFileCodec.open(bytes, HUBS_HEAD)));
+    return saved == null
+        ? List.of()
+        : saved.stream()
+            .map(hub -> new KnownHub(hub.node(), hub.address(), true))
+            .toList();
   }
 
   static void writeNodes(DirectoryGuard guard, String name, Collection<MemberNode> nodes)

@@ -47,7 +47,7 @@ import org.slf4j.event.Level;
 
 /**
  * The part of a node in a private network that starts first. It shares the {@link PolicyState} with
- * the other parts, saves it, fetches manifests, and keeps the node's JVMs in step.
+ * the other parts, saves it, fetches manifests, tells peers of the hubs, and keeps the node's JVMs in step.
  */
 public final class MembershipVerticle extends VerticleBase {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipVerticle.class);
@@ -64,6 +64,7 @@ public final class MembershipVerticle extends VerticleBase {
   private final MembershipStore store;
   private final PolicyState state;
   private Runnable stopWatching = () -> {};
+  private Runnable stopWatchingHubs = () -> {};
   private Future<?> saving = Future.succeededFuture();
   private PolicyVersion logged = PolicyVersion.NONE;
   private PolicyVersion loggedFork = PolicyVersion.NONE;
@@ -84,6 +85,9 @@ public final class MembershipVerticle extends VerticleBase {
   @SuppressWarnings("NullAway.Init")
   private ManifestFetcher manifests;
 
+  @SuppressWarnings("NullAway.Init")
+  private HubAnnouncer hubs;
+
   /** For the node with this name. */
   public MembershipVerticle(String node, MembershipStore store) {
     this.node = node;
@@ -100,6 +104,8 @@ public final class MembershipVerticle extends VerticleBase {
     manifests = new ManifestFetcher(vertx, state, client, () -> nanoTime.getAsLong() / 1_000_000);
     PolicyRegistry.set(vertx, node, state);
     stopWatching = state.onChange(() -> bus.run(context, this::changed));
+    hubs = new HubAnnouncer(vertx, client.network(), state);
+    stopWatchingHubs = state.hubs().onChange(() -> bus.run(context, hubs::changed));
     vertx.setPeriodic(TICK_MILLIS, due -> tick());
     return Future.all(
             client.network().handle(MemberCodec.TOPIC, this::answer),
@@ -122,6 +128,7 @@ public final class MembershipVerticle extends VerticleBase {
   @Override
   public Future<?> stop() {
     stopWatching.run();
+    stopWatchingHubs.run();
 
     return saving.compose(done -> save());
   }
@@ -145,6 +152,7 @@ public final class MembershipVerticle extends VerticleBase {
     PolicyRegistry.announce(vertx, bus);
     notifyOtherJvms();
     manifests.poll();
+    hubs.changed();
     saving = saving.compose(done -> save());
   }
 
@@ -155,6 +163,7 @@ public final class MembershipVerticle extends VerticleBase {
   }
 
   private void tick() {
+    hubs.tick();
     manifests.poll();
     incompleteTicks = state.current().missingManifests().isEmpty() ? 0 : incompleteTicks + 1;
     if (incompleteTicks > 0 && incompleteTicks % WARNING_TICKS == 0) {
@@ -213,6 +222,7 @@ public final class MembershipVerticle extends VerticleBase {
 
   /** A node that was off when it was suspended or removed learns it only from refusals. */
   private void onEvent(PeerEvent event) {
+    hubs.onEvent(event);
     if (event instanceof PeerEvent.Connected) {
       refusals = 0;
       manifests.poll();
@@ -267,6 +277,9 @@ public final class MembershipVerticle extends VerticleBase {
   }
 
   private Future<Buffer> answer(PeerRequest request) {
+    if (request.body().length() > 0 && request.body().getByte(0) == MemberCodec.HUBS) {
+      return hubs.receive(request);
+    }
     return FutureLoops.decode(
             () -> MemberCodec.decodeCall(ByteReader.of(Bytes.wrap(request.body().getBytes()))))
         .compose(call -> {

@@ -115,6 +115,11 @@ public enum FileKind {
       Layout.SNAPSHOT,
       "a removal asks more nodes until they have connected again"),
   /** What an owner has signed. */
+  HUBS(
+      "hubs",
+      "fwhublst",
+      Layout.SNAPSHOT,
+      "the node dials only its bootstrap addresses until a peer has reported the hubs again"),
   HISTORY(
       "history", "fwsigned", Layout.SNAPSHOT, "restore the folder, or recover with the root key");
 

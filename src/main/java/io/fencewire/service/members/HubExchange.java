@@ -1,0 +1,193 @@
+package io.fencewire.service.members;
+
+import io.fencewire.peer.AddressKind;
+import io.fencewire.peer.Direction;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.MemberStatus;
+import io.fencewire.peer.PeerConnection;
+import io.fencewire.peer.PeerId;
+import io.fencewire.policy.HubRole;
+import io.fencewire.policy.KnownHub;
+import io.fencewire.policy.MemberNode;
+import io.fencewire.policy.Policy;
+import io.fencewire.policy.PolicyState;
+import java.util.ArrayDeque;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what a member tells its direct peers of the hubs, and what it takes from their reports. A
+ * hub is reported only if it has a directory and reads everything, so no device is disclosed.
+ */
+final class HubExchange {
+  private final PolicyState state;
+  // For a moment a peer may have two connections. The latest one counts.
+  private final Map<PeerId, ArrayDeque<Link>> links = new LinkedHashMap<>();
+
+  /** The connection to one peer. */
+  private static final class Link {
+    private final PeerConnection connection;
+    private HubReport confirmed = HubReport.EMPTY;
+    private Set<PeerId> reported = Set.of();
+
+    private Link(PeerConnection connection) {
+      this.connection = connection;
+    }
+  }
+
+  HubExchange(PolicyState state) {
+    this.state = state;
+  }
+
+  Set<PeerId> peers() {
+    return links.keySet();
+  }
+
+  /** Returns whether the peer is a hub, which is news for the other peers. */
+  boolean connected(PeerConnection connection) {
+    if (connection.address().isThrough() || state.isOwner(connection.peer())) {
+      return false;
+    }
+    links.computeIfAbsent(connection.peer(), none -> new ArrayDeque<>(1)).add(new Link(connection));
+    return state.hubs().find(connection.peer()) != null;
+  }
+
+  /** Returns the same. */
+  boolean disconnected(PeerConnection connection) {
+    links.computeIfPresent(connection.peer(), (peer, all) -> {
+      all.removeIf(link -> link.connection.token().equals(connection.token()));
+      return all.isEmpty() ? null : all;
+    });
+    return state.hubs().find(connection.peer()) != null;
+  }
+
+  private @Nullable Link linkTo(PeerId peer) {
+    ArrayDeque<Link> all = links.get(peer);
+    return all == null ? null : all.getLast();
+  }
+
+  /** A hub remembers where the others are. Any other node has dialled an address that it knew. */
+  void noteAddresses() {
+    if (isReported(state.self())) {
+      reportedHubs().stream().filter(KnownHub::isConnected).forEach(state.hubs()::add);
+    }
+  }
+
+  private boolean isReported(MemberNode node) {
+    MemberStatus member =
+        state.current().member(node.identity(), node.certificate().issuer());
+    return node.isReplica()
+        && member.isActive()
+        && state.hubs().roles().contains(member.role())
+        && readsAll(member.role());
+  }
+
+  private boolean readsAll(String role) {
+    Policy policy = state.current().policy();
+    return policy != null && policy.reads(role).contains("*");
+  }
+
+  private List<KnownHub> reportedHubs() {
+    return state.hubs().all().stream()
+        .filter(hub -> isReported(hub.node()))
+        .map(hub -> {
+          Link link = linkTo(hub.node().identity());
+          return link == null || link.connection.address().proxiedHost() != null
+              ? hub
+              : new KnownHub(hub.node(), link.connection.address().withoutZone(), true);
+        })
+        .toList();
+  }
+
+  /** The report that is due for a peer; null if there is no news for it. */
+  @Nullable
+  HubReport next(PeerId peer) {
+    Link link = linkTo(peer);
+    if (link == null || link.connection.traits().extensions() < HubReport.EXTENSIONS_SINCE) {
+      return null;
+    }
+    boolean isHub = isReported(state.self());
+    boolean isDialled = link.connection.direction() == Direction.OUTBOUND;
+    // A device tells a hub only what that lacks.
+    List<KnownHub> hubs = Stream.concat(
+            reportedHubs().stream(),
+            isHub ? Stream.of(new KnownHub(state.self(), null, true)) : Stream.empty())
+        .filter(hub -> !hub.node().identity().equals(peer))
+        .filter(hub -> isHub
+            || !isDialled
+            || (!link.reported.isEmpty() && !link.reported.contains(hub.node().identity())))
+        .map(hub -> reachableFrom(link, hub))
+        .toList();
+    HubReport report = new HubReport(
+        state.hubs().roles().stream()
+            .filter(role -> isDialled && !role.equals(HubRole.USUAL_NAME))
+            .toList(),
+        hubs.stream()
+            .skip(Math.max(0, hubs.size() - HubReport.HUBS_MAX))
+            .sorted(Comparator.comparing(hub -> hub.node().identity()))
+            .toList());
+    return report.equals(link.confirmed) || report.equals(HubReport.EMPTY) ? null : report;
+  }
+
+  /** As in the exchange of addresses, no peer can direct a node into a network that it is not in. */
+  private static KnownHub reachableFrom(Link link, KnownHub hub) {
+    ListenAddress address = hub.address();
+    return address == null
+            || (address.port() != 0 && AddressKind.reaches(link.connection.address(), address))
+        ? hub
+        : new KnownHub(hub.node(), null, hub.isConnected());
+  }
+
+  /** The connection on which a report goes out; null if there is none. */
+  @Nullable
+  PeerConnection connectionTo(PeerId peer) {
+    Link link = linkTo(peer);
+    return link == null ? null : link.connection;
+  }
+
+  /** A peer has taken a report. */
+  void confirmed(PeerConnection connection, HubReport report) {
+    Link link = linkTo(connection.peer());
+    if (link != null && link.connection.equals(connection)) {
+      link.confirmed = report;
+    }
+  }
+
+  /** Takes a report whose certificates are verified. Returns false if its sender is no direct peer. */
+  boolean received(PeerId peer, HubReport report) {
+    Link link = linkTo(peer);
+    if (link == null) {
+      return false;
+    }
+    report.roles().stream().filter(this::readsAll).forEach(state::followHubs);
+    link.reported =
+        report.hubs().stream().map(hub -> hub.node().identity()).collect(Collectors.toSet());
+    // Any member can dial this node. So only a hub, or a peer that this node has chosen, may name
+    // addresses.
+    boolean isUplink =
+        link.connection.direction() == Direction.OUTBOUND || state.hubs().find(peer) != null;
+    for (KnownHub hub : report.hubs()) {
+      MemberNode node = hub.node();
+      MemberStatus member =
+          state.current().member(node.identity(), node.certificate().issuer());
+      if (isUplink && readsAll(member.role())) {
+        state.followHubs(member.role());
+      }
+      if (isReported(node) && !node.identity().equals(state.self().identity())) {
+        state
+            .hubs()
+            .add(
+                isUplink && !links.containsKey(node.identity())
+                    ? reachableFrom(link, hub)
+                    : new KnownHub(node, null, false));
+      }
+    }
+    return true;
+  }
+}
