@@ -23,8 +23,7 @@ record CopyClient(NodeBus bus, ServerDirectory servers) {
       return Future.succeededFuture(
           failure("the node's JVM runs a release that does not support copies"));
     }
-    AwaitCopies command = new AwaitCopies(
-        messages, null, wanted.copies(), wanted.replicas(), wanted.timeoutMillis(), false);
+    AwaitCopies command = wanted.forMessages(messages);
     return bus.ask(writer, command, wanted.timeoutMillis() + GRACE_MILLIS, CopyResult.class)
         .otherwise(problem -> failure("the node did not answer: " + problem));
   }
@@ -34,12 +33,13 @@ record CopyClient(NodeBus bus, ServerDirectory servers) {
   }
 
   /** The result for one of those messages. */
-  static Future<MessageId> resultFor(MessageId id, AwaitCopies wanted, CopyResult result) {
+  static Future<PublishResult> resultFor(MessageId id, AwaitCopies wanted, CopyResult result) {
     int copies = (int) result.acknowledged().stream()
         .filter(range -> range.from() <= id.number() && id.number() <= range.to())
         .count();
-    if (result.problem().isEmpty() || copies >= wanted.copies()) {
-      return Future.succeededFuture(id);
+    if (result.problem().isEmpty() || copies >= wanted.minimum()) {
+      return Future.succeededFuture(
+          new PublishResult(id, Math.min(wanted.copies(), Math.max(copies, result.copies()))));
     }
     return Future.failedFuture(new NotReplicatedException(
         "message " + id + " is published, and has " + copies + " of " + wanted.copies()
@@ -50,8 +50,8 @@ record CopyClient(NodeBus bus, ServerDirectory servers) {
         Math.min(1, result.abandoned())));
   }
 
-  /** Waits for what any JVM of the node has published. */
-  Future<Void> flush(AwaitCopies command) {
+  /** Waits for what any JVM of the node has published. Returns the fewest copies of a message. */
+  Future<Integer> flush(AwaitCopies command) {
     List<Future<List<CopyResult>>> asked = bus.members().stream()
         .map(jvm -> bus.ask(
                 new NodeBus.RemoteListener(jvm, bus.addresses().history(jvm)),
@@ -72,7 +72,8 @@ record CopyClient(NodeBus bus, ServerDirectory servers) {
         return servers.absent();
       }
       return failed.isEmpty()
-          ? Future.succeededFuture()
+          ? Future.succeededFuture(
+              results.stream().mapToInt(CopyResult::copies).min().orElseThrow())
           : Future.failedFuture(flushFailure(command, failed));
     });
   }

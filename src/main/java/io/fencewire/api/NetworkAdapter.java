@@ -7,7 +7,6 @@ import io.fencewire.api.json.JsonPort;
 import io.fencewire.api.reader.RetryPolicy;
 import io.fencewire.api.subscription.SubscriptionFactory;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Future;
@@ -39,7 +38,7 @@ record NetworkAdapter(PeerNetwork network) implements JsonPort {
   }
 
   @Override
-  public Future<MessageId> publish(
+  public Future<PublishResult> publish(
       String topic, Buffer body, boolean hasHeaders, @Nullable PublishOptions options) {
     return network.publish(topic, body, hasHeaders, options);
   }

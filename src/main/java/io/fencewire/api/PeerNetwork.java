@@ -144,7 +144,7 @@ public final class PeerNetwork {
       if (topic == null || body == null) {
         throw new IllegalArgumentException("topic and body must not be null");
       }
-      return publish(topic, BYTES.encode(body), false, null);
+      return publish(topic, BYTES.encode(body), false, null).map(PublishResult::id);
     });
   }
 
@@ -153,6 +153,11 @@ public final class PeerNetwork {
    * with a {@link NotReplicatedException}, which says how many copies exist.
    */
   public Future<MessageId> publish(String topic, Buffer body, PublishOptions options) {
+    return publishAndCount(topic, body, options).map(PublishResult::id);
+  }
+
+  /** The same, and says how many copies exist. With {@link PublishOptions#setMinCopies} they may be fewer than asked for. */
+  public Future<PublishResult> publishAndCount(String topic, Buffer body, PublishOptions options) {
     return bus.call(() -> publish(
         given(topic, "topic"),
         BYTES.encode(given(body, "body")),
@@ -161,7 +166,7 @@ public final class PeerNetwork {
   }
 
   /** Publishes an encoded body. The id of a transaction or a solution is its hash, so it has no envelope. */
-  Future<MessageId> publish(
+  Future<PublishResult> publish(
       String topic, Buffer body, boolean hasHeaders, @Nullable PublishOptions options) {
     AwaitCopies copies = options == null ? null : options.toCommand(null);
     boolean isItem = TopicMessage.isItem(topic);
@@ -190,13 +195,18 @@ public final class PeerNetwork {
    *     without a copy
    */
   public Future<Void> flush(PublishOptions options) {
+    return flushAndCount(options).mapEmpty();
+  }
+
+  /** The same, and says how many copies each message has at least. See {@link PublishOptions#setMinCopies}. */
+  public Future<Integer> flushAndCount(PublishOptions options) {
     return flush(null, options);
   }
 
-  Future<Void> flush(@Nullable String topic, PublishOptions options) {
+  Future<Integer> flush(@Nullable String topic, PublishOptions options) {
     return bus.call(() -> {
       AwaitCopies command = given(options, "options").toCommand(topic);
-      return command == null ? Future.succeededFuture() : publisher.flush(command);
+      return command == null ? Future.succeededFuture(0) : publisher.flush(command);
     });
   }
 

@@ -12,6 +12,7 @@ import io.fencewire.bus.message.RoleQuestion.AskInstance;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.bus.message.SyncMessage.CopyResult;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Bytes;
@@ -91,13 +92,17 @@ final class PublishClient {
       Bytes body,
       @Nullable AwaitCopies wanted,
       @Nullable CallerTask caller,
-      Completable<MessageId> result) {}
+      Completable<PublishResult> result) {
+    String role() {
+      return wanted == null ? "" : wanted.role();
+    }
+  }
 
   /** A task on another event loop. Its messages change threads together, and so do their results. */
   private record CallerTask(Thread thread, Context context) {}
 
-  /** Publishes a message, and completes with its id. */
-  Future<MessageId> publish(String topic, Buffer body, @Nullable AwaitCopies wanted) {
+  /** Publishes a message, and completes with its id and its copies. */
+  Future<PublishResult> publish(String topic, Buffer body, @Nullable AwaitCopies wanted) {
     long size = (long) body.length() + OVERHEAD;
     if (inFlight.addAndGet(size) > IN_FLIGHT_MAX) {
       inFlight.addAndGet(-size);
@@ -105,16 +110,16 @@ final class PublishClient {
           "can't publish on '" + topic + "': the limit of " + IN_FLIGHT_MAX
               + " bytes in flight is reached; retry when earlier publishes have completed"));
     }
-    Promise<MessageId> result = Promise.promise();
+    Promise<PublishResult> result = Promise.promise();
     CallerTask caller = Context.isOnEventLoopThread()
             && VertxInternals.inThread(context.owner().getOrCreateContext())
             && !VertxInternals.inThread(context)
         ? callerTask()
         : null;
     PendingMessage message =
-        new PendingMessage(Bytes.wrap(body.getBytes()), wanted, caller, (id, problem) -> {
+        new PendingMessage(Bytes.wrap(body.getBytes()), wanted, caller, (published, problem) -> {
           inFlight.addAndGet(-size);
-          result.complete(id, problem);
+          result.complete(published, problem);
         });
     submitted.add(() -> add(topic, message));
     if (caller == null) {
@@ -137,7 +142,7 @@ final class PublishClient {
   }
 
   /** Waits for the copies of all that was published, also if its future is still open. */
-  Future<Void> flush(AwaitCopies command) {
+  Future<Integer> flush(AwaitCopies command) {
     Promise<Void> written = Promise.promise();
     submitted.add(() -> {
       waiting.forEach((topic, messages) -> {
@@ -183,7 +188,8 @@ final class PublishClient {
     List<PendingMessage> messages = waiting.computeIfAbsent(topic, none -> new ArrayList<>());
     boolean alone =
         message.body.size() > WireLimits.PRIVATE_BODY_MAX; // else its whole batch is refused
-    if (alone && !messages.isEmpty()) {
+    // So is the batch of a wrong role.
+    if (!messages.isEmpty() && (alone || !messages.get(0).role().equals(message.role()))) {
       sendBatch(topic, messages);
     }
     messages.add(message);
@@ -210,10 +216,15 @@ final class PublishClient {
     List<PendingMessage> messages = List.copyOf(waiting);
     waiting.clear();
     List<Bytes> bodies = new ArrayList<>(messages.size());
+    List<PeerId> replicas = List.of();
     for (PendingMessage message : messages) {
       bodies.add(message.body);
+      if (message.wanted != null && !message.wanted.replicas().isEmpty()) {
+        replicas = message.wanted.replicas();
+      }
     }
-    Future<Published> written = sendToGossip(topic, bodies);
+    Future<Published> written =
+        sendToGossip(topic, bodies, replicas, messages.get(0).role());
     writing.add(written);
     written.onComplete(end -> writing.remove(written));
     EventLoopBudget.within(context, written)
@@ -241,7 +252,7 @@ final class PublishClient {
     (spans.isEmpty() ? onCallerThread(messages, fsync) : fsync).onComplete(stored -> {
       for (int i = 0; i < messages.size(); i++) {
         MessageId id = new MessageId(published.log(), published.numbers().get(i));
-        Completable<MessageId> result = messages.get(i).result;
+        Completable<PublishResult> result = messages.get(i).result;
         AwaitCopies wanted = messages.get(i).wanted;
         if (i >= messages.size() - published.timedOut()) {
           result.fail(
@@ -254,7 +265,7 @@ final class PublishClient {
         } else if (stored.failed()) {
           result.fail(new NotStoredException(id, stored.cause()));
         } else if (wanted == null) {
-          result.succeed(id);
+          result.succeed(new PublishResult(id, 0));
         } else {
           Objects.requireNonNull(results.get(wanted))
               .compose(copied -> CopyClient.resultFor(id, wanted, copied))
@@ -306,14 +317,15 @@ final class PublishClient {
   }
 
   /** Sends to gossip in this JVM, or else in another one. */
-  private Future<Published> sendToGossip(String topic, List<Bytes> bodies) {
+  private Future<Published> sendToGossip(
+      String topic, List<Bytes> bodies, List<PeerId> replicas, String role) {
     long asked = nanoTime.getAsLong();
     String gossip = bus.addresses().role(Role.GOSSIP);
-    Publish command = new Publish(topic, bodies, asked + TIMEOUT_NANOS);
+    Publish command = new Publish(topic, bodies, asked + TIMEOUT_NANOS, replicas, role);
     Future<Published> answer = bus.askHere(
             gossip, command, ServerDirectory.ANSWER_MILLIS + GRACE_MILLIS, Published.class)
         .recover(problem -> bus.isClustered() && NodeBus.isAbsence(problem)
-            ? sendToRemoteGossip(gossip, topic, bodies, asked)
+            ? sendToRemoteGossip(gossip, command, asked)
             : Future.failedFuture(problem));
     return servers
         .answered(Role.GOSSIP, answer)
@@ -335,14 +347,18 @@ final class PublishClient {
   }
 
   /** The deadline is on the other JVM's clock, so that is read first. */
-  private Future<Published> sendToRemoteGossip(
-      String gossip, String topic, List<Bytes> bodies, long asked) {
+  private Future<Published> sendToRemoteGossip(String gossip, Publish command, long asked) {
     return bus.ask(gossip, new AskInstance(), ServerDirectory.ANSWER_MILLIS, Here.class)
         .compose(here -> {
           long left = TIMEOUT_NANOS - (nanoTime.getAsLong() - asked);
           return bus.ask(
               here.instance(),
-              new Publish(topic, bodies, here.reading() + left),
+              new Publish(
+                  command.topic(),
+                  command.messages(),
+                  here.reading() + left,
+                  command.replicas(),
+                  command.role()),
               Math.max(0, left / 1_000_000) + GRACE_MILLIS,
               Published.class);
         });

@@ -3,10 +3,13 @@ package io.fencewire.api;
 import io.fencewire.api.client.ArgumentCheck;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.HubRole;
+import io.fencewire.policy.PolicyEditor;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * completes. By default one, within 20 s.
  *
  * <p>A copy counts at a node with a folder that uses the topic or has retention configured for it,
- * or at one that is named. In an open network anybody can claim a copy, so name the nodes.
+ * or at one that is named. In an open network anybody can claim a copy, so name the nodes. In a private
+ * network, name their role.
  */
 public final class PublishOptions {
   /** The maximum number of copies, and of named replicas. */
@@ -26,7 +30,9 @@ public final class PublishOptions {
   private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
 
   private int copies = 1;
+  private @Nullable Integer minCopies;
   private List<PeerId> replicas = List.of();
+  private @Nullable HubRole role;
   private Duration timeout = DEFAULT_TIMEOUT;
   private boolean acceptsLoss = true;
 
@@ -39,6 +45,31 @@ public final class PublishOptions {
       throw new IllegalArgumentException("copies must be 0 to " + COPIES_MAX + ", not " + count);
     }
     copies = count;
+    return this;
+  }
+
+  /**
+   * Accepts so few copies while a replica is down, 1 to {@link #getCopies}. A replica is down if it
+   * has stored nothing for 3 s after these copies exist. Publishes that follow at once don't wait for it
+   * again. {@link PeerNetwork#publishAndCount} and {@link PeerNetwork#flushAndCount} say how many copies
+   * exist. The replicas make the others when they are connected again.
+   */
+  public PublishOptions setMinCopies(int count) {
+    if (count < 1 || count > COPIES_MAX) {
+      throw new IllegalArgumentException("minCopies must be 1 to " + COPIES_MAX + ", not " + count);
+    }
+    minCopies = count;
+    return this;
+  }
+
+  /**
+   * Counts the copies at the nodes that have this role in a private network, also at those that join
+   * later. A publish fails if the network is open, or if its policy lacks the role.
+   *
+   * @throws IllegalArgumentException for {@code member} and {@code relay}, which other nodes have too
+   */
+  public PublishOptions setReplicaRole(String name) {
+    role = new HubRole(PolicyEditor.name("the replica role", ArgumentCheck.given(name, "role")));
     return this;
   }
 
@@ -92,6 +123,16 @@ public final class PublishOptions {
     return copies;
   }
 
+  /** The fewest copies that are accepted. By default it is the number of copies. */
+  public int getMinCopies() {
+    return minCopies == null ? copies : minCopies;
+  }
+
+  /** The role of the nodes whose copies count. */
+  public Optional<String> getReplicaRole() {
+    return Optional.ofNullable(role).map(HubRole::name);
+  }
+
   /** The nodes whose copies count; empty for all that retain the topic. */
   public List<PeerId> getReplicas() {
     return replicas;
@@ -109,8 +150,23 @@ public final class PublishOptions {
       throw new IllegalArgumentException(
           copies + " copies need as many named replicas, not " + replicas.size());
     }
+    if (role != null && !replicas.isEmpty()) {
+      throw new IllegalArgumentException("replicas and replicaRole can't be combined; give one");
+    }
+    if (getMinCopies() > copies) {
+      throw new IllegalArgumentException(
+          "minCopies is " + minCopies + ", and must not exceed copies, which is " + copies);
+    }
     return copies == 0
         ? null
-        : new AwaitCopies(null, topic, copies, replicas, timeout.toMillis(), acceptsLoss);
+        : new AwaitCopies(
+            null,
+            topic,
+            copies,
+            replicas,
+            timeout.toMillis(),
+            acceptsLoss,
+            getReplicaRole().orElse(""),
+            copies - getMinCopies());
   }
 }

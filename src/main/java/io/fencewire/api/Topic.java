@@ -67,11 +67,17 @@ public final class Topic<T> {
 
   /** Like {@link PeerNetwork#publish(String, Buffer)}. */
   public Future<MessageId> publish(T body) {
-    return network.call(() -> network.publish(name, codec.encode(body), values == null, null));
+    return network.call(() ->
+        network.publish(name, codec.encode(body), values == null, null).map(PublishResult::id));
   }
 
   /** Like {@link PeerNetwork#publish(String, Buffer, PublishOptions)}. */
   public Future<MessageId> publish(T body, PublishOptions options) {
+    return publishAndCount(body, options).map(PublishResult::id);
+  }
+
+  /** Like {@link PeerNetwork#publishAndCount}. */
+  public Future<PublishResult> publishAndCount(T body, PublishOptions options) {
     return network.call(() -> network.publish(
         name, codec.encode(body), values == null, ArgumentCheck.given(options, "options")));
   }
@@ -83,6 +89,11 @@ public final class Topic<T> {
 
   /** Like {@link PeerNetwork#flush(PublishOptions)}, for this topic. */
   public Future<Void> flush(PublishOptions options) {
+    return flushAndCount(options).mapEmpty();
+  }
+
+  /** Like {@link PeerNetwork#flushAndCount}, for this topic. */
+  public Future<Integer> flushAndCount(PublishOptions options) {
     return network.flush(name, options);
   }
 

@@ -133,6 +133,10 @@ final class BatchWriter {
       return () -> answer.accept(result);
     }
 
+    Publish command() {
+      return command;
+    }
+
     long deadline() {
       return command.deadline();
     }

@@ -258,6 +258,9 @@ final class GossipEngine {
       replication.policyChanged(mayVoid);
       receiver.retryDenied(now);
     }
+    if (policy.takeHubsChanged()) {
+      replication.copies().hubsChanged();
+    }
   }
 
   private void applyReadRights(long now) {

@@ -97,6 +97,7 @@ public final class GossipVerticle extends VerticleBase {
   private @Nullable MessageConsumer<BusRecord> others;
   private @Nullable PolicyState policy;
   private Runnable stopWatchingPolicy = () -> {};
+  private Runnable stopWatchingHubs = () -> {};
   private long givePerSecond;
   private FailureLog failures;
   private long start;
@@ -293,6 +294,7 @@ public final class GossipVerticle extends VerticleBase {
     if (policy != null) {
       gossip.authorize(policy, first);
       stopWatchingPolicy = policy.onChange(() -> inTurn(() -> {}));
+      stopWatchingHubs = policy.hubs().onChange(() -> inTurn(() -> {}));
     }
     linger = new LingerTimer(context, node, options, gossip, nanoTime, this::inTurn);
     handler = new GossipBusHandler(
@@ -357,6 +359,7 @@ public final class GossipVerticle extends VerticleBase {
       turn(gossip.replication().store().revocations()::save, nanoTime.getAsLong());
       ended = true;
       stopWatchingPolicy.run();
+      stopWatchingHubs.run();
       timer.disarmAll();
       return Future.join(
           announcer.end(),

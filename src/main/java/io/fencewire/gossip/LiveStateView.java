@@ -5,6 +5,7 @@ import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.HubRole;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicFilter;
@@ -218,6 +219,11 @@ final class LiveStateView implements GossipView, LinkView {
   @Override
   public boolean isExpelled(PeerId node) {
     return policy.isRemoved(node);
+  }
+
+  @Override
+  public List<PeerId> hubs(HubRole role) {
+    return policy.hubs(role);
   }
 
   @Override

@@ -5,6 +5,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.HubRole;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.policy.Right;
@@ -33,6 +34,7 @@ final class PolicyEnforcer {
   private final List<VoidRange> voided = new ArrayList<>();
   private @Nullable PolicyState state;
   private Authorizer authorizer = Authorizer.OPEN;
+  private long hubChanges;
 
   private record Source(GossipLink link, LogId log) {}
 
@@ -73,6 +75,23 @@ final class PolicyEnforcer {
   boolean isRemoved(PeerId node) {
     return state != null
         && authorizer.member(node, state.issuerOf(node)).state() == MemberState.REMOVED;
+  }
+
+  /** The other nodes with a role. */
+  List<PeerId> hubs(HubRole role) {
+    PolicyState shared = state;
+    return shared == null
+        ? List.of()
+        : role.hubs(shared).stream()
+            .filter(hub -> !hub.equals(shared.self().identity()))
+            .toList();
+  }
+
+  /** Whether the known hubs have changed since the last call. */
+  boolean takeHubsChanged() {
+    long before = hubChanges;
+    hubChanges = state == null ? before : state.hubs().changes();
+    return hubChanges != before;
   }
 
   /** What this node may read. Nothing limits it before its first policy. */

@@ -9,6 +9,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.copy.BacklogRegistry;
+import io.fencewire.storage.copy.CopyTracker;
 import io.fencewire.storage.engine.ReplicationEngine;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -43,6 +44,7 @@ final class PublishPipeline {
   private final SigningQueue signing;
   private final UnsentBatchGuard guard;
   private final BacklogRegistry backlogs;
+  private final CopyTracker copies;
   private final Set<String> writing = new LinkedHashSet<>();
 
   private final Budget own = authorBudget();
@@ -85,6 +87,7 @@ final class PublishPipeline {
     this.usage = usage;
     this.counters = counters;
     this.backlogs = replication.backlogs();
+    this.copies = replication.copies();
     this.signing = new SigningQueue(writer, port, this::accept);
     this.guard = new UnsentBatchGuard(cache, replication.store(), links.all(), this::isUnheard);
   }
@@ -215,6 +218,11 @@ final class PublishPipeline {
     if (denial != null) {
       return writer.refuse(draft, denial, true);
     }
+    String wrongRole = copies.refusal(draft.command().role());
+    if (wrongRole != null) {
+      return writer.refuse(draft, "can't publish on '" + topic + "': " + wrongRole, false);
+    }
+    copies.nameForRule(topic, draft.command().replicas(), draft.command().role());
     long partBytes = Math.max(PART_BYTES_MIN, cache.bytesMax() / 8);
     int most = writer.countWithin(draft, partBytes);
     while (!backlogs.fitsOwn(
@@ -241,10 +249,12 @@ final class PublishPipeline {
     return signing.storedBytesMax() > 0 ? null : writer.timeOut(draft);
   }
 
-  /** Null while space may still come: from a sweep, or because signed batches take less. */
+  /** Null while space may still come: from a sweep, from new replicas, or because signed batches take less. */
   private BatchWriter.@Nullable Unsigned refuseIfFull(String topic, Draft draft, long now) {
     long bytes = writer.storedBytesMax(draft, writer.countWithin(draft, 0));
-    String cause = backlogs.fitsOwn(topic, bytes) ? null : backlogs.refusal(topic, bytes);
+    String cause = backlogs.fitsOwn(topic, bytes) || copies.isAskingNewReplicas()
+        ? null
+        : backlogs.refusal(topic, bytes);
     if (cause == null) {
       return isDue(draft, now) ? writer.timeOut(draft) : null;
     }

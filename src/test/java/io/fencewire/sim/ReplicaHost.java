@@ -33,6 +33,10 @@ final class ReplicaHost {
   final int address;
   final List<ReplicaHost> dialled;
   long memoryBytes;
+
+  /** If positive, it dials so many peers, and finds them as a member does. */
+  int outbound;
+
   boolean isGateway;
 
   @Nullable

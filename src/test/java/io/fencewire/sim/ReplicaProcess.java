@@ -9,6 +9,7 @@ import io.fencewire.gossip.ItemFormat;
 import io.fencewire.gossip.SimGossip;
 import io.fencewire.heartbeat.SimHeartbeat;
 import io.fencewire.options.NodeOptions;
+import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.TrustedPeer;
 import io.fencewire.policy.PrivateNetwork;
 import io.fencewire.protocol.identity.SigningIdentity;
@@ -20,6 +21,7 @@ import io.fencewire.server.BeaconVerticle;
 import io.fencewire.server.ServerOptions;
 import io.fencewire.server.SimServers;
 import io.fencewire.service.history.HistoryVerticle;
+import io.fencewire.service.members.MembershipStore;
 import io.fencewire.service.members.MembershipVerticle;
 import io.fencewire.service.reach.ReachOptions;
 import io.fencewire.service.reach.ReachVerticle;
@@ -38,6 +40,7 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** The real verticles and the journal in one {@link SimJvm}, in the order of {@code NodeVerticle}. */
@@ -57,6 +60,7 @@ final class ReplicaProcess implements SimServers.Deployer {
   private final ArrayDeque<Deployment> deployments = new ArrayDeque<>();
   private @Nullable DiskJournal journal;
   private long writerTimer = -1;
+  private Supplier<List<DialTarget>> bootstrap = List::of;
 
   private record Deployment(SimContext context, Deployable verticle) {}
 
@@ -102,7 +106,7 @@ final class ReplicaProcess implements SimServers.Deployer {
         .onSuccess(opened -> scheduleWriter())
         .compose(done -> member == null
             ? Future.succeededFuture()
-            : deploy("membership", actor -> new MembershipVerticle(node, member.open())))
+            : deploy("membership", actor -> new MembershipVerticle(node, openMembership(member))))
         .compose(done ->
             deploy("heartbeat", actor -> SimHeartbeat.of(node, DEFAULTS.heartbeat(), actor)))
         .compose(done -> deploy(
@@ -132,6 +136,12 @@ final class ReplicaProcess implements SimServers.Deployer {
         .onFailure(this::failed);
   }
 
+  private MembershipStore openMembership(SimMembership member) {
+    MembershipStore store = member.open();
+    bootstrap = host.outbound > 0 ? store::bootstrap : bootstrap;
+    return store;
+  }
+
   private Future<?> deployTables() {
     Future<?> all = Future.succeededFuture();
     for (ConfiguredTableSpec rule : host.journal.rules().tables()) {
@@ -144,7 +154,8 @@ final class ReplicaProcess implements SimServers.Deployer {
   }
 
   private RefreshVerticle refresher(Actor actor) {
-    RefreshVerticle refresher = SimRefresh.of(host.node.name(), refreshOptions(), actor);
+    RefreshVerticle refresher =
+        SimRefresh.of(host.node.name(), refreshOptions(), actor).withBootstrap(bootstrap);
     return host.lan == null
         ? refresher
         : refresher.withLan(host.node.identity().peerId(), lanKind());
@@ -174,7 +185,7 @@ final class ReplicaProcess implements SimServers.Deployer {
     List<TrustedPeer> trusted = host.dialled.stream()
         .map(peer -> TrustedPeer.parse(SimNet.address(peer.address).toString()))
         .toList();
-    int outbound = host.lan == null ? 0 : 1; // for a hub that it discovers
+    int outbound = host.lan == null ? host.outbound : 1; // for a hub that it discovers
     return new RefreshOptions(
         outbound, DEFAULTS.refresh().interval(), List.of(), trusted, null, false);
   }

@@ -5,8 +5,8 @@ import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.PeerRequest;
 import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.api.PublishOptions;
+import io.fencewire.api.PublishResult;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -29,7 +29,7 @@ public interface NetworkPort {
   NetworkPort reopen();
 
   /** Publishes. Without options it waits for no copies. */
-  Future<MessageId> publish(
+  Future<PublishResult> publish(
       String topic, Buffer body, boolean hasHeaders, @Nullable PublishOptions options);
 
   /** Sends a request to one peer. */

@@ -93,7 +93,8 @@ public final class JsonCommandExecutor {
   private Future<JsonObject> publish(JsonCommandParser request) {
     String topic = request.text("topic", JsonCommandParser::topic);
     Envelope<Buffer> envelope = request.message();
-    PublishOptions options = copies(request, request.has("replicas") ? 1 : 0);
+    PublishOptions options =
+        copies(request, request.has("replicas") || request.has("replicaRole") ? 1 : 0);
     request.end();
     // Without headers it gets no trace either: a released consumer would see that in the body.
     return port.call(() -> port.publish(
@@ -101,7 +102,10 @@ public final class JsonCommandExecutor {
             EnvelopeCodec.ENVELOPES.encode(envelope),
             !ApiAccess.get().headersToSend(envelope).isEmpty(),
             options))
-        .map(id -> new JsonObject().put("id", id.toString()));
+        .map(result -> {
+          JsonObject answer = new JsonObject().put("id", result.id().toString());
+          return request.has("minCopies") ? answer.put("copies", result.copies()) : answer;
+        });
   }
 
   private Future<JsonObject> flush(JsonCommandParser request) {
@@ -109,16 +113,24 @@ public final class JsonCommandExecutor {
     PublishOptions options =
         copies(request, 1).setAcceptLoss(!request.has("acceptLoss") || request.flag("acceptLoss"));
     request.end();
-    return (topic == null ? network.flush(options) : network.topic(topic).flush(options))
-        .map(done -> new JsonObject().put("copies", options.getCopies()));
+    return (topic == null
+            ? network.flushAndCount(options)
+            : network.topic(topic).flushAndCount(options))
+        .map(copies -> new JsonObject().put("copies", copies));
   }
 
   private static PublishOptions copies(JsonCommandParser request, int usual) {
     long seconds = PublishOptions.DEFAULT_TIMEOUT.toSeconds();
-    return new PublishOptions()
+    PublishOptions options = new PublishOptions()
         .setCopies((int) request.number("copies", 0, PublishOptions.COPIES_MAX, usual))
         .setReplicas(request.texts("replicas", PeerId::parse))
         .setTimeout(Duration.ofSeconds(request.number("seconds", 1, TIMEOUT_SECONDS_MAX, seconds)));
+    if (request.has("minCopies")) {
+      options.setMinCopies((int) request.number("minCopies", 1, PublishOptions.COPIES_MAX, 1));
+    }
+    return request.has("replicaRole")
+        ? request.text("replicaRole", options::setReplicaRole)
+        : options;
   }
 
   /** Returns one page of history. The next page starts after its last message. */

@@ -241,7 +241,9 @@ final class RestRoutes {
   }
 
   private Future<JsonObject> publish(NodeClient node, JsonObject message) {
-    return message.containsKey("copies") || message.containsKey("replicas")
+    return message.containsKey("copies")
+            || message.containsKey("replicas")
+            || message.containsKey("replicaRole")
         ? ask(node, "publish", message)
         : node.command("publish", message);
   }

@@ -78,6 +78,19 @@ public final class PublishCommand implements Callable<Integer> {
   private @Nullable List<String> replicas;
 
   @Option(
+      names = "--replica-role",
+      paramLabel = "ROLE",
+      description =
+          "In a private network, the role of the nodes whose copies count. Implies --copies 1.")
+  private @Nullable String replicaRole;
+
+  @Option(
+      names = "--min-copies",
+      paramLabel = "N",
+      description = "Accept N copies while a replica is down, and say so on standard error.")
+  private @Nullable Integer minCopies;
+
+  @Option(
       names = "--key",
       paramLabel = "KEY",
       description = "The entity within the topic that the message is about.")
@@ -121,16 +134,32 @@ public final class PublishCommand implements Callable<Integer> {
     if (replicas != null) {
       item.put("replicas", new JsonArray(replicas));
     }
-    boolean waits = copies != null || replicas != null;
+    if (replicaRole != null) {
+      item.put("replicaRole", replicaRole);
+    }
+    if (minCopies != null) {
+      item.put("minCopies", minCopies);
+    }
+    boolean waits = copies != null || namesReplicas();
     if (waits) {
       item.put("seconds", Math.max(1, admin.timeout().toSeconds()));
     }
-    admin.print(
-        join.isGiven()
-            ? publishFromHere(item)
-            : admin.client(waits ? GRACE : Duration.ZERO).post("/publish", item),
-        answer -> answer.getString("id"));
+    JsonObject result = join.isGiven()
+        ? publishFromHere(item)
+        : admin.client(waits ? GRACE : Duration.ZERO).post("/publish", item);
+    admin.print(result, answer -> answer.getString("id"));
+    if (copies != null && result.getInteger("copies", copies) < copies) {
+      admin
+          .line()
+          .getErr()
+          .println("note: the message has " + result.getInteger("copies") + " of " + copies
+              + " copies, because a replica is down");
+    }
     return 0;
+  }
+
+  private boolean namesReplicas() {
+    return replicas != null || replicaRole != null;
   }
 
   private JsonObject publishFromHere(JsonObject item) throws IOException {
@@ -146,7 +175,7 @@ public final class PublishCommand implements Callable<Integer> {
           throw problem;
         }
         String end = "replication ends with this command"
-            + (replicas == null
+            + (!namesReplicas()
                 ? ". If the peer has a disk, --replica " + peer + " counts it for any topic"
                 : "");
         throw UnfinishedCommandException.unconfirmed(
@@ -154,7 +183,7 @@ public final class PublishCommand implements Callable<Integer> {
       }
       MessageId id = MessageId.parse(answer.getString("id"));
       Receipt receipt = node.awaitReceipt(id, admin.timeout());
-      boolean hasCopies = copies == null ? replicas != null : copies > 0;
+      boolean hasCopies = copies == null ? namesReplicas() : copies > 0;
       if (!hasCopies) {
         check(id, receipt);
       }
@@ -170,7 +199,7 @@ public final class PublishCommand implements Callable<Integer> {
             .line()
             .getErr()
             .println(
-                "note: the gateway has the message, and no hub has answered. To require a hub's copy, add --replica IDENTITY");
+                "note: the gateway has the message, and no hub has answered. To require a hub's copy, add --replica IDENTITY or --replica-role ROLE");
       case NOT_STORED ->
         throw UnfinishedCommandException.unconfirmed(
             "the hub or peer has not stored message " + id

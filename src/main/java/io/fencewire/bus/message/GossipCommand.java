@@ -3,6 +3,7 @@ package io.fencewire.bus.message;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.peer.Judgement;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
@@ -17,10 +18,19 @@ public sealed interface GossipCommand extends BusRecord {
    * Publish these, in their order. Gossip alone decides, and answers with {@link RoleAnswer.Published}.
    *
    * @param deadline when the wait for peers ends, in the monotonic clock of the JVM that gossip is in
+   * @param replicas those whose copies the caller will wait for, if it lists them
+   * @param role their role, if it names one; else empty
    */
-  record Publish(String topic, List<Bytes> messages, long deadline) implements GossipCommand {
+  record Publish(
+      String topic, List<Bytes> messages, long deadline, List<PeerId> replicas, String role)
+      implements GossipCommand {
     /** This long after the deadline nothing more is written: the caller soon takes gossip for hung. */
     public static final long LATE_NANOS_MAX = 15_000_000_000L;
+
+    /** One that names no replicas, by identity or by role. */
+    public Publish(String topic, List<Bytes> messages, long deadline) {
+      this(topic, messages, deadline, List.of(), "");
+    }
   }
 
   /**

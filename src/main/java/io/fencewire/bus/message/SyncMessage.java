@@ -612,6 +612,8 @@ public sealed interface SyncMessage extends BusRecord {
    * @param topic limits "all" to one topic; or null
    * @param replicas the nodes that count; empty for all that retain the topic
    * @param acceptsLoss whether abandoned messages are left out once a flush has reported them
+   * @param role the role of the nodes that count, in place of {@code replicas}; or empty
+   * @param shortfall how many of the copies may be missing while a replica is down
    */
   record AwaitCopies(
       @Nullable LogRange messages,
@@ -619,13 +621,42 @@ public sealed interface SyncMessage extends BusRecord {
       int copies,
       List<PeerId> replicas,
       long timeoutMillis,
-      boolean acceptsLoss)
-      implements SyncMessage {}
+      boolean acceptsLoss,
+      String role,
+      int shortfall)
+      implements SyncMessage {
+    /** Without a role, and with all copies required. */
+    public AwaitCopies(
+        @Nullable LogRange messages,
+        @Nullable String topic,
+        int copies,
+        List<PeerId> replicas,
+        long timeoutMillis,
+        boolean acceptsLoss) {
+      this(messages, topic, copies, replicas, timeoutMillis, acceptsLoss, "", 0);
+    }
+
+    /** How many copies are required. */
+    public int minimum() {
+      return copies - shortfall;
+    }
+
+    /** Whether only certain nodes count. */
+    public boolean namesReplicas() {
+      return !replicas.isEmpty() || !role.isEmpty();
+    }
+
+    /** The same wait, for the messages of one publish. */
+    public AwaitCopies forMessages(LogRange published) {
+      return new AwaitCopies(
+          published, null, copies, replicas, timeoutMillis, false, role, shortfall);
+    }
+  }
 
   /**
    * How an {@link AwaitCopies} has ended.
    *
-   * @param problem empty if all copies exist
+   * @param problem empty if the required copies exist
    * @param copies how many copies each of the messages has at least
    * @param missing how many messages have too few
    * @param abandoned how many of those can't get them any more

@@ -13,6 +13,7 @@ import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.HubRole;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.copy.CopyWaitQueue.Demand;
 import io.fencewire.storage.copy.OwnLogCopies.PeerCopy;
@@ -121,7 +122,7 @@ public final class AckClient implements StoreWatcher {
 
   /** An own log has a new batch. */
   void written(OwnLogCopies log) {
-    if (hasSeenStore && written.add(log)) {
+    if ((hasSeenStore || !log.named.isNone()) && written.add(log)) {
       announce.after(AckPeerState.BACKGROUND_MILLIS);
     }
     if (closing != null
@@ -131,8 +132,16 @@ public final class AckClient implements StoreWatcher {
     }
   }
 
+  /** These logs have other named replicas now, which are asked at once. */
+  void renamed(Collection<OwnLogCopies> logs) {
+    written.addAll(logs);
+    announce.soon();
+    task.soon();
+  }
+
   /** A peer has connected. It may have restarted, with another directory or release. */
   public void connected(PeerId id) {
+    waiters.heardFrom(id);
     AckPeerState old = peers.remove(id);
     if (old != null) {
       inBackground.remove(old);
@@ -161,9 +170,10 @@ public final class AckClient implements StoreWatcher {
   }
 
   /** No reconnect shows the restart of a replica that is no peer. So a flush asks it first. */
-  void checkFarStores(List<PeerId> named) {
-    for (PeerId id :
-        named.isEmpty() ? selector.folders().stream().map(ReplicaState::peer).toList() : named) {
+  void checkFarStores(NamedReplicas named) {
+    for (PeerId id : named.isNone()
+        ? selector.folders().stream().map(ReplicaState::peer).toList()
+        : named.nodes()) {
       if (replicas.isConnected(new ReplicaAddress(id, "")) || ledger.isSuspended(id)) {
         continue;
       }
@@ -269,6 +279,11 @@ public final class AckClient implements StoreWatcher {
     for (OwnLogCopies log : written) {
       if (store.backlogs().refuses(log.topic)) {
         topology.storesBehindCaches().forEach(hub -> queue(peer(hub), log));
+        if (replicas.hasLinks()) { // the rule waits for one of them, and it may be no peer
+          selector.rank(log.named, this::peer).stream()
+              .limit(1)
+              .forEach(id -> queue(peer(id), log));
+        }
       }
       int spares = 0;
       for (ReplicaState replica : stores) {
@@ -342,9 +357,14 @@ public final class AckClient implements StoreWatcher {
     List<ReplicaState> folders = demands.isEmpty() ? List.of() : selector.folders();
     Set<AckPeerState> unconfirmed = new LinkedHashSet<>();
     for (Demand demand : demands) {
-      boolean isNamed = !demand.quorum.replicas().isEmpty();
+      NamedReplicas named = demand.quorum.replicas();
+      boolean isNamed = !named.isNone();
       RangeSet lacking = demand.lacking();
-      for (PeerId id : isNamed ? demand.quorum.replicas() : selector.candidates(demand, folders)) {
+      for (PeerId id : !isNamed
+          ? selector.candidates(demand, folders)
+          : named.role() == null
+              ? named.nodes()
+              : selector.ofRole(demand, waiters.hasOutage(demand.quorum), this::peer)) {
         AckPeerState peer = peer(id);
         PeerCopy copy = demand.log.copies.get(id);
         boolean counts = copy != null && demand.quorum.counts(id, copy);
@@ -547,11 +567,12 @@ public final class AckClient implements StoreWatcher {
       copy.isRetained &= !CopyFailureExplainer.isOnlyCache(node, peer.id, log);
       copy.isGateway = topology.isCache(peer.id);
       copy.isAwaitedHub |= isAwaitedHub(peer.id);
-      if (request.mode() == AckMode.FSYNCED_NAMED) {
+      if (log.named.lists(peer.id)
+          || (request.mode() == AckMode.FSYNCED_NAMED && log.named.role() == null)) {
         ledger.markNamed(log, copy);
       }
       copy.answeredAt = clock.now();
-      boolean counts = copy.isRetained || copy.wasNamed;
+      boolean counts = copy.isRetained || log.isNamed(peer.id, copy);
       boolean isReceipt = request.mode() == AckMode.RECEIVED;
       RangeSet rest = asked.minus(isReceipt ? copy.received : copy.fsynced);
       copy.unsynced.removeAll(copy.fsynced);
@@ -576,6 +597,11 @@ public final class AckClient implements StoreWatcher {
                 : store.messagesInMemory(log.id)));
       }
       hasProgress |= isNews;
+      if (isNews && !isReceipt) {
+        copy.grewAt = clock.now();
+        peer.copiedAt = clock.now();
+        waiters.heardFrom(peer.id);
+      }
       ReplicaState replica = replicas.peer(new ReplicaAddress(peer.id, ""));
       if (replica != null && topology.isListedByGossip(replica)) {
         if (ack.isFinal()) {
@@ -642,9 +668,14 @@ public final class AckClient implements StoreWatcher {
 
   /** Why the peers that could count have not given enough copies. */
   String diagnose(Quorum quorum, Collection<OwnLogCopies> logs) {
-    Collection<PeerId> ids = quorum.replicas().isEmpty()
+    Collection<PeerId> ids = quorum.replicas().isNone()
         ? selector.folders().stream().map(one -> one.peer()).toList()
-        : quorum.replicas();
+        : quorum.replicas().nodes();
+    HubRole role = quorum.replicas().role();
+    if (role != null && ids.size() < quorum.minimum()) {
+      return "this node knows " + ids.size() + (ids.size() == 1 ? " other node" : " other nodes")
+          + " with the role '" + role.name() + "'";
+    }
     if (ids.isEmpty()) {
       return "no reachable node has a storage.directory and acknowledges messages";
     }

@@ -3,6 +3,7 @@ package io.fencewire.storage.copy;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.PeerId;
+import io.fencewire.storage.replica.TaskScheduler;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -27,6 +28,10 @@ final class AckPeerState {
   String failure = "";
   int failures;
   long retryAt;
+
+  /** When it last gave a copy. */
+  long copiedAt = TaskScheduler.NEVER;
+
   int requests;
 
   /** Counts the checks of its store. Only the latest one confirms. */

@@ -2,6 +2,7 @@ package io.fencewire.storage.copy;
 
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.HubRole;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.LogRange;
@@ -11,6 +12,7 @@ import io.fencewire.protocol.wire.WireException;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * The file {@code copies.state}: what other nodes have acknowledged. docs/internals/formats.md has its
@@ -40,8 +42,16 @@ public final class CopyFile {
         write(out, copy.fsynced);
       });
     }
-    if (logs.stream().anyMatch(log -> !log.lost.isEmpty())) {
+    boolean hasRoles = logs.stream().anyMatch(log -> log.named.role() != null);
+    if (hasRoles || logs.stream().anyMatch(log -> !log.lost.isEmpty())) {
       logs.forEach(log -> write(out, log.lost));
+    }
+    for (OwnLogCopies log : hasRoles ? logs : List.<OwnLogCopies>of()) {
+      HubRole role = log.named.role();
+      out.u8(role == null ? 0 : 1);
+      if (role != null) {
+        TopicMessage.encode(role.name(), out);
+      }
     }
     return StateFileCodec.finish(out);
   }
@@ -51,7 +61,9 @@ public final class CopyFile {
     numbers.all().forEach((from, to) -> out.u64(from).u64(to));
   }
 
-  static List<OwnLogCopies> decode(byte[] file) throws WireException {
+  /** {@code roles} returns the replicas that have a role. */
+  static List<OwnLogCopies> decode(byte[] file, Function<String, NamedReplicas> roles)
+      throws WireException {
     ByteReader in = StateFileCodec.open(file, MAGIC);
     List<OwnLogCopies> logs = new ArrayList<>();
     for (long left = in.u32("logs"); left > 0; left--) {
@@ -73,6 +85,11 @@ public final class CopyFile {
     if (in.remaining() > 0) {
       for (OwnLogCopies log : logs) {
         read(in, log.lost);
+      }
+    }
+    if (in.remaining() > 0) {
+      for (OwnLogCopies log : logs) {
+        log.named = in.flag("role") ? roles.apply(TopicMessage.decode(in)) : log.named;
       }
     }
     return logs;

@@ -307,12 +307,26 @@ final class CopyLedger {
     }
   }
 
-  /** A publish has named its replicas. */
-  void name(OwnLogCopies log, List<PeerId> named) {
-    if (!named.isEmpty() && !named.equals(log.named)) {
-      log.named = named;
-      update(log);
+  /** A caller has named its replicas. The copies that have counted so far still count. */
+  void name(OwnLogCopies log, NamedReplicas named) {
+    if (named.isNone() || named.equals(log.named)) {
+      return;
     }
+    log.copies.forEach(
+        (peer, copy) -> copy.wasNamed |= log.named.includes(peer) || named.lists(peer));
+    log.named = named;
+    changed(log);
+    if (named.role() != null && store.backlogs().refuses(log.topic)) {
+      save.after(logs.size()); // after a crash, any other node's copy would free the backlog
+    }
+  }
+
+  /** A role has other nodes now. Returns the logs that name it. */
+  List<OwnLogCopies> replicasChanged(NamedReplicas named) {
+    List<OwnLogCopies> affected =
+        logs.values().stream().filter(log -> log.named.equals(named)).toList();
+    affected.forEach(this::update);
+    return affected;
   }
 
   /** A named replica has answered. If a crash lost that, any other node's copy would free a backlog. */

@@ -1,5 +1,6 @@
 package io.fencewire.storage.copy;
 
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.storage.copy.CopyWaitQueue.Demand;
 import io.fencewire.storage.copy.OwnLogCopies.PeerCopy;
@@ -8,12 +9,14 @@ import io.fencewire.storage.replica.ReplicaSet;
 import io.fencewire.storage.replica.ReplicaState;
 import io.fencewire.storage.replica.TaskScheduler;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
-/** Chooses the nodes that are asked for a copy, if the caller has named none. */
+/** Chooses the nodes that are asked for a copy, if the caller has named none, or a role. */
 final class CopyReplicaSelector {
   /** Replicas without a connection are asked if the peers have not helped by then. */
   private static final long FAR_MILLIS = 250;
@@ -79,6 +82,35 @@ final class CopyReplicaSelector {
     return chosen.stream()
         .map(ReplicaState::peer)
         .collect(Collectors.toCollection(LinkedHashSet::new));
+  }
+
+  /**
+   * Asks as many nodes of a role as copies are wanted, and the others if those have not helped in time.
+   *
+   * @param isShort whether the last callers got too few copies
+   */
+  List<PeerId> ofRole(Demand demand, boolean isShort, Function<PeerId, AckPeerState> states) {
+    List<PeerId> ranked = rank(demand.quorum.replicas(), states);
+    int copies = demand.quorum.copies();
+    return ranked.size() <= copies || isShort || hasWaited(demand, SPARE_MILLIS)
+        ? ranked
+        : ranked.subList(0, copies);
+  }
+
+  /** The cheapest and the likeliest first: peers, a gateway's hubs, and those that gave a copy last. */
+  List<PeerId> rank(NamedReplicas named, Function<PeerId, AckPeerState> states) {
+    return named.nodes().stream()
+        .sorted(Comparator.comparing((PeerId id) -> !isResponsivePeer(id))
+            .thenComparing(hubs::isStandby)
+            .thenComparingInt(id -> states.apply(id).failures)
+            .thenComparing(id -> !node.topology().storesBehindCaches().contains(id))
+            .thenComparingLong(id -> -states.apply(id).copiedAt))
+        .toList();
+  }
+
+  private boolean isResponsivePeer(PeerId id) {
+    ReplicaState replica = node.replicas().peer(new ReplicaAddress(id, ""));
+    return replica != null && !replica.isUnresponsive();
   }
 
   boolean isPrimary(ReplicaState replica) {

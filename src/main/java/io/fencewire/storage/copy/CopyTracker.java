@@ -3,22 +3,30 @@ package io.fencewire.storage.copy;
 import io.fencewire.bus.message.Receipt;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.bus.message.SyncMessage.CopyResult;
+import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.HubRole;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.journal.RetentionClass;
+import io.fencewire.storage.replica.GossipView;
 import io.fencewire.storage.replica.LocalStore;
 import io.fencewire.storage.replica.LogIndex;
 import io.fencewire.storage.replica.ReplicaContext;
+import io.fencewire.storage.replica.ReplicaSet;
 import io.fencewire.storage.replica.ReplicationPort;
 import io.fencewire.storage.replica.TaskScheduler;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +35,11 @@ import org.jspecify.annotations.Nullable;
  * {@link CopyLedger} keeps the answers, and {@link CopyWaitQueue} completes publishes and flushes.
  */
 public final class CopyTracker {
+  /** A full rule refuses no publish for so long after its replicas were changed. Their copies may free it. */
+  private static final long ASKING_MILLIS = 3_000;
+
+  private static final int NAMED_MAX = 64;
+
   private final PeerId self;
   private final ReplicationPort port;
   private final CopyLedger ledger;
@@ -35,6 +48,13 @@ public final class CopyTracker {
   private final TaskScheduler clock;
   private final LocalStore store;
 
+  private final GossipView gossip;
+  private final ReplicaSet replicas;
+  // Each role of the policy that was named. Logs and waits share these objects.
+  private final Map<String, NamedReplicas> roles = new HashMap<>();
+  private final Set<NamedReplicas> namedForRules =
+      Collections.newSetFromMap(new BoundedMap<>(NAMED_MAX));
+  private long renamedAt = TaskScheduler.NEVER;
   private long openedAtMillis;
 
   public CopyTracker(PeerId self, ReplicaContext node) {
@@ -42,6 +62,8 @@ public final class CopyTracker {
     this.port = node.port();
     this.clock = node.clock();
     this.store = node.store();
+    this.gossip = node.gossip();
+    this.replicas = node.replicas();
     this.ledger = new CopyLedger(node, this::lost, this::isAwaited);
     this.waiters = new CopyWaitQueue(node, ledger, this::diagnose);
     this.client = new AckClient(node, new HubSelector(self, node), ledger, waiters);
@@ -66,7 +88,7 @@ public final class CopyTracker {
     openedAtMillis = clock.now();
     List<OwnLogCopies> saved = List.of();
     try {
-      saved = file == null ? saved : CopyFile.decode(file);
+      saved = file == null ? saved : CopyFile.decode(file, this::ofRole);
     } catch (WireException damaged) {
       port.report("read " + CopyFile.NAME, damaged.getMessage() + "; the replicas are asked again");
     }
@@ -91,6 +113,71 @@ public final class CopyTracker {
             .forEach(one -> disk.markReplicated(log.id(), one.ranges().copy()));
       }
     }
+    hubsChanged();
+  }
+
+  /** A role may have other nodes now. The messages that wait for it are asked of them. */
+  public void hubsChanged() {
+    for (NamedReplicas named : List.copyOf(roles.values())) {
+      if (named.update(gossip)) {
+        client.renamed(ledger.replicasChanged(named));
+        waiters.replicasChanged();
+      }
+    }
+  }
+
+  private NamedReplicas ofRole(String role) {
+    return roles.computeIfAbsent(role, name -> {
+      NamedReplicas named = new NamedReplicas(new HubRole(name));
+      named.update(gossip);
+      return named;
+    });
+  }
+
+  private NamedReplicas named(List<PeerId> listed, String role) {
+    return role.isEmpty() ? new NamedReplicas(listed) : ofRole(role);
+  }
+
+  /** Why this role can't name replicas; null if it can, or is empty. */
+  public @Nullable String refusal(String role) {
+    return role.isEmpty() ? null : new HubRole(role).refusal(gossip.authorizer());
+  }
+
+  /**
+   * A publish names the replicas of its whole refusing rule, before it is admitted. Otherwise the logs
+   * that wait for a lost replica would keep the rule full, and so keep that publish out.
+   */
+  public void nameForRule(String topic, List<PeerId> listed, String role) {
+    if ((listed.isEmpty() && role.isEmpty())
+        || listed.contains(self)
+        || !store.backlogs().refuses(topic)) {
+      return;
+    }
+    NamedReplicas named = named(listed, role);
+    RetentionClass rule = gossip.retentionClass(topic);
+    List<OwnLogCopies> others = ledger.uncopiedLogs().stream()
+        .filter(log -> !log.named.equals(named)
+            && log.hasNamedReplicas()
+            && rule.equals(gossip.retentionClass(log.topic)))
+        .toList();
+    if (namedForRules.add(named) && !others.isEmpty() && replicas.hasLinks()) {
+      renamedAt = clock.now();
+    }
+    if (!others.isEmpty()) {
+      others.forEach(log -> ledger.name(log, named));
+      client.renamed(others);
+    }
+  }
+
+  /** Whether replicas were just named that may have the messages of a full rule. */
+  public boolean isAskingNewReplicas() {
+    return clock.now() - renamedAt < ASKING_MILLIS;
+  }
+
+  /** Where the messages of an own log need a copy, as words that follow "copy". Empty if any node will do. */
+  String describeAwaited(LogId id) {
+    OwnLogCopies log = ledger.find(id);
+    return log == null || !log.hasNamedReplicas() ? "" : " at " + log.awaitedReplicas();
   }
 
   /** Whether the application has named this node as a replica. */
@@ -151,20 +238,37 @@ public final class CopyTracker {
   }
 
   public void await(AwaitCopies command, Consumer<CopyResult> result) {
-    if (command.replicas().contains(self)) {
-      result.accept(new CopyResult("a node can't be its own replica", 0, 0, 0, List.of()));
+    String problem = command.replicas().contains(self)
+        ? "a node can't be its own replica"
+        : refusal(command.role());
+    if (problem != null) {
+      result.accept(new CopyResult(problem, 0, 0, 0, List.of()));
       return;
     }
+    NamedReplicas named = named(command.replicas(), command.role());
     ledger.expectCopies();
-    if (command.messages() == null) {
-      client.checkFarStores(command.replicas());
+    if (command.messages() != null) {
+      waiters.await(command, named, result);
+    } else {
+      client.checkFarStores(named);
       if (!command.acceptsLoss()) {
-        command.replicas().forEach(id -> client.probe(id, command.topic()));
+        named.nodes().forEach(id -> client.probe(id, command.topic()));
       }
+      int known = ledger.forgotten().fewestCopies(command, named);
+      long doubtful = ledger.forgotten().takeDoubtful(command, named);
+      waiters.await(
+          command,
+          named,
+          rest -> result.accept(
+              doubtful > 0
+                  ? withDoubtful(rest, doubtful)
+                  : new CopyResult(
+                      rest.problem(),
+                      Math.min(known, rest.copies()),
+                      rest.missing(),
+                      rest.abandoned(),
+                      List.of())));
     }
-    long doubtful = command.messages() == null ? ledger.forgotten().takeDoubtful(command) : 0;
-    waiters.await(
-        command, doubtful == 0 ? result : rest -> result.accept(withDoubtful(rest, doubtful)));
     client.wake();
   }
 

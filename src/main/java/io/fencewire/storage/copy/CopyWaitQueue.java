@@ -3,6 +3,7 @@ package io.fencewire.storage.copy;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.bus.message.SyncMessage.CopyResult;
 import io.fencewire.common.RangeSet;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.copy.OwnLogCopies.Quorum;
 import io.fencewire.storage.replica.LocalStore;
@@ -11,6 +12,7 @@ import io.fencewire.storage.replica.TaskScheduler;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -32,6 +34,9 @@ final class CopyWaitQueue {
    */
   private static final long LOST_MILLIS = 3_000;
 
+  /** A replica that stores nothing for so long after a caller has its minimum is taken to be down. */
+  private static final long DOWN_MILLIS = 3_000;
+
   private final TaskScheduler clock;
   private final LocalStore store;
   private final CopyLedger ledger;
@@ -39,6 +44,7 @@ final class CopyWaitQueue {
   private final Map<OwnLogCopies, Map<Quorum, Demand>> demands = new LinkedHashMap<>();
   private Set<Demand> added = new LinkedHashSet<>();
   private final Set<Waiter> flushes = new LinkedHashSet<>();
+  private final ReplicaOutages outages = new ReplicaOutages();
 
   /** The ranges of one log that wait for one quorum. */
   static final class Demand {
@@ -59,6 +65,17 @@ final class CopyWaitQueue {
       return lacking;
     }
 
+    private List<Part> within(RangeSet messages) {
+      List<Part> covered = new ArrayList<>();
+      messages
+          .all()
+          .forEach((from, to) ->
+              parts.subSet(new Part(from, 0, 0, null), new Part(to + 1, 0, 0, null)).stream()
+                  .filter(part -> part.to <= to)
+                  .forEach(covered::add));
+      return covered;
+    }
+
     /** When the first of them began to wait. */
     long since() {
       return Objects.requireNonNull(parts.first().waiter).since;
@@ -76,12 +93,15 @@ final class CopyWaitQueue {
     private final TaskScheduler.Task timeout = clock.task(() -> timeOut(this));
     private final Map<OwnLogCopies, List<Part>> open = new LinkedHashMap<>(2);
 
-    private Waiter(AwaitCopies command, Consumer<CopyResult> result) {
+    private long hasMinimumSince = TaskScheduler.NEVER;
+
+    private Waiter(AwaitCopies command, NamedReplicas named, Consumer<CopyResult> result) {
       this.command = command;
       this.quorum = new Quorum(
           command.copies(),
-          new LinkedHashSet<>(command.replicas()),
-          isFlush() && !command.acceptsLoss() && !command.replicas().isEmpty());
+          command.minimum(),
+          named,
+          isFlush() && !command.acceptsLoss() && !named.isNone());
       this.result = result;
     }
 
@@ -102,6 +122,12 @@ final class CopyWaitQueue {
     private RangeSet lacking(OwnLogCopies log) {
       return awaited(log).minus(log.replicated(quorum));
     }
+
+    private boolean hasMinimum() {
+      return quorum.minimum() < quorum.copies()
+          && open.keySet().stream()
+              .allMatch(log -> awaited(log).minus(log.acceptable(quorum)).isEmpty());
+    }
   }
 
   /** {@code diagnosis} says why the peers give no more copies. */
@@ -115,8 +141,8 @@ final class CopyWaitQueue {
     this.diagnosis = diagnosis;
   }
 
-  void await(AwaitCopies command, Consumer<CopyResult> result) {
-    Waiter waiter = new Waiter(command, result);
+  void await(AwaitCopies command, NamedReplicas named, Consumer<CopyResult> result) {
+    Waiter waiter = new Waiter(command, named, result);
     LogRange messages = command.messages();
     if (messages == null) {
       flushes.add(waiter);
@@ -124,6 +150,10 @@ final class CopyWaitQueue {
         if (waiter.covers(log)) {
           if (command.acceptsLoss() && !log.reported.isEmpty()) {
             ledger.abandon(log, log.reported.copy());
+          }
+          if (named.role() != null
+              || log.named.role() != null) { // else they are marked when they answer
+            ledger.name(log, named);
           }
           add(waiter, log, log.tracked);
         }
@@ -134,7 +164,7 @@ final class CopyWaitQueue {
         result.accept(new CopyResult("its topic is not stored", 0, 0, 0, List.of()));
         return;
       }
-      ledger.name(log, command.replicas());
+      ledger.name(log, named);
       add(waiter, log, MessageRanges.toSet(List.of(messages)));
     }
     if (waiter.open.isEmpty()) {
@@ -144,6 +174,7 @@ final class CopyWaitQueue {
     } else {
       waiter.timeout.after(command.timeoutMillis());
       shortenIfLost(waiter);
+      acceptMinimum(waiter);
     }
   }
 
@@ -188,12 +219,7 @@ final class CopyWaitQueue {
   void acknowledged(OwnLogCopies log) {
     List<Part> done = new ArrayList<>();
     for (Demand demand : demands.getOrDefault(log, Map.of()).values()) {
-      log.replicated(demand.quorum)
-          .all()
-          .forEach((from, to) ->
-              demand.parts.subSet(new Part(from, 0, 0, null), new Part(to + 1, 0, 0, null)).stream()
-                  .filter(part -> part.to <= to)
-                  .forEach(done::add));
+      done.addAll(demand.within(log.replicated(demand.quorum)));
     }
     for (Part part : done) {
       Waiter waiter = Objects.requireNonNull(part.waiter);
@@ -202,6 +228,61 @@ final class CopyWaitQueue {
         succeed(waiter);
       }
     }
+    Set<Waiter> partial = new LinkedHashSet<>();
+    for (Demand demand : demands.getOrDefault(log, Map.of()).values()) {
+      if (demand.quorum.minimum() < demand.quorum.copies()) {
+        demand
+            .within(log.acceptable(demand.quorum))
+            .forEach(part -> partial.add(Objects.requireNonNull(part.waiter)));
+      }
+    }
+    partial.forEach(this::acceptMinimum);
+  }
+
+  /** The nodes of a role have changed, so other copies may count. */
+  void replicasChanged() {
+    List.copyOf(demands.keySet()).forEach(this::acknowledged);
+  }
+
+  /** A node has connected, or has given a copy. Callers wait for it again. */
+  void heardFrom(PeerId node) {
+    outages.heardFrom(node);
+  }
+
+  /** Whether callers don't wait for more than this quorum's minimum at present. */
+  boolean hasOutage(Quorum quorum) {
+    return outages.has(quorum, clock.now());
+  }
+
+  /** Ends a wait that has its minimum, unless another replica may still give a copy. Returns whether it has. */
+  private boolean acceptMinimum(Waiter waiter) {
+    if (!waiter.hasMinimum()) {
+      return false;
+    }
+    if (waiter.hasMinimumSince == TaskScheduler.NEVER) {
+      waiter.hasMinimumSince = clock.now();
+    }
+    Set<PeerId> working = new HashSet<>();
+    long activeAt = waiter.hasMinimumSince;
+    for (OwnLogCopies log : waiter.open.keySet()) {
+      RangeSet awaited = waiter.awaited(log);
+      for (Map.Entry<PeerId, OwnLogCopies.PeerCopy> one : log.copies.entrySet()) {
+        OwnLogCopies.PeerCopy copy = one.getValue();
+        if (awaited.minus(copy.fsynced).isEmpty() && !waiter.quorum.awaitsConfirmation(copy)) {
+          working.add(one.getKey());
+        } else if (waiter.quorum.counts(one.getKey(), copy)) {
+          activeAt = Math.max(activeAt, copy.grewAt);
+        }
+      }
+    }
+    long endAt = Math.min(activeAt + DOWN_MILLIS, waiter.since + waiter.command.timeoutMillis());
+    if (clock.now() < endAt && !hasOutage(waiter.quorum)) {
+      waiter.timeout.at(endAt);
+      return false;
+    }
+    outages.accepted(waiter.quorum, working, clock.now());
+    finish(waiter, outcome(waiter, "", 0));
+    return true;
   }
 
   private void remove(Waiter waiter, OwnLogCopies log, Part part) {
@@ -247,6 +328,9 @@ final class CopyWaitQueue {
   }
 
   private void timeOut(Waiter waiter) {
+    if (acceptMinimum(waiter)) {
+      return;
+    }
     long left = waiter.since + waiter.command.timeoutMillis() - clock.now();
     if (left > 0
         && waiter.open.keySet().stream().allMatch(log -> lost(waiter, log).isEmpty())) {
@@ -280,12 +364,12 @@ final class CopyWaitQueue {
         .map(one -> one.getValue().declined.minus(one.getValue().fsynced))
         .toList();
     int replicas =
-        quorum.replicas().isEmpty() ? declined.size() : quorum.replicas().size();
-    RangeSet lacking = waiter.awaited(log).minus(log.lastKnownReplicated(quorum));
+        quorum.replicas().isNone() ? declined.size() : quorum.replicas().nodes().size();
+    RangeSet lacking = waiter.awaited(log).minus(log.lastKnownAcceptable(quorum));
     RangeSet hopeless = lacking.minus(store.messages(log.id));
-    if (replicas >= quorum.copies()) {
+    if (replicas >= quorum.minimum()) {
       hopeless.addAll(
-          lacking.intersect(OwnLogCopies.inAtLeast(replicas - quorum.copies() + 1, declined)));
+          lacking.intersect(OwnLogCopies.inAtLeast(replicas - quorum.minimum() + 1, declined)));
     }
     return hopeless;
   }
@@ -319,13 +403,18 @@ final class CopyWaitQueue {
   }
 
   private void fail(Waiter waiter, String problem, long abandoned) {
+    finish(waiter, outcome(waiter, problem, abandoned));
+  }
+
+  /** That of a wait which lacks copies. */
+  private static CopyResult outcome(Waiter waiter, String problem, long abandoned) {
     int copies = waiter.quorum.copies() - 1;
     long missing = 0;
     List<LogRange> acknowledged = new ArrayList<>();
     for (OwnLogCopies log : waiter.open.keySet()) {
       RangeSet lacking = waiter.lacking(log);
       List<RangeSet> fsynced = log.fsynced(waiter.quorum);
-      missing += lacking.count();
+      missing += lacking.minus(log.acceptable(waiter.quorum)).count();
       while (copies > 0
           && !lacking.minus(OwnLogCopies.inAtLeast(copies, fsynced)).isEmpty()) {
         copies--;
@@ -337,7 +426,7 @@ final class CopyWaitQueue {
             .forEach((from, to) -> acknowledged.add(new LogRange(log.id, from, to))));
       }
     }
-    finish(waiter, new CopyResult(problem, copies, missing, abandoned, acknowledged));
+    return new CopyResult(problem, copies, missing, abandoned, acknowledged);
   }
 
   private void finish(Waiter waiter, CopyResult result) {

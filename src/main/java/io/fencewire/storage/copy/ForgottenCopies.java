@@ -62,13 +62,9 @@ final class ForgottenCopies {
   }
 
   /** How many messages may lack the copies of this flush. If it accepts that, later ones get 0. */
-  long takeDoubtful(AwaitCopies flush) {
+  long takeDoubtful(AwaitCopies flush, NamedReplicas named) {
     String topic = flush.topic();
-    long known = flush.replicas().isEmpty()
-        ? copies
-        : holders.stream().filter(flush.replicas()::contains).count();
-    if (known >= flush.copies()
-        || (topic != null && (!topicHashes.get(bit(topic)) || accepted.contains(topic)))) {
+    if (fewestCopies(flush, named) >= flush.minimum()) {
       return 0;
     }
     long doubtful = messages;
@@ -79,6 +75,18 @@ final class ForgottenCopies {
       topicHashes.clear();
     }
     return doubtful;
+  }
+
+  /** How many copies each of the messages of this flush is known to have, up to those that it wants. */
+  int fewestCopies(AwaitCopies flush, NamedReplicas named) {
+    String topic = flush.topic();
+    if (messages == 0
+        || (topic != null && (!topicHashes.get(bit(topic)) || accepted.contains(topic)))) {
+      return flush.copies();
+    }
+    return (int) Math.min(
+        flush.copies(),
+        named.isNone() ? copies : holders.stream().filter(named::includes).count());
   }
 
   private static int bit(String topic) {

@@ -13,7 +13,6 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -37,8 +36,8 @@ final class OwnLogCopies {
   /** Whether a refusing rule keeps it. Once replicas were named, only their copies count then. */
   boolean isInBacklog;
 
-  /** The replicas that its last publish has named. They may not have answered yet. */
-  List<PeerId> named = List.of();
+  /** The replicas that the last publish has named, in this log or under its refusing rule. They may not have answered yet. */
+  NamedReplicas named = NamedReplicas.NONE;
 
   /** What was published, unless it was abandoned. */
   final RangeSet tracked = new RangeSet();
@@ -70,7 +69,7 @@ final class OwnLogCopies {
     /** Whether the peer is a gateway's hub whose receipt this node waits for. */
     boolean isAwaitedHub;
 
-    /** Whether it was asked as a named node. */
+    /** Whether it was named by its identity, or by a role that the log no longer names. */
     boolean wasNamed;
 
     /** The peer is back, and has yet to confirm the messages from this one on; 0 if it need not. */
@@ -87,6 +86,9 @@ final class OwnLogCopies {
 
     /** When it last answered. */
     long answeredAt = TaskScheduler.NEVER;
+
+    /** When it last fsynced more. */
+    long grewAt = TaskScheduler.NEVER;
 
     PeerCopy(long store) {
       this.store = store;
@@ -141,16 +143,16 @@ final class OwnLogCopies {
   /**
    * How many copies a caller wants.
    *
-   * @param replicas the nodes that count; empty for all that retain the topic
+   * @param minimum how many it accepts while a replica is down
    * @param needsConfirmation whether the last answers of an unreachable node are not enough
    */
-  record Quorum(int copies, Set<PeerId> replicas, boolean needsConfirmation) {
+  record Quorum(int copies, int minimum, NamedReplicas replicas, boolean needsConfirmation) {
     boolean awaitsConfirmation(PeerCopy copy) {
       return copy.isSuspended() || (needsConfirmation && copy.isAssumed);
     }
 
     boolean counts(PeerId peer, PeerCopy copy) {
-      return replicas.isEmpty() ? copy.isRetained : replicas.contains(peer);
+      return replicas.isNone() ? copy.isRetained : replicas.includes(peer);
     }
   }
 
@@ -198,9 +200,10 @@ final class OwnLogCopies {
   private PeerId leastUseful() {
     return Collections.min(
             copies.entrySet(),
-            Map.Entry.comparingByValue(Comparator.comparing((PeerCopy one) -> one.wasNamed)
-                .thenComparing(one -> one.isRetained)
-                .thenComparingLong(one -> one.answeredAt)))
+            Comparator.comparing(
+                    (Map.Entry<PeerId, PeerCopy> one) -> isNamed(one.getKey(), one.getValue()))
+                .thenComparing(one -> one.getValue().isRetained)
+                .thenComparingLong(one -> one.getValue().answeredAt))
         .getKey();
   }
 
@@ -212,6 +215,16 @@ final class OwnLogCopies {
   /** The messages that have enough copies, unless a suspended peer has lost its store. */
   RangeSet lastKnownReplicated(Quorum quorum) {
     return inAtLeast(quorum.copies, fsynced(quorum, true));
+  }
+
+  /** The same for the quorum's minimum. */
+  RangeSet lastKnownAcceptable(Quorum quorum) {
+    return inAtLeast(quorum.minimum, fsynced(quorum, true));
+  }
+
+  /** The messages that have the quorum's minimum of copies. */
+  RangeSet acceptable(Quorum quorum) {
+    return inAtLeast(quorum.minimum, fsynced(quorum));
   }
 
   private List<RangeSet> fsynced(Quorum quorum, boolean withSuspended) {
@@ -240,7 +253,21 @@ final class OwnLogCopies {
   }
 
   boolean hasNamedReplicas() {
-    return !named.isEmpty() || copies.values().stream().anyMatch(one -> one.wasNamed);
+    return !named.isNone() || copies.values().stream().anyMatch(one -> one.wasNamed);
+  }
+
+  boolean isNamed(PeerId peer, PeerCopy copy) {
+    return copy.wasNamed || named.includes(peer);
+  }
+
+  /** The replicas that a refusing rule waits for. After a restart, listed ones are known by their answers. */
+  NamedReplicas awaitedReplicas() {
+    return !named.isNone()
+        ? named
+        : new NamedReplicas(copies.entrySet().stream()
+            .filter(one -> one.getValue().wasNamed)
+            .map(Map.Entry::getKey)
+            .toList());
   }
 
   /** The messages without any copy. */
@@ -248,7 +275,7 @@ final class OwnLogCopies {
     RangeSet rest = tracked.copy();
     boolean needsNamed = isInBacklog && hasNamedReplicas();
     copies.forEach((peer, copy) -> {
-      if (copy.wasNamed || (needsNamed ? named.contains(peer) : copy.isRetained)) {
+      if (isNamed(peer, copy) || (!needsNamed && copy.isRetained)) {
         rest.removeAll(copy.fsynced);
       }
     });
@@ -260,7 +287,7 @@ final class OwnLogCopies {
     RangeSet rest = tracked.copy();
     rest.addAll(abandoned);
     copies.forEach((peer, copy) -> {
-      if (copy.wasNamed || isKnown.test(peer)) {
+      if (isNamed(peer, copy) || isKnown.test(peer)) {
         rest.removeAll(copy.fsynced);
       }
     });

@@ -104,7 +104,7 @@ final class RuleWaitReporter {
     String text;
     if (reader == null) {
       text = reason == Reason.COPY
-          ? "a copy of its own " + messages
+          ? "a copy of its own " + messages + resolver.describeAwaitedReplicas(log)
               + (resolver.isCopyOptional(log) ? " (" + COPY_HINT + ")" : "")
           : "a reader of " + messages + ", which none of its readers covers";
     } else if (reason == Reason.DEAD_LETTERS) {
@@ -170,7 +170,7 @@ final class RuleWaitReporter {
   List<String> causes(List<LogIndex> logs) {
     Map<OffsetClient, Long> lags = new LinkedHashMap<>();
     String uncovered = null;
-    long uncopied = 0;
+    Map<String, Long> uncopied = new LinkedHashMap<>();
     long letters = 0;
     boolean isCopyOptional = false;
     for (LogWait wait :
@@ -181,7 +181,7 @@ final class RuleWaitReporter {
       } else if (reader != null) {
         lags.merge(reader, wait.messages(), Long::sum);
       } else if (wait.reason() == Reason.COPY) {
-        uncopied += wait.messages();
+        uncopied.merge(resolver.describeAwaitedReplicas(wait.log()), wait.messages(), Long::sum);
         isCopyOptional |= resolver.isCopyOptional(wait.log());
       } else {
         uncovered = wait.log().topic().name;
@@ -196,9 +196,9 @@ final class RuleWaitReporter {
     if (uncovered != null) {
       causes.add("none of its readers covers " + InvisibleCharacters.quoted(uncovered));
     }
-    if (uncopied > 0) {
-      causes.add(
-          uncopied + " own messages have no copy" + (isCopyOptional ? "; " + COPY_HINT : ""));
+    uncopied.forEach((where, count) -> causes.add(count + " own messages have no copy" + where));
+    if (isCopyOptional) {
+      causes.add(COPY_HINT);
     }
     return causes;
   }

@@ -145,6 +145,11 @@ final class RuleWaitResolver {
     return !readers.isEmpty() && !copies.wantsCopies(log.id());
   }
 
+  /** See {@link CopyTracker#describeAwaited}. */
+  String describeAwaitedReplicas(LogIndex log) {
+    return copies.describeAwaited(log.id());
+  }
+
   private RangeSet uncopied(LogIndex log) {
     return store.isOwn(log) && !needsNoCopy(log)
         ? copies.withoutCopy(log.id(), disk.storedMessages(log.id()))

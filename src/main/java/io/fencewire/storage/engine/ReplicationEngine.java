@@ -450,7 +450,7 @@ public final class ReplicationEngine {
     if (message instanceof ServeRequest request) {
       serve(request, reply::accept);
     } else if (message instanceof AwaitCopies command) {
-      needsReplicas |= command.replicas().isEmpty();
+      needsReplicas |= !command.namesReplicas();
       updateActive();
       copies.await(command, reply::accept);
     } else if (message instanceof ReplicaFound found) {

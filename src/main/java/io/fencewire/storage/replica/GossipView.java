@@ -4,6 +4,7 @@ import io.fencewire.bus.message.StoreMessage.TopicSize;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.HubRole;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicSelector;
@@ -82,6 +83,9 @@ public interface GossipView {
 
   /** Whether the policy has removed this node. */
   boolean isExpelled(PeerId node);
+
+  /** The other nodes that are known to have a role, ordered by identity. None in an open network. */
+  List<PeerId> hubs(HubRole role);
 
   /** Stored batches have become void. */
   void voided(VoidRange range);

@@ -176,6 +176,10 @@ class OperatorCommandsTest {
         .contains("publish is incomplete: ", "is published, and has 0 of 1 copies");
     assertThat(refused(2, "publish", "--copies", "17", "orders", "tea")).contains("0 to 16");
     assertThat(refused(2, "publish", "--replica", "hub", "orders", "tea")).contains("replicas");
+    assertThat(refused(2, "publish", "--replica-role", "hub", "orders", "tea"))
+        .contains("an open network has no roles");
+    assertThat(refused(2, "publish", "--copies", "1", "--min-copies", "2", "orders", "tea"))
+        .contains("must not exceed copies");
     assertThat(done("publish", "--copies", "0", "orders", "tea")).endsWith(".2");
   }
 

@@ -10,6 +10,7 @@ import io.fencewire.sim.EdgeAuthorSchedule;
 import io.fencewire.sim.ExpirySchedule;
 import io.fencewire.sim.FleetSchedule;
 import io.fencewire.sim.GroupSchedule;
+import io.fencewire.sim.HubRoleSchedule;
 import io.fencewire.sim.HubSchedule;
 import io.fencewire.sim.IsolationSchedule;
 import io.fencewire.sim.LinkSchedule;
@@ -55,6 +56,7 @@ final class Schedules {
       Map.entry("reader", ReaderSchedule::new),
       Map.entry("backpressure", BackpressureSchedule::new),
       Map.entry("copies", CopySchedule::new),
+      Map.entry("roles", HubRoleSchedule::new),
       Map.entry("members", MemberSchedule::new),
       Map.entry("owner", OwnerSchedule::new),
       Map.entry("links", LinkSchedule::new),

@@ -7,6 +7,7 @@ import io.fencewire.bus.message.SyncMessage.LogAck;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.HubRole;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireException;
 import java.io.IOException;
@@ -47,7 +48,7 @@ class CopyFileTest {
   @Test
   void theFirstFormatIsRead() throws IOException, WireException {
     byte[] file = Files.readAllBytes(SAMPLE);
-    OwnLogCopies log = CopyFile.decode(file).get(0);
+    OwnLogCopies log = decode(file).get(0);
     assertThat(log.uncopied().all()).isEqualTo(Map.of(9L, 10L, 13L, 18L));
     RangeSet unreceived = log.tracked.copy();
     log.copies.values().forEach(one -> unreceived.removeAll(one.received));
@@ -64,8 +65,8 @@ class CopyFileTest {
       byte[] damaged = file.clone();
       damaged[at] ^= 1;
       byte[] truncated = Arrays.copyOf(file, at);
-      assertThatThrownBy(() -> CopyFile.decode(damaged)).isInstanceOf(WireException.class);
-      assertThatThrownBy(() -> CopyFile.decode(truncated)).isInstanceOf(WireException.class);
+      assertThatThrownBy(() -> decode(damaged)).isInstanceOf(WireException.class);
+      assertThatThrownBy(() -> decode(truncated)).isInstanceOf(WireException.class);
     }
   }
 
@@ -92,5 +93,22 @@ class CopyFileTest {
             .isEqualTo(sets.stream().filter(set -> set.has(number)).count() >= copies);
       }
     }
+  }
+
+  @Test
+  void aRoleFollowsAllThatOlderReleasesRead() throws WireException {
+    OwnLogCopies named = sample();
+    named.named = new NamedReplicas(new HubRole("hub"));
+
+    assertThat(decode(CopyFile.encode(List.of(sample(), named))))
+        .extracting(log -> log.named)
+        .containsExactly(NamedReplicas.NONE, named.named);
+    byte[] plain = CopyFile.encode(List.of(sample()));
+    assertThat(CopyFile.encode(List.of(named)))
+        .startsWith(Arrays.copyOf(plain, plain.length - Integer.BYTES));
+  }
+
+  private static List<OwnLogCopies> decode(byte[] file) throws WireException {
+    return CopyFile.decode(file, role -> new NamedReplicas(new HubRole(role)));
   }
 }
