@@ -56,7 +56,8 @@ public final class PolicyFollower {
         Bytes.wrap(member.toArray()),
         Bytes.wrap(version.toArray()),
         current.manifests().keySet().stream().map(Manifest.Name::hash).toList(),
-        Bytes.wrap(KnownHub.encode(state.hubs().all())));
+        Bytes.wrap(KnownHub.encode(state.hubs().all())),
+        state.hubs().roles());
   }
 
   /** Listens on the calling context, and asks for the present notices. */
@@ -68,7 +69,7 @@ public final class PolicyFollower {
           }
         })
         .completion()
-        .onSuccess(listening -> bus.publish(bus.addresses().policies(), new AskNotices()));
+        .onSuccess(listening -> bus.publish(bus.addresses().policies(), new AskNotices(List.of())));
   }
 
   /** Notices are repeated, so the next one retries a failure. */
@@ -96,7 +97,10 @@ public final class PolicyFollower {
       return (isNewer
               ? ask(notice, Bytes.EMPTY).compose(policy -> offer(state, policy))
               : Future.<Void>succeededFuture())
-          .andThen(done -> state.restoreHubs(hubs))
+          .andThen(done -> {
+            notice.hubRoles().forEach(state::followHubs);
+            state.restoreHubs(hubs);
+          })
           .compose(done -> Future.all(state.current().missingManifests().stream()
               .filter(name -> notice.manifests().contains(name.hash()))
               .map(name -> ask(notice, name.hash())

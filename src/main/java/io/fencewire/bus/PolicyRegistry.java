@@ -1,5 +1,6 @@
 package io.fencewire.bus;
 
+import io.fencewire.bus.message.MemberMessage;
 import io.fencewire.bus.message.MemberMessage.PolicyChanged;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.PolicyState;
@@ -87,6 +88,10 @@ public final class PolicyRegistry {
     PolicyState copy =
         new PolicyState(network, self, PolicyVersion.NONE, (signer, message, signature) -> true);
     var unused = copy.onChange(() -> announce(vertx, bus));
+    // An application here may name a role that the node does not follow yet.
+    unused = copy.hubs()
+        .onChange(() -> bus.publish(
+            bus.addresses().policies(), new MemberMessage.AskNotices(copy.hubs().roles())));
     map(vertx, FOLLOWED).put(node, new Entry(copy));
     return copy;
   }

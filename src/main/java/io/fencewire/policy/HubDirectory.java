@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +31,7 @@ public final class HubDirectory {
   private final Set<String> roles = new TreeSet<>(Set.of(HubRole.USUAL_NAME));
   // The hub that was last known to run comes last.
   private final Map<PeerId, KnownHub> hubs = new LinkedHashMap<>();
-  private final List<Runnable> listeners = new CopyOnWriteArrayList<>();
+  private final List<Runnable> listeners = new ArrayList<>();
   private long changes;
 
   HubDirectory(Supplier<Authorizer> policy) {
@@ -67,9 +66,17 @@ public final class HubDirectory {
   }
 
   /** Calls a listener after each such change, on the thread that made it. The result removes it. */
-  public Runnable onChange(Runnable listener) {
+  public synchronized Runnable onChange(Runnable listener) {
     listeners.add(listener);
-    return () -> listeners.remove(listener);
+    return () -> removeListener(listener);
+  }
+
+  private synchronized void removeListener(Runnable listener) {
+    listeners.remove(listener);
+  }
+
+  private synchronized List<Runnable> listeners() {
+    return List.copyOf(listeners);
   }
 
   /** A hub's certificate; null if it is not here. */
@@ -156,7 +163,7 @@ public final class HubDirectory {
 
   private void notifyIf(boolean hasChanged) {
     if (hasChanged) {
-      listeners.forEach(Runnable::run);
+      listeners().forEach(Runnable::run);
     }
   }
 }

@@ -13,12 +13,19 @@ public sealed interface MemberMessage extends BusRecord {
    * @param version the policy's version, encoded
    * @param manifests the hashes of the manifests that it has
    * @param hubs those that it knows, encoded
+   * @param hubRoles the roles whose hubs it follows
    */
-  record PolicyNotice(String jvm, Bytes member, Bytes version, List<Bytes> manifests, Bytes hubs)
+  record PolicyNotice(
+      String jvm,
+      Bytes member,
+      Bytes version,
+      List<Bytes> manifests,
+      Bytes hubs,
+      List<String> hubRoles)
       implements MemberMessage {}
 
-  /** Asks all JVMs for a {@link PolicyNotice}. */
-  record AskNotices() implements MemberMessage {}
+  /** Asks all JVMs for a {@link PolicyNotice}, and to follow the hubs of these roles. */
+  record AskNotices(List<String> hubRoles) implements MemberMessage {}
 
   /** Asks one JVM for a manifest, or with an empty hash for its policy. */
   record AskDocument(Bytes hash) implements MemberMessage {}

@@ -105,7 +105,7 @@ public final class MembershipVerticle extends VerticleBase {
     PolicyRegistry.set(vertx, node, state);
     stopWatching = state.onChange(() -> bus.run(context, this::changed));
     hubs = new HubAnnouncer(vertx, client.network(), state);
-    stopWatchingHubs = state.hubs().onChange(() -> bus.run(context, hubs::changed));
+    stopWatchingHubs = state.hubs().onChange(() -> bus.run(context, this::hubsChanged));
     vertx.setPeriodic(TICK_MILLIS, due -> tick());
     return Future.all(
             client.network().handle(MemberCodec.TOPIC, this::answer),
@@ -117,7 +117,8 @@ public final class MembershipVerticle extends VerticleBase {
 
   private Future<?> joinOtherJvms() {
     return bus.listen(bus.addresses().policies(), message -> {
-          if (message.body() instanceof AskNotices) {
+          if (message.body() instanceof AskNotices ask) {
+            ask.hubRoles().forEach(state::followHubs);
             notifyOtherJvms();
           }
         })
@@ -154,6 +155,11 @@ public final class MembershipVerticle extends VerticleBase {
     manifests.poll();
     hubs.changed();
     saving = saving.compose(done -> save());
+  }
+
+  private void hubsChanged() {
+    hubs.changed();
+    notifyOtherJvms();
   }
 
   private void notifyOtherJvms() {
