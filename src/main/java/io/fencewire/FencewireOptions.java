@@ -119,6 +119,14 @@ public final class FencewireOptions {
   }
 
   /**
+   * Sets whether the node finds the nodes of its network on the LAN, without any address. It then
+   * listens at all addresses by default. An open network needs a {@linkplain #setNetwork name} for that.
+   */
+  public FencewireOptions setLanDiscovery(boolean isEnabled) {
+    return set("discovery.lan", isEnabled);
+  }
+
+  /**
    * Sets the key file, which keeps the identity across restarts. It is created if it is missing.
    */
   public FencewireOptions setKeyFile(@Nullable String path) {

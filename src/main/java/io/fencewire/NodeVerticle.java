@@ -14,6 +14,7 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
+import io.fencewire.bus.message.LanPeer;
 import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.gossip.GossipOptions;
 import io.fencewire.gossip.GossipVerticle;
@@ -36,7 +37,9 @@ import io.fencewire.protocol.identity.StartCounter;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.NodeKind;
 import io.fencewire.refresh.RefreshVerticle;
+import io.fencewire.server.BeaconVerticle;
 import io.fencewire.server.PeerServerVerticle;
+import io.fencewire.server.net.MulticastTransport;
 import io.fencewire.service.history.HistoryVerticle;
 import io.fencewire.service.members.MembershipFolder;
 import io.fencewire.service.members.MembershipStore;
@@ -86,7 +89,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>First come the membership of a private network, heartbeat, history, gossip and the configured tables, so that they are ready for
  * the first connection. Then come the servers, which share a port, and the refresher, which starts
- * to dial. Last come reach, work, the JSON gateway and the verticle that drains running jobs. They
+ * to dial. Last come reach, work, the LAN beacons, the JSON gateway and the verticle that drains running jobs. They
  * are undeployed with this verticle, in reverse order.
  */
 public final class NodeVerticle extends VerticleBase {
@@ -244,10 +247,18 @@ public final class NodeVerticle extends VerticleBase {
       identity = known;
       made.identity(known.peerId());
       return join(given, known, hasKeyFile)
+          .map(this::checked)
           .compose(chosen -> agreed(chosen, known)
               .compose(agreed -> openJournal(chosen, known))
               .compose(opened -> deployAndMonitor(chosen, known)));
     });
+  }
+
+  private NodeOptions checked(NodeOptions chosen) {
+    if (membership == null) {
+      chosen.mustSuitOpenNetwork();
+    }
+    return chosen;
   }
 
   private Future<?> deployAndMonitor(NodeOptions chosen, SigningIdentity known) {
@@ -519,15 +530,31 @@ public final class NodeVerticle extends VerticleBase {
       }
       parts.addAll(servers);
     }
+    LanPeer.Kind lanKind = LanPeer.Kind.of(kind == NodeKind.EDGE, chosen.reach().isGateway());
+    boolean isDialable = chosen.server().inboundMax() > 0;
     if (roles.contains(Role.REFRESH)) {
-      parts.add(new RefreshVerticle(node, chosen.refresh(), this::discover)
-          .withBootstrap(membership == null ? List::of : membership::bootstrap));
+      RefreshVerticle refresher = new RefreshVerticle(node, chosen.refresh(), this::discover)
+          .withBootstrap(membership == null ? List::of : membership::bootstrap);
+      parts.add(
+          chosen.reach().usesLan()
+              ? refresher.withLan(known.peerId(), lanKind, isDialable)
+              : refresher);
     }
     if (roles.contains(Role.SERVER) && chosen.gossip().signs()) {
       OnDemandServers onDemand = new OnDemandServers(chosen, known);
       parts.add(new ReachVerticle(node, known.peerId(), kind, chosen.reach(), onDemand));
       parts.add(onDemand);
       parts.add(new WorkVerticle(node, known.peerId()));
+    }
+    if (roles.contains(Role.SERVER) && chosen.reach().usesLan()) {
+      servers.forEach(PeerServerVerticle::pollAddressesOften);
+      parts.add(new BeaconVerticle(
+          node,
+          chosen.gossip().network(),
+          known.peerId(),
+          lanKind,
+          () -> isDialable ? listening().port() : 0,
+          new MulticastTransport(node, chosen.server().listen(), isDialable)));
     }
     if (roles.contains(Role.SERVER) && chosen.isWitness()) {
       parts.add(new WitnessVerticle(node, known.peerId()));

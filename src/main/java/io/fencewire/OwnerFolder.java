@@ -8,6 +8,7 @@ import io.fencewire.common.PrivateFiles;
 import io.fencewire.common.TextFileDecoder;
 import io.fencewire.options.InvitationMasker;
 import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.ListenAddress;
 import io.fencewire.policy.Invitation;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyVersion;
@@ -15,6 +16,8 @@ import io.fencewire.policy.PrivateNetwork;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.server.BeaconScanVerticle;
+import io.fencewire.server.net.MulticastTransport;
 import io.fencewire.service.members.MembershipFile;
 import io.fencewire.service.members.MembershipFolder;
 import io.fencewire.service.members.MembershipReader;
@@ -252,13 +255,15 @@ final class OwnerFolder {
   /** Runs a command. */
   <T> Future<T> run(OwnerOptions options, BiFunction<OwnerStore, OwnerSession, Future<T>> command) {
     return exclusive(() -> locked(() -> load()
-        .compose(content -> withNode(content.store.policy().network(), content.ownerSeed, node -> {
-          OwnerSession session =
-              new OwnerSession(vertx, node, content.store, key(content.ownerSeed), options);
-          return command
-              .apply(content.store, session)
-              .recover(problem -> Future.failedFuture(session.explain(problem)));
-        }))));
+        .compose(content -> withNode(
+            content.store.policy().network(), content.ownerSeed, options, (node, onLan) -> {
+              OwnerSession session = new OwnerSession(
+                      vertx, node, content.store, key(content.ownerSeed), options)
+                  .alsoDialling(onLan);
+              return command
+                  .apply(content.store, session)
+                  .recover(problem -> Future.failedFuture(session.explain(problem)));
+            }))));
   }
 
   Future<Void> setAddresses(OwnerOptions options, Supplier<List<DialTarget>> typed) {
@@ -285,13 +290,15 @@ final class OwnerFolder {
               .compose(found -> withNode(
                   root.network(),
                   rootSeed,
-                  node -> new NetworkRecovery(
+                  options,
+                  (node, onLan) -> new NetworkRecovery(
                           vertx,
                           node,
                           files,
                           found.orElse(null),
                           found.map(OwnerStore::addresses).orElse(root.addresses()),
                           options)
+                      .alsoDialling(onLan)
                       .run(key(rootSeed), key(ownerSeed), () -> {
                         saveKey(
                             OwnerStore.OWNER_KEY,
@@ -321,7 +328,10 @@ final class OwnerFolder {
 
   /** The node is an edge node without topics, listens for nobody, and stores nothing. */
   private <T> Future<T> withNode(
-      PrivateNetwork network, Bytes issuerSeed, Function<String, Future<T>> task) {
+      PrivateNetwork network,
+      Bytes issuerSeed,
+      OwnerOptions options,
+      BiFunction<String, List<DialTarget>, Future<T>> task) {
     FencewireOptions config = new FencewireOptions()
         .setInvitation(
             new Invitation(network, issuerSeed, PolicyVersion.NONE, List.of(), Bytes.EMPTY)
@@ -333,7 +343,26 @@ final class OwnerFolder {
         .set("server.handshake", "15s");
     return Fencewire.start(vertx, config)
         .compose(node -> Future.succeededFuture()
-            .compose(begun -> task.apply(node.name()))
+            .compose(begun -> scanLan(network, node, options))
+            .compose(onLan -> task.apply(node.name(), onLan))
             .eventually(node::close));
+  }
+
+  /** The node must not dial by itself, because it has no policy before its session begins. */
+  private Future<List<DialTarget>> scanLan(
+      PrivateNetwork network, Node node, OwnerOptions options) {
+    if (!options.isLanDiscovery() || options.isOffline()) {
+      return Future.succeededFuture(List.of());
+    }
+    BeaconScanVerticle scan = new BeaconScanVerticle(
+        network.id(),
+        node.identity(),
+        new MulticastTransport(node.name(), ListenAddress.NOWHERE, false));
+    return vertx.deployVerticle(scan).compose(vertx::undeploy).map(ended -> {
+      if (scan.found().isEmpty()) {
+        options.getWarningHandler().handle("no beacon of this network was heard on the LAN");
+      }
+      return scan.found();
+    });
   }
 }

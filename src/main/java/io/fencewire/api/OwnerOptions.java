@@ -16,6 +16,7 @@ public final class OwnerOptions {
   private boolean isForced;
   private boolean isPurging;
   private boolean isOffline;
+  private boolean usesLan;
   private String approval = "";
 
   /** The defaults: online, not forced, and earlier messages stay valid. */
@@ -31,6 +32,17 @@ public final class OwnerOptions {
   /** The further addresses. */
   public List<String> getPeers() {
     return peers;
+  }
+
+  /** Also dials the members that LAN discovery finds, for example when all bootstrap addresses are gone. */
+  public OwnerOptions setLanDiscovery(boolean isEnabled) {
+    usesLan = isEnabled;
+    return this;
+  }
+
+  /** Whether members are searched on the LAN. */
+  public boolean isLanDiscovery() {
+    return usesLan;
   }
 
   /**

@@ -179,18 +179,26 @@ public final class ServerClient {
 
   /** Dials an address or a host name from a server. */
   public Future<ConnectAnswer> connect(ServerId server, DialTarget target) {
-    return dial(server, target, false);
+    return dial(server, target, false, null);
+  }
+
+  /** The same, but only this peer is accepted there. */
+  public Future<ConnectAnswer> connect(
+      ServerId server, DialTarget target, @Nullable PeerId expected) {
+    return dial(server, target, false, expected);
   }
 
   /** Probes an address: the server dials, and closes as soon as the peer has authenticated. */
   public Future<ConnectAnswer> look(ServerId server, DialTarget address) {
-    return dial(server, address, true);
+    return dial(server, address, true, null);
   }
 
-  private Future<ConnectAnswer> dial(ServerId server, DialTarget target, boolean looks) {
+  private Future<ConnectAnswer> dial(
+      ServerId server, DialTarget target, boolean looks, @Nullable PeerId expected) {
     Kind<ConnectAnswer> kind =
         new Kind<>(ConnectAnswer.class, CONNECT_MILLIS, ConnectAnswer::undone);
-    return command(server, deadline -> new ServerCommand.Connect(target, deadline, looks), kind);
+    return command(
+        server, deadline -> new ServerCommand.Connect(target, deadline, looks, expected), kind);
   }
 
   /** Requests a server's snapshot; the server need not be known. */

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The keys that select a node's network; listed by {@link OptionKeys}. */
 final class NetworkKeys {
-  private static final String NAME_DEFAULT = "fencewire";
+  static final String NAME_DEFAULT = "fencewire";
   /** Twice the digits of 345 bytes, with room for line ends and spaces. */
   private static final int BEGIN_MAX = 8 * AleoNetwork.BLOCK_SIZE;
 
@@ -139,6 +139,8 @@ final class NetworkKeys {
       return server.withProfile(
           OptionKeys.isEdge(all) ? network.asEdge() : network, NodeType.CLIENT);
     }
+    mustBeLeftOut(
+        all, OptionKeys.DISCOVERY_LAN, false, "the nodes of an Aleo network send no beacons");
     mustBeLeftOut(all, OptionKeys.GOSSIP_GATEWAY, false, "an Aleo network has no edge nodes");
     mustBeLeftOut(all, OptionKeys.PEERS_PREFER_GATEWAY, false, "an Aleo network has no gateways");
     mustBeLeftOut(

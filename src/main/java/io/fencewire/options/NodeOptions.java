@@ -22,6 +22,8 @@ import io.fencewire.service.reach.ReachOptions;
 import io.fencewire.storage.journal.JournalOptions;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -165,12 +167,44 @@ public record NodeOptions(
             all.get(OptionKeys.DISCOVERY_ADVERTISE),
             all.get(OptionKeys.RELAY_MAX_CIRCUITS),
             all.get(OptionKeys.RELAY_MAX_CIRCUITS_PER_PEER),
-            all.get(OptionKeys.GOSSIP_GATEWAY)),
+            all.get(OptionKeys.GOSSIP_GATEWAY),
+            usesLan(all, server)),
         journal(all),
         all.get(OptionKeys.WORK_DRAIN),
         NetworkKeys.member(all),
         all.get(OptionKeys.PRESENCE_WITNESS),
         GroupKeys.groups(all));
+  }
+
+  private static boolean usesLan(NodeSettings all, ServerOptions server) {
+    if (!all.get(OptionKeys.DISCOVERY_LAN)) {
+      return false;
+    }
+    if (server.access().trustedOnly()) {
+      throw all.wrong(
+          OptionKeys.DISCOVERY_LAN, "with peers.trustedOnly the node dials only peers.trusted");
+    }
+    InetAddress host = server.listen().inetAddress();
+    if (host instanceof Inet6Address && !host.isAnyLocalAddress()) {
+      throw all.wrong(
+          OptionKeys.LISTEN_HOST,
+          "discovery.lan needs IPv4: listen at an IPv4 address, or at all addresses");
+    }
+    return true;
+  }
+
+  /**
+   * Checks what only a node of an open network must observe. A stored membership shows only at the start.
+   *
+   * @throws ConfigurationException if LAN discovery would merge it with strangers
+   */
+  public void mustSuitOpenNetwork() {
+    if (reach.usesLan() && server.profile().network().equals(NetworkKeys.NAME_DEFAULT)) {
+      throw new ConfigurationException(
+          "discovery.lan (--lan) is wrong in an open network with the default name: it would merge"
+              + " with every other such network on the LAN; set network.name (--network-name), or"
+              + " join a private network");
+    }
   }
 
   private static JournalOptions journal(NodeSettings all) {

@@ -64,8 +64,12 @@ final class OptionKeys {
       "the components that this JVM runs; without -cluster it must run all of them"));
   static final OptionKey<String> KEY = key(
       "key", file(), "fencewire.key", "the node's private key file; generated on the first start");
-  static final OptionKey<String> LISTEN_HOST =
-      key("listen.host", ip(), SERVER.listen().ip(), "the IP address to listen at");
+  static final OptionKey<String> LISTEN_HOST = add(new OptionKey<>(
+      "listen.host",
+      ip(),
+      all -> isDialledOnLan(all) ? "0.0.0.0" : SERVER.listen().ip(),
+      SERVER.listen().ip() + "; 0.0.0.0 with discovery.lan",
+      "the IP address to listen at"));
   static final OptionKey<Integer> LISTEN_PORT = key(
       "listen.port",
       integer(0, 65_535),
@@ -216,6 +220,11 @@ final class OptionKeys {
       ReachOptions.DEFAULT.ask(),
       "whom the node asks for a route to a peer that it is not connected to; nobody"
           + " in Aleo networks");
+  static final OptionKey<Boolean> DISCOVERY_LAN = key(
+      "discovery.lan",
+      flag(),
+      false,
+      "whether the node finds the nodes of its network on the LAN, by multicast");
   static final OptionKey<Integer> RELAY_RATE_LIMIT = key(
       "relay.rateLimit",
       size(0),
@@ -316,6 +325,10 @@ final class OptionKeys {
 
   static boolean prefersGateway(NodeSettings all) {
     return all.get(PEERS_PREFER_GATEWAY);
+  }
+
+  private static boolean isDialledOnLan(NodeSettings all) {
+    return all.get(DISCOVERY_LAN) && all.get(PEERS_INBOUND) > 0;
   }
 
   /** All of them, in the order in which they are printed. */

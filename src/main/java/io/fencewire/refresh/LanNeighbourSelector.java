@@ -17,12 +17,14 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Selects the neighbours on the LAN. Their dials are separate from those of {@link PeerSelector}, so
+ * Selects the neighbours on the LAN, and closes those that were dialled for requests. Their dials are separate from those of {@link PeerSelector}, so
  * that no beacon can delay the dial of a hub.
  *
  * <p>A full node keeps a few full nodes as neighbours. An edge node forwards only its own topics, so
@@ -54,10 +56,15 @@ final class LanNeighbourSelector {
   /** How long a new node waits for a dial of its hub that is in flight. */
   private static final long START_NANOS = 1_000_000_000L;
 
+  /** By then a new node has had the answers to its first beacons. */
+  private static final long JOIN_NANOS = 2_500_000_000L;
+
+  private static final long WARNING_NANOS = 600_000_000_000L;
   private static final long AGAIN_NANOS = 30_000_000_000L;
   private static final long LASTING_NANOS = 60_000_000_000L;
 
   private final PeerId self;
+  private final boolean isDialable;
   private final LanPeerTable table;
   private final DialBackoff backoff;
   private final long startedAt;
@@ -65,21 +72,28 @@ final class LanNeighbourSelector {
   private final Map<ConnectionToken, Neighbour> own = new LinkedHashMap<>();
   private final Map<PeerId, Long> wantedSince = new HashMap<>();
   private long lackedUplinkAt;
+  private long warningAt;
+  private boolean hasUplink;
   private boolean isWaiting;
   private int unreached;
+  private long dialCount;
 
   /** A connection that this class has dialled. */
   private record Neighbour(ListenAddress address, PeerId identity, long since) {}
 
   /** What to do now. Each dial must be answered by {@link LanNeighbourSelector#dialed}. */
-  record Actions(List<ListenAddress> dials, List<ConnectionToken> closes) {}
+  record Actions(List<LanPeer> dials, List<ConnectionToken> closes) {}
 
-  LanNeighbourSelector(PeerId self, LanPeerTable table, RandomGenerator random, long now) {
+  /** A node that is not dialable waits for no other end. */
+  LanNeighbourSelector(
+      PeerId self, boolean isDialable, LanPeerTable table, RandomGenerator random, long now) {
+    this.isDialable = isDialable;
     this.self = self;
     this.table = table;
     this.backoff = new DialBackoff(random);
     this.startedAt = now;
     this.lackedUplinkAt = now;
+    this.warningAt = now;
   }
 
   /**
@@ -95,6 +109,7 @@ final class LanNeighbourSelector {
     boolean lacksUplink =
         kind != Kind.GATEWAY && connections.stream().noneMatch(held -> isUplink(kind, held));
     lackedUplinkAt = lacksUplink ? now : lackedUplinkAt;
+    hasUplink = !lacksUplink;
     List<LanPeer> wanted = table.peers(now).stream()
         .filter(peer -> wants(kind, peer.kind(), lacksUplink))
         .sorted((one, other) ->
@@ -102,7 +117,7 @@ final class LanNeighbourSelector {
         .toList();
     boolean awaitsHub = kind == Kind.EDGE && isDialingUplink && now - startedAt < START_NANOS;
     int max = kind == Kind.FULL && !lacksUplink ? FULL_MAX : EDGES_MAX;
-    List<ListenAddress> dials = dials(kind, awaitsHub ? List.of() : wanted, connected, max, now);
+    List<LanPeer> dials = dials(kind, awaitsHub ? List.of() : wanted, connected, max, now);
     isWaiting |= awaitsHub;
     return new Actions(dials, closes(kind, connections, now));
   }
@@ -134,7 +149,8 @@ final class LanNeighbourSelector {
   private static boolean isUplink(Kind kind, Holding held) {
     TopicFilter theirs = held.peerTopics();
     boolean isDialled = held.connection().direction() == Direction.OUTBOUND;
-    return held.isResponsive()
+    return held.isLive()
+        && held.isResponsive()
         && (kind == Kind.FULL
             ? theirs == null || !isDialled
             : isDialled && (theirs == null || theirs.isOfGateway()));
@@ -148,14 +164,14 @@ final class LanNeighbourSelector {
   }
 
   /** The next node on the ring is dialled beyond the limit, so that two groups of nodes merge. */
-  private List<ListenAddress> dials(
+  private List<LanPeer> dials(
       Kind kind, List<LanPeer> wanted, Set<PeerId> connected, int max, long now) {
     Set<PeerId> identities = wanted.stream().map(LanPeer::identity).collect(Collectors.toSet());
     wantedSince.keySet().retainAll(identities);
     int count = (int) identities.stream().filter(connected::contains).count() + dialing.size();
-    unreached = kind == Kind.EDGE ? Math.max(0, identities.size() - max) : 0;
+    unreached = kind == Kind.EDGE && count >= max ? identities.size() - count : 0;
     isWaiting = false;
-    List<ListenAddress> dials = new ArrayList<>();
+    List<LanPeer> dials = new ArrayList<>();
     for (LanPeer peer : wanted) {
       PeerId identity = peer.identity();
       long since = wantedSince.computeIfAbsent(identity, none -> now);
@@ -165,12 +181,15 @@ final class LanNeighbourSelector {
           || (count >= max && !isNext)) {
         continue;
       }
-      boolean isOurTurn =
-          peer.kind() == kind && distance(identity) > 0 && own.size() + dialing.size() < max / 2;
+      boolean isOurTurn = !isDialable
+          || (peer.kind() == kind
+              && distance(identity) > 0
+              && own.size() + dialing.size() < max / 2);
       if ((isOurTurn || now - since >= TURN_NANOS) && mayDial(peer.target(), now)) {
         dialing.put(peer.target(), identity);
-        dials.add(peer.target());
+        dials.add(peer);
         count++;
+        dialCount++;
       } else {
         isWaiting = true;
       }
@@ -187,20 +206,28 @@ final class LanNeighbourSelector {
         && backoff.isOver(address, now);
   }
 
-  /** Closes the edge nodes beside a working uplink, and the farthest neighbours beyond the limit. */
+  /**
+   * Closes the idle neighbours that are not needed: edge nodes beside a steady uplink, full nodes that an edge
+   * node has beside its hub, and the farthest beyond the limit.
+   */
   private List<ConnectionToken> closes(Kind kind, List<Holding> connections, long now) {
-    boolean hasUplink = now - lackedUplinkAt >= LINGER_NANOS;
+    boolean isSteady = now - lackedUplinkAt >= LINGER_NANOS;
+    boolean hasOtherUplink = connections.stream()
+        .anyMatch(
+            held -> isUplink(kind, held) && !own.containsKey(held.connection().token()));
     List<Holding> mine = connections.stream()
         .filter(held -> own.containsKey(held.connection().token()))
         .sorted((one, other) -> Long.compareUnsigned(
             distance(one.connection().peer()), distance(other.connection().peer())))
         .toList();
-    int left = kind == Kind.FULL && hasUplink ? FULL_MAX : EDGES_MAX;
+    int left = kind == Kind.FULL && isSteady ? FULL_MAX : EDGES_MAX;
     List<ConnectionToken> closes = new ArrayList<>();
     for (Holding held : mine) {
-      boolean isUnneeded = hasUplink && held.peerTopics() != null && !isUplink(kind, held);
-      if ((isUnneeded || --left < 0) && !held.busy()) {
-        closes.add(held.connection().token());
+      ConnectionToken token = held.connection().token();
+      boolean isNeeded = isUplink(kind, held) ? kind == Kind.FULL || !hasOtherUplink : !isSteady;
+      boolean isNew = now - Objects.requireNonNull(own.get(token)).since < LINGER_NANOS;
+      if ((!isNeeded || --left < 0) && !isNew && held.isIdle()) {
+        closes.add(token);
       }
     }
     return closes;
@@ -209,6 +236,12 @@ final class LanNeighbourSelector {
   /** From this node to another one on the ring. It is positive for the half that follows. */
   private long distance(PeerId other) {
     return (other.hashCode() - (long) self.hashCode()) * 0x9E3779B97F4A7C15L;
+  }
+
+  /** A route lookup has this address dialled, and limits that itself. {@link #dialed} must follow. */
+  void dialForRequest(ListenAddress address, PeerId identity) {
+    dialing.put(address, identity);
+    dialCount++;
   }
 
   /** A dial has ended. */
@@ -220,13 +253,11 @@ final class LanNeighbourSelector {
       backoff.unanswered(address, now);
       return;
     }
-    table.dialed(address, answer.peer(), now);
+    table.dialed(address, answer, now);
     if (connection != null && connection.direction() == Direction.OUTBOUND) {
       own.putIfAbsent(connection.token(), new Neighbour(address, connection.peer(), now));
     }
-    if (refusal == CloseReason.ALREADY_CONNECTED) { // on demand, which the refresher does not see
-      backoff.coolDown(address, AGAIN_NANOS, now);
-    } else if (refusal == CloseReason.NOT_ADMITTED || refusal == CloseReason.BANNED) {
+    if (refusal == CloseReason.NOT_ADMITTED || refusal == CloseReason.BANNED) {
       backoff.notAdmittedYet(address, now);
     } else {
       backoff.refused(address, AGAIN_NANOS, now);
@@ -243,13 +274,30 @@ final class LanNeighbourSelector {
     return !isWaiting;
   }
 
+  /** Whether a message that is published now reaches the nodes that were heard, if there is a peer. */
+  boolean hasJoined(long now) {
+    return hasUplink || (now - startedAt >= JOIN_NANOS && dialing.isEmpty());
+  }
+
   /** How many dials are in flight. */
   int dialing() {
     return dialing.size();
   }
 
-  /** How many edge nodes this one needs as neighbours beyond its limit. */
-  int unreached() {
-    return unreached;
+  /** How many there have been since the start. */
+  long dialCount() {
+    return dialCount;
+  }
+
+  /** The warning to log now; usually null. */
+  @Nullable
+  String warning(long now) {
+    if (unreached <= 0 || now - warningAt < 0) {
+      return null;
+    }
+    warningAt = now + WARNING_NANOS;
+    return "without a hub, this edge node connects to " + EDGES_MAX + " neighbours at most, so its"
+        + " messages may not reach " + unreached + " other nodes on the LAN. Run a gateway or a"
+        + " full node there";
   }
 }

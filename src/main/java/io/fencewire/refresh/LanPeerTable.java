@@ -1,8 +1,10 @@
 package io.fencewire.refresh;
 
 import io.fencewire.bus.message.LanPeer;
+import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.Budget;
+import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
@@ -14,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The nodes that beacons have announced, by address. Anybody on the LAN can send beacons. So the
@@ -40,17 +41,27 @@ final class LanPeerTable {
   // The entry that was heard longest ago is first.
   private final Map<ListenAddress, Entry> entries = new LinkedHashMap<>();
   // Failed dials: 8 at once and then 1 in 2 s for each IP address; 64 and then 4 a second in all.
-  private final Map<String, Budget> failuresByHost = new BoundedMap<>(16 * SIZE_MAX, true);
+  private final Map<String, Host> hosts = new BoundedMap<>(16 * SIZE_MAX, true);
   private final Budget failures = new Budget(4, 16);
   private final Budget news = new Budget(10, 10);
+  private boolean hasHeardOtherNetwork;
+  private String lastFailure = "";
+
+  /** The dials of one IP address. */
+  private static final class Host {
+    private final Budget failures = new Budget(1, 16);
+    private boolean hasFailed;
+  }
 
   private static final class Entry {
+    private final Host host;
     private LanPeer peer;
     private long heardAt;
     private int failures;
     private boolean isVerified;
 
-    private Entry(LanPeer peer) {
+    private Entry(Host host, LanPeer peer) {
+      this.host = host;
       this.peer = peer;
     }
   }
@@ -63,14 +74,15 @@ final class LanPeerTable {
     if (entry == null && entries.size() >= SIZE_MAX && !evict()) {
       return false;
     }
+    Host host = hosts.computeIfAbsent(peer.target().ip(), ip -> new Host());
     if (entry == null || !entry.peer.identity().equals(peer.identity())) {
-      entry = new Entry(peer);
+      entry = new Entry(host, peer);
     }
     entry.peer = peer;
     entry.heardAt = now;
     entry.failures = 0;
     entries.put(peer.target(), entry);
-    failuresByHost.computeIfAbsent(peer.target().ip(), ip -> new Budget(1, 16));
+
     if (!isNews || !isUsable(entry, now) || news.isOver(now)) {
       return false;
     }
@@ -95,10 +107,14 @@ final class LanPeerTable {
   /**
    * A dial has ended. It is ignored unless beacons have come from the target's IP address. A flood
    * may have evicted the entry meanwhile, so a failure counts without one, too.
-   *
-   * @param authenticated the peer that has proved its identity, even if it refused us; else null
+   * A peer that has proved its identity verifies its entry, even if it refused us.
    */
-  void dialed(DialTarget target, @Nullable PeerId authenticated, long now) {
+  void dialed(DialTarget target, ConnectAnswer answer, long now) {
+    PeerId authenticated = answer.peer();
+    CloseReason refusal = answer.refusal();
+    if (authenticated == null && (refusal == null || refusal == CloseReason.ALREADY_CONNECTED)) {
+      return; // the result is unknown, or nothing was dialled
+    }
     if (!(target instanceof ListenAddress address)) {
       return;
     }
@@ -106,23 +122,30 @@ final class LanPeerTable {
     if (entry != null) {
       entry.isVerified = entry.peer.identity().equals(authenticated);
       entry.failures = entry.isVerified ? 0 : entry.failures + 1;
+      lastFailure =
+          refusal == null ? "" : address + ": " + NoPeerReporter.cause(refusal, answer.detail());
     }
-    Budget ofHost = failuresByHost.get(address.ip());
-    if (ofHost != null && (entry == null ? authenticated == null : !entry.isVerified)) {
+    Host host = entry == null ? hosts.get(address.ip()) : entry.host;
+    if (host == null) {
+      return;
+    }
+    host.hasFailed = entry == null ? refusal != null : !entry.isVerified;
+    if (host.hasFailed) {
       failures.take(1, now);
-      ofHost.take(2, now);
+      host.failures.take(2, now);
     }
   }
 
   /**
-   * The nodes that may be dialled, connected ones too. Verified ones come first, and then the most
-   * recently heard. A node with several addresses has several entries.
+   * The nodes that may be dialled, connected ones too. Verified ones come first, those of a host whose last dial has failed come last, and else the most
+   * recently heard is first. A node with several addresses has several entries.
    */
   List<LanPeer> peers(long now) {
     expire(now);
     return entries.values().stream()
         .filter(entry -> isUsable(entry, now))
         .sorted(Comparator.<Entry, Boolean>comparing(entry -> !entry.isVerified)
+            .thenComparing(entry -> entry.host.hasFailed)
             .thenComparingLong(entry -> now - entry.heardAt))
         .map(entry -> entry.peer)
         .toList();
@@ -130,11 +153,11 @@ final class LanPeerTable {
 
   /** Where to dial this node for a request. A gateway would take the caller for its device. */
   List<ListenAddress> addressesOf(PeerId identity, long now) {
-    Set<String> hosts = new HashSet<>();
+    Set<String> ips = new HashSet<>();
     return peers(now).stream()
         .filter(peer -> peer.identity().equals(identity) && peer.kind() != LanPeer.Kind.GATEWAY)
         .map(LanPeer::target)
-        .filter(address -> hosts.add(address.ip()))
+        .filter(address -> ips.add(address.ip()))
         .limit(ADDRESSES_MAX)
         .toList();
   }
@@ -145,14 +168,21 @@ final class LanPeerTable {
     return entries.size();
   }
 
+  /** A beacon of another network has arrived. */
+  void heardOtherNetwork() {
+    hasHeardOtherNetwork = true;
+  }
+
+  /** Why the LAN has brought no peer, if it has not. */
+  String explain(long now) {
+    return NoPeerReporter.describeLan(size(now), hasHeardOtherNetwork, lastFailure);
+  }
+
   private boolean isUsable(Entry entry, long now) {
-    if (entry.isVerified) {
-      return true;
-    }
-    Budget ofHost = failuresByHost.get(entry.peer.target().ip());
-    return entry.failures < FAILURES_MAX
-        && !failures.isOver(now)
-        && (ofHost == null || !ofHost.isOver(now));
+    return entry.isVerified
+        || (entry.failures < FAILURES_MAX
+            && !failures.isOver(now)
+            && !entry.host.failures.isOver(now));
   }
 
   private void expire(long now) {

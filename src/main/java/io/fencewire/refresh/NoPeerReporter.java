@@ -4,6 +4,8 @@ import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +19,7 @@ final class NoPeerReporter {
   private static final int TOLD_MAX = 3;
 
   private final Map<DialTarget, String> failures = new LinkedHashMap<>();
+  private String onLan = "";
   private boolean begun;
   private boolean hadPeers;
   private long start;
@@ -27,6 +30,35 @@ final class NoPeerReporter {
     if (!told && (failures.containsKey(address) || failures.size() < TOLD_MAX)) {
       failures.put(address, address + ": " + cause(reason, detail));
     }
+  }
+
+  /** Sets what LAN discovery has found, as {@link #describeLan} says it. */
+  void lanSearched(String result) {
+    onLan = result;
+  }
+
+  /** Whether LAN discovery is on. */
+  boolean searchesLan() {
+    return !onLan.isEmpty();
+  }
+
+  /**
+   * Why LAN discovery has brought no peer.
+   *
+   * @param heard how many nodes of this network have been heard
+   * @param failure the last failed dial of one of them; empty if there was none
+   */
+  static String describeLan(int heard, boolean hasHeardOtherNetwork, String failure) {
+    if (heard > 0) {
+      return failure.isEmpty()
+          ? "Beacons were heard on the LAN, but from no node that this one dials"
+          : "Beacons were heard on the LAN, but " + failure;
+    }
+    return hasHeardOtherNetwork
+        ? "No beacon of this network was heard on the LAN, only those of another one: compare"
+            + " network.name (--network-name) or the invitations"
+        : "No beacon was heard on the LAN: check that another node runs there with discovery.lan"
+            + " (--lan), and that no firewall or access point drops multicast to UDP port 4130";
   }
 
   /**
@@ -51,12 +83,15 @@ final class NoPeerReporter {
       return null;
     }
     told = true;
-    if (failures.isEmpty()) {
+    if (failures.isEmpty() && onLan.isEmpty()) {
       return "no peer yet, and no address to dial: set one in peers.bootstrap, or let others dial"
           + " this node";
     }
     String since = hadPeers ? "no peer any more. " : "no peer yet. ";
-    return since + String.join(". ", failures.values());
+    return since
+        + Stream.concat(failures.values().stream(), Stream.of(onLan))
+            .filter(part -> !part.isEmpty())
+            .collect(Collectors.joining(". "));
   }
 
   /** Why a dial has failed, in words. */

@@ -221,7 +221,14 @@ final class PeerSelector {
   /** Why the node has no peer, if it is time to say so; null most of the time. */
   @Nullable
   String explainNoPeer(long now) {
-    return options.dialled() == 0 ? null : noPeerReporter.explain(peers.size(), now);
+    return options.dialled() == 0 && !noPeerReporter.searchesLan()
+        ? null
+        : noPeerReporter.explain(peers.size(), now);
+  }
+
+  /** Sets why LAN discovery has brought no peer, for {@link #explainNoPeer}. */
+  void lanSearched(String result) {
+    noPeerReporter.lanSearched(result);
   }
 
   boolean isEdge() {
@@ -637,7 +644,7 @@ final class PeerSelector {
     ConnectionToken token = answer.token();
     if (token != null) {
       dials.succeeded(address, now);
-      lan.dialed(address, answer.peer(), now);
+      lan.dialed(address, answer, now);
       ownDials.put(token, address);
       rotation.dialed(address, token, now);
       if (address instanceof ListenAddress listener) {
@@ -655,7 +662,7 @@ final class PeerSelector {
       backoff.unanswered(address, now);
       return;
     }
-    lan.dialed(address, answer.peer(), now);
+    lan.dialed(address, answer, now);
     if (answer.refusal() == CloseReason.SURPLUS) {
       dials.refused(now);
     }

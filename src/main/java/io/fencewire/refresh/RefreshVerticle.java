@@ -45,6 +45,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -173,9 +174,13 @@ public final class RefreshVerticle extends VerticleBase {
     return this;
   }
 
-  /** Turns LAN discovery on, for the node with this identity and this kind in its options. */
-  public RefreshVerticle withLan(PeerId self, LanPeer.Kind kind) {
-    neighbours = new LanNeighbourSelector(self, lanPeers, random, nanoTime.getAsLong());
+  /**
+   * Turns LAN discovery on, for the node with this identity and this kind in its options.
+   *
+   * @param isDialable whether it takes inbound peers
+   */
+  public RefreshVerticle withLan(PeerId self, LanPeer.Kind kind, boolean isDialable) {
+    neighbours = new LanNeighbourSelector(self, isDialable, lanPeers, random, nanoTime.getAsLong());
     configuredKind = kind;
     return this;
   }
@@ -258,7 +263,9 @@ public final class RefreshVerticle extends VerticleBase {
   /** Whether a discovery or a dial is in flight, or the next tick may start one. */
   private boolean isJoining() {
     boolean isTickDue = nextTick != NextTick.NONE && (nextTick != NextTick.LATER || !hasActed);
-    return selector.dialing() + discoveries > 0 || (isTickDue && selector.dialable() > 0);
+    return selector.dialing() + discoveries > 0
+        || isJoiningLan()
+        || (isTickDue && selector.dialable() > 0);
   }
 
   private Future<?> end() {
@@ -305,8 +312,9 @@ public final class RefreshVerticle extends VerticleBase {
     } else if (record instanceof RoleQuestion.AskStats) {
       NodeBus.answer(message, stats());
     } else if (record instanceof RoleQuestion.AskDials) {
-      boolean isDialing = selector.dialing() + discoveries > 0;
-      NodeBus.answer(message, new RoleAnswer.DialsAnswer(isDialing, selector.dialable()));
+      int onLan = isJoiningLan() ? 1 : 0;
+      boolean isDialing = selector.dialing() + discoveries + onLan > 0;
+      NodeBus.answer(message, new RoleAnswer.DialsAnswer(isDialing, selector.dialable() + onLan));
     } else if (record instanceof RoleQuestion.AskBook) {
       NodeBus.answer(message, new RoleAnswer.BookAnswer(selector.book().saved(now)));
     }
@@ -317,8 +325,18 @@ public final class RefreshVerticle extends VerticleBase {
       tickSoon();
     } else if (said instanceof LanMessage.AskAddresses asked) {
       NodeBus.answer(message, new LanMessage.Addresses(lanPeers.addressesOf(asked.peer(), now)));
-    } else if (said instanceof LanMessage.Dialled dialled) {
-      lanPeers.dialed(dialled.address(), dialled.peer(), now);
+    } else if (said instanceof LanMessage.Dial dial && neighbours != null) {
+      neighbours.dialForRequest(dial.address(), dial.peer());
+      dialNeighbour(
+          neighbours, dial.address(), dial.peer(), answer -> NodeBus.answer(message, answer));
+    } else if (said instanceof LanMessage.HeardOtherNetwork) {
+      lanPeers.heardOtherNetwork();
+    } else if (said instanceof LanMessage.AskJoined && neighbours != null) {
+      boolean hasPeer = selector.peerCount() > 0;
+      NodeBus.answer(
+          message,
+          new LanMessage.Joined(
+              hasPeer && neighbours.hasJoined(now), hasPeer ? "" : lanPeers.explain(now)));
     }
   }
 
@@ -431,12 +449,31 @@ public final class RefreshVerticle extends VerticleBase {
     LanNeighbourSelector.Actions actions =
         lan.tick(kind(), connections, selector.dialing() > 0, askedAt);
     actions.closes().forEach(token -> close(token, CloseReason.ROTATION));
-    for (ListenAddress address : actions.dials()) {
-      connect(address).onSuccess(answer -> {
-        lan.dialed(address, answer, nanoTime.getAsLong());
-        tickSoon();
-      });
+    actions
+        .dials()
+        .forEach(peer -> dialNeighbour(lan, peer.target(), peer.identity(), answer -> {}));
+    selector.lanSearched(lanPeers.explain(askedAt));
+    String warning = lan.warning(askedAt);
+    if (warning != null) {
+      LOG.warn("{}: {}", node, warning);
     }
+  }
+
+  private void dialNeighbour(
+      LanNeighbourSelector lan,
+      ListenAddress address,
+      PeerId identity,
+      Consumer<ConnectAnswer> then) {
+    connect(address, identity).onSuccess(answer -> {
+      lan.dialed(address, answer, nanoTime.getAsLong());
+      then.accept(answer);
+      tickSoon();
+    });
+  }
+
+  /** Whether a dial of a neighbour is in flight, or the answers to the first beacons are awaited. */
+  private boolean isJoiningLan() {
+    return neighbours != null && !neighbours.hasJoined(nanoTime.getAsLong());
   }
 
   private void close(ConnectionToken token, CloseReason reason) {
@@ -473,17 +510,17 @@ public final class RefreshVerticle extends VerticleBase {
             problem -> LOG.warn("{}: peer discovery failed: {}", node, problem.getMessage()));
   }
 
-  private Future<ConnectAnswer> connect(DialTarget target) {
+  private Future<ConnectAnswer> connect(DialTarget target, @Nullable PeerId expected) {
     return servers
         .takeLeastLoaded()
-        .map(server -> client.connect(server, target))
+        .map(server -> client.connect(server, target, expected))
         .orElseGet(() ->
             Future.succeededFuture(ConnectAnswer.undone(Outcome.UNKNOWN, nanoTime.getAsLong())))
         .andThen(answer -> LOG.debug("{}: dialled {}: {}", node, target, answer.result()));
   }
 
   private void dial(DialTarget target) {
-    connect(target).compose(answer -> replaceVisit(target, answer)).onSuccess(answer -> {
+    connect(target, null).compose(answer -> replaceVisit(target, answer)).onSuccess(answer -> {
       selector.dialed(target, answer, nanoTime.getAsLong());
       if (selector.peerCount() == 0 && answer.refusal() != null) {
         bus.publish(
@@ -507,7 +544,8 @@ public final class RefreshVerticle extends VerticleBase {
             new DirectMessage.CloseVisit(peer),
             REACH_MILLIS,
             RoleAnswer.Taken.class)
-        .transform(closed -> closed.succeeded() ? connect(target) : Future.succeededFuture(answer));
+        .transform(
+            closed -> closed.succeeded() ? connect(target, null) : Future.succeededFuture(answer));
   }
 
   private void probe(DialTarget address) {
@@ -534,6 +572,7 @@ public final class RefreshVerticle extends VerticleBase {
   private RoleStats stats() {
     Map<String, Long> counters = selector.counters();
     counters.put("book_write_failures", saver.writeFailureCount());
+    counters.put("lan_dials", neighbours == null ? 0 : neighbours.dialCount());
     counters.put("servers_refused", servers.refusedCount());
     counters.put("unknown", client.unknownCount());
     counters.put("bus_refused", bus.refusedCount());
@@ -544,6 +583,7 @@ public final class RefreshVerticle extends VerticleBase {
         "gateway_fallback", uplink.isFallback() ? 1L : 0L,
         "gateways", (long) uplink.gateways(),
         "gateways_lost", (long) uplink.lostGateways(),
+        "lan_peers", (long) lanPeers.size(nanoTime.getAsLong()),
         "timers", 0L,
         "book", (long) selector.book().size(),
         "servers", (long) servers.size(),

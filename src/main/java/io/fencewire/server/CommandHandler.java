@@ -99,7 +99,10 @@ record CommandHandler(
         NodeBus.answer(message, ConnectAnswer.undone(Outcome.EXPIRED, now));
       } else {
         dialing.connect(
-            connect.target(), connect.looks(), answer -> NodeBus.answer(message, answer));
+            connect.target(),
+            connect.looks(),
+            connect.expected(),
+            answer -> NodeBus.answer(message, answer));
       }
     } else if (command instanceof ServerCommand.Inspect) {
       NodeBus.answer(message, bus.snapshot());

@@ -51,9 +51,11 @@ record DialHandler(
    * Dials, and replies once a connection is LIVE or the dial has failed.
    *
    * @param looks whether to close the connection as soon as the peer is authenticated
+   * @param expected the neighbour that a beacon has announced there, which alone is accepted; else null
    */
-  void connect(DialTarget target, boolean looks, Consumer<ConnectAnswer> answer) {
-    Attempt attempt = new Attempt(target, looks, nanoTime.getAsLong(), answer);
+  void connect(
+      DialTarget target, boolean looks, @Nullable PeerId expected, Consumer<ConnectAnswer> answer) {
+    Attempt attempt = new Attempt(target, looks, expected, nanoTime.getAsLong(), answer);
     pending.addAndGet(looks ? 0 : 1);
     if (looks && !server.dials().mayLook()) {
       answer.accept(ConnectAnswer.undone(Outcome.UNSUPPORTED, nanoTime.getAsLong()));
@@ -84,18 +86,25 @@ record DialHandler(
     private final long until;
     private final Consumer<ConnectAnswer> caller;
     private final @Nullable PeerId expected;
+    private final boolean mayCross;
     private final Queue<ListenAddress> left = new ArrayDeque<>();
     private final List<String> failures = new ArrayList<>();
     private final Set<ListenAddress> others = new LinkedHashSet<>();
     private @Nullable PeerId met;
     private CloseReason refusal = CloseReason.SELF_CONNECTION;
 
-    private Attempt(DialTarget target, boolean looks, long now, Consumer<ConnectAnswer> caller) {
+    private Attempt(
+        DialTarget target,
+        boolean looks,
+        @Nullable PeerId expected,
+        long now,
+        Consumer<ConnectAnswer> caller) {
       this.target = target;
       this.looks = looks;
       this.until = now + server.dialNanos();
       this.caller = caller;
-      this.expected = server.dials().expectedAt(target);
+      this.mayCross = expected != null;
+      this.expected = expected != null ? expected : server.dials().expectedAt(target);
     }
 
     private void begin(AsyncResult<List<ListenAddress>> found) {
@@ -155,6 +164,7 @@ record DialHandler(
       long timeout = Math.max(1, (until - now) / (left.size() + 1));
       ServerConnection connection = server.dial(address, expected, timeout, now);
       connection.looks(looks);
+      connection.mayCross(mayCross);
       await(connection, address);
     }
 

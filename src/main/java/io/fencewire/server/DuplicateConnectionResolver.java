@@ -77,10 +77,14 @@ record DuplicateConnectionResolver(
    */
   private @Nullable ServerConnection strongerDial(ServerConnection newer, long now) {
     return table.listWithoutToken().stream()
-        .filter(one -> one.is(ConnectionState.HANDSHAKING) && !one.handshake().isComplete())
+        .filter(one -> one.is(ConnectionState.HANDSHAKING)
+            ? !one.handshake().isComplete()
+            : one.is(ConnectionState.DIALING) && one.mayCross())
         .filter(one -> onDemand
-            ? isOurDial(one, newer)
-            : now - newer.provenAt() < yieldNanos() && isAlmostDone(one, newer))
+            ? isOurDial(one, one.shown(), newer)
+            : now - newer.provenAt() < yieldNanos()
+                && (isAlmostDone(one, newer)
+                    || (one.mayCross() && isOurDial(one, one.expected(), newer))))
         .findFirst()
         .orElse(null);
   }
@@ -94,12 +98,13 @@ record DuplicateConnectionResolver(
   }
 
   /** Whether the peer has dialled us too, and is known to be at the other end of our dial. */
-  private boolean isOurDial(ServerConnection dial, ServerConnection newer) {
+  private boolean isOurDial(
+      ServerConnection dial, @Nullable PeerId dialled, ServerConnection newer) {
     PeerId peer = newer.handshake().proven().peer();
     return newer.direction() == Direction.INBOUND
         && dial.direction() == Direction.OUTBOUND
         && !dial.looks()
-        && peer.equals(dial.shown())
+        && peer.equals(dialled)
         && settings.identity().peerId().compareTo(peer) < 0;
   }
 
@@ -207,7 +212,8 @@ record DuplicateConnectionResolver(
   /** The stronger dial has not completed in time: the connection that waits for it proceeds. */
   void waited(ServerConnection waiting) {
     ServerConnection dial = waiting.incumbent();
-    if (dial != null && dial.is(ConnectionState.HANDSHAKING)) {
+    if (dial != null
+        && (dial.is(ConnectionState.DIALING) || dial.is(ConnectionState.HANDSHAKING))) {
       closer.free(dial);
     }
   }

@@ -153,6 +153,11 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
     return new PeerServerVerticle(node, share, identity, lookup, Objects.requireNonNull(listener));
   }
 
+  /** Makes it close the connections of a lost local address sooner. Call it before the start. */
+  public void pollAddressesOften() {
+    network.pollOften();
+  }
+
   /**
    * A server of the same node for guests. It listens nowhere. Where its connections run through other
    * peers, {@link #accept} and {@link #connect} say who comes and where to go.

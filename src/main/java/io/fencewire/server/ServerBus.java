@@ -242,7 +242,8 @@ final class ServerBus implements ServerPort {
         isLeased ? connection.ownTopics() : orScope(connection.ownTopics(), member.ownScope()),
         member.status(),
         member.issuer(),
-        connection.replies().isResponsive());
+        connection.replies().isResponsive(),
+        connection.isIdle(reading()));
   }
 
   private Snapshot snapshot(List<Holding> holdings) {

@@ -56,6 +56,7 @@ final class ServerConnection {
   private ConnectionState state = ConnectionState.DIALING;
   private @Nullable PeerId expected;
   private boolean looks;
+  private boolean mayCross;
   private @Nullable Handshake handshake;
   private @Nullable PeerConnection facts;
   private ServerPort.@Nullable Ending ending;
@@ -68,6 +69,7 @@ final class ServerConnection {
   private @Nullable TopicFilter ownTopics;
   private long openedAt;
   private long exchangedAt;
+  private long servedApplicationAt;
   private long lingerNanos;
   private boolean hasServedApplication;
   private long provenAt;
@@ -169,6 +171,15 @@ final class ServerConnection {
 
   void expect(@Nullable PeerId peer) {
     expected = peer;
+  }
+
+  /** Whether the expected peer is likely to dial us at the same moment, as a neighbour on the LAN is. */
+  boolean mayCross() {
+    return mayCross;
+  }
+
+  void mayCross(boolean isLikely) {
+    mayCross = isLikely;
   }
 
   /** Whether it closes as soon as the peer is authenticated. */
@@ -391,6 +402,7 @@ final class ServerConnection {
     lingerNanos = lingerNanos == 0 ? linger : Math.max(linger, idleAt() - now);
     exchangedAt = now;
     hasServedApplication |= !isInternal;
+    servedApplicationAt = isInternal ? servedApplicationAt : now;
   }
 
   /** Whether an on-demand connection may make room for another. A new one first gets time for its request. */
@@ -401,6 +413,13 @@ final class ServerConnection {
         && queue.bytes() == 0
         && now - exchangedAt
             >= (hasServedApplication ? RELEASE_NANOS : ConnectionPromoter.INTERNAL_IDLE_NANOS);
+  }
+
+  /** Whether a close would hardly meet a request on its way. */
+  boolean isIdle(long now) {
+    return !isExchanging()
+        && queue.bytes() == 0
+        && (!hasServedApplication || now - servedApplicationAt >= ConnectionPromoter.IDLE_NANOS);
   }
 
   /** When a request or a stream last came or went. */

@@ -23,6 +23,9 @@ interface SocketProvider {
     return null;
   }
 
+  /** Makes it notice a lost local address sooner. Call it before {@link #listen}. */
+  default void pollOften() {}
+
   /** Stops accepting and dialling. */
   Future<?> close();
 

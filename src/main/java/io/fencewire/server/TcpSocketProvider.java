@@ -31,6 +31,9 @@ final class TcpSocketProvider implements SocketProvider {
   /** How often the local IP addresses are polled. */
   private static final long POLL_MILLIS = 5_000;
 
+  /** The same with LAN discovery, whose peers find a new address at once. */
+  private static final long OFTEN_MILLIS = 2_000;
+
   // The addresses of this machine, for all nodes in this JVM, and when they were read.
   private static Set<String> latest = Set.of();
   private static long readAt;
@@ -48,6 +51,7 @@ final class TcpSocketProvider implements SocketProvider {
   private SocketDialer dialer;
   private @Nullable NetServer bound;
   private WorkerExecutor worker;
+  private long pollMillis = POLL_MILLIS;
   private long pollTimer = -1;
   private boolean pollFailed;
 
@@ -78,6 +82,11 @@ final class TcpSocketProvider implements SocketProvider {
   @Override
   public @Nullable ProxyRules proxy() {
     return proxy;
+  }
+
+  @Override
+  public void pollOften() {
+    pollMillis = OFTEN_MILLIS;
   }
 
   @Override
@@ -154,7 +163,7 @@ final class TcpSocketProvider implements SocketProvider {
   }
 
   private Future<?> pollAddresses() {
-    pollTimer = context.owner().setTimer(POLL_MILLIS, fired -> pollAddresses());
+    pollTimer = context.owner().setTimer(pollMillis, fired -> pollAddresses());
     return worker.executeBlocking(TcpSocketProvider::present).onComplete(done -> {
       if (done.succeeded()) {
         found(done.result());

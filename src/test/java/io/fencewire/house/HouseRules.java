@@ -312,14 +312,14 @@ final class HouseRules {
               + " BusCodec EventLoopRegistry JobRegistry JsonBus JsonCodec JsonMapper NodeBus PendingRemoteCalls"
               + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets"
               + " RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"
-              + " DialWaiter EventBusInternals HealthRegistry"
+              + " DialWaiter LanJoinWaiter EventBusInternals HealthRegistry"
               + " PolicyFollower PolicyRegistry ServiceRegistry SingleTimer TimerSet VertxInternals WorkerSelector"),
       room(
           "service.history",
           "DiscoveryAdapter HeldBatchServer PeerRightsClient PendingPeersClient ReplyWatchdog SyncClient SyncServer"),
       room(
           "service.reach",
-          "CircuitRouter GatewayAnnouncer LookupExchange NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),
+          "CircuitRouter GatewayAnnouncer LanRouteClient LookupExchange NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),
       room(
           "monitor",
           "CoalescingQuery DegradationProbe HealthProbe MeterSet MetricHelp MetricsCollector PartClient"),

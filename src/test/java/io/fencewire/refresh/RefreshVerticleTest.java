@@ -48,8 +48,27 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(30)
 class RefreshVerticleTest {
   private static final String NODE = "one";
-  private static final Map<String, Long> NOTHING =
-      Map.of("timers", 0L, "book", 0L, "dialable", 0L, "servers", 0L, "dialing", 0L);
+  private static final Map<String, Long> NOTHING = Map.of(
+      "uplink_missing",
+      0L,
+      "gateway_fallback",
+      0L,
+      "gateways",
+      0L,
+      "gateways_lost",
+      0L,
+      "lan_peers",
+      0L,
+      "timers",
+      0L,
+      "book",
+      0L,
+      "dialable",
+      0L,
+      "servers",
+      0L,
+      "dialing",
+      0L);
   private static final Duration SHORT = Duration.ofMillis(200);
   private static final Duration LONG = Duration.ofMinutes(10);
 

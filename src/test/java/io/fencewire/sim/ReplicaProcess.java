@@ -123,7 +123,13 @@ final class ReplicaProcess implements SimServers.Deployer {
         .compose(done -> servers.start(ServerOptions.Purpose.PEERS))
         .compose(done -> deploy("refresh", this::refresher))
         .compose(done -> deploy(
-            "reach", actor -> new ReachVerticle(node, identity.peerId(), kind, reach, servers)))
+            "reach",
+            actor -> new ReachVerticle(
+                node,
+                identity.peerId(),
+                kind,
+                host.lan == null ? reach : reach.withLan(),
+                servers)))
         .compose(done -> deployBeacons(gossip))
         .compose(done -> deploy("work", actor -> new WorkVerticle(node, identity.peerId())))
         .compose(done -> host.groups == null
@@ -158,7 +164,7 @@ final class ReplicaProcess implements SimServers.Deployer {
         SimRefresh.of(host.node.name(), refreshOptions(), actor).withBootstrap(bootstrap);
     return host.lan == null
         ? refresher
-        : refresher.withLan(host.node.identity().peerId(), lanKind());
+        : refresher.withLan(host.node.identity().peerId(), lanKind(), true);
   }
 
   private LanPeer.Kind lanKind() {

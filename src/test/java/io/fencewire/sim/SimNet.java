@@ -35,6 +35,7 @@ public final class SimNet {
   private final Map<List<Integer>, SharedLink> between = new HashMap<>();
   private final List<Actor> aims = new ArrayList<>();
   private final Map<Integer, SimLan> lans = new HashMap<>();
+  private final Map<List<Integer>, Integer> dials = new HashMap<>();
   private final int kernelBytes;
   private Consumer<SimEnd> witness = end -> {};
   private int hiddenFrom = Integer.MAX_VALUE;
@@ -84,6 +85,7 @@ public final class SimNet {
   public SimEnd dial(Actor actor, int host, ListenAddress to, long patienceNanos) {
     SimEnd end = begin(actor, host);
     int there = hostOf(to);
+    dials.merge(List.of(host, there), 1, Integer::sum);
     world.at(world.now() + patienceNanos, actor, () -> end.refused("connection timed out"));
     world.after(latency(host, there, true), () -> arrive(end, to, there));
     return end;
@@ -125,6 +127,11 @@ public final class SimNet {
   private boolean isHidden(int host, int dialler) {
     SimLan lan = lans.get(host);
     return host >= hiddenFrom && (lan == null || !lan.equals(lans.get(dialler)));
+  }
+
+  /** How often one host has dialled another. */
+  int dials(int from, int to) {
+    return dials.getOrDefault(List.of(from, to), 0);
   }
 
   /** Cuts the link between two hosts, or heals it. */

@@ -14,10 +14,12 @@ import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.KeyFile;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.service.members.MembershipStore;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +39,9 @@ final class JoinMixin {
       paramLabel = "ADDRESS",
       description = "Join through this node, so that none need run here; may be repeated.")
   private @Nullable List<String> bootstrap;
+
+  @Option(names = "--lan", description = TemporaryNode.LAN_DESCRIPTION)
+  private boolean lan;
 
   @Option(
       names = MembershipOptions.OPTION,
@@ -59,29 +64,31 @@ final class JoinMixin {
   private @Nullable String name;
 
   private List<DialTarget> targets = List.of();
+  private Duration timeout = Duration.ZERO;
 
   /** Whether the command joins, and uses no running node. */
   boolean isGiven() {
-    return bootstrap != null || invitation != null || data != null || name != null;
+    return lan || bootstrap != null || invitation != null || data != null || name != null;
   }
 
   /** Starts the node. It has no peer before {@link #connect}. */
   TemporaryNode start(AdminPortMixin admin) throws IOException {
     admin.checkTimeout();
+    timeout = admin.timeout();
     List<String> unused =
         admin.given("--admin", AdminTrustStore.OPTION, AdminToken.OPTION, "--node");
     if (!unused.isEmpty()) {
       throw new IllegalArgumentException(unused.get(0)
-          + " is for a running node; --bootstrap, --invitation and --data work without one");
+          + " is for a running node; --bootstrap, --lan, --invitation and --data work without one");
     }
     targets = bootstrap == null ? List.of() : AddressArgument.targets("--bootstrap", bootstrap);
     Path key = data == null ? null : data.resolve(NodeFlags.COMMAND_KEY);
     Map<String, String> variables = new HashMap<>(admin.environment());
     variables.keySet().retainAll(List.of(MembershipOptions.VARIABLE));
     MembershipOptions membership = MembershipOptions.of(invitation, key, variables);
-    if (targets.isEmpty() && !membership.isPrivate()) {
+    if (!lan && targets.isEmpty() && !membership.isPrivate()) {
       throw new IllegalArgumentException(
-          "give --bootstrap or --invitation, to name the network"
+          "give --bootstrap, --lan or --invitation, to name the network"
               + (data == null
                   ? ""
                   : ": " + InvitationMasker.mask(data.toString())
@@ -109,24 +116,47 @@ final class JoinMixin {
   private NodeOptions options(AdminPortMixin admin, @Nullable Invitation invited) {
     Map<String, String> variables = new HashMap<>(admin.environment());
     variables.keySet().removeIf(variable -> VARIABLES.stream().noneMatch(variable::startsWith));
+    List<String> dialled = lan ? targets.stream().map(String::valueOf).toList() : List.of();
     NodeSettings settings = NodeSettings.read(
         JsonObject.of(
             "network",
-                JsonObject.of(
-                    "invitation",
-                    invited == null ? null : invited.encode(Invitation.Kind.INVITATION)),
-            "listen", JsonObject.of("port", 0),
-            "peers", JsonObject.of("inbound", 0, "outbound", 0, "addressBook", ""),
-            "relay", JsonObject.of("rateLimit", 0),
-            "server", JsonObject.of("handshake", TemporaryNode.HANDSHAKE_MAX.toString()),
-            "gossip", JsonObject.of("edge", true, "linger", admin.timeout().toMillis() + "ms")),
+            JsonObject.of(
+                "invitation", invited == null ? null : invited.encode(Invitation.Kind.INVITATION)),
+            "listen",
+            JsonObject.of("port", 0),
+            "peers",
+            JsonObject.of(
+                "inbound",
+                0,
+                "outbound",
+                lan ? 1 : 0,
+                "addressBook",
+                "",
+                "bootstrap",
+                new JsonArray(dialled)),
+            "discovery",
+            JsonObject.of("lan", lan),
+            "relay",
+            JsonObject.of("rateLimit", 0),
+            "server",
+            JsonObject.of("handshake", TemporaryNode.HANDSHAKE_MAX.toString()),
+            "gossip",
+            JsonObject.of("edge", true, "linger", admin.timeout().toMillis() + "ms")),
         variables);
     return NodeOptions.of(
         name == null ? settings : settings.withFlag("--network-name", "network.name", name));
   }
 
+  /** Whether the node finds and replaces its peers by itself. */
+  boolean isOnLan() {
+    return lan;
+  }
+
   /** Returns the first peer that accepts the node. */
   PeerId connect(TemporaryNode node) throws IOException {
+    if (lan) {
+      return node.joinLan(timeout);
+    }
     try {
       return node.connectAny(targets);
     } catch (IOException problem) {

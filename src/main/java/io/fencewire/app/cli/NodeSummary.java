@@ -42,9 +42,13 @@ record NodeSummary(
               ? ", for this machine only; --listen :" + listening.port() + " lets others dial it"
               : ""));
       if (node.gossip().signs() && node.server().inboundMax() > 0) {
-        addresses(listening)
-            .forEach(one ->
-                lines.add("join      " + join(one) + (isLocal ? " --listen localhost:0" : "")));
+        List<String> ways = node.reach().usesLan()
+            ? List.of("--lan")
+            : addresses(listening).stream()
+                .map(one -> "--bootstrap " + quoted(one))
+                .toList();
+        ways.forEach(
+            way -> lines.add("join      " + join(way) + (isLocal ? " --listen localhost:0" : "")));
       }
     }
     return lines;
@@ -62,13 +66,11 @@ record NodeSummary(
             : ", open: anybody who reaches it can read and publish");
   }
 
-  private String join(String address) {
+  private String join(String way) {
     String name = node.server().profile().network();
-    return (privateName != null || name.equals("fencewire")
-            ? ""
-            : "FENCEWIRE_NETWORK_NAME=" + quoted(name) + " ")
-        + (node.server().transport() == Transport.TLS ? "" : "FENCEWIRE_LISTEN_TRANSPORT=plain ")
-        + "fencewire run --bootstrap " + quoted(address)
+    return (node.server().transport() == Transport.TLS ? "" : "FENCEWIRE_LISTEN_TRANSPORT=plain ")
+        + "fencewire run " + way
+        + (privateName != null || name.equals("fencewire") ? "" : " --network-name " + quoted(name))
         + (node.key().startsWith("peer-data") ? " --data peer-data-2" : " --data peer-data")
         + (privateName == null ? "" : " --invitation FILE");
   }

@@ -21,6 +21,9 @@ final class OwnerPeersMixin extends OwnerFolderMixin {
       description = "A member to dial, besides the bootstrap addresses; may be repeated.")
   private List<DialTarget> peers = new ArrayList<>();
 
+  @Option(names = "--lan", description = "Also dial the members on the LAN that run with --lan.")
+  private boolean lan;
+
   OwnerPeersMixin(String directory) {
     super(directory);
   }
@@ -29,6 +32,7 @@ final class OwnerPeersMixin extends OwnerFolderMixin {
   OwnerOptions options() {
     return new OwnerOptions()
         .setPeers(OwnerRunner.texts(peers))
+        .setLanDiscovery(lan)
         .setWarningHandler(warning -> line()
             .getErr()
             .println("warning: "

@@ -29,7 +29,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "publish",
     description =
-        "Publishes a message and prints its id. With --bootstrap or --invitation it needs no running node, and fails unless a peer has the message. The body is "
+        "Publishes a message and prints its id. With --bootstrap, --lan or --invitation it needs no running node, and fails unless a peer has the message. The body is "
             + "TEXT, a file, or standard input, byte for byte, up to 128 KiB.",
     preprocessor = HeaderMixin.ShortFormExpander.class,
     mixinStandardHelpOptions = true)

@@ -42,7 +42,7 @@ import picocli.CommandLine.Parameters;
     name = "request",
     description = "Sends a request to a node and prints the reply. The body is TEXT or standard"
         + " input, up to 128 KiB. With an ADDRESS, no running node is needed. With "
-        + "--peer, a running node finds the route, or a temporary node if --bootstrap "
+        + "--peer, a running node finds the route, or a temporary node if --bootstrap or --lan "
         + "is given. With --topic, any node that handles the topic replies.",
     customSynopsis = {
       "fencewire request [OPTIONS] ADDRESS TOPIC [TEXT]",
@@ -106,6 +106,9 @@ public final class RequestCommand implements Callable<Integer> {
       description = "The address of any node of the network; then no running node is needed.")
   private @Nullable DialTarget bootstrap;
 
+  @Option(names = "--lan", description = TemporaryNode.LAN_DESCRIPTION)
+  private boolean lan;
+
   @Option(
       names = "--key",
       paramLabel = "FILE",
@@ -151,6 +154,7 @@ public final class RequestCommand implements Callable<Integer> {
       mustBeLeftOut(
           "an ADDRESS",
           "--bootstrap",
+          "--lan",
           "--admin",
           AdminTrustStore.OPTION,
           AdminToken.OPTION,
@@ -194,13 +198,21 @@ public final class RequestCommand implements Callable<Integer> {
   /** The variable may be that of a running member, whose admin port always has a token. */
   private boolean usesRunningNode() {
     return bootstrap == null
+        && !lan
         && invitation == null
         && ((key == null && admin.isConfigured()) || !membership().isPrivate());
   }
 
   private void mustNotNameRunningNode() {
+    if (lan) {
+      mustBeLeftOut("--lan", "--bootstrap");
+    }
     mustBeLeftOut(
-        bootstrap != null ? "--bootstrap" : invitation != null ? MembershipOptions.OPTION : "--key",
+        lan
+            ? "--lan"
+            : bootstrap != null
+                ? "--bootstrap"
+                : invitation != null ? MembershipOptions.OPTION : "--key",
         "--admin",
         AdminTrustStore.OPTION,
         AdminToken.OPTION,
@@ -252,10 +264,15 @@ public final class RequestCommand implements Callable<Integer> {
     MembershipStore store =
         membership.open(identity, admin.given("--network-name").isEmpty() ? null : name, transport);
     try (TemporaryNode node = new TemporaryNode(
-        options, identity, membership.isPrivate() ? membership.member() : MemberOptions.NONE)) {
-      PeerId there = store == null
-          ? connect(node, Objects.requireNonNull(target))
-          : node.connectAny(target == null ? store.bootstrap() : List.of(target));
+        options,
+        identity,
+        membership.isPrivate() ? membership.member() : MemberOptions.NONE,
+        lan)) {
+      PeerId there = lan
+          ? node.joinLan(admin.timeout())
+          : store == null
+              ? connect(node, Objects.requireNonNull(target))
+              : node.connectAny(target == null ? store.bootstrap() : List.of(target));
       Envelope<Buffer> reply = node.await(own -> question.apply(own, there));
       return JsonMapper.withHeaders(
           JsonMapper.withBody(new JsonObject(), reply.value().getBytes()), reply.headers());

@@ -19,7 +19,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     abbreviateSynopsis = true,
     description =
-        "Starts a node, and prints how to join it. The first five flags override --conf and the environment. The others are Vert.x's.")
+        "Starts a node, and prints how to join it. The first eight flags override --conf and the environment. The others are Vert.x's.")
 final class RunCommand implements Callable<Integer> {
   @Mixin
   private final NodeFlags flags = new NodeFlags();

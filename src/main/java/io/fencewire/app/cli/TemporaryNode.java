@@ -3,6 +3,7 @@ package io.fencewire.app.cli;
 import io.fencewire.NodeVerticle;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.app.launcher.VertxFileSettings;
+import io.fencewire.bus.LanJoinWaiter;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.Receipt;
 import io.fencewire.bus.message.RoleAnswer;
@@ -47,12 +48,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A node that lives as long as one command. It dials only the addresses that the command names, and
+ * A node that lives as long as one command. It dials only the addresses that the command names, or that it hears on the LAN, and
  * stores no messages.
  */
 final class TemporaryNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TemporaryNode.class);
   private static final String NAME = "command";
+
+  static final String LAN_DESCRIPTION =
+      "Join through the nodes on the LAN that run with --lan. It needs --network-name or a private network.";
   /** The first handshake of a cold JVM is slow, and the peer may be cold too. */
   static final Duration HANDSHAKE_MAX = Duration.ofSeconds(15);
 
@@ -73,11 +77,12 @@ final class TemporaryNode implements AutoCloseable {
 
   /** Starts a node in an open network. */
   TemporaryNode(ServerOptions server, SigningIdentity identity) throws IOException {
-    this(server, identity, MemberOptions.NONE);
+    this(server, identity, MemberOptions.NONE, false);
   }
 
-  /** Starts a node that may be a member of a private network. */
-  TemporaryNode(ServerOptions server, SigningIdentity identity, MemberOptions member)
+  /** Starts a node that may be a member of a private network, and may use LAN discovery. */
+  TemporaryNode(
+      ServerOptions server, SigningIdentity identity, MemberOptions member, boolean usesLan)
       throws IOException {
     this(
         new NodeOptions(
@@ -88,7 +93,7 @@ final class TemporaryNode implements AutoCloseable {
             HeartbeatOptions.DEFAULT,
             GossipOptions.of(server.profile().genesis().slice(0, 32)),
             NO_REFRESH,
-            NO_RELAYING,
+            usesLan ? NO_RELAYING.withLan() : NO_RELAYING,
             JournalOptions.NONE,
             NodeOptions.DRAIN,
             member,
@@ -166,6 +171,17 @@ final class TemporaryNode implements AutoCloseable {
                       .collect(Collectors.joining("; ")),
                   end.cause()))));
     });
+  }
+
+  /** Waits until LAN discovery has found the node's peers, and returns one of them. */
+  PeerId joinLan(Duration timeout) throws IOException {
+    return await(network -> LanJoinWaiter.await(vertx, NAME, timeout)
+        .compose(joined -> network.peers())
+        .map(all -> all.stream()
+            .map(one -> one.connection().peer())
+            .findFirst()
+            .orElseThrow(
+                () -> new IllegalStateException("the node on the LAN has closed the connection"))));
   }
 
   /**

@@ -4,6 +4,7 @@ import io.fencewire.api.Envelope;
 import io.fencewire.api.From;
 import io.fencewire.api.JsonCommands;
 import io.fencewire.api.MessageStream;
+import io.fencewire.api.PeerNetwork;
 import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.options.QuantityFormatter;
 import io.fencewire.peer.CloseReason;
@@ -110,6 +111,9 @@ final class TemporarySubscription {
         "lost peer " + lost.connection().address() + ": " + lost.reason().meaning();
     if (lost.reason() == CloseReason.NOT_ADMITTED) {
       throw new IOException(loss);
+    }
+    if (join.isOnLan() && !node.await(PeerNetwork::peers).isEmpty()) {
+      return true; // neighbours come and go
     }
     report(loss);
     long start = System.nanoTime();

@@ -19,8 +19,15 @@ import picocli.CommandLine.Option;
 /** The flags of a node. They override the configuration and the environment. */
 public final class NodeFlags {
   /** Their names. */
-  public static final List<String> NAMES =
-      List.of("--listen", "--bootstrap", "--data", "--invitation", "--admin", "--prefer-gateway");
+  public static final List<String> NAMES = List.of(
+      "--listen",
+      "--bootstrap",
+      "--data",
+      "--invitation",
+      "--admin",
+      "--lan",
+      "--network-name",
+      "--prefer-gateway");
 
   /** The key of {@code publish} and {@code subscribe}. With a node's key, that node would stop counting as a replica. */
   public static final String COMMAND_KEY = "command.key";
@@ -40,6 +47,18 @@ public final class NodeFlags {
       paramLabel = "ADDRESS",
       description = "A node of the network to join; may be repeated. The default port is 4130.")
   private @Nullable List<String> bootstrap;
+
+  @Option(
+      names = "--lan",
+      description =
+          "Find the network's nodes on the LAN, and listen at all addresses. It needs --network-name or a private network.")
+  private boolean lan;
+
+  @Option(
+      names = "--network-name",
+      paramLabel = "NAME",
+      description = "The name of an open network. Default: fencewire.")
+  private @Nullable String networkName;
 
   @Option(
       names = "--data",
@@ -86,6 +105,12 @@ public final class NodeFlags {
     }
     if (prefersGateway) {
       all = all.withFlag("--prefer-gateway", "peers.preferGateway", "true");
+    }
+    if (lan) {
+      all = all.withFlag("--lan", "discovery.lan", "true");
+    }
+    if (networkName != null) {
+      all = all.withFlag("--network-name", "network.name", networkName);
     }
     if (invitation != null) {
       all = all.withFlag(

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param member who its peer is; null in an open network
  * @param issuer the key that has signed its peer's certificate; null if it has none
  * @param isResponsive false from an unanswered probe until the peer's next byte
+ * @param isIdle whether nothing is queued or open on it, and no application has used it for a minute
  */
 public record Holding(
     PeerConnection connection,
@@ -36,7 +37,8 @@ public record Holding(
     @Nullable TopicFilter ownTopics,
     @Nullable MemberStatus member,
     @Nullable PeerId issuer,
-    boolean isResponsive) {
+    boolean isResponsive,
+    boolean isIdle) {
   /**
    * The total bytes exchanged with gossip. They correct its counts after a lost message.
    *
@@ -72,7 +74,8 @@ public record Holding(
         ownTopics,
         null,
         null,
-        true);
+        true,
+        !busy);
   }
 
   /** A connection between two nodes that carry every topic. */

@@ -3,7 +3,6 @@ package io.fencewire.bus.message;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Messages about the nodes on the LAN. The refresher has their table. */
 public sealed interface LanMessage extends BusRecord {
@@ -22,6 +21,15 @@ public sealed interface LanMessage extends BusRecord {
   /** The addresses to try, the best first. */
   record Addresses(List<ListenAddress> addresses) implements LanMessage {}
 
-  /** To the refresher: such an address was dialled, and this peer has authenticated, or none. */
-  record Dialled(ListenAddress address, @Nullable PeerId peer) implements LanMessage {}
+  /**
+   * To the refresher: dial one of those addresses for a request. Answered with a {@link
+   * ServerAnswer.ConnectAnswer}.
+   */
+  record Dial(ListenAddress address, PeerId peer) implements LanMessage {}
+
+  /** To the refresher: has the node found its peers? Answered with {@link Joined}. */
+  record AskJoined() implements LanMessage {}
+
+  /** Whether it has; if it has no peer, {@code obstacle} says why. */
+  record Joined(boolean isDone, String obstacle) implements LanMessage {}
 }

@@ -69,7 +69,16 @@ public sealed interface ServerCommand extends BusRecord {
    * @param looks whether it is a probe, which closes with {@link CloseReason#LOOKED} as soon as the
    *     peer has authenticated, and takes no slot there
    */
-  record Connect(DialTarget target, long deadline, boolean looks) implements ServerCommand {
+  record Connect(
+      DialTarget target,
+      long deadline,
+      boolean looks,
+      @Nullable PeerId expected) implements ServerCommand {
+    /** Accepts whichever peer is there. */
+    public Connect(DialTarget target, long deadline, boolean looks) {
+      this(target, deadline, looks, null);
+    }
+
     /** Dials to stay. */
     public Connect(DialTarget target, long deadline) {
       this(target, deadline, false);

@@ -10,7 +10,7 @@ public interface BeaconTransport {
    * Opens the interfaces that have appeared, and closes those that are gone. One call runs at a time.
    *
    * @param receiver gets each datagram from a host of the LAN, with its source IP address
-   * @return whether one was opened
+   * @return whether the open interfaces have changed
    */
   Future<Boolean> update(Vertx vertx, BiConsumer<String, byte[]> receiver);
 

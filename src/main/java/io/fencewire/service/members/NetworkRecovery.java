@@ -51,6 +51,12 @@ public final class NetworkRecovery {
     this.options = options;
   }
 
+  /** Has it dial these addresses too, which were heard on the LAN. */
+  public NetworkRecovery alsoDialling(List<DialTarget> found) {
+    publisher.addAddresses(found);
+    return this;
+  }
+
   /** Signs the next epoch, stores it after {@code saveKey} has run, and delivers it. */
   public Future<OwnerReport> run(SigningIdentity root, SigningIdentity owner, Callable<?> saveKey) {
     // The node starts without a policy, so that it offers none from an old copy of the folder.

@@ -75,6 +75,12 @@ public final class OwnerSession {
         .toList();
   }
 
+  /** Has it dial these addresses too, which were heard on the LAN. */
+  public OwnerSession alsoDialling(List<DialTarget> found) {
+    publisher.addAddresses(found);
+    return this;
+  }
+
   // Commands.
 
   /**

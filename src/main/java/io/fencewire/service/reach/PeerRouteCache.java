@@ -42,8 +42,16 @@ final class PeerRouteCache {
   /** Whether this address may be dialled for this peer now. If so, it counts as dialled. */
   boolean mayDial(ListenAddress address, PeerId peer, long now) {
     Owner owner = owners.get(address);
+    return owner == null || !owner.peer.equals(peer)
+        ? mayDialClaimed(address, now)
+        : mayDialOwner(address, peer, now);
+  }
+
+  /** The same for an address whose first dials have another limit: only a known peer's backoff counts. */
+  boolean mayDialOwner(ListenAddress address, PeerId peer, long now) {
+    Owner owner = owners.get(address);
     if (owner == null || !owner.peer.equals(peer)) {
-      return mayDialClaimed(address, now);
+      return true;
     }
     if (now - owner.retryAt < 0) {
       return false;

@@ -11,9 +11,16 @@ import io.fencewire.protocol.wire.StreamWindow;
  * @param circuits the limit of relayed circuits; 0 for the default
  * @param circuitsPerPeer the limit of those that one peer has opened; 0 for the default
  * @param isGateway whether the node routes the circuits of a site's devices
+ * @param usesLan whether the node sends beacons on its LANs, and dials the nodes that it hears there
  */
 public record ReachOptions(
-    Ask ask, long passBytes, Tells card, int circuits, int circuitsPerPeer, boolean isGateway) {
+    Ask ask,
+    long passBytes,
+    Tells card,
+    int circuits,
+    int circuitsPerPeer,
+    boolean isGateway,
+    boolean usesLan) {
   /** The limit of a gateway's devices. */
   public static final int DEVICES_MAX = 1_024;
 
@@ -22,7 +29,12 @@ public record ReachOptions(
 
   /** With the default limits. */
   public ReachOptions(Ask ask, long passBytes, Tells card) {
-    this(ask, passBytes, card, 0, 0, false);
+    this(ask, passBytes, card, 0, 0, false, false);
+  }
+
+  /** The same with LAN discovery. */
+  public ReachOptions withLan() {
+    return new ReachOptions(ask, passBytes, card, circuits, circuitsPerPeer, isGateway, true);
   }
 
   /** Members are no strangers, so the defaults follow the inbound slots, as far as the heap allows. */
@@ -37,7 +49,8 @@ public record ReachOptions(
         card,
         total,
         circuitsPerPeer > 0 ? circuitsPerPeer : total - total / 4,
-        isGateway);
+        isGateway,
+        usesLan);
   }
 
   /** The limit of relayed circuits. */

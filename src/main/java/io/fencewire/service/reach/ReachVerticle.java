@@ -145,13 +145,22 @@ public final class ReachVerticle extends VerticleBase {
     if (!vertx.isClustered()) {
       neighbours.enableIndex();
     }
+    bus = new NodeBus(vertx, node);
     routes = new RouteFinder(
-        context, network, neighbours, self, options.ask(), onDemand, devices, this::publish);
+        context,
+        network,
+        neighbours,
+        self,
+        options.ask(),
+        onDemand,
+        devices,
+        new LanRouteClient(bus, options),
+        this::publish);
     router =
         new CircuitRouter(neighbours, devices, options.isGateway(), peer -> routes.reach(peer, 0));
     relay = new RelayService(
         vertx, options, new RelayPort(), RuntimeEnvironment.of(vertx).nanoTime());
-    bus = new NodeBus(vertx, node);
+
     lookups = new LookupExchange(
         vertx, bus, network, neighbours, self, kind, this::received, this::failed);
     providers = new ProviderDiscovery(context, bus, neighbours, self, options.ask(), this::publish);

@@ -65,6 +65,7 @@ final class RouteFinder {
   private final ReachVerticle.Guests onDemand;
   private final Consumer<byte[]> publish;
   private final DeviceTable devices;
+  private final LanRouteClient lan;
   private final PeerRouteCache records = new PeerRouteCache();
   private final Map<PeerId, RunningLookup> lookups = new HashMap<>();
   private final Map<PeerId, Integer> relayFailures = new BoundedMap<>(LOOKUPS_MAX);
@@ -83,7 +84,9 @@ final class RouteFinder {
       Ask ask,
       ReachVerticle.Guests onDemand,
       DeviceTable devices,
+      LanRouteClient lan,
       Consumer<byte[]> publish) {
+    this.lan = lan;
     this.devices = devices;
     this.context = context;
     this.network = network;
@@ -148,6 +151,7 @@ final class RouteFinder {
     private final PeerId peer;
     private final Promise<Reached> end = Promise.promise();
     private @Nullable RouteLookup lookup;
+    private List<ListenAddress> onLan = List.of();
     private boolean wasRefused;
     private boolean isInternal;
     private int retries;
@@ -174,7 +178,7 @@ final class RouteFinder {
       List<PeerId> publishers =
           ask != Ask.NETWORK ? List.of() : neighbours.isEmpty() ? List.of(self) : neighbours;
       RouteLookup begun = new RouteLookup(
-          relays(neighbours), publishers, RouteFinder.this::isUnreliable, this, now());
+          onLan, relays(neighbours), publishers, RouteFinder.this::isUnreliable, this, now());
       PeerRouteRecord known = records.of(peer, now());
       if (ask == Ask.NETWORK && known != null && !known.routes().isEmpty()) {
         begun.remember(known.routes().get(0));
@@ -249,7 +253,7 @@ final class RouteFinder {
     private void tryRouteNow(PeerRoute route) {
       Future<ConnectAnswer> taken = route.address() == null
           ? connectThrough(Objects.requireNonNull(route.relay()), peer)
-          : dialRoute(route, peer);
+          : dialRoute(route, peer, route.relay() == null && onLan.contains(route.address()));
       taken.onComplete(answer -> later(() -> dials.ended(!timedOut(answer))));
       taken.onComplete(answer -> later(() -> dispatch(one -> {
         CloseReason refusal = answer.succeeded() ? answer.result().refusal() : null;
@@ -371,6 +375,10 @@ final class RouteFinder {
           if (isConnected) {
             running.connected(); // its Connected event came before this lookup
           }
+          return lan.addressesOf(peer);
+        })
+        .compose(onLan -> {
+          running.onLan = onLan;
           return neighbours.toAsk(LookupMessage.key(peer));
         })
         .onSuccess(running::begin)
@@ -472,7 +480,7 @@ final class RouteFinder {
   }
 
   /** Dials the route's address, which is that of the peer or of its relay. */
-  private Future<ConnectAnswer> dialRoute(PeerRoute route, PeerId peer) {
+  private Future<ConnectAnswer> dialRoute(PeerRoute route, PeerId peer, boolean isOnLan) {
     ListenAddress address = Objects.requireNonNull(route.address());
     PeerId there = route.relay() == null ? peer : route.relay();
     return neighbours.peers().compose(all -> {
@@ -490,21 +498,25 @@ final class RouteFinder {
       }
       boolean reachable = AddressKind.of(address) == AddressKind.PUBLIC
           || all.stream().anyMatch(one -> AddressKind.reaches(one.connection().address(), address));
-      if (address.port() == 0 || !reachable || !records.mayDial(address, there, now())) {
+      boolean mayDial = isOnLan
+          ? records.mayDialOwner(address, there, now())
+          : address.port() != 0 && reachable && records.mayDial(address, there, now());
+      if (!mayDial) {
         return Future.failedFuture("the address is not dialable, or was dialled recently");
       }
-      return onDemand.visit(address, there).compose(answer -> {
-        if (answer.refusal() != null) {
-          if (there.equals(answer.peer())) {
-            records.refused(address, there, now());
-          }
-          return Future.succeededFuture(answer);
-        }
-        records.authenticated(address, there, now());
-        return route.relay() == null
-            ? Future.succeededFuture(answer)
-            : connectThrough(route.relay(), peer);
-      });
+      return (isOnLan ? lan.dial(address, there) : onDemand.visit(address, there))
+          .compose(answer -> {
+            if (answer.refusal() != null) {
+              if (there.equals(answer.peer())) {
+                records.refused(address, there, now());
+              }
+              return Future.succeededFuture(answer);
+            }
+            records.authenticated(address, there, now());
+            return route.relay() == null
+                ? Future.succeededFuture(answer)
+                : connectThrough(route.relay(), peer);
+          });
     });
   }
 
@@ -528,7 +540,7 @@ final class RouteFinder {
   Future<Void> dial(@Nullable ListenAddress address, PeerId peer) {
     return address == null
         ? Future.failedFuture("the peer is not dialable")
-        : dialRoute(new PeerRoute(null, address), peer)
+        : dialRoute(new PeerRoute(null, address), peer, false)
             .compose(answer -> answer.refusal() == null
                 ? Future.succeededFuture()
                 : Future.failedFuture("the peer is not dialable"));

@@ -1,5 +1,6 @@
 package io.fencewire.service.reach;
 
+import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,7 +16,7 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine that finds a route to one peer. It asks all neighbours whether they are
+ * The state machine that finds a route to one peer. It dials the peer on the LAN, if it was heard there. Then it asks all neighbours whether they are
  * connected to the peer. If none is, it tries a cached route. If that is missing or fails, a
  * neighbour queries the network for the peer's record, which lists routes. The first route is tried
  * immediately, and the next one concurrently after a delay. The first LIVE connection ends the
@@ -39,6 +40,7 @@ final class RouteLookup {
 
   private final Port port;
   private final Predicate<PeerId> isUnreliable;
+  private final List<PeerId> unasked = new ArrayList<>();
   private final Set<PeerId> asked = new LinkedHashSet<>();
   private final Queue<PeerId> publishers = new ArrayDeque<>();
   private final Deque<PeerRoute> routes = new ArrayDeque<>();
@@ -53,7 +55,7 @@ final class RouteLookup {
   private long retryAt;
   private long retryUntil;
   private @Nullable PeerRoute remembered;
-  private final long answersUntil;
+  private long answersUntil;
   private long nextRouteAt;
   private long recordUntil;
   private boolean awaitsRecord;
@@ -84,11 +86,13 @@ final class RouteLookup {
   /**
    * Starts the lookup.
    *
+   * @param onLan where the peer was heard on the LAN. Those addresses cost no uplink, so they come first
    * @param neighbours the possible relays, in any order
    * @param publishers the peers that may query the network if no neighbour knows the peer
    * @param isUnreliable whether a neighbour's recent routes have failed
    */
   RouteLookup(
+      List<ListenAddress> onLan,
       List<PeerId> neighbours,
       List<PeerId> publishers,
       Predicate<PeerId> isUnreliable,
@@ -96,10 +100,12 @@ final class RouteLookup {
       long now) {
     this.port = port;
     this.isUnreliable = isUnreliable;
-    this.answersUntil = now + ANSWER_NANOS + port.allowanceNanos() / 4;
-    asked.addAll(neighbours);
+    onLan.stream()
+        .map(address -> new PeerRoute(null, address))
+        .filter(seen::add)
+        .forEach(routes::add);
+    unasked.addAll(neighbours);
     publishers.stream().limit(PUBLISHERS_MAX).forEach(this.publishers::add);
-    neighbours.forEach(port::ask);
     settle(now);
   }
 
@@ -173,7 +179,12 @@ final class RouteLookup {
 
   private void settle(long now) {
     while (!over && !waits(now)) {
-      if (routes.isEmpty() && remembered != null) {
+      if (routes.isEmpty() && !unasked.isEmpty()) {
+        answersUntil = now + ANSWER_NANOS + port.allowanceNanos() / 4;
+        asked.addAll(unasked);
+        unasked.forEach(port::ask);
+        unasked.clear();
+      } else if (routes.isEmpty() && remembered != null) {
         PeerRoute route = remembered;
         remembered = null;
         if (seen.add(route)) {

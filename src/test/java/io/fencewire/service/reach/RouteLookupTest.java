@@ -50,7 +50,8 @@ class RouteLookupTest {
   };
 
   private RouteLookup search(PeerId... neighbours) {
-    return new RouteLookup(List.of(neighbours), List.of(neighbours), doubtful::contains, port, now);
+    return new RouteLookup(
+        List.of(), List.of(neighbours), List.of(neighbours), doubtful::contains, port, now);
   }
 
   /** Goes on to the next time for which the search waits. */
@@ -80,6 +81,19 @@ class RouteLookupTest {
     search.recordReceived(new PeerRouteRecord(List.of(OWN, THROUGH_BEN)), now);
 
     assertThat(events).containsExactly("ask 1", "dial", "publish 1", "through 2");
+  }
+
+  @Test
+  void theLanIsTriedBeforeAnyNeighbourIsAsked() {
+    ListenAddress near = new ListenAddress("10.0.0.2", 4130);
+    RouteLookup search =
+        new RouteLookup(List.of(near), List.of(ANN), List.of(ANN), doubtful::contains, port, now);
+    assertThat(events).containsExactly("dial");
+
+    later(search);
+    search.answered(ANN, true, now);
+
+    assertThat(events).containsExactly("dial", "ask 1", "through 1");
   }
 
   @Test

@@ -337,7 +337,8 @@ final class SearchWorld {
       List<PeerId> neighbours =
           new ArrayList<>(asker.peers.stream().map(peer -> peer.id).toList());
       Collections.shuffle(neighbours, random);
-      search = new RouteLookup(neighbours, neighbours, doubted -> false, this, crowd.now());
+      search =
+          new RouteLookup(List.of(), neighbours, neighbours, doubted -> false, this, crowd.now());
       PeerRouteRecord known = asker.cards.of(wanted.id, crowd.now());
       if (known != null && !known.routes().isEmpty()) {
         search.remember(known.routes().get(0));

@@ -13,6 +13,7 @@ import io.fencewire.sim.GroupSchedule;
 import io.fencewire.sim.HubRoleSchedule;
 import io.fencewire.sim.HubSchedule;
 import io.fencewire.sim.IsolationSchedule;
+import io.fencewire.sim.LanSchedule;
 import io.fencewire.sim.LinkSchedule;
 import io.fencewire.sim.LoopsSchedule;
 import io.fencewire.sim.MatrixSchedule;
@@ -66,6 +67,7 @@ final class Schedules {
       Map.entry("patterns", PatternSchedule::new),
       Map.entry("reads", ReadRightsSchedule::new),
       Map.entry("sites", SiteSchedule::new),
+      Map.entry("lan", LanSchedule::new),
       Map.entry("matrix", MatrixSchedule::new),
       Map.entry("fleet", FleetSchedule::new),
       Map.entry("loops", LoopsSchedule::new)));
