@@ -569,6 +569,7 @@
               <include>docs/examples/postgres/**/*.java</include>
               <include>src/it/packaging/**/*.java</include>
               <include>src/it/eventbus/**/*.java</include>
+              <include>src/it/lan/*.java</include>
               <include>junit5/src/**/*.java</include>
               <include>src/it/interop/driver/**/*.java</include>
               <include>src/it/interop/released/**/*.java</include>
