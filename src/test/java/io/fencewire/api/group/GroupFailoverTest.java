@@ -78,6 +78,24 @@ class GroupFailoverTest {
   }
 
   @Test
+  void ofTwoActiveHubsThatMeetTheOneThatHasTakenOverGoesOn() {
+    start(hub -> HUBS);
+    for (int hub = 0; hub < 2; hub++) {
+      while (hubs.get(hub).phase() != HubPhase.ACTIVE) {
+        now += 250;
+        hubs.get(hub).asked(now);
+        hubs.get(hub).step(false, false, now);
+      }
+      hubs.get(1 - hub).heard(HUBS.get(hub), hubs.get(hub).status(now), now);
+    }
+    hubs.get(1).heard(HUBS.get(0), hubs.get(0).status(now), now);
+    hubs.forEach(hub -> hub.step(true, true, now));
+
+    assertThat(hubs.get(0).phase()).isEqualTo(HubPhase.DRAINING);
+    assertThat(hubs.get(1).phase()).isEqualTo(HubPhase.ACTIVE);
+  }
+
+  @Test
   void aHubThatWasPausedListensAgainBeforeItTakesOver() {
     start(hub -> HUBS);
     GroupFailover hub = hubs.get(1);
