@@ -173,10 +173,12 @@ public final class LaunchCheck {
     List<String> rest = new ArrayList<>();
     for (OptionSpec option : line.matchedOptions()) {
       String name = option.longestName();
+      if (NodeFlags.NAMES.contains(name)) {
+        continue;
+      }
       if (option.getValue() instanceof Boolean) {
         rest.add(name);
-      } else if (!NodeFlags.NAMES.contains(name)
-          && Collections.disjoint(List.of(option.names()), JSON_OPTIONS)) {
+      } else if (Collections.disjoint(List.of(option.names()), JSON_OPTIONS)) {
         rest.add(name + "=" + option.getValue());
       }
     }

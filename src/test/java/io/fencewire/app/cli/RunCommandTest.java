@@ -58,6 +58,15 @@ class RunCommandTest {
   }
 
   @Test
+  void flagsWithoutAValueReachTheNodeAndNotTheLauncherOfVertx() {
+    Launch launch = launch(Map.of(), "run", "--lan", "--network-name", "shop", "--prefer-gateway");
+
+    assertThat(launch.node().reach().usesLan()).isTrue();
+    assertThat(launch.node().server().profile().network()).isEqualTo("shop");
+    assertThat(launch.rest()).doesNotContain("--lan", "--prefer-gateway");
+  }
+
+  @Test
   void bootstrapAddressesAreCompleted() {
     assertThat(launch(Map.of(), "run", "--bootstrap", "hub.invalid, :5000,", "--bootstrap=::1")
             .node()
