@@ -42,6 +42,7 @@ final class ConnectedPeers {
   private boolean isEdge;
   private boolean isGateway;
   private final boolean prefersGateway;
+  private boolean knowsOtherHubs;
   private final Map<DialTarget, PeerId> owners = new BoundedMap<>(OWNERS_MAX);
 
   /**
@@ -155,12 +156,24 @@ final class ConnectedPeers {
     fullNodes = live.stream().filter(peer -> !peer.isEdge()).toList();
   }
 
-  /** Gateways can't be chained. A device with failover keeps its outbound slots for hubs that answer. */
+  /** Gateways can't be chained. */
   private boolean fillsSlot(Peer peer) {
-    if (prefersGateway) {
-      return !peer.isEdge() && peer.isResponsive();
-    }
-    return isGateway ? !peer.isEdge() : peer.isUplink();
+    return !isReplaced(peer) && (prefersGateway || isGateway ? !peer.isEdge() : peer.isUplink());
+  }
+
+  /** Whether it is a hub that does not answer. An edge node with failover then dials another. */
+  boolean isReplaced(Peer peer) {
+    return !peer.isEdge() && !peer.isResponsive() && failsOver();
+  }
+
+  /** Whether this is an edge node that prefers a gateway, or knows a further hub. */
+  boolean failsOver() {
+    return prefersGateway || (isEdge && knowsOtherHubs);
+  }
+
+  /** Whether members have reported where further hubs of a role are. */
+  void setKnowsOtherHubs(boolean knows) {
+    knowsOtherHubs = knows;
   }
 
   /** We dialled this address, and this peer has authenticated there. */

@@ -160,6 +160,16 @@ final class PeerSelector {
     bootstrapTracker.setAddresses(options.dialled() > 0 ? configured : List.of(), now);
   }
 
+  /** See {@link ConnectedPeers#setKnowsOtherHubs}. */
+  void setKnowsOtherHubs(boolean knows) {
+    peers.setKnowsOtherHubs(knows);
+  }
+
+  /** See {@link ConnectedPeers#failsOver}. */
+  boolean failsOver() {
+    return peers.failsOver();
+  }
+
   private static List<DialTarget> union(List<DialTarget> some, List<DialTarget> more) {
     return Stream.concat(some.stream(), more.stream().filter(AddressRules::isDialable))
         .distinct()
@@ -288,6 +298,7 @@ final class PeerSelector {
 
     dialsNow.forEach(address -> bootstrapTracker.dialled(address, now));
     closeSurplus(now);
+    closeReplaced();
     return new Actions(
         dialsNow,
         picker.probes(missing, now),
@@ -593,7 +604,7 @@ final class PeerSelector {
     List<Peer> own = peers.live().stream()
         .filter(peer -> peer.isDialled() && ownDials.containsKey(peer.token()))
         .filter(peer -> !peer.isEdge() && !isTrusted(peer) && peers.isConnectedOnce(peer))
-        .filter(peer -> peer.isResponsive() || !options.prefersGateway())
+        .filter(peer -> !peers.isReplaced(peer))
         .toList();
     if (own.size() <= options.dialled() || rotation.isRunning()) {
       return;
@@ -608,6 +619,16 @@ final class PeerSelector {
           .filter(peer -> peers.addressesOf(peer.id()).stream().noneMatch(configured::contains))
           .max(Comparator.comparingLong(Peer::since))
           .ifPresent(peer -> rotateAway(peer, now));
+    }
+  }
+
+  /** Once another hub answers, a silent one is closed. Else the relayed connections through it would block for a minute. */
+  private void closeReplaced() {
+    List<Peer> hubs = peers.fullNodes().stream().filter(Peer::isDialled).toList();
+    if (!options.prefersGateway() && hubs.stream().anyMatch(Peer::isResponsive)) {
+      hubs.stream()
+          .filter(hub -> peers.isReplaced(hub) && ownDials.containsKey(hub.token()))
+          .forEach(hub -> closesNow.add(new Close(hub.token(), CloseReason.SILENT)));
     }
   }
 

@@ -190,12 +190,17 @@ public final class RefreshVerticle extends VerticleBase {
     return configuredKind.restricted(policy != null && policy.isRestricted());
   }
 
-  private void applyPolicy() {
+  private void applyPolicy(PolicyState policy) {
     selector.policyChanged();
     if (neighbours != null) {
       neighbours.policyChanged();
     }
+    applyHubs(policy);
+  }
+
+  private void applyHubs(PolicyState policy) {
     selector.setNetworkBootstrap(networkBootstrap.get(), nanoTime.getAsLong());
+    selector.setKnowsOtherHubs(!policy.hubs().addresses().isEmpty());
   }
 
   @Override
@@ -206,15 +211,11 @@ public final class RefreshVerticle extends VerticleBase {
     PolicyState policy = PolicyRegistry.ofNode(vertx, node);
     if (policy != null) {
       stopWatchingPolicy = policy.onChange(() -> bus.run(context, () -> {
-        applyPolicy();
+        applyPolicy(policy);
         tickSoon();
       }));
-      stopWatchingHubs = policy
-          .hubs()
-          .onChange(() -> bus.run(
-              context,
-              () -> selector.setNetworkBootstrap(networkBootstrap.get(), nanoTime.getAsLong())));
-      applyPolicy();
+      stopWatchingHubs = policy.hubs().onChange(() -> bus.run(context, () -> applyHubs(policy)));
+      applyPolicy(policy);
     }
     AddressBookFile file = options.book() == null ? null : new AddressBookFile(options.book());
     saver = new AddressBookSaver(vertx, selector.book(), file, nanoTime.getAsLong());
@@ -534,7 +535,7 @@ public final class RefreshVerticle extends VerticleBase {
   /** A hub refuses a second connection. One that was made for requests carries no messages, and may never be idle. */
   private Future<ConnectAnswer> replaceVisit(DialTarget target, ConnectAnswer answer) {
     PeerId peer = answer.peer();
-    if (!options.prefersGateway()
+    if (!selector.failsOver()
         || peer == null
         || answer.refusal() != CloseReason.ALREADY_CONNECTED) {
       return Future.succeededFuture(answer);

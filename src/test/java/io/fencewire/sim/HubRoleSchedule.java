@@ -10,6 +10,7 @@ import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.storage.journal.StorageRules;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class HubRoleSchedule implements Schedule {
   private static final long DEVICE_RULE_BYTES = 48 << 10;
+
+  /** A hub without power closes no connection. Those are given up only after 60 s. */
+  private static final long FAILOVER_SECONDS = 30;
 
   @Override
   public String name() {
@@ -83,9 +87,13 @@ public final class HubRoleSchedule implements Schedule {
       net.startDevices();
     }
 
-    /** Each copy of a result is on the disk of a hub. */
     private int publish(ReplicaHost device) {
-      Future<PublishResult> result = net.publish(device, twoCopies());
+      return publish(device, twoCopies());
+    }
+
+    /** Each copy of a result is on the disk of a hub. */
+    private int publish(ReplicaHost device, PublishOptions options) {
+      Future<PublishResult> result = net.publish(device, options);
       if (!result.succeeded()) {
         world.fail("HR2", device + " can't publish: " + result);
         return 0;
@@ -129,13 +137,15 @@ public final class HubRoleSchedule implements Schedule {
       if (choices.oneIn(2)) {
         net.restart(net.replicas.hosts.get(choices.pick(3)));
       }
-      ReplicaHost hub = net.runningHubs().get(0);
-      net.await(
-          "HR5",
-          120,
-          () -> net.directDevice.isConnectedTo(hub.node) && net.gateway.isConnectedTo(hub.node),
-          () -> "a device or gateway does not find " + hub);
-      net.run(70);
+      net.run(choices.among(0, 20, 70));
+      for (ReplicaHost device : net.devices) {
+        long begun = world.now();
+        publish(device, twoCopies().setTimeout(Duration.ofSeconds(90)));
+        require(
+            "HR5",
+            world.now() - begun < FAILOVER_SECONDS * SECOND,
+            device + " reaches the other hub only after " + (world.now() - begun) / SECOND + " s");
+      }
       for (ReplicaHost device : net.devices) {
         int slow = 0;
         for (int i = 0; i < 12; i++) {
