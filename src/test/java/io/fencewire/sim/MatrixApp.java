@@ -19,6 +19,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** The consumer of a {@link MatrixCell}. It opens at each start, and reports to the {@link MatrixChecker}. */
 final class MatrixApp {
@@ -28,31 +29,46 @@ final class MatrixApp {
   private final MatrixChecker checker;
   private final ConsumerKind kind;
   private final boolean deliversLate;
+  private final boolean hasStandbys;
   private BooleanSupplier isCaughtUp = () -> true;
 
-  MatrixApp(MatrixNetwork network, MatrixChecker checker, ConsumerKind kind) {
+  MatrixApp(MatrixNetwork network, MatrixChecker checker, MatrixCell cell) {
     this.network = network;
     this.checker = checker;
-    this.kind = kind;
+    this.kind = cell.consumer();
+    // After a rollback a standby would return the offsets, so the group would need nothing again.
+    hasStandbys = kind == ConsumerKind.GROUP
+        && cell.loss() != MatrixCell.Loss.ROLLBACK
+        && network.hubs.size() > 1
+        && network.world.choices().oneIn(2);
     // A group's configuration has no such option.
     deliversLate = kind == ConsumerKind.READER && network.world.choices().oneIn(2);
   }
 
-  /** Sets what the hosts run when they start. */
+  /** Sets what the hosts run when they start. The instance names only the first of a group's hubs. */
   void install() {
     ReplicaHost reader = network.reader;
     network.consumer.onStart = this::open;
     if (kind == ConsumerKind.GROUP) {
+      List<ReplicaHost> hubs = hasStandbys
+          ? Stream.concat(Stream.of(reader), network.hubs.stream()).distinct().toList()
+          : List.of();
+      hubs.forEach(hub -> hub.groups = () -> groupHub(hub, hubs));
       reader.groups = () -> {
         checker.restarted();
-        return new GroupHub(reader.node.name(), id(reader))
-            .add(
-                NAME,
-                TOPIC,
-                List.of(id(network.consumer)),
-                options().setHandlerTimeout(Duration.ofMinutes(1)));
+        return groupHub(reader, hubs);
       };
     }
+  }
+
+  private GroupHub groupHub(ReplicaHost host, List<ReplicaHost> hubs) {
+    return new GroupHub(host.node.name(), id(host))
+        .add(
+            NAME,
+            TOPIC,
+            List.of(id(network.consumer)),
+            options().setHandlerTimeout(Duration.ofMinutes(1)))
+        .setHubs(NAME, hubs.stream().map(SiteNetwork::id).toList());
   }
 
   /** False for a replay that is not caught up, and for a table that is not complete. */

@@ -86,7 +86,7 @@ public final class MatrixSchedule implements Schedule {
       choices = world.choices();
       network = new MatrixNetwork(world, cell);
       checker = new MatrixChecker(network, cell.consumer());
-      app = new MatrixApp(network, checker, cell.consumer());
+      app = new MatrixApp(network, checker, cell);
       author = new MatrixAuthor(network);
       isSubscriber = cell.consumer() == ConsumerKind.SUBSCRIBER;
     }
