@@ -22,7 +22,7 @@ import java.util.List;
 
 /**
  * An instance of the group "billing", which books each order once: {@code BillingVerticle CONFIG_FILE}. The file is JSON
- * with {@code database} (a connection URI), {@code hub} (an identity) and {@code node} (the node's configuration).
+ * with {@code database} (a connection URI), either {@code hubRole} or {@code hub} (an identity), and {@code node} (the node's configuration).
  */
 public final class BillingVerticle extends VerticleBase {
   // One statement is one transaction. Only new rows reach the balances.
@@ -53,8 +53,12 @@ public final class BillingVerticle extends VerticleBase {
   public Future<?> start() {
     PgConnectOptions address = PgConnectOptions.fromUri(config().getString("database"));
     Pool database = Pool.pool(vertx, address, new PoolOptions());
-    ConsumerOptions how =
-        new ConsumerOptions().setHubs(PeerId.parse(config().getString("hub"))).setMaxBatchSize(500);
+    ConsumerOptions how = new ConsumerOptions().setMaxBatchSize(500);
+    if (config().containsKey("hubRole")) {
+      how.setHubRole(config().getString("hubRole"));
+    } else {
+      how.setHubs(PeerId.parse(config().getString("hub")));
+    }
     FencewireOptions options = new FencewireOptions(config().getJsonObject("node"));
 
     // An instance that can't reach the tables must not join: it would fail every batch.
