@@ -32,7 +32,7 @@ final class LanPeerTable {
   /** An entry lasts for three beacon intervals. */
   static final long AGE_NANOS = 90_000_000_000L;
 
-  /** After so many failed dials in a row, an entry is hidden until its next beacon. */
+  /** After so many failed dials in a row, an entry is hidden until its next beacon. A timeout does not count: the node may be busy. */
   static final int FAILURES_MAX = 3;
 
   /** How many addresses of one identity a route lookup gets. */
@@ -121,7 +121,8 @@ final class LanPeerTable {
     Entry entry = entries.get(address);
     if (entry != null) {
       entry.isVerified = entry.peer.identity().equals(authenticated);
-      entry.failures = entry.isVerified ? 0 : entry.failures + 1;
+      boolean mayBeBusy = refusal != null && RedialPolicy.mayBeBusy(refusal);
+      entry.failures = entry.isVerified ? 0 : entry.failures + (mayBeBusy ? 0 : 1);
       lastFailure =
           refusal == null ? "" : address + ": " + NoPeerReporter.cause(refusal, answer.detail());
     }

@@ -59,6 +59,17 @@ class LanPeerTableTest {
   }
 
   @Test
+  void aNodeThatIsTooBusyForItsHandshakesStays() {
+    table.heard(honest, 0);
+    for (int i = 0; i < LanPeerTable.FAILURES_MAX; i++) {
+      table.dialed(
+          honest.target(), ConnectAnswer.refused(null, CloseReason.HANDSHAKE_TIMEOUT, "", 0), 0);
+    }
+
+    assertThat(table.peers(0)).containsExactly(honest);
+  }
+
+  @Test
   void aFalseBeaconWithANodesIdentityComesAfterItsVerifiedAddress() {
     table.heard(honest, 0);
     verify(honest);
