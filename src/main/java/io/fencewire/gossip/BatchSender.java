@@ -135,6 +135,9 @@ final class BatchSender {
   /** The other end requests batches, and perhaps all that follow. */
   void wants(LogRange range, @Nullable LogState log, boolean follow, long now) {
     PeerLogState known = link.stateOf(range.log());
+    if (log != null && range.from() <= log.seen()) {
+      control.lacked(now);
+    }
     if (log != null && isStandbyFor(log, now) && range.from() <= log.seen()) {
       known.markUnsent(log.seen());
       sendDirectly(now); // the primary does not reach it
@@ -432,6 +435,10 @@ final class BatchSender {
         ? known.mayReport(now)
         : mode == PeerLogState.Mode.TRIAL || log.isCarrier(now)) {
       control.announce(log, now);
+    } else if (known.hasOtherSource() && !ours && link.forwardsAll() && isLone(entry)) {
+      if (control.announceOrSample(log, now)) {
+        known.postponed(entry.number());
+      }
     } else {
       control.announceLater(log, now);
     }

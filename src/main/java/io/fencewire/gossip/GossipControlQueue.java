@@ -37,6 +37,12 @@ final class GossipControlQueue {
   private static final long PAUSE_NANOS = 10_000_000L;
 
   private static final long POSTPONE_NANOS = 60_000_000_000L;
+  /** So many logs in an announcement show a peer whether its other source works. */
+  private static final int SAMPLES = 4;
+
+  /** For this long after a peer has lacked a batch, it is told of all logs. */
+  private static final long DOUBT_NANOS = 10_000_000_000L;
+
   private static final int RANGES_PER_LOG = 4;
 
   /** How many sent messages are kept for a retry. */
@@ -45,6 +51,8 @@ final class GossipControlQueue {
   private final Set<LogState> unannounced = new LinkedHashSet<>();
   private final Set<LogState> postponed = new LinkedHashSet<>();
   private long postponedUntil;
+  private boolean hasSampled;
+  private @Nullable Long lackedAt;
   private long unannouncedSince;
   private @Nullable Long announceAt;
   private boolean urgent;
@@ -81,6 +89,30 @@ final class GossipControlQueue {
     postponed.add(log);
     announceAt = unannounced.isEmpty() ? null : announceAt;
     return true;
+  }
+
+  /**
+   * Announces a log that the peer gets from another node. Of a fleet's logs a sample is due soon, and
+   * the others within a minute. Returns whether this one is postponed.
+   */
+  boolean announceOrSample(LogState log, long now) {
+    if (unannounced.size() < SAMPLES
+        || unannounced.contains(log)
+        || (lackedAt != null && now - lackedAt < DOUBT_NANOS)) {
+      announceLater(log, now);
+      return false;
+    }
+    postponedUntil = postponed.isEmpty() ? now + POSTPONE_NANOS : postponedUntil;
+    postponed.add(log);
+    hasSampled = true;
+    return true;
+  }
+
+  /** The peer has lacked a batch. Its other source may have failed, so it is told what the samples left out. */
+  void lacked(long now) {
+    lackedAt = now;
+    postponedUntil = hasSampled ? now : postponedUntil;
+    hasSampled = false;
   }
 
   /** The read rights have changed. Drops what is queued about other logs, and outdated filters. */

@@ -11,6 +11,7 @@ final class PeerLogState {
 
   private final LogId log;
   private @Nullable Mode mode;
+  private boolean hasOtherSource; // it has asked us not to send this log
   private boolean stopped; // we have asked it not to send this log
 
   // It has announced these. A range from 1 to 0 is empty.
@@ -145,11 +146,18 @@ final class PeerLogState {
   /** It gets this log from another node. */
   void stop() {
     mode = Mode.ANNOUNCE;
+    hasOtherSource = true;
+  }
+
+  /** Whether it has said so, and has not asked for the log since. */
+  boolean hasOtherSource() {
+    return hasOtherSource;
   }
 
   /** It asks for batches, and perhaps for all that follow. What is not here yet is sent later. */
   void asks(long from, long to, boolean follow) {
     mode = follow ? Mode.PUSH : mode;
+    hasOtherSource = false;
     askedFrom = from;
     askedTo = to;
     unsentFrom = Math.max(unsentFrom, from); // it does not wait for older ones from us

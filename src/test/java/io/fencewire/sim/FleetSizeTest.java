@@ -51,4 +51,42 @@ class FleetSizeTest {
     assertThat(device).as("a push, its acknowledgement, and pings of two hubs").isLessThan(860);
     assertThat(core).as("two copies and one announcement").isLessThan(920);
   }
+
+  /** All bytes for one message, with packet headers. Each device is connected to every hub. */
+  private static long bytesPerMessage(int hubs, int devices) {
+    HubFleet fleet =
+        new HubFleet(new World(new SeededChoices(1), Trace.silent()), hubs, devices, true);
+    fleet.join();
+    fleet.publish(3, 1);
+    long before = fleet.coreBytes();
+    long device = fleet.bytesOf(() -> fleet.publish(6, 1));
+    long core = (fleet.coreBytes() - before) / devices;
+    fleet.checkOrders();
+    assertThat(fleet.world.violation()).isNull();
+    return (device + core) / 6;
+  }
+
+  /** {@code -Dfleet.devices=300} measures a larger fleet. */
+  @Test
+  void twoHubsCostAtMostOneAndAHalfTimesTheBytesOfOne() {
+    int devices = Integer.getInteger("fleet.devices", 100);
+    long one = bytesPerMessage(1, devices);
+    long two = bytesPerMessage(2, devices);
+    System.out.println(
+        devices + " devices: " + one + " bytes a message with one hub, " + two + " with two");
+    assertThat(two).isLessThanOrEqualTo(one * 3 / 2);
+  }
+
+  @Test
+  void aBackendThatIsCutOffFromOneHubGetsAllOrdersFromTheOther() {
+    HubFleet fleet = new HubFleet(new World(new SeededChoices(1), Trace.silent()), 2, 24, true);
+    fleet.join();
+    fleet.publish(3, 1);
+
+    fleet.network.net.cut(fleet.hubs.get(0).address, fleet.backend.address, true);
+    fleet.publish(1, 1);
+
+    fleet.checkOrders();
+    assertThat(fleet.world.violation()).isNull();
+  }
 }
