@@ -114,12 +114,13 @@ public enum FileKind {
       "fwprofil",
       Layout.SNAPSHOT,
       "a removal asks more nodes until they have connected again"),
-  /** What an owner has signed. */
+  /** The hubs that a member knows. */
   HUBS(
       "hubs",
       "fwhublst",
       Layout.SNAPSHOT,
       "the node dials only its bootstrap addresses until a peer has reported the hubs again"),
+  /** What an owner has signed. */
   HISTORY(
       "history", "fwsigned", Layout.SNAPSHOT, "restore the folder, or recover with the root key");
 
