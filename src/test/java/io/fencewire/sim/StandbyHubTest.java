@@ -284,6 +284,52 @@ class StandbyHubTest {
   }
 
   @Test
+  void aGroupThatGetsAStandbyKeepsItsStart() {
+    Set<MessageId> history = startWithHistory();
+    ReplicaHost first = site.hubs.get(0);
+    Supplier<GroupHub> shared = first.groups;
+    first.groups =
+        () -> new GroupHub(first.node.name(), id(first)).add(GROUP, TOPIC, List.of(), site.options);
+    first.start();
+    site.net.run(5);
+    first.stop(() -> first.groups = shared);
+    site.net.run(5);
+    site.net.start();
+    site.net.run(10);
+    active().crash(true);
+    publishAndWait(1, 1, false);
+    finish();
+    assertThat(site.handled.keySet()).doesNotContainAnyElementsOf(history);
+  }
+
+  /** The till keeps little, so the first hub alone has most of the early orders. */
+  @ParameterizedTest
+  @ValueSource(ints = {120, 700})
+  void whatOnlyTheAbsentHubHasWaitsForItAndIsDeliveredWhenItReturns(int absenceSeconds) {
+    site.net.refuse(site.till, TOPIC, 1 << 20);
+    site.till.memoryBytes = 4 << 10;
+    site.padding = 30_000;
+    site.workers.forEach(worker -> worker.onStart = started -> {});
+    site.net.start();
+    ReplicaHost first = site.hubs.get(0);
+    ReplicaHost second = site.hubs.get(1);
+    second.crash(false);
+    publishAndWait(60, 1, false);
+    first.crash(false);
+    second.start();
+    onApp(site.workers.get(0), () -> site.join(site.workers.get(0)));
+    site.net.run(absenceSeconds);
+    assertThat(site.handled.isEmpty())
+        .as("later orders wait for ten minutes")
+        .isEqualTo(absenceSeconds < 600);
+
+    first.start();
+    finish();
+    assertThat(site.net.get(second, peers -> peers.skipped(TOPIC, GROUP)).isEmpty())
+        .isEqualTo(absenceSeconds < 600);
+  }
+
+  @Test
   void aStandbyThatHasNeverSynchronizedSkipsNothing() {
     Set<MessageId> history = startWithHistory();
     site.hubs.get(1).start();

@@ -128,7 +128,7 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
         access.name(),
         EnvelopeCodec.RAW,
         (author, problem) -> {},
-        access.hubs().isEmpty() ? options : options.fromOldest(),
+        access.hubs().isEmpty() ? options : options.withStandbys(),
         new DispatchPolicy(
             this, true, DispatchPolicy.READ_AHEAD_MAX, true, DispatchPolicy.READ_AHEAD_MAX),
         this::call);

@@ -273,6 +273,12 @@ final class GroupFailover {
     return other == null || isSilent(other, now);
   }
 
+  /** Whether a silent hub was heard within this time. One that was never heard counts from when it became known. */
+  boolean hasLostHubWithin(long millis, long now) {
+    return others.values().stream()
+        .anyMatch(other -> isSilent(other, now) && now - other.heardAt < millis);
+  }
+
   /** Whether another hub has just said that it delivers. */
   boolean hasActiveRival(long now) {
     return others.values().stream()

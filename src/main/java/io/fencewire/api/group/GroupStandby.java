@@ -7,7 +7,9 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.ReaderCommand;
 import io.fencewire.bus.message.ReaderMessage;
+import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Role;
 import io.fencewire.policy.HubRole;
 import io.fencewire.protocol.wire.GroupMessage;
 import io.fencewire.protocol.wire.GroupMessage.HubPhase;
@@ -39,6 +41,9 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
   /** A hub that shuts down waits this long for the others to take its last changes. */
   private static final long HANDOVER_MILLIS = 3_000;
 
+  /** For this long after a hub was last heard, a hole waits for it. Later messages of that author wait too. */
+  private static final long HOLE_MILLIS = 600_000;
+
   private final NodeBus bus;
   private final PeerId self;
   private final GroupAccess access;
@@ -59,6 +64,7 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
   private boolean isStartOpen;
   private boolean isOutdated;
   private boolean isReading;
+  private boolean awaitsHub;
   private long stoppedAt;
   private volatile String finding = "";
 
@@ -198,6 +204,7 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
     if (phase == HubPhase.ACTIVE && isStartOpen && skipped.isComplete()) {
       skipHistory(now);
     }
+    awaitHub(failover.hasLostHubWithin(HOLE_MILLIS, now));
     boolean wasReading = isReading;
     isReading = (isDelivering() && !isStartOpen) || (wasReading && delivery.hasCalls());
     if (isReading != wasReading) {
@@ -214,6 +221,15 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
     if (phase == HubPhase.STOPPED
         && (replicator.hasHandedOver() || now - stoppedAt >= HANDOVER_MILLIS)) {
       left.tryComplete();
+    }
+  }
+
+  private void awaitHub(boolean isAwaited) {
+    if (isAwaited != awaitsHub) {
+      awaitsHub = isAwaited;
+      bus.publish(
+          bus.addresses().role(Role.GOSSIP),
+          new SyncMessage.AwaitedHub(access.name(), isAwaited ? access.selector() : null));
     }
   }
 
@@ -295,6 +311,7 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
   }
 
   void close() {
+    awaitHub(false);
     replicator.close();
     removeCheck.run();
     bus.stop(seeks).onFailure(bus.reporter());

@@ -29,11 +29,20 @@ public record ReaderSettings(
     @Nullable Handler<Throwable> exceptionHandler,
     Consumer<BooleanSupplier> voidDelegate,
     @Nullable Consumer<Predicate<Envelope<?>>> expiryDelegate) {
-  /** The same for a new reader that begins with the oldest message. */
-  public ReaderSettings fromOldest() {
+  /**
+   * Those of a group with standby hubs. Its hubs decide together where it begins. A late message may have waited at
+   * another hub, and is delivered.
+   */
+  public ReaderSettings withStandbys() {
+    RetryPolicy retries = new RetryPolicy(
+        retryPolicy.maxAttempts(),
+        retryPolicy.firstBackoffMillis(),
+        retryPolicy.maxBackoffMillis(),
+        retryPolicy.timeoutMillis(),
+        true);
     return new ReaderSettings(
         false,
-        retryPolicy,
+        retries,
         gaps,
         expiredHandler,
         statusHandler,

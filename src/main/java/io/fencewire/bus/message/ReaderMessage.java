@@ -92,6 +92,13 @@ public sealed interface ReaderMessage extends BusRecord {
           null);
     }
 
+    /** The same in another generation. */
+    public ReaderProgress inGeneration(long other) {
+      return new ReaderProgress(
+          topic, name, other, start, starts, offsets, skipped, missed, recovered, letters, attempts,
+          finished);
+    }
+
     /** The same with these attempts and finished messages. */
     public ReaderProgress with(@Nullable Attempts otherAttempts, List<LogRange> otherFinished) {
       return new ReaderProgress(

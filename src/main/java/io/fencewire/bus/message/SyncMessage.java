@@ -434,6 +434,13 @@ public sealed interface SyncMessage extends BusRecord {
   record ConfiguredPeers(List<PeerId> peers) implements SyncMessage {}
 
   /**
+   * Another hub of a consumer group has just gone silent, so a hole in the group's topics may be a message that only that hub has. Not answered.
+   *
+   * @param selector the group's topic or pattern; null when no hub is awaited any more
+   */
+  record AwaitedHub(String group, @Nullable String selector) implements SyncMessage {}
+
+  /**
    * The gateway that a device uses. Its other gateways stand by. Each gossip instance publishes {@link GatewayFaults} in return.
    *
    * @param gateway null if all stand by

@@ -96,7 +96,8 @@ final class ReaderCommands {
       }
       return new GroupMigrator(readers, sync, ends, steadyMillis)
           .adopt(call.topic(), call.name())
-          .map(Done::new);
+          .compose(count -> (group.hasStandbys() ? keepStart(call) : Future.succeededFuture())
+              .map(new Done(count)));
     }
     if (command instanceof Open open) {
       return readers.findOrCreate(call.topic(), call.name(), open.isFromNow()).map(store -> {
@@ -229,6 +230,18 @@ final class ReaderCommands {
             .compose(reply -> reply instanceof ReaderMessage.Refusal refusal
                 ? Future.failedFuture(refusal.reason())
                 : Future.succeededFuture());
+  }
+
+  /** A new hub's reader begins with the oldest message, and the earlier start wins within a generation. So a group that has skipped its history gets the next one. */
+  private Future<?> keepStart(ReaderCall group) {
+    return readers.loadIfUnnamed(group.topic(), group.name()).compose(loaded -> {
+      ReaderStore store = readers.find(group.topic(), group.name());
+      ReaderMessage.ReaderProgress was =
+          store == null ? null : store.progress(steadyMillis.getAsLong());
+      return was == null || was.generation() > 0 || was.start() == null
+          ? Future.succeededFuture()
+          : readers.merge(was.inGeneration(1));
+    });
   }
 
   /** It is a seek, so it replaces the offsets of a hub that has taken over without knowing this start. */

@@ -1,6 +1,7 @@
 package io.fencewire.storage.copy;
 
 import io.fencewire.bus.message.RuleStatus;
+import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AckQuery;
 import io.fencewire.bus.message.SyncMessage.LogAck;
 import io.fencewire.bus.message.SyncMessage.OffsetRequest;
@@ -11,6 +12,7 @@ import io.fencewire.common.RangeSet;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.journal.Backpressure;
 import io.fencewire.storage.journal.JournalOptions;
@@ -23,6 +25,7 @@ import io.fencewire.storage.replica.ReplicaContext;
 import io.fencewire.storage.replica.ReplicationPort;
 import io.fencewire.storage.replica.TaskScheduler;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -48,6 +51,8 @@ public final class BacklogRegistry implements BatchAdmission {
   private final OffsetServer server;
   private final TaskScheduler.Task save;
   private final Map<RetentionClass, RuleBacklog> backlogs = new LinkedHashMap<>();
+  // The topics of the groups that wait for a silent hub.
+  private final Map<String, TopicSelector> awaitedHubs = new HashMap<>();
   private StorageRules rules = StorageRules.NONE;
   private @Nullable LogRange published;
   private boolean isDirty;
@@ -221,9 +226,16 @@ public final class BacklogRegistry implements BatchAdmission {
     }
   }
 
+  /** See {@link SyncMessage.AwaitedHub}. */
+  public void awaitHub(String group, @Nullable String selector) {
+    awaitedHubs.compute(
+        group, (same, before) -> selector == null ? null : TopicSelector.of(selector));
+  }
+
   @Override
   public boolean isExpected(LogIndex log, long batch) {
-    return server.isExpected(log, batch);
+    return server.isExpected(log, batch)
+        || awaitedHubs.values().stream().anyMatch(group -> group.matches(log.topic().name));
   }
 
   private void changed() {

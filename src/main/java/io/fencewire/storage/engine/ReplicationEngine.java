@@ -457,6 +457,9 @@ public final class ReplicationEngine {
       replicas.offered(found);
     } else if (message instanceof ConfiguredPeers known) {
       replicas.configured(known.peers());
+    } else if (message instanceof SyncMessage.AwaitedHub hub) {
+      backlogs.awaitHub(hub.group(), hub.selector());
+      replicas.changed();
     } else if (message instanceof DialFailed dial) {
       replicas.dialFailed(dial.mayBeBusy());
     } else if (message instanceof ListTopic list) {

@@ -14,6 +14,6 @@ public interface BatchAdmission {
 
   boolean isDeferred(LogIndex log);
 
-  /** Whether another node's rule, which waits for a reader here, still expects a batch that no replica lists. */
+  /** Whether another node's rule, which waits for a reader here, still expects a batch that no replica lists. So does a group whose other hub is silent. */
   boolean isExpected(LogIndex log, long batch);
 }

@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  *   <tr><td>TRANSFER<td>any replica that lists the next batch, and this node's validator and disk<td>{@link #forTransfer}
  *   <tr><td>GRACE_PERIOD<td>such a replica or member that is out of reach; any peer, if the last has left<td>{@link #forTransfer}, {@link #forCatalog}, {@link #beforeHoleRound}
  *   <tr><td>LIVE_REPAIR<td>the peers that gossip has asked for a batch<td>{@link #beforeGap}, {@link #forLiveRepair}
- *   <tr><td>DEFERRED<td>the batch's author, while a hub's retention rule still expects it for this reader<td>{@link #beforeGap}
+ *   <tr><td>DEFERRED<td>the batch's author, while a hub's retention rule still expects it for this reader; a group's silent hub<td>{@link #beforeGap}
  *   <tr><td>MANIFEST<td>any peer that has the manifest<td>{@link #FOR_MANIFEST}
  *   <tr><td>DISK<td>this node, to read and deliver what it stores<td>{@link #forCursor}
  * </table>
