@@ -12,9 +12,11 @@ import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.SyncStatus;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,11 +59,58 @@ class GatewayTest {
     }
   }
 
+  /** The device waits a few seconds for its second gateway before it uses the first. */
+  @Test
+  @Tag("slow")
+  void aDeviceThatClosesBeforeItHasChosenAGatewayDeliversItsMessages(@TempDir Path folder) {
+    try (PrivateNetworkFixture net = new PrivateNetworkFixture(folder)) {
+      Node gateway = net.connect(
+          net.start(net.replica("gateway")
+              .setInvitation(net.firstInvitation)
+              .set("gossip.gateway", true)),
+          net.hub);
+      Node device = net.start(net.options("device")
+          .setInvitation(net.firstInvitation)
+          .setPreferGateway(true)
+          .set("peers.trusted", JsonArray.of(gateway.address(), "127.0.0.1:1")));
+
+      net.until(
+          () -> await(device.health()).toJson().getJsonObject("uplink").getInteger("gateways"),
+          1,
+          "gateways");
+      publish(device, "sales", "tea");
+      await(device.close());
+
+      net.until(() -> replay(net.hub, "sales"), List.of("tea"), "the hub's messages");
+    }
+  }
+
   private static Node startEdge(PrivateNetworkFixture net, String name) {
     return net.start(net.replica(name)
         .setInvitation(net.firstInvitation)
         .set("gossip.edge", true)
         .set("peers.inbound", 0));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"edge, false, gossip.edge", "gateway, true, peers.preferGateway"})
+  void anOptionThatContradictsFailoverIsNamed(String key, boolean value, String named) {
+    JsonObject options = JsonObject.of(
+        "peers", JsonObject.of("preferGateway", true), "gossip", JsonObject.of(key, value));
+
+    assertThatThrownBy(() -> NodeOptions.fromJson(options))
+        .hasMessageContainingAll(named, "is wrong");
+  }
+
+  @Test
+  void aDeviceWithFailoverIsAnEdgeNodeThatDialsOneHub() {
+    NodeOptions options =
+        NodeOptions.fromJson(new FencewireOptions().setPreferGateway(true).toJson());
+
+    assertThat(options.server().profile().isEdge()).isTrue();
+    assertThat(options.gossip().prefersGateway()).isTrue();
+    assertThat(options.refresh().prefersGateway()).isTrue();
+    assertThat(options.refresh().dialled()).isOne();
   }
 
   @ParameterizedTest

@@ -142,8 +142,18 @@ final class GossipReceiver {
     boolean isCopy = validation.came(link, batch, new Arrived(), now);
     if (isCopy) {
       link.brought(batch.log(), batch.number());
-      sources.second(logs.get(batch.log()), link, batch);
+      LogState log = logs.get(batch.log());
+      if (log != null && isHandedBack(log) && !wanted.isDownlink(link)) {
+        log.source().set(link, now);
+      }
+      sources.second(log, link, batch);
     }
+  }
+
+  /** Whether a device has given this gateway another author's log, as after a failover. What follows comes from the hub. */
+  private boolean isHandedBack(LogState log) {
+    GossipLink source = log.source().link();
+    return source != null && wanted.isDevice(source) && !log.id().author().equals(source.peer());
   }
 
   /** Whether a push with a time to live may have waited in the socket. Its age lacks that time. */

@@ -109,6 +109,7 @@ final class LingerTimer {
   }
 
   private void poll(long end, Promise<Void> done) {
+    gossip.filters().chooseForStop();
     if (gossip.hasUndelivered() && nanoTime.getAsLong() - end < 0) {
       context.owner().setTimer(POLL_MILLIS, due -> turns.accept(() -> poll(end, done)));
       return;

@@ -8,6 +8,7 @@ import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.TopicFilter;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -142,6 +143,20 @@ final class TopicFilterExchange {
     }
   }
 
+  /** A node that stops has no refresher any more. If that has not chosen yet, its last messages take any gateway. */
+  void chooseForStop() {
+    if (choice != null && dialled().stream().noneMatch(TopicFilterExchange::isUsedUplink)) {
+      gateways()
+          .min(Comparator.comparing(link -> !link.isResponsive()
+              || Objects.requireNonNull(link.filter()).hubs().isEmpty()))
+          .ifPresent(link -> choose(new GatewayChoice(link.peer(), false)));
+    }
+  }
+
+  private static boolean isUsedUplink(GossipLink link) {
+    return link.forwardsAll() || (isToGateway(link) && !link.isUnused());
+  }
+
   /** The hubs of this edge node have other ranks. */
   void hubsRanked() {
     if (servesFailover) {
@@ -202,8 +217,7 @@ final class TopicFilterExchange {
     }
     Map<PeerId, List<PeerId>> gateways = new LinkedHashMap<>();
     // While a device has yet to choose, its cursors wait as if the gateways had no hub.
-    boolean hasChosen = dialled.stream()
-        .anyMatch(link -> link.forwardsAll() || (isToGateway(link) && !link.isUnused()));
+    boolean hasChosen = dialled.stream().anyMatch(TopicFilterExchange::isUsedUplink);
     for (GossipLink link : dialled) {
       if (isToGateway(link)
           && wanted.isEdge()

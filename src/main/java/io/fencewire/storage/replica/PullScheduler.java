@@ -33,6 +33,9 @@ public final class PullScheduler {
   /** A log is left to gossip for no longer without progress. */
   private static final long GOSSIP_MILLIS = 120_000;
 
+  /** A peer in reserve is pulled from only after this time. Gossip forwards no pulled batch to subscribers elsewhere. */
+  private static final long RESERVE_MILLIS = 8_000;
+
   private static final Comparator<SourceQueue> BEST_FIRST = Comparator.comparing(
           (SourceQueue one) -> !one.replica.isTrusted())
       .thenComparing(one -> !one.replica.isConnected())
@@ -207,8 +210,9 @@ public final class PullScheduler {
   }
 
   private List<LogRange> lacking(LogIndex log, LogIndex.Listing listing, int max) {
-    if (listing.table() != null || !(gossip.wants(log.topic().name) || store.isOwn(log))) {
-
+    if (listing.table() != null
+        || !(gossip.wants(log.topic().name) || store.isOwn(log))
+        || replicas.topology().usesOtherGateway(listing.replica())) {
       return List.of();
     }
     List<LogRange> ranges = new ArrayList<>(0);
@@ -378,6 +382,9 @@ public final class PullScheduler {
     if (!ranges.isEmpty() && isLeftToGateway(log, listing, ranges.get(0).from())) {
       return List.of();
     }
+    if (!ranges.isEmpty() && isLeftToUsedHub(log, listing.replica())) {
+      return List.of();
+    }
     SourceQueue source = queue(log, listing.replica());
     if (!ranges.isEmpty() && inFlight.getOrDefault(log, source) != source) {
       contended.add(log);
@@ -427,6 +434,24 @@ public final class PullScheduler {
     long before = deferral.leftToGateway;
     deferral.leftToGateway = Math.max(before, first);
     return gateway.defersPull(before > 0 && first > before);
+  }
+
+  /** The hub in use may be dead. A request shows that in time, and gossip then moves to the reserve. */
+  private boolean isLeftToUsedHub(LogIndex log, ReplicaState source) {
+    ReplicaTopology topology = replicas.topology();
+    if (!topology.isInReserve(source.peer())) {
+      return false;
+    }
+    long since = defer(log).since;
+    for (ReplicaState hub : topology.copyHubs()) {
+      if (!topology.isInReserve(hub.peer())
+          && hub.catalog().readSince() < since
+          && !hub.catalog().isRequested()) {
+        hub.catalog().requested();
+        replicas.changed();
+      }
+    }
+    return clock.now() - since < RESERVE_MILLIS;
   }
 
   private Deferral defer(LogIndex log) {

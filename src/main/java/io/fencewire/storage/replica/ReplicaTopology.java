@@ -183,16 +183,20 @@ public final class ReplicaTopology {
 
   // Catalogs.
 
-  /**
-   * The topics of which this node reads a replica's catalog; null for all. A gateway takes all that its devices have,
-   * unless they use another gateway.
-   */
+  /** The topics of which this node reads a replica's catalog; null for all. A gateway takes all that its devices have. */
   @Nullable
   TopicFilter topicsToList(ReplicaState replica) {
-    TopicFilter theirs = links.filterOf(replica.peer());
-    return links.isDownlink(replica.peer()) && theirs != null && !theirs.isStandby()
+    return links.isDownlink(replica.peer())
+            && links.filterOf(replica.peer()) != null
+            && !usesOtherGateway(replica)
         ? null
         : links.filter();
+  }
+
+  /** Whether this is a standby gateway of a replica, and so fetches nothing from it. */
+  boolean usesOtherGateway(ReplicaState replica) {
+    TopicFilter theirs = links.isDownlink(replica.peer()) ? links.filterOf(replica.peer()) : null;
+    return theirs != null && theirs.isStandby();
   }
 
   /** The topics of which a peer wants notices; null for all. */
@@ -390,9 +394,9 @@ public final class ReplicaTopology {
     return filter == null || (filter.matches(topic) && !links.isUnused(peer));
   }
 
-  /** Whether it is not known yet which topics a new peer gets. */
+  /** Whether it is not known yet which topics a new peer gets. A gateway gets none until the device has chosen one. */
   public boolean awaitsTopicsOf(PeerId peer) {
-    return links.awaitsFilter(peer);
+    return links.awaitsFilter(peer) || (links.isUnused(peer) && isCache(peer));
   }
 
   /** Whether a peer only caches own messages on their way to the {@link #storesBehindCaches}. */

@@ -1,0 +1,171 @@
+package io.fencewire.refresh;
+
+import static io.fencewire.refresh.Stage.address;
+import static io.fencewire.refresh.Stage.id;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.bus.message.DirectMessage.Reached;
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.ConnectionToken;
+import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.Direction;
+import io.fencewire.peer.TrustedPeer;
+import io.fencewire.protocol.wire.TopicFilter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** A device that prefers a gateway, among peers that come and go. */
+class GatewaySelectorTest {
+  private static final int HUB = 1;
+  private static final int FIRST = 2;
+  private static final int SECOND = 3;
+
+  private final Set<Integer> down = new HashSet<>();
+  private final Set<Integer> forwardsNothing = new HashSet<>();
+  private final List<Integer> dialled = new ArrayList<>();
+  private Stage stage = device(List.of(HUB), List.of(FIRST, SECOND));
+
+  @Test
+  void withAGatewayItNeverDialsTheHub() {
+    run(600);
+
+    assertThat(dialled).containsExactlyInAnyOrder(FIRST, SECOND);
+    assertThat(stage.refresh.gatewayChoice().gateway()).isEqualTo(id(FIRST));
+    assertThat(stage.refresh.uplink().problem()).isEmpty();
+  }
+
+  @Test
+  void aGatewayAmongTheBootstrapAddressesIsFoundAndTheHubIsLeft() {
+    stage = device(List.of(HUB, FIRST), List.of());
+    run(60);
+
+    assertThat(peers()).containsExactly(FIRST);
+    assertThat(dialled).containsExactlyInAnyOrder(HUB, FIRST);
+  }
+
+  @Test
+  void aLostGatewayIsNamedWhileTheOtherServes() {
+    run(10);
+    down.add(FIRST);
+    run(10);
+
+    assertThat(stage.refresh.gatewayChoice().gateway()).isEqualTo(id(SECOND));
+    assertThat(dialled).doesNotContain(HUB);
+    assertThat(stage.refresh.uplink().lostGateways()).isOne();
+    assertThat(stage.refresh.uplink().problem())
+        .contains("lost 1 of its 2 gateways", address(FIRST).toString());
+  }
+
+  @Test
+  void aGatewayThatKeepsFailingIsUsedLessAndLess() {
+    down.add(SECOND);
+    int returns = 0;
+    for (int round = 0; round < 20; round++) {
+      down.remove(FIRST);
+      run(30);
+      returns += stage.refresh.uplink().isFallback() ? 0 : 1;
+      down.add(FIRST);
+      run(5);
+      assertThat(peers()).containsExactly(HUB);
+    }
+    assertThat(returns).isEqualTo(3);
+
+    down.remove(FIRST);
+    run(60);
+    assertThat(peers()).containsExactly(FIRST);
+  }
+
+  @Test
+  void aGatewayThatForwardsNothingIsLeftUntilItDoes() {
+    stage = device(List.of(HUB), List.of(FIRST));
+    forwardsNothing.add(FIRST);
+    run(20);
+    for (int minute = 0; minute < 30; minute++) {
+      assertThat(peers()).contains(HUB);
+      run(60);
+    }
+    assertThat(dialled).containsExactly(FIRST, HUB);
+    assertThat(stage.refresh.uplink().problem()).contains("no hub answers through it");
+
+    forwardsNothing.clear();
+    run(60);
+    assertThat(peers()).containsExactly(FIRST);
+  }
+
+  @Test
+  void aGatewayWithoutUplinkNamesItsHubAndGivesNoAdviceAboutItsDevices() {
+    stage = new Stage(Stage.options(1, List.of(address(HUB)), List.of()), 1);
+    stage.asEdge(4, Direction.INBOUND, TopicFilter.NONE, TopicFilter.ofGateway(Stream.empty()));
+    down.add(HUB);
+    run(15);
+
+    assertThat(stage.refresh.explainUplink(stage.now))
+        .startsWith("this node has no uplink. " + address(HUB) + ": connect failed")
+        .doesNotContain("gossip.gateway", "neighbour");
+    assertThat(stage.refresh.uplink().via()).isEqualTo("none");
+  }
+
+  private static Stage device(List<Integer> bootstrap, List<Integer> trusted) {
+    return new Stage(
+        new RefreshOptions(
+            1,
+            Duration.ofMinutes(30),
+            bootstrap.stream().<DialTarget>map(Stage::address).toList(),
+            trusted.stream()
+                .map(number -> new TrustedPeer(address(number), null))
+                .toList(),
+            null,
+            false,
+            true),
+        1);
+  }
+
+  private List<Integer> peers() {
+    return stage.held.stream().map(one -> number(one.connection().address())).toList();
+  }
+
+  private void run(int seconds) {
+    List.copyOf(stage.held).stream()
+        .filter(one -> down.contains(number(one.connection().address())))
+        .forEach(one -> end(one.connection().token(), CloseReason.SOCKET_CLOSED));
+    for (int second = 0; second < seconds; second++) {
+      PeerSelector.Actions actions = stage.tickAfter(1);
+      actions.dials().forEach(this::dial);
+      actions.closes().forEach(close -> end(close.token(), close.reason()));
+      stage.refresh.gatewaysJudged(Map.of(id(FIRST), "", id(SECOND), ""));
+      for (GatewayAuditor.Probe probe : stage.refresh.audits(stage.now)) {
+        boolean forwards =
+            forwardsNothing.stream().noneMatch(number -> id(number).equals(probe.gateway()));
+        stage.refresh.audited(probe, new Reached(forwards, ""), stage.now);
+      }
+    }
+  }
+
+  private void dial(DialTarget target) {
+    int number = number(target);
+    dialled.add(number);
+    if (down.contains(number)) {
+      stage.refused(target, CloseReason.DIAL_FAILED);
+    } else {
+      stage.met(
+          target,
+          number,
+          stage.asEdge(number, number == HUB ? null : TopicFilter.ofGateway(Stream.of(id(HUB)))));
+    }
+  }
+
+  private void end(ConnectionToken token, CloseReason reason) {
+    stage.gone(token);
+    stage.refresh.ended(token, reason, stage.now);
+  }
+
+  private static int number(DialTarget target) {
+    return target.port() - address(0).port();
+  }
+}
