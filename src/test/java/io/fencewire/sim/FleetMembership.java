@@ -21,9 +21,18 @@ final class FleetMembership implements SimMembership {
   private final PrivateNetwork network = new PrivateNetwork("simulated", root.peerId());
   private final MembershipFolder folder = MembershipFolder.inMemory();
   private final ReplicaHost host;
+  private final boolean hasRestricted;
+  private final int key;
 
   FleetMembership(ReplicaHost host) {
+    this(host, false, false);
+  }
+
+  /** The policy may have a second invitation, whose nodes may read only the topic {@code busy}. */
+  FleetMembership(ReplicaHost host, boolean hasRestricted, boolean isRestricted) {
     this.host = host;
+    this.hasRestricted = hasRestricted;
+    this.key = isRestricted ? INVITATION_KEY + 1 : INVITATION_KEY;
   }
 
   @Override
@@ -36,7 +45,7 @@ final class FleetMembership implements SimMembership {
   public MembershipStore open() {
     Invitation invitation = new Invitation(
         network,
-        Bytes.wrap(ByteBuffer.allocate(32).putInt(INVITATION_KEY).array()),
+        Bytes.wrap(ByteBuffer.allocate(32).putInt(key).array()),
         PolicyVersion.NONE,
         List.of(),
         host.dialled.isEmpty() ? policy().bytes() : Bytes.EMPTY);
@@ -47,9 +56,16 @@ final class FleetMembership implements SimMembership {
   private Policy policy() {
     SigningIdentity owner = new ToyIdentity(101);
     List<String> stock = List.of("stock", "ping.*");
-    return PolicyEditor.first(network, root, owner.peerId())
+    PolicyEditor editor = PolicyEditor.first(network, root, owner.peerId())
         .setRole(new RoleRights("shop", List.of("busy", "quiet", "orders.*"), stock, stock))
-        .add(new ToyIdentity(INVITATION_KEY).peerId(), true, "fleet", "shop")
-        .sign(owner);
+        .add(new ToyIdentity(INVITATION_KEY).peerId(), true, "fleet", "shop");
+    if (hasRestricted) {
+      editor = editor
+          .upgrade(List.of())
+          .setRole(new RoleRights("till", List.of("busy"), stock, stock))
+          .setReads("till", List.of("busy"))
+          .add(new ToyIdentity(INVITATION_KEY + 1).peerId(), true, "tills", "till");
+    }
+    return editor.sign(owner);
   }
 }

@@ -3,12 +3,19 @@ package io.fencewire.sim;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.BiPredicate;
 
 /** One combination that {@link MatrixSchedule} tests. */
 public record MatrixCell(
     ConsumerKind consumer, Place consumerPlace, Place authorPlace, Loss loss, Author author) {
-  /** All that can exist. A seed selects the cell at its index, modulo their number. */
-  public static final List<MatrixCell> ALL = all();
+  /** All without failover. A seed selects the cell at its index, modulo their number. */
+  public static final List<MatrixCell> ALL =
+      cells((consumer, author) -> !consumer.failsOver() && !author.failsOver());
+
+  /** Those with a device that fails over. They have seeds of their own, so that recorded seeds keep their cells. */
+  public static final List<MatrixCell> FAILOVER = cells((consumer, author) -> consumer.failsOver()
+      ? author == Place.EDGE || (author.failsOver() && author != consumer)
+      : consumer == Place.HUB && author.failsOver());
 
   /** How the application receives. */
   public enum ConsumerKind {
@@ -35,7 +42,15 @@ public record MatrixCell(
     /** A site's gateway. */
     GATEWAY,
     /** An edge node that reaches only its gateway. */
-    DEVICE
+    DEVICE,
+    /** A device that reaches only its two gateways. The first may be lost for good. */
+    DUAL,
+    /** A device whose gateway dies, so that it dials the hubs. The gateway may return. */
+    FALLBACK;
+
+    boolean failsOver() {
+      return this == DUAL || this == FALLBACK;
+    }
   }
 
   /** How messages get lost, so that only their author has them. */
@@ -65,7 +80,7 @@ public record MatrixCell(
     return ALL.get(Math.floorMod(seed, ALL.size()));
   }
 
-  private static List<MatrixCell> all() {
+  private static List<MatrixCell> cells(BiPredicate<Place, Place> hasPlaces) {
     List<MatrixCell> cells = new ArrayList<>();
     for (ConsumerKind consumer : ConsumerKind.values()) {
       for (Place consumerPlace : Place.values()) {
@@ -80,6 +95,7 @@ public record MatrixCell(
     }
     // A subscription ends with its process and stores nothing, so a rollback takes nothing from it.
     cells.removeIf(cell -> cell.consumer == ConsumerKind.SUBSCRIBER && cell.loss == Loss.ROLLBACK);
+    cells.removeIf(cell -> !hasPlaces.test(cell.consumerPlace, cell.authorPlace));
     return List.copyOf(cells);
   }
 

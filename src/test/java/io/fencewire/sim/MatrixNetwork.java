@@ -9,6 +9,8 @@ import io.fencewire.sim.MatrixCell.Loss;
 import io.fencewire.sim.MatrixCell.Place;
 import io.fencewire.storage.journal.JournalOptions;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -19,7 +21,7 @@ import java.util.stream.Stream;
 final class MatrixNetwork {
   static final String TOPIC = "busy";
 
-  private static final int HOSTS_MAX = 6;
+  private static final int HOSTS_MAX = 8;
   private static final long EVICTING_BYTES = 12 << 10;
 
   final World world;
@@ -44,6 +46,9 @@ final class MatrixNetwork {
   private final Choices choices;
   private final SimNet.SharedLink traffic = new SimNet.SharedLink(1 << 30);
   private final List<ReplicaHost> devices = new ArrayList<>();
+  // The gateways that die after the first messages, and those of them that may return.
+  private final List<ReplicaHost> lost = new ArrayList<>();
+  private final List<ReplicaHost> returning = new ArrayList<>();
   private boolean isConsumerCut;
   private boolean isAuthorCut;
   private Runnable onTick = () -> {};
@@ -58,6 +63,7 @@ final class MatrixNetwork {
     boolean readsAtHub = isGroup || cell.consumerPlace() == Place.HUB;
     boolean needsNodeBetween = cell.loss() != Loss.ROLLBACK
         && cell.authorPlace() != Place.DEVICE
+        && cell.authorPlace() != Place.DUAL
         && (cell.loss() != Loss.OUTAGE || cell.consumer() == ConsumerKind.SUBSCRIBER);
 
     // Nodes that can be dialled come first.
@@ -85,12 +91,13 @@ final class MatrixNetwork {
 
     Stream.of(reader, consumer).distinct().forEach(consumerSide::add);
     boolean hasOwnGateway =
-        cell.consumerPlace() == Place.DEVICE && !consumerPath.equals(authorPath);
+        (cell.consumerPlace() == Place.DEVICE || cell.consumerPlace() == Place.DUAL)
+            && !consumerPath.equals(authorPath);
     if (hasOwnGateway && (isGroup || choices.oneIn(2))) {
       consumerSide.addAll(consumerPath);
     }
     replicas.hosts.stream()
-        .filter(host -> host != author && host != reader)
+        .filter(host -> host != author && host != reader && !lost.contains(host))
         .filter(host -> !isGroup || !consumerSide.contains(host))
         .forEach(between::add);
     if (isGroup && cell.consumerPlace() == Place.FULL && cell.loss() != Loss.OUTAGE) {
@@ -136,12 +143,41 @@ final class MatrixNetwork {
     return switch (place) {
       case FULL, EDGE -> upstream;
       case HUB -> List.of(addHub(upstream));
-      case GATEWAY, DEVICE -> {
-        ReplicaHost gateway = add(true, upstream);
-        gateway.isGateway = true;
+      case GATEWAY, DEVICE -> List.of(addGateway(upstream));
+      case DUAL -> {
+        List<ReplicaHost> both = List.of(addGateway(upstream), addGateway(upstream));
+        if (choices.oneIn(2)) {
+          lost.add(Collections.min(both, Comparator.comparing(SiteNetwork::id)));
+        }
+        yield both;
+      }
+      case FALLBACK -> {
+        ReplicaHost gateway = addGateway(upstream);
+        lost.add(gateway);
+        if (choices.oneIn(2)) {
+          returning.add(gateway);
+        }
         yield List.of(gateway);
       }
     };
+  }
+
+  private ReplicaHost addGateway(List<ReplicaHost> upstream) {
+    ReplicaHost gateway = add(true, upstream);
+    gateway.isGateway = true;
+    return gateway;
+  }
+
+  /** Kills the gateways that this cell loses, and gives their devices the time of a failover. */
+  void loseGateways() {
+    lost.forEach(gateway -> gateway.crash(choices.oneIn(2)));
+    if (!lost.isEmpty()) {
+      run(15);
+    }
+  }
+
+  void returnGateways() {
+    returning.forEach(this::start);
   }
 
   private ReplicaHost addHidden(Place place, List<ReplicaHost> path) {
@@ -152,6 +188,14 @@ final class MatrixNetwork {
       case DEVICE -> {
         ReplicaHost device = add(true, path);
         devices.add(device);
+        yield device;
+      }
+      case DUAL, FALLBACK -> {
+        ReplicaHost device = add(true, path);
+        device.fallback = path.get(0).dialled;
+        if (place == Place.DUAL) {
+          devices.add(device);
+        }
         yield device;
       }
     };

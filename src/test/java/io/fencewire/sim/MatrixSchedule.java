@@ -15,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A consumer needs messages that only their author still has. The seed selects a {@link MatrixCell}. */
 public final class MatrixSchedule implements Schedule {
+  private final List<MatrixCell> cells;
   private final Consumer<Measurement> onEnd;
 
   /**
@@ -28,28 +29,29 @@ public final class MatrixSchedule implements Schedule {
 
   /** A schedule that only checks. */
   public MatrixSchedule() {
-    this(measurement -> {});
+    this(MatrixCell.ALL, measurement -> {});
   }
 
-  /** A schedule that also reports each run. */
-  public MatrixSchedule(Consumer<Measurement> onEnd) {
+  /** A schedule of these cells that also reports each run. */
+  public MatrixSchedule(List<MatrixCell> cells, Consumer<Measurement> onEnd) {
+    this.cells = cells;
     this.onEnd = onEnd;
   }
 
   @Override
   public String name() {
-    return "matrix";
+    return cells.equals(MatrixCell.ALL) ? "matrix" : "sitematrix";
   }
 
   @Override
   public int cases() {
-    return MatrixCell.ALL.size();
+    return cells.size();
   }
 
   @Override
   public @Nullable Violation run(Choices choices, Trace trace) {
     World world = new World(choices, trace);
-    MatrixCell cell = MatrixCell.ALL.get(choices.inTurn(cases()));
+    MatrixCell cell = cells.get(choices.inTurn(cases()));
     world.note(707, cell::toString);
     CellRun run = new CellRun(world, cell);
     for (Runnable step :
@@ -100,6 +102,7 @@ public final class MatrixSchedule implements Schedule {
       checker.awaitAll();
       network.run(2);
       network.replicas.hosts.forEach(ReplicaHost::backUp);
+      network.loseGateways();
     }
 
     private void lose() {
@@ -265,6 +268,7 @@ public final class MatrixSchedule implements Schedule {
     private void recover() {
       long since = world.now();
       long bytesBefore = network.bytes();
+      network.returnGateways();
       network.start(network.reader);
       // A subscriber sees a hole only by a later message. The others must not depend on one.
       if (isSubscriber || choices.oneIn(4)) {

@@ -38,6 +38,11 @@ final class ReplicaHost {
   int outbound;
 
   boolean isGateway;
+  boolean relays = true;
+
+  /** The hubs of a device with {@code peers.preferGateway}; null without that option. */
+  @Nullable
+  List<ReplicaHost> fallback;
 
   @Nullable
   Supplier<GroupHub> groups;

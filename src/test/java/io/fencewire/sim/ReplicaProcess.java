@@ -50,6 +50,9 @@ final class ReplicaProcess implements SimServers.Deployer {
   private static final NodeOptions GATEWAY =
       NodeOptions.fromJson(JsonObject.of("gossip", JsonObject.of("gateway", true)));
 
+  private static final NodeOptions DEVICE =
+      NodeOptions.fromJson(JsonObject.of("peers", JsonObject.of("preferGateway", true)));
+
   final SimJvm jvm;
   final SimServers servers;
 
@@ -72,7 +75,7 @@ final class ReplicaProcess implements SimServers.Deployer {
     this.reach = network.has(ReplicaNetwork.Fault.SEVERAL_JVMS)
         ? new ReachOptions(
             ReachOptions.Ask.NETWORK, DEFAULTS.reach().passBytes(), ReachOptions.Tells.ADDRESSES)
-        : network.hasRelays
+        : network.hasRelays && host.relays
             ? (host.isGateway ? GATEWAY : DEFAULTS).reach()
             : new ReachOptions(DEFAULTS.reach().ask(), 0, ReachOptions.Tells.ADDRESSES);
     this.main = jvm.newContext("main");
@@ -101,7 +104,10 @@ final class ReplicaProcess implements SimServers.Deployer {
         GossipOptions.LINGER,
         host.isGateway
             ? GATEWAY.gossip().carry()
-            : host.node.isEdge() ? GossipOptions.Carry.WANTED : GossipOptions.Carry.ALL);
+            : host.node.isEdge() ? GossipOptions.Carry.WANTED : GossipOptions.Carry.ALL,
+        GossipOptions.VALIDATION_RETRY,
+        true,
+        host.fallback != null);
     main.executeBlocking(() -> journal = openJournal(gossip), true)
         .onSuccess(opened -> scheduleWriter())
         .compose(done -> member == null
@@ -191,6 +197,19 @@ final class ReplicaProcess implements SimServers.Deployer {
     List<TrustedPeer> trusted = host.dialled.stream()
         .map(peer -> TrustedPeer.parse(SimNet.address(peer.address).toString()))
         .toList();
+    if (host.fallback != null) {
+      List<DialTarget> hubs = host.fallback.stream()
+          .<DialTarget>map(hub -> SimNet.address(hub.address))
+          .toList();
+      return new RefreshOptions(
+          DEVICE.refresh().dialled(),
+          DEVICE.refresh().interval(),
+          hubs,
+          trusted,
+          null,
+          false,
+          true);
+    }
     int outbound = host.lan == null ? host.outbound : 1; // for a hub that it discovers
     return new RefreshOptions(
         outbound, DEFAULTS.refresh().interval(), List.of(), trusted, null, false);

@@ -34,7 +34,7 @@ class MatrixSchedulesTest {
     String regex = System.getProperty("matrix.cells", "");
     long[] seeds = regex.isEmpty()
         ? LongStream.concat(sample(), LongStream.of(REGRESSIONS)).toArray()
-        : MatrixCommand.seeds(regex, 0, Integer.getInteger("sim.times", 1));
+        : MatrixCommand.seeds(MatrixCell.ALL, regex, 0, Integer.getInteger("sim.times", 1));
     List<String> failures = new ArrayList<>();
     Silence silence = new Silence();
     try {

@@ -8,6 +8,7 @@ import io.fencewire.sim.CrowdSchedule;
 import io.fencewire.sim.DrainSchedule;
 import io.fencewire.sim.EdgeAuthorSchedule;
 import io.fencewire.sim.ExpirySchedule;
+import io.fencewire.sim.FailoverSchedule;
 import io.fencewire.sim.FleetSchedule;
 import io.fencewire.sim.GroupSchedule;
 import io.fencewire.sim.HubRoleSchedule;
@@ -16,6 +17,7 @@ import io.fencewire.sim.IsolationSchedule;
 import io.fencewire.sim.LanSchedule;
 import io.fencewire.sim.LinkSchedule;
 import io.fencewire.sim.LoopsSchedule;
+import io.fencewire.sim.MatrixCell;
 import io.fencewire.sim.MatrixSchedule;
 import io.fencewire.sim.MemberSchedule;
 import io.fencewire.sim.NodeSchedule;
@@ -68,7 +70,9 @@ final class Schedules {
       Map.entry("reads", ReadRightsSchedule::new),
       Map.entry("sites", SiteSchedule::new),
       Map.entry("lan", LanSchedule::new),
+      Map.entry("failover", FailoverSchedule::new),
       Map.entry("matrix", MatrixSchedule::new),
+      Map.entry("sitematrix", () -> new MatrixSchedule(MatrixCell.FAILOVER, measurement -> {})),
       Map.entry("fleet", FleetSchedule::new),
       Map.entry("loops", LoopsSchedule::new)));
 
