@@ -135,6 +135,11 @@ final class TopicFilterExchange {
     return choice != null;
   }
 
+  /** Whether this is a device that may have just moved here, and lacks what this gateway is still fetching. */
+  boolean isFailoverDevice(GossipLink link) {
+    return servesFailover && wanted.isDevice(link);
+  }
+
   /** The refresher has chosen this device's gateway. */
   void choose(GatewayChoice next) {
     if (choice != null && !next.equals(choice)) {

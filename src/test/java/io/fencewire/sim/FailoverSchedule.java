@@ -133,7 +133,12 @@ public final class FailoverSchedule implements Schedule {
 
     /** FO2: a message crosses the uplink once. */
     private void countBytes() {
-      site.run(10);
+      long before;
+      int left = 12;
+      do { // a gateway may still be fetching history
+        before = site.down.bytes();
+        site.run(10);
+      } while (site.down.bytes() - before > 50_000 && --left > 0);
       count("downward", site.down, () -> traffic.burst(site.backend, DOWN));
       count("upward", site.up, () -> traffic.burst(site.devices.get(choices.pick(2)), UP));
       String topic = "orders.media" + ++replays;
