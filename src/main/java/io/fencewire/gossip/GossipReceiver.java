@@ -269,7 +269,8 @@ final class GossipReceiver {
       last = Math.min(last, pending - 1);
     }
     if (last >= range.from()
-        && (link.dependsOnRepair() || filters.isFailoverDevice(link))) { // after a Gone it waits only 5 s for our repair
+        && (link.dependsOnRepair()
+            || filters.isFailoverDevice(link))) { // after a Gone it waits only 5 s for our repair
       last = Math.min(last, repair.firstOffered(range.log(), range.from()) - 1);
     }
     if (last >= range.from()) {

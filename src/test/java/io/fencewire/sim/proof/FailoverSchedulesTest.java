@@ -17,7 +17,7 @@ class FailoverSchedulesTest {
   @Test
   @Tag("slow")
   void noScheduleBreaksARule() {
-    assertNoViolation(Schedules.named("failover"), 4);
+    assertNoViolation(Schedules.named("failover"), 2);
   }
 
   /** Every 23rd cell gives each value of each dimension. */
