@@ -79,8 +79,10 @@ class FileDamageTest {
         .contains(FileKind.values())
         .contains(TextFileKind.values());
 
-    // These are parts of an offset file, and the prefixes of invitations and owners' keys.
-    Set<String> known = new HashSet<>(Set.of("fwfinish", "fwmarker", "fwinv", "fwowner", "fwroot"));
+    // These are parts of an offset file, the prefixes of invitations and owners' keys, and that of
+    // a beacon.
+    Set<String> known =
+        new HashSet<>(Set.of("fwfinish", "fwmarker", "fwinv", "fwowner", "fwroot", "fwln"));
     Stream.of(FileKind.values()).forEach(kind -> known.add(kind.magic()));
     try (Stream<Path> sources = Files.walk(Path.of("src/main/java"))) {
       for (Path source : sources.filter(Files::isRegularFile).toList()) {

@@ -58,7 +58,7 @@ record SampleFiles(Path root, PeerId hub, PolicyVersion policy, String invitatio
       // waits for it.
       await(shops.owner.setRole(new RoleOptions("hub").addRead("*")));
       await(shops.join(new FencewireOptions().setName("second"), "hub").close());
-      String invitation = await(shops.owner.invite("anna", "member"));
+      String invitation = await(shops.owner.invite("anna", "hub"));
       SampleFiles sample = new SampleFiles(
           root, shops.hub.identity(), shops.policy(shops.hub).current().version(), invitation);
       await(shops.hub.close());
