@@ -1,5 +1,7 @@
 package io.fencewire.api.group;
 
+import static io.fencewire.protocol.wire.WireException.within;
+
 import io.fencewire.api.Message;
 import io.fencewire.api.client.LogText;
 import io.fencewire.api.reader.DispatchPolicy;
@@ -264,12 +266,5 @@ final class GroupCodec {
     return length == 0
         ? ""
         : LogText.printable(new String(in.array(length, "text"), StandardCharsets.UTF_8));
-  }
-
-  static long within(long value, long min, long max, String field) throws WireException {
-    if (value < min || value > max) {
-      throw new WireException(field + " is " + value + "; expected " + min + " to " + max);
-    }
-    return value;
   }
 }

@@ -125,11 +125,11 @@ final class GroupStateCodec {
 
   private static ReaderProgress read(String selector, String group, ByteReader in)
       throws WireException {
-    GroupCodec.within(in.u8("version"), VERSION, VERSION, "the version of the group's state");
+    WireException.within(in.u8("version"), VERSION, VERSION, "the version of the group's state");
     return new ReaderProgress(
         selector,
         group,
-        GroupCodec.within(in.u64("generation"), 0, Long.MAX_VALUE - 1, "generation"),
+        WireException.within(in.u64("generation"), 0, Long.MAX_VALUE - 1, "generation"),
         in.flag("start") ? new ReaderStart(in.u64("start id"), in.u64("start age")) : null,
         readList(in, GroupStateCodec::readPosition),
         readList(in, GroupStateCodec::readPosition),
@@ -156,11 +156,11 @@ final class GroupStateCodec {
   }
 
   private static long readNumber(ByteReader in, long min, String field) throws WireException {
-    return GroupCodec.within(in.u64(field), min, Long.MAX_VALUE - 1, field);
+    return WireException.within(in.u64(field), min, Long.MAX_VALUE - 1, field);
   }
 
   private static int readCounter(ByteReader in, String field) throws WireException {
-    return (int) GroupCodec.within(in.u32(field), 0, Integer.MAX_VALUE, field);
+    return (int) WireException.within(in.u32(field), 0, Integer.MAX_VALUE, field);
   }
 
   private static Position readPosition(ByteReader in) throws WireException {
@@ -177,7 +177,7 @@ final class GroupStateCodec {
     LogId log = in.log();
     long from = readNumber(in, 0, "first");
     long to = readNumber(in, from, "last");
-    int reason = (int) GroupCodec.within(in.u8("reason"), 0, REASONS.size() - 1L, "reason");
+    int reason = (int) WireException.within(in.u8("reason"), 0, REASONS.size() - 1L, "reason");
     return new Gap(log, from, to, REASONS.get(reason));
   }
 

@@ -26,4 +26,12 @@ public final class WireException extends Exception {
   public boolean isTls() {
     return tls;
   }
+
+  /** Returns the value of a field, or throws if it is outside these inclusive limits. */
+  public static long within(long value, long min, long max, String field) throws WireException {
+    if (value < min || value > max) {
+      throw new WireException(field + " is " + value + "; expected " + min + " to " + max);
+    }
+    return value;
+  }
 }
