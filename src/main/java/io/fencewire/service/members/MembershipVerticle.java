@@ -6,6 +6,7 @@ import io.fencewire.bus.DeadLetterFilter;
 import io.fencewire.bus.DeadLetterSource;
 import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.FutureLoops;
+import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyFollower;
 import io.fencewire.bus.PolicyRegistry;
@@ -65,6 +66,7 @@ public final class MembershipVerticle extends VerticleBase {
   private final PolicyState state;
   private Runnable stopWatching = () -> {};
   private Runnable stopWatchingHubs = () -> {};
+  private Runnable removeHealthCheck = () -> {};
   private Future<?> saving = Future.succeededFuture();
   private PolicyVersion logged = PolicyVersion.NONE;
   private PolicyVersion loggedFork = PolicyVersion.NONE;
@@ -106,7 +108,13 @@ public final class MembershipVerticle extends VerticleBase {
     stopWatching = state.onChange(() -> bus.run(context, this::changed));
     hubs = new HubAnnouncer(vertx, client.network(), state);
     stopWatchingHubs = state.hubs().onChange(() -> bus.run(context, this::hubsChanged));
-    vertx.setPeriodic(TICK_MILLIS, due -> tick());
+    HubMonitor monitor = new HubMonitor(client.network(), state);
+    removeHealthCheck = bus.health()
+        .add(HealthRegistry.Subject.REDUNDANCY, () -> Future.succeededFuture(monitor.finding()));
+    vertx.setPeriodic(TICK_MILLIS, due -> {
+      tick();
+      monitor.tick();
+    });
     return Future.all(
             client.network().handle(MemberCodec.TOPIC, this::answer),
             bus.onEvent(this::onEvent).completion(),
@@ -130,6 +138,7 @@ public final class MembershipVerticle extends VerticleBase {
   public Future<?> stop() {
     stopWatching.run();
     stopWatchingHubs.run();
+    removeHealthCheck.run();
 
     return saving.compose(done -> save());
   }

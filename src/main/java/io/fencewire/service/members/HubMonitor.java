@@ -1,0 +1,102 @@
+package io.fencewire.service.members;
+
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.bus.message.DirectMessage;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.SyncStatus;
+import io.fencewire.policy.HubRole;
+import io.fencewire.policy.MemberNode;
+import io.fencewire.policy.PolicyState;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Tells a hub's health whether messages can have their second copy: each other hub of its role must be reachable, and this
+ * one must have fetched what they store. To be used on one context.
+ */
+final class HubMonitor {
+  private static final int INTERVAL_TICKS = 5;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+  private final PeerNetwork network;
+  private final PolicyState state;
+  private final Set<PeerId> asking = new HashSet<>();
+  private final Set<PeerId> unreachable = new TreeSet<>();
+  private boolean hasCaughtUp;
+  private long missingBatches;
+  private long ticks;
+  private volatile String finding = "";
+
+  HubMonitor(PeerNetwork network, PolicyState state) {
+    this.network = network;
+    this.state = state;
+  }
+
+  /** Empty if all is well. May be called on any thread. */
+  String finding() {
+    return finding;
+  }
+
+  /** Call it each second. */
+  void tick() {
+    List<PeerId> others = otherHubs();
+    unreachable.retainAll(others);
+    if (++ticks % INTERVAL_TICKS == 0) {
+      others.stream().filter(asking::add).forEach(this::ask);
+    }
+    if (!hasCaughtUp && !others.isEmpty()) {
+      network
+          .syncStatus()
+          .onComplete(
+              status -> { // after a failure, the next tick asks again
+                missingBatches =
+                    status.succeeded() ? status.result().missingBatches() : missingBatches;
+                hasCaughtUp |= status.succeeded()
+                    && status.result().state() == SyncStatus.State.IN_SYNC
+                    && status.result().replicas() > 0;
+              });
+    }
+    List<String> problems = new ArrayList<>();
+    unreachable.forEach(hub -> problems.add("hub " + hub.brief() + " of member '"
+        + state.current().member(hub, state.issuerOf(hub)).name() + "' is unreachable"));
+    if (!hasCaughtUp && missingBatches > 0 && !others.isEmpty()) {
+      problems.add(
+          "this hub has yet to fetch " + missingBatches + " batches that other nodes store");
+    }
+    finding = String.join("; ", problems);
+  }
+
+  /** None unless this node is a hub with a directory. */
+  private List<PeerId> otherHubs() {
+    String role = state.status().role();
+    return !state.self().isReplica() || !state.hubs().roles().contains(role)
+        ? List.of()
+        : new HubRole(role)
+            .hubs(state).stream()
+                .filter(hub -> !hub.equals(state.self().identity()))
+                .filter(hub -> Optional.ofNullable(state.hubs().find(hub))
+                    .filter(MemberNode::isReplica)
+                    .isPresent())
+                .toList();
+  }
+
+  /** The request connects if that is needed. This node's own server answers it. */
+  private void ask(PeerId hub) {
+    network
+        .request(hub, DirectMessage.EXTENSIONS_TOPIC, Buffer.buffer(), TIMEOUT)
+        .onComplete(reply -> {
+          asking.remove(hub);
+          if (reply.succeeded()) {
+            unreachable.remove(hub);
+          } else {
+            unreachable.add(hub);
+          }
+        });
+  }
+}
