@@ -7,15 +7,18 @@ import static io.fencewire.sim.StandbyNetwork.GROUP;
 import static io.fencewire.sim.StandbyNetwork.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.GroupHub;
 import io.fencewire.api.ReaderAdmin;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MessageId;
 import io.fencewire.policy.GroupHubList;
 import io.fencewire.policy.HubRole;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.Backpressure;
 import io.fencewire.storage.journal.RetentionRule;
 import io.fencewire.storage.journal.StorageRules;
+import io.vertx.core.Future;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -197,6 +200,9 @@ class StandbyHubTest {
     assertThat(site.poisonCalls).isGreaterThan(calls);
     assertThat(site.letters(hub)).containsOnly(ids.get(0), ids.get(2));
 
+    assertThat(site.net.call(standby, peers -> peers.purge(TOPIC)).cause())
+        .hasMessageContaining("retry or discard them first");
+
     hub.crash(true);
     hub.loseFolder();
     hub.start();
@@ -234,6 +240,67 @@ class StandbyHubTest {
         .isTrue();
     site.net.run(20);
     assertThat(site.repeats()).isEqualTo(site.orders.size());
+  }
+
+  @Test
+  void hubsWithoutAGroupReportALostHubUntilItsReplacementHasTheMessages() {
+    site.hubs.forEach(hub -> hub.groups = null);
+    site.workers.forEach(worker -> worker.onStart = started -> {});
+    site.padding = 100_000;
+    site.net.start();
+    publishAndWait(40, 2, false);
+    ReplicaHost first = site.hubs.get(0);
+    ReplicaHost second = site.hubs.get(1);
+    assertThat(site.net.causes(first)).isEmpty();
+
+    second.crash(false);
+    second.loseFolder();
+    site.net.run(20);
+    assertThat(site.net.causes(first).get("redundancy"))
+        .isEqualTo("hub " + id(second).brief() + " of member 'hub1' is unreachable");
+
+    site.net.replicas.net.shape(second.address, new SimNet.Uplink(100_000, 0));
+    second.start();
+    site.net.run(10);
+    assertThat(site.net.causes(second).get("redundancy")).startsWith("this hub has yet to fetch");
+    assertThat(site.net.await(() -> site.net.causes(second).isEmpty())).isTrue();
+    assertThat(second.storedIds(TOPIC)).containsAll(site.orders);
+    assertThat(site.net.causes(first)).isEmpty();
+  }
+
+  @Test
+  void anInstanceThatNamesAnUnknownRoleIsRefused() {
+    start();
+    assertThat(site.net
+            .call(
+                site.workers.get(0),
+                peers -> peers
+                    .topic(TOPIC)
+                    .consume(
+                        GROUP,
+                        new ConsumerOptions().setHubRole("hbus"),
+                        order -> Future.succeededFuture()))
+            .cause())
+        .hasMessageContaining("has no role 'hbus'");
+  }
+
+  @Test
+  void hubsWhosePatternChangesOneAfterTheOtherRepeatNothing() {
+    useListedHubs();
+    ReplicaHost first = start();
+    finish();
+    site.workers.forEach(worker -> worker.stop(() -> {}));
+    site.net.run(2);
+    site.selector = TopicSelector.ofPattern("order*").name();
+    first.stop(first::start);
+    site.net.run(5);
+    site.workers.forEach(ReplicaHost::start);
+    publishAndWait(20, 2, false);
+    finish();
+    other(first).stop(other(first)::start);
+    site.net.run(20);
+    assertThat(site.repeats()).isZero();
+    assertThat(site.net.causes(first)).isEmpty();
   }
 
   @Test
@@ -327,6 +394,28 @@ class StandbyHubTest {
     finish();
     assertThat(site.net.get(second, peers -> peers.skipped(TOPIC, GROUP)).isEmpty())
         .isEqualTo(absenceSeconds < 600);
+  }
+
+  @Test
+  void whatTheAbsentHubHasHandledIsNotLateWhenItReturns() {
+    site.net.refuse(site.till, TOPIC, 1 << 20);
+    site.till.memoryBytes = 4 << 10;
+    site.padding = 30_000;
+    site.net.start();
+    ReplicaHost first = active();
+    ReplicaHost second = other(first);
+    second.crash(false);
+    publishAndWait(60, 1, false);
+    finish();
+    first.stop(second::start);
+    site.net.run(700);
+    long repeats = site.repeats();
+    assertThat(repeats).as("the second hub has passed a gap").isBetween(1L, 35L);
+
+    site.net.replicas.net.shape(first.address, new SimNet.Uplink(100_000, 0));
+    first.start();
+    site.net.run(60);
+    assertThat(site.repeats() - repeats).isLessThan(5);
   }
 
   @Test

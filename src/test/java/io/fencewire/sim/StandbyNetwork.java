@@ -61,6 +61,10 @@ final class StandbyNetwork {
   int poisonCalls;
   long callMillis = 5;
   int padding;
+
+  /** What a hub's group reads from its next start on, and an instance from its next join. */
+  String selector = TOPIC;
+
   private final boolean isByRole;
   private long lastCallAt;
   private long longestPause;
@@ -115,7 +119,7 @@ final class StandbyNetwork {
     GroupHub group = new GroupHub(hub.node.name(), id(hub))
         .add(
             GROUP,
-            TOPIC,
+            selector,
             isByRole ? List.of() : workers.stream().map(SiteNetwork::id).toList(),
             options);
     return isByRole ? group.setHubRole(GROUP, ROLE) : group.setHubs(GROUP, hubIds());
@@ -125,7 +129,7 @@ final class StandbyNetwork {
     ReplicaApp app = app(worker);
     ConsumerOptions how = new ConsumerOptions().setConcurrency(4).setExceptionHandler(errors::add);
     app.peers()
-        .topic(TOPIC)
+        .topic(selector)
         .withHeaders()
         .consumeBatch(
             GROUP,
@@ -149,8 +153,9 @@ final class StandbyNetwork {
   /** Publishes in the background, with so many copies at the hubs. */
   void publish(int copies, boolean isPoisoned) {
     String key = isPoisoned ? POISON : "k" + world.choices().pick(4);
-    PublishOptions how = new PublishOptions()
-        .setReplicas(hubIds().toArray(PeerId[]::new))
+    PublishOptions how = (isByRole
+            ? new PublishOptions().setReplicaRole(ROLE)
+            : new PublishOptions().setReplicas(hubIds().toArray(PeerId[]::new)))
         .setCopies(copies)
         .setTimeout(Duration.ofSeconds(60));
     app(till)

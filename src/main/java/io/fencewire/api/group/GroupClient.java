@@ -9,6 +9,7 @@ import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.GroupHubList;
 import io.fencewire.policy.HubRole;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.GroupMessage;
 import io.fencewire.protocol.wire.GroupMessage.Intent;
@@ -42,6 +43,11 @@ record GroupClient(NetworkPort network, GroupHubList hubs, Join join, LongSuppli
     HubRole role = hubs.role();
     return network.call(() -> {
       List<PeerId> all = hubs.resolve(network.bus().policy());
+      PolicyState policy = network.bus().policy();
+      String wrongRole = role == null || policy == null ? null : role.refusal(policy.current());
+      if (wrongRole != null) {
+        throw new IllegalStateException("can't join group '" + join.group() + "': " + wrongRole);
+      }
       if (role != null && all.isEmpty()) {
         return Future.failedFuture(ApiAccess.get()
             .peerException(

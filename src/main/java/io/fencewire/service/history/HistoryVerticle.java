@@ -396,7 +396,10 @@ public final class HistoryVerticle extends VerticleBase {
 
   /** Purges memory, then segments, then tables and dead letters: each of them could refill the next. */
   private Future<?> forget(Forget command) {
-    return ends(command.topic())
+    return bus.call(() -> {
+          Objects.requireNonNull(readers).checkPurge(command.topic());
+          return ends(command.topic());
+        })
         .compose(ends -> askGossip(command, Taken.class).map(ends))
         .compose(ends -> diskThreads.executeBlocking(() -> {
           if (journal != null) {

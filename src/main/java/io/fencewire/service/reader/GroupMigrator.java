@@ -62,8 +62,14 @@ record GroupMigrator(
       }));
     }
     ReaderStore own = readers.find(selector, name);
+    long latest = Stream.concat(earlier.stream(), Stream.ofNullable(own))
+        .mapToLong(one -> one.query(ReaderState::generation))
+        .max()
+        .orElseThrow();
+    // Hubs change one after the other. They must reach the same generation, or the idle one's
+    // offsets would replace the others.
     long generation =
-        Math.max(wallMillis.getAsLong(), own == null ? 1 : own.query(ReaderState::generation) + 1);
+        readers.hasStandbys(name) ? latest + 1 : Math.max(wallMillis.getAsLong(), latest + 1);
     List<Position> former =
         own == null ? List.of() : own.progress(wallMillis.getAsLong()).starts();
     return gathered

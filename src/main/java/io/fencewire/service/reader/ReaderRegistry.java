@@ -292,9 +292,14 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
     groupsWithStandbys.add(group);
   }
 
-  /** Whether it is the reader of a group whose state other hubs share. */
+  /** Whether other hubs share the state of this group. */
+  boolean hasStandbys(String group) {
+    return groupsWithStandbys.contains(group);
+  }
+
+  /** Whether it is the reader of such a group. */
   boolean hasStandbys(ReaderStore store) {
-    return isGroup(store) && groupsWithStandbys.contains(store.name());
+    return isGroup(store) && hasStandbys(store.name());
   }
 
   /** Takes in the whole state of a reader. */
@@ -481,6 +486,18 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
       }
       return null;
     });
+  }
+
+  /** Throws if a purge would delete dead letters that other hubs share. Their removal would reach those hubs too. */
+  public void checkPurge(String topic) {
+    for (ReaderStore store : all.values()) {
+      if (hasStandbys(store)
+          && store.withLetters(DeadLetterQueue::valid).stream()
+              .anyMatch(one -> store.topicOf(one).equals(topic))) {
+        throw new IllegalStateException("can't purge '" + topic + "': group '" + store.name()
+            + "' has dead letters of it, which all its hubs share; retry or discard them first");
+      }
+    }
   }
 
   /**

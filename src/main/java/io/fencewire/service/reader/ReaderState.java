@@ -230,6 +230,32 @@ final class ReaderState {
     return missed.has(log, batch) && !recovered.has(log, batch);
   }
 
+  /** The batches that were a gap here or at another hub, while the other of the two has passed them without one. They are not late if they arrive. */
+  List<LogRange> handledByOneSide(ReaderProgress other) {
+    if (other.generation() != generation || (missed.isEmpty() && other.missed().isEmpty())) {
+      return List.of();
+    }
+    RangeMap<LogId> theirs = RangeMap.of(other.missed());
+    RangeMap<LogId> handled = new RangeMap<>();
+    other
+        .offsets()
+        .forEach(at ->
+            handled.addAll(at.log(), before(at, missed.get(at.log()).minus(theirs.get(at.log())))));
+    other.missed().stream()
+        .map(LogRange::log)
+        .distinct()
+        .map(this::offset)
+        .filter(Objects::nonNull)
+        .forEach(at ->
+            handled.addAll(at.log(), before(at, theirs.get(at.log()).minus(missed.get(at.log())))));
+    return handled.list(LogRange::new);
+  }
+
+  private static RangeSet before(Position offset, RangeSet batches) {
+    batches.remove(offset.batch(), RangeSet.NONE - 1);
+    return batches;
+  }
+
   /** The gaps, and their batches that have not arrived since. */
   GapList gaps() {
     return new GapList(skipped.all(), missed.without(recovered, LogRange::new));

@@ -559,8 +559,12 @@ final class ReaderStore {
 
   /** Takes in the changes of a hub, and passes them on to this node's other JVMs. Returns whether it has finished further messages. */
   synchronized boolean merge(PeerId hub, ReaderProgress changes, long wallMillis) {
-    hubs.setSource(hub);
     try {
+      // The sender learns of this too, because it may not know these offsets yet.
+      state
+          .handledByOneSide(changes)
+          .forEach(batches -> stateChanged(batches.log(), state.recover(batches)));
+      hubs.setSource(hub);
       return merge(changes, wallMillis);
     } finally {
       hubs.setSource(null);
