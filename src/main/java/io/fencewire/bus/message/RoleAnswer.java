@@ -49,7 +49,7 @@ public sealed interface RoleAnswer extends BusRecord {
   /**
    * How the node reaches its network.
    *
-   * @param via {@code gateway}, {@code hubs}, {@code peers} or {@code none}
+   * @param via "gateway", "hubs", "peers" or "none"
    * @param isFallback whether it uses hubs although it prefers a gateway
    * @param gateways how many gateways it could use now
    * @param lostGateways how many more it should have
