@@ -331,6 +331,10 @@ public final class PolicyEditor {
               ? "is added by its identity"
               : "joins with its invitation, or is added once the member is pinned"));
     }
+    if (named(name).stream().noneMatch(entry -> entry.member().isActive())) {
+      throw new IllegalArgumentException(
+          "member '" + name + "' is suspended; resume or remove it before you add a node");
+    }
     if (!present.contains(role(role))) {
       throw new IllegalArgumentException("member '" + name + "' has the role '" + present.get(0)
           + "', not '" + role(role) + "'; give a further node the same role");

@@ -51,6 +51,9 @@ class PolicyEditorTest {
         one -> one.add(id(1), true, "fleet", "member"), "there is a member 'fleet' already");
     assertWrong(one -> one.add(id(1), false, "fleet", "member"), "joins with its invitation");
     assertWrong(one -> one.add(id(1), true, "solo", "member"), "is added by its identity");
+    PolicyEditor suspended =
+        PolicyEditor.after(FIRST).setState(List.of(SOLO.peerId()), MemberState.SUSPENDED);
+    assertWrong(one -> suspended.add(id(1), false, "solo", "member"), "'solo' is suspended");
     assertWrong(one -> one.add(id(1), false, "solo", "relay"), "give a further node the same role");
     assertWrong(
         one -> one.add(SOLO.peerId(), false, "new", "member"), "already in the policy, as 'solo'");
