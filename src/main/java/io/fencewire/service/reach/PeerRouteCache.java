@@ -42,7 +42,7 @@ final class PeerRouteCache {
   /** Whether this address may be dialled for this peer now. If so, it counts as dialled. */
   boolean mayDial(ListenAddress address, PeerId peer, long now) {
     Owner owner = owners.get(address);
-    return owner == null || !owner.peer.equals(peer)
+    return (owner == null || !owner.peer.equals(peer))
         ? mayDialClaimed(address, now)
         : mayDialOwner(address, peer, now);
   }
