@@ -8,6 +8,7 @@ import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.TopicFilter;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -59,6 +61,9 @@ final class LanNeighbourSelector {
   /** By then a new node has had the answers to its first beacons. */
   private static final long JOIN_NANOS = 2_500_000_000L;
 
+  /** How long a request waits for a free dial. Its caller waits longer. */
+  private static final long REQUEST_NANOS = 10_000_000_000L;
+
   private static final long WARNING_NANOS = 600_000_000_000L;
   private static final long AGAIN_NANOS = 30_000_000_000L;
   private static final long LASTING_NANOS = 60_000_000_000L;
@@ -71,6 +76,7 @@ final class LanNeighbourSelector {
   private final Map<ListenAddress, PeerId> dialing = new HashMap<>();
   private final Map<ConnectionToken, Neighbour> own = new LinkedHashMap<>();
   private final Map<PeerId, Long> wantedSince = new HashMap<>();
+  private final Map<ListenAddress, Request> requests = new LinkedHashMap<>();
   private long lackedUplinkAt;
   private long warningAt;
   private boolean hasUplink;
@@ -80,6 +86,9 @@ final class LanNeighbourSelector {
 
   /** A connection that this class has dialled. */
   private record Neighbour(ListenAddress address, PeerId identity, long since) {}
+
+  /** The route lookups that wait for a dial of one address. */
+  private record Request(List<Consumer<ConnectAnswer>> callers, long since) {}
 
   /** What to do now. Each dial must be answered by {@link LanNeighbourSelector#dialed}. */
   record Actions(List<LanPeer> dials, List<ConnectionToken> closes) {}
@@ -115,10 +124,15 @@ final class LanNeighbourSelector {
         .sorted((one, other) ->
             Long.compareUnsigned(distance(one.identity()), distance(other.identity())))
         .toList();
+    wantedSince
+        .keySet()
+        .retainAll(wanted.stream().map(LanPeer::identity).collect(Collectors.toSet()));
+    wanted.forEach(peer -> wantedSince.putIfAbsent(peer.identity(), now));
     boolean awaitsHub = kind == Kind.EDGE && isDialingUplink && now - startedAt < START_NANOS;
     int max = kind == Kind.FULL && !lacksUplink ? FULL_MAX : EDGES_MAX;
-    List<LanPeer> dials = dials(kind, awaitsHub ? List.of() : wanted, connected, max, now);
-    isWaiting |= awaitsHub;
+    isWaiting = awaitsHub;
+    List<LanPeer> dials = requestedDials(kind, connections, max, now);
+    dials.addAll(dials(kind, awaitsHub ? List.of() : wanted, connected, max, now));
     return new Actions(dials, closes(kind, connections, now));
   }
 
@@ -163,33 +177,29 @@ final class LanNeighbourSelector {
         : other == Kind.EDGE && lacksUplink;
   }
 
-  /** The next node on the ring is dialled beyond the limit, so that two groups of nodes merge. */
-  private List<LanPeer> dials(
-      Kind kind, List<LanPeer> wanted, Set<PeerId> connected, int max, long now) {
-    Set<PeerId> identities = wanted.stream().map(LanPeer::identity).collect(Collectors.toSet());
-    wantedSince.keySet().retainAll(identities);
-    int count = (int) identities.stream().filter(connected::contains).count() + dialing.size();
-    unreached = kind == Kind.EDGE && count >= max ? identities.size() - count : 0;
-    isWaiting = false;
+  /** The dials for requests come first. They keep the limits, or all handshakes would time out together. */
+  private List<LanPeer> requestedDials(Kind kind, List<Holding> connections, int max, long now) {
     List<LanPeer> dials = new ArrayList<>();
-    for (LanPeer peer : wanted) {
-      PeerId identity = peer.identity();
-      long since = wantedSince.computeIfAbsent(identity, none -> now);
-      boolean isNext = identity.equals(wanted.get(0).identity());
-      if (connected.contains(identity)
-          || dialing.containsValue(identity)
-          || (count >= max && !isNext)) {
+    Map<ListenAddress, LanPeer> heard = requests.isEmpty()
+        ? Map.of()
+        : table.peers(now).stream().collect(Collectors.toMap(LanPeer::target, peer -> peer));
+    for (ListenAddress address : List.copyOf(requests.keySet())) {
+      if (dialing.containsKey(address)) {
         continue;
       }
-      boolean isOurTurn = !isDialable
-          || (peer.kind() == kind
-              && distance(identity) > 0
-              && own.size() + dialing.size() < max / 2);
-      if ((isOurTurn || now - since >= TURN_NANOS) && mayDial(peer.target(), now)) {
-        dialing.put(peer.target(), identity);
-        dials.add(peer);
-        count++;
-        dialCount++;
+      LanPeer peer = heard.get(address);
+      Holding held = connections.stream()
+          .filter(one -> peer != null && one.connection().peer().equals(peer.identity()))
+          .filter(one -> !one.connection().address().isThrough())
+          .findAny()
+          .orElse(null);
+      if (held != null && held.isLive()) {
+        answer(address, ConnectAnswer.live(held.connection(), now));
+      } else if (peer == null
+          || now - Objects.requireNonNull(requests.get(address)).since >= REQUEST_NANOS) {
+        answer(address, ConnectAnswer.undone(Outcome.UNKNOWN, now));
+      } else if (held == null && isOurTurn(kind, peer, max, now) && hasRoomFor(address)) {
+        begin(peer, dials);
       } else {
         isWaiting = true;
       }
@@ -197,13 +207,63 @@ final class LanNeighbourSelector {
     return dials;
   }
 
-  private boolean mayDial(ListenAddress address, long now) {
+  private void answer(ListenAddress address, ConnectAnswer answer) {
+    Request request = requests.remove(address);
+    if (request != null) {
+      request.callers.forEach(caller -> caller.accept(answer));
+    }
+  }
+
+  /** The next node on the ring is dialled beyond the limit, so that two groups of nodes merge. */
+  private List<LanPeer> dials(
+      Kind kind, List<LanPeer> wanted, Set<PeerId> connected, int max, long now) {
+    Set<PeerId> identities = wanted.stream().map(LanPeer::identity).collect(Collectors.toSet());
+    int count = (int) identities.stream().filter(connected::contains).count() + dialing.size();
+    unreached = kind == Kind.EDGE && count >= max ? identities.size() - count : 0;
+    List<LanPeer> dials = new ArrayList<>();
+    for (LanPeer peer : wanted) {
+      PeerId identity = peer.identity();
+      boolean isNext = identity.equals(wanted.get(0).identity());
+      if (connected.contains(identity)
+          || dialing.containsValue(identity)
+          || (count >= max && !isNext)) {
+        continue;
+      }
+      if (isOurTurn(kind, peer, max, now)
+          && hasRoomFor(peer.target())
+          && backoff.isOver(peer.target(), now)) {
+        begin(peer, dials);
+        count++;
+      } else {
+        isWaiting = true;
+      }
+    }
+    return dials;
+  }
+
+  /** False while a neighbour is expected to dial this node. */
+  private boolean isOurTurn(Kind kind, LanPeer peer, int max, long now) {
+    Long since = wantedSince.get(peer.identity());
+    return !isDialable
+        || since == null
+        || now - since >= TURN_NANOS
+        || (peer.kind() == kind
+            && distance(peer.identity()) > 0
+            && own.size() + dialing.size() < max / 2);
+  }
+
+  private void begin(LanPeer peer, List<LanPeer> dials) {
+    dialing.put(peer.target(), peer.identity());
+    dials.add(peer);
+    dialCount++;
+  }
+
+  private boolean hasRoomFor(ListenAddress address) {
     long ofHost =
         dialing.keySet().stream().filter(one -> one.ip().equals(address.ip())).count();
     return dialing.size() < IN_FLIGHT_MAX
         && ofHost < IN_FLIGHT_PER_HOST_MAX
-        && !dialing.containsKey(address)
-        && backoff.isOver(address, now);
+        && !dialing.containsKey(address);
   }
 
   /**
@@ -238,15 +298,18 @@ final class LanNeighbourSelector {
     return (other.hashCode() - (long) self.hashCode()) * 0x9E3779B97F4A7C15L;
   }
 
-  /** A route lookup has this address dialled, and limits that itself. {@link #dialed} must follow. */
-  void dialForRequest(ListenAddress address, PeerId identity) {
-    dialing.put(address, identity);
-    dialCount++;
+  /** A route lookup needs a connection to this address. A later tick dials it, and the caller gets the result. */
+  void request(ListenAddress address, Consumer<ConnectAnswer> caller, long now) {
+    requests
+        .computeIfAbsent(address, none -> new Request(new ArrayList<>(), now))
+        .callers
+        .add(caller);
   }
 
   /** A dial has ended. */
   void dialed(ListenAddress address, ConnectAnswer answer, long now) {
     dialing.remove(address);
+    answer(address, answer);
     PeerConnection connection = answer.connection();
     CloseReason refusal = answer.refusal();
     if (connection == null && refusal == null) {

@@ -29,7 +29,6 @@ import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.Lease;
-import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
@@ -45,7 +44,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
-import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -327,9 +325,8 @@ public final class RefreshVerticle extends VerticleBase {
     } else if (said instanceof LanMessage.AskAddresses asked) {
       NodeBus.answer(message, new LanMessage.Addresses(lanPeers.addressesOf(asked.peer(), now)));
     } else if (said instanceof LanMessage.Dial dial && neighbours != null) {
-      neighbours.dialForRequest(dial.address(), dial.peer());
-      dialNeighbour(
-          neighbours, dial.address(), dial.peer(), answer -> NodeBus.answer(message, answer));
+      neighbours.request(dial.address(), answer -> NodeBus.answer(message, answer), now);
+      tickSoon();
     } else if (said instanceof LanMessage.HeardOtherNetwork) {
       lanPeers.heardOtherNetwork();
     } else if (said instanceof LanMessage.AskJoined && neighbours != null) {
@@ -450,9 +447,7 @@ public final class RefreshVerticle extends VerticleBase {
     LanNeighbourSelector.Actions actions =
         lan.tick(kind(), connections, selector.dialing() > 0, askedAt);
     actions.closes().forEach(token -> close(token, CloseReason.ROTATION));
-    actions
-        .dials()
-        .forEach(peer -> dialNeighbour(lan, peer.target(), peer.identity(), answer -> {}));
+    actions.dials().forEach(peer -> dialNeighbour(lan, peer));
     selector.lanSearched(lanPeers.explain(askedAt));
     String warning = lan.warning(askedAt);
     if (warning != null) {
@@ -460,14 +455,9 @@ public final class RefreshVerticle extends VerticleBase {
     }
   }
 
-  private void dialNeighbour(
-      LanNeighbourSelector lan,
-      ListenAddress address,
-      PeerId identity,
-      Consumer<ConnectAnswer> then) {
-    connect(address, identity).onSuccess(answer -> {
-      lan.dialed(address, answer, nanoTime.getAsLong());
-      then.accept(answer);
+  private void dialNeighbour(LanNeighbourSelector lan, LanPeer peer) {
+    connect(peer.target(), peer.identity()).onSuccess(answer -> {
+      lan.dialed(peer.target(), answer, nanoTime.getAsLong());
       tickSoon();
     });
   }

@@ -65,14 +65,15 @@ class LanNeighbourSelectorTest {
     for (long end = now + seconds * SECOND; now < end; now += SECOND / 4) {
       LanNeighbourSelector.Actions actions = selector.tick(kind, connections, false, now);
       connections.removeIf(one -> actions.closes().contains(one.connection().token()));
-      for (LanPeer peer : actions.dials()) {
-        int number = peer.target().port();
-        PeerConnection connection =
-            Stage.connection(number, number, peer.target(), Direction.OUTBOUND);
-        connections.add(held(connection, peer.kind(), true, true));
-        selector.dialed(peer.target(), ConnectAnswer.live(connection, now), now);
-      }
+      actions.dials().forEach(this::accept);
     }
+  }
+
+  private void accept(LanPeer peer) {
+    int number = peer.target().port();
+    PeerConnection connection = Stage.connection(number, number, peer.target(), Direction.OUTBOUND);
+    connections.add(held(connection, peer.kind(), true, true));
+    selector.dialed(peer.target(), ConnectAnswer.live(connection, now), now);
   }
 
   @Test
@@ -136,6 +137,39 @@ class LanNeighbourSelectorTest {
     assertThat(dials)
         .hasSize(LanNeighbourSelector.IN_FLIGHT_PER_HOST_MAX + 1)
         .anyMatch(peer -> peer.identity().equals(id(100)));
+  }
+
+  @Test
+  void requestsToAllNeighboursAtOnceKeepTheLimitOfDialsAndAreAllAnswered() {
+    hear(Kind.EDGE, 1, 30);
+    List<ConnectAnswer> answers = new ArrayList<>();
+    table.peers(now).forEach(peer -> selector.request(peer.target(), answers::add, now));
+
+    List<LanPeer> first = selector.tick(Kind.EDGE, connections, false, now).dials();
+    assertThat(first).hasSize(LanNeighbourSelector.IN_FLIGHT_MAX);
+    first.forEach(this::accept);
+    run(Kind.EDGE, 4);
+
+    assertThat(selector.dialCount()).isEqualTo(29);
+    assertThat(answers).hasSize(29).allMatch(answer -> answer.token() != null);
+  }
+
+  @Test
+  void aRequestBesideAHubIsDialledWithoutWaitingForTheOtherEnd() {
+    hear(Kind.EDGE, 1, 6);
+    connections.add(hub(true));
+    table.peers(now).forEach(peer -> selector.request(peer.target(), answer -> {}, now));
+
+    assertThat(selector.tick(Kind.EDGE, connections, false, now).dials()).hasSize(5);
+  }
+
+  @Test
+  void aRequestForANodeThatIsNoLongerHeardIsAnswered() {
+    List<ConnectAnswer> answers = new ArrayList<>();
+    selector.request(new ListenAddress("10.0.0.1", 1), answers::add, now);
+    run(Kind.EDGE, 1);
+
+    assertThat(answers).singleElement().matches(answer -> answer.token() == null);
   }
 
   @Test

@@ -25,7 +25,7 @@ public sealed interface LanMessage extends BusRecord {
    * To the refresher: dial one of those addresses for a request. Answered with a {@link
    * ServerAnswer.ConnectAnswer}.
    */
-  record Dial(ListenAddress address, PeerId peer) implements LanMessage {}
+  record Dial(ListenAddress address) implements LanMessage {}
 
   /** To the refresher: has the node found its peers? Answered with {@link Joined}. */
   record AskJoined() implements LanMessage {}

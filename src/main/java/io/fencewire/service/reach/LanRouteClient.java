@@ -49,10 +49,10 @@ final class LanRouteClient {
   }
 
   /** Dials such an address. Fails if the result is unknown. */
-  Future<ConnectAnswer> dial(ListenAddress address, PeerId peer) {
+  Future<ConnectAnswer> dial(ListenAddress address) {
     return bus.ask(
             bus.addresses().role(Role.REFRESH),
-            new LanMessage.Dial(address, peer),
+            new LanMessage.Dial(address),
             DIAL_MILLIS,
             ConnectAnswer.class)
         .compose(answer -> answer.refusal() != null || answer.token() != null

@@ -504,19 +504,18 @@ final class RouteFinder {
       if (!mayDial) {
         return Future.failedFuture("the address is not dialable, or was dialled recently");
       }
-      return (isOnLan ? lan.dial(address, there) : onDemand.visit(address, there))
-          .compose(answer -> {
-            if (answer.refusal() != null) {
-              if (there.equals(answer.peer())) {
-                records.refused(address, there, now());
-              }
-              return Future.succeededFuture(answer);
-            }
-            records.authenticated(address, there, now());
-            return route.relay() == null
-                ? Future.succeededFuture(answer)
-                : connectThrough(route.relay(), peer);
-          });
+      return (isOnLan ? lan.dial(address) : onDemand.visit(address, there)).compose(answer -> {
+        if (answer.refusal() != null) {
+          if (there.equals(answer.peer())) {
+            records.refused(address, there, now());
+          }
+          return Future.succeededFuture(answer);
+        }
+        records.authenticated(address, there, now());
+        return route.relay() == null
+            ? Future.succeededFuture(answer)
+            : connectThrough(route.relay(), peer);
+      });
     });
   }
 
