@@ -169,6 +169,12 @@ final class LanPeerTable {
     return entries.size();
   }
 
+  /** Whether this node has been heard. */
+  boolean has(PeerId identity, long now) {
+    expire(now);
+    return entries.values().stream().anyMatch(entry -> entry.peer.identity().equals(identity));
+  }
+
   /** A beacon of another network has arrived. */
   void heardOtherNetwork() {
     hasHeardOtherNetwork = true;

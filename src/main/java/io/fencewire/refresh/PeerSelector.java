@@ -14,6 +14,7 @@ import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.TrustedPeer;
+import io.fencewire.policy.HubDirectory;
 import io.fencewire.refresh.ConnectedPeers.Peer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -91,6 +92,7 @@ final class PeerSelector {
   private final Map<DialTarget, Boolean> isGatewayAt = new BoundedMap<>(ConnectedPeers.OWNERS_MAX);
   private final Set<DialTarget> probedHubs = new HashSet<>(); // in flight
   private List<PeerId> ownHubs = List.of();
+  private List<PeerId> roleHubs = List.of();
   private List<DialTarget> configured; // by the operator, or by the owner of the network
   private List<DialTarget> discovered = List.of();
   private List<DialTarget> bootstrap; // both
@@ -99,7 +101,7 @@ final class PeerSelector {
   private final long startedAt;
   private boolean isPrivate;
   private long hubDialAt;
-  private boolean seeksLanHub;
+  private LanPeer.Kind lanKind = LanPeer.Kind.FULL;
   private long dialFailures;
   private long failuresBefore; // when no peer was missing
 
@@ -160,9 +162,10 @@ final class PeerSelector {
     bootstrapTracker.setAddresses(options.dialled() > 0 ? configured : List.of(), now);
   }
 
-  /** See {@link ConnectedPeers#setKnowsOtherHubs}. */
-  void setKnowsOtherHubs(boolean knows) {
-    peers.setKnowsOtherHubs(knows);
+  /** Sets the hubs of a role that members have reported. See {@link ConnectedPeers#setKnowsOtherHubs}. */
+  void setRoleHubs(HubDirectory hubs) {
+    roleHubs = hubs.all().stream().map(hub -> hub.node().identity()).toList();
+    peers.setKnowsOtherHubs(!hubs.addresses().isEmpty());
   }
 
   /** See {@link ConnectedPeers#failsOver}. */
@@ -182,18 +185,23 @@ final class PeerSelector {
     backoff.retryNotAdmitted();
   }
 
-  /** Says whether this node is an edge node with {@code discovery.lan}, before any connection shows it. */
-  void seekLanHub(boolean isEdgeNode) {
-    seeksLanHub = isEdgeNode;
+  /** Says what kind of node this is, if it has {@code discovery.lan}, before any connection shows it. */
+  void setLanKind(LanPeer.Kind kind) {
+    lanKind = kind;
+  }
+
+  private boolean isLanEdge() {
+    return lanKind != LanPeer.Kind.FULL;
   }
 
   /**
    * A full node on the LAN, for an edge node that has no uplink. One is dialled at a time, so that
    * false beacons leave room for the configured addresses. {@link LanNeighbourSelector} dials all
-   * other neighbours.
+   * other neighbours. A gateway keeps to its configured hubs, because its devices rely on those.
    */
   private Optional<ListenAddress> lanHub(long now) {
-    if (!seeksLanHub || options.dialled() == 0 || peers.dialled() > 0) {
+    boolean hasOwnHubs = lanKind == LanPeer.Kind.GATEWAY && hasHubAddresses();
+    if (!isLanEdge() || hasOwnHubs || options.dialled() == 0 || peers.dialled() > 0) {
       return Optional.empty();
     }
     List<LanPeer> full =
@@ -279,7 +287,7 @@ final class PeerSelector {
     if (options.prefersGateway()) {
       failOver(now);
     }
-    uplinkReporter.update(configuredGateways(), now);
+    uplinkReporter.update(configuredGateways(), peer -> isHub(peer, now), now);
     boolean needsHubs = !options.prefersGateway() || gateways.needsHubs();
     missing = needsHubs ? options.dialled() - peers.dialled() - dials.unseen(peers) : 0;
     boolean waits = peers.dialled() > 0 && dials.mayWait(now);
@@ -418,7 +426,7 @@ final class PeerSelector {
         ? findOwnHubs()
         : ownHubs; // a partial list would rule out a good gateway
     gateways.update(
-        Math.max(candidates.size(), configuredGateways()) + (seeksLanHub ? 2 : 0), ownHubs, now);
+        Math.max(candidates.size(), configuredGateways()) + (isLanEdge() ? 2 : 0), ownHubs, now);
     gateways.dead().forEach(token -> closesNow.add(new Close(token, CloseReason.SILENT)));
     if (gateways.usesGateway()) { // a server refuses this while a request or a stream is open
       peers.fullNodes().stream()
@@ -453,7 +461,7 @@ final class PeerSelector {
     return bootstrap.stream()
         .filter(address -> isGatewayAt.getOrDefault(
             address,
-            !seeksLanHub && options.trusted().isEmpty() && options.bootstrap().contains(address)))
+            !isLanEdge() && options.trusted().isEmpty() && options.bootstrap().contains(address)))
         .toList();
   }
 
@@ -526,6 +534,19 @@ final class PeerSelector {
 
   private Stream<DialTarget> hubAddresses() {
     return configured.stream().filter(address -> !isGatewayAt.getOrDefault(address, false));
+  }
+
+  private boolean hasHubAddresses() {
+    return hubAddresses().findAny().isPresent()
+        || (!options.prefersGateway() && !options.trusted().isEmpty());
+  }
+
+  /** Whether a full node counts as an uplink. One that has dialled this node, or is on its LAN, may have none itself. */
+  private boolean isHub(Peer peer, long now) {
+    return (peer.isDialled() && !lan.has(peer.id(), now))
+        || configuredPeers().contains(peer.id())
+        || roleHubs.contains(peer.id())
+        || (!hasHubAddresses() && (peer.isDialled() || !peers.isGateway()));
   }
 
   private List<PeerId> findOwnHubs() {

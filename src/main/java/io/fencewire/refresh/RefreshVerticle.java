@@ -198,7 +198,7 @@ public final class RefreshVerticle extends VerticleBase {
 
   private void applyHubs(PolicyState policy) {
     selector.setNetworkBootstrap(networkBootstrap.get(), nanoTime.getAsLong());
-    selector.setKnowsOtherHubs(!policy.hubs().addresses().isEmpty());
+    selector.setRoleHubs(policy.hubs());
   }
 
   @Override
@@ -377,7 +377,9 @@ public final class RefreshVerticle extends VerticleBase {
       armTick(nextTick == NextTick.SOON_AFTER_THIS ? NextTick.SOON : NextTick.LATER);
       // If one server were missing, its connections would look as if they had ended.
       if (answers.succeeded() && !snapshots.isEmpty()) {
-        selector.seekLanHub(neighbours != null && kind() != LanPeer.Kind.FULL);
+        if (neighbours != null) {
+          selector.setLanKind(kind());
+        }
         act(selector.tick(snapshots, askedAt));
         if (neighbours != null) {
           selectNeighbours(neighbours, snapshots, askedAt);

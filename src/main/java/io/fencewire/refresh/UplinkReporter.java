@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +32,7 @@ final class UplinkReporter {
   private final Set<DialTarget> metGateways =
       Collections.newSetFromMap(new BoundedMap<>(FAILURES_MAX));
   private UplinkAnswer status = new UplinkAnswer("none", false, 0, 0, "");
-  private int mostGateways;
+  private int mostGateways = 1; // also if the only one was dead when this device started
   private String summary = "";
   private long warningAt;
 
@@ -56,8 +57,9 @@ final class UplinkReporter {
    * Takes in a snapshot.
    *
    * @param configuredGateways how many configured addresses may be those of gateways
+   * @param isHub whether a full node counts as an uplink
    */
-  void update(int configuredGateways, long now) {
+  void update(int configuredGateways, Predicate<Peer> isHub, long now) {
     failures.keySet().removeIf(peers::isConnected);
     List<Peer> responsive = peers.live().stream().filter(Peer::isResponsive).toList();
     int usable = options.prefersGateway()
@@ -65,7 +67,7 @@ final class UplinkReporter {
         : (int) responsive.stream()
             .filter(one -> one.isGateway() && one.isUplink() && !peers.isGateway())
             .count();
-    String via = via(responsive, usable);
+    String via = via(responsive, isHub, usable);
     mostGateways = Math.max(mostGateways, Math.min(DISCOVERED_MAX, gateways.lastingCount(now)));
     int lost = options.prefersGateway() && !gateways.isStarting()
         ? Math.max(0, Math.max(configuredGateways, mostGateways) - usable)
@@ -82,7 +84,11 @@ final class UplinkReporter {
         .forEach(one -> metGateways.add(one.address()));
     String causes = causes();
     String next;
-    if (via.equals("none")) {
+    if (via.equals("none")
+        && !peers.isGateway()
+        && responsive.stream().anyMatch(one -> !one.isEdge())) {
+      next = "this node reaches none of its configured hubs";
+    } else if (via.equals("none")) {
       next = peers.isEdge() || options.prefersGateway()
           ? "this node has no uplink"
           : causes.isEmpty() ? "" : "this node has no peer";
@@ -106,15 +112,14 @@ final class UplinkReporter {
         next.isEmpty() || causes.isEmpty() ? next : next + ". " + causes);
   }
 
-  private String via(List<Peer> responsive, int usable) {
+  private String via(List<Peer> responsive, Predicate<Peer> isHub, int usable) {
     if (!peers.isEdge()) {
       return responsive.isEmpty() ? "none" : "peers";
     }
     if (options.prefersGateway() && gateways.usesGateway()) {
       return "gateway";
     }
-    if (responsive.stream()
-        .anyMatch(one -> !one.isEdge() && (one.isDialled() || !peers.isGateway()))) {
+    if (responsive.stream().anyMatch(one -> !one.isEdge() && isHub.test(one))) {
       return "hubs";
     }
     return usable > 0 ? "gateway" : "none";

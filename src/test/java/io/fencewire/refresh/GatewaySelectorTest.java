@@ -5,6 +5,7 @@ import static io.fencewire.refresh.Stage.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.bus.message.DirectMessage.Reached;
+import io.fencewire.bus.message.LanPeer;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
@@ -19,6 +20,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A device that prefers a gateway, among peers that come and go. */
 class GatewaySelectorTest {
@@ -109,6 +112,39 @@ class GatewaySelectorTest {
         .startsWith("this node has no uplink. " + address(HUB) + ": connect failed")
         .doesNotContain("gossip.gateway", "neighbour");
     assertThat(stage.refresh.uplink().via()).isEqualTo("none");
+  }
+
+  @Test
+  void aGatewayDoesNotTakeAFullNodeOfItsSiteForItsHub() {
+    stage = new Stage(Stage.options(1, List.of(address(HUB)), List.of()), 1);
+    stage.refresh.setLanKind(LanPeer.Kind.GATEWAY);
+    stage.lan.heard(new LanPeer(id(7), address(7), LanPeer.Kind.FULL), stage.now);
+    down.add(HUB);
+    run(15);
+
+    assertThat(dialled).containsOnly(HUB);
+  }
+
+  @ParameterizedTest
+  @EnumSource(Direction.class)
+  void aFullNodeOfTheSiteDoesNotHideThatTheHubIsLost(Direction direction) {
+    stage = new Stage(Stage.options(1, List.of(address(HUB)), List.of()), 1);
+    stage.lan.heard(new LanPeer(id(7), address(7), LanPeer.Kind.FULL), stage.now);
+    stage.asEdge(7, direction, null, TopicFilter.NONE);
+    down.add(HUB);
+    run(15);
+
+    assertThat(stage.refresh.uplink().problem())
+        .startsWith("this node reaches none of its configured hubs. " + address(HUB));
+    assertThat(stage.refresh.uplink().via()).isEqualTo("none");
+  }
+
+  @Test
+  void aDeviceThatStartsWithoutAGatewayLacksOne() {
+    stage = device(List.of(HUB), List.of());
+    run(15);
+
+    assertThat(stage.refresh.uplink().lostGateways()).isOne();
   }
 
   private static Stage device(List<Integer> bootstrap, List<Integer> trusted) {

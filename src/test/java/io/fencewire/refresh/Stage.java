@@ -33,14 +33,14 @@ final class Stage {
   /** A peer that does not say where it listens: its port is 0. */
   static final int NO_LISTENER = -5000;
 
+  final LanPeerTable lan = new LanPeerTable();
   final PeerSelector refresh;
   final List<Holding> held = new ArrayList<>();
   long now = 5 * SECOND;
   private long sequence;
 
   Stage(RefreshOptions options, long seed) {
-    refresh =
-        new PeerSelector(options, new LanPeerTable(), new SplittableRandom(seed), line -> {}, now);
+    refresh = new PeerSelector(options, lan, new SplittableRandom(seed), line -> {}, now);
   }
 
   /** So many peers to dial, and a rotation every 100 s or so. */
