@@ -2,6 +2,7 @@ package io.fencewire.api.client;
 
 import io.fencewire.api.Message;
 import io.fencewire.api.PeerException;
+import io.fencewire.api.PublishResult;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.EnvelopeFormat;
@@ -123,8 +124,8 @@ public final class MessageTracer {
             end.failed(),
             () -> tracer.receiveResponse(
                 context,
-                end.result() instanceof MessageId id
-                    ? List.of(Map.entry(MESSAGE_ID, id.toString()))
+                end.result() instanceof PublishResult published
+                    ? List.of(Map.entry(MESSAGE_ID, published.id().toString()))
                     : tags(end.cause()),
                 span,
                 end.cause(),
