@@ -122,6 +122,7 @@ class StandbyHubTest {
 
   @Test
   void theInstancesMoveToTheHubThatTheyCanReach() {
+    site.hubs.forEach(one -> one.relays = false); // else they may reach their hub through the other
     ReplicaHost hub = start();
     site.cut(hub, site.workers, true);
     site.net.run(25);
