@@ -36,6 +36,9 @@ final class GroupFailover {
   /** A live hub sends its status more often than this. */
   private static final long FRESH_MILLIS = 1_500;
 
+  /** A hub answers for a group before replication has read its catalog. That gets this long. */
+  private static final long RETURN_MILLIS = 30_000;
+
   private static final long NEVER = Long.MIN_VALUE / 2;
 
   private final PeerId self;
@@ -61,11 +64,13 @@ final class GroupFailover {
   private static final class OtherHub {
     private @Nullable HubStatus status;
     private long heardAt;
+    private long returnedAt;
     // The last own status that it has answered as a standby with nothing left to send.
     private long yieldedTo = -1;
 
     private OtherHub(long now) {
       heardAt = now;
+      returnedAt = now;
     }
   }
 
@@ -130,8 +135,12 @@ final class GroupFailover {
         || (last != null && last.run() == status.run() && last.sequence() > status.sequence())) {
       return false;
     }
-    if (last == null || last.run() != status.run()) {
+    boolean isNewRun = last == null || last.run() != status.run();
+    if (isNewRun) {
       other.yieldedTo = -1;
+    }
+    if (isNewRun || now - other.heardAt >= SILENCE_MILLIS) {
+      other.returnedAt = now;
     }
     other.status = status;
     other.heardAt = now;
@@ -273,10 +282,15 @@ final class GroupFailover {
     return other == null || isSilent(other, now);
   }
 
-  /** Whether a silent hub was heard within this time. One that was never heard counts from when it became known. */
-  boolean hasLostHubWithin(long millis, long now) {
+  /**
+   * Whether a hub may hold messages that this node has not been told of: it has been silent for less than this time, or has
+   * only just returned. One that was never heard counts from when it became known.
+   */
+  boolean awaitsHub(long millis, long now) {
     return others.values().stream()
-        .anyMatch(other -> isSilent(other, now) && now - other.heardAt < millis);
+        .anyMatch(other -> isSilent(other, now)
+            ? now - other.heardAt < millis
+            : now - other.returnedAt < RETURN_MILLIS);
   }
 
   /** Whether another hub has just said that it delivers. */

@@ -204,7 +204,7 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
     if (phase == HubPhase.ACTIVE && isStartOpen && skipped.isComplete()) {
       skipHistory(now);
     }
-    awaitHub(failover.hasLostHubWithin(HOLE_MILLIS, now));
+    awaitHub(failover.awaitsHub(HOLE_MILLIS, now));
     boolean wasReading = isReading;
     isReading = (isDelivering() && !isStartOpen) || (wasReading && delivery.hasCalls());
     if (isReading != wasReading) {
