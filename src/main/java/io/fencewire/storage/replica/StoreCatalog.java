@@ -32,7 +32,8 @@ public final class StoreCatalog {
   private final TreeMap<Long, LogIndex> byCreation = new TreeMap<>();
   private final TreeMap<Long, LogIndex> byChange = new TreeMap<>();
   private long store;
-  private long sequence;
+  // Not 0, which asks for a first listing. That has no entries for logs that have become empty.
+  private long sequence = 1;
   private long listedSequence;
   private long salt;
   private StoreKind kind = StoreKind.MEMORY;
