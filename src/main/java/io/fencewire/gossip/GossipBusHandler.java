@@ -105,9 +105,7 @@ final class GossipBusHandler {
     onEvent(
         RoleMessage.Responsiveness.class,
         (event, now) -> links.setResponsive(event.connection().token(), event.isResponsive()));
-    onEvent(
-        RoleMessage.Snapshot.class,
-        (event, now) -> links.reconciled(event.serverId(), event.holdings(), now));
+    onEvent(RoleMessage.Snapshot.class, this::reconcile);
     onEvent(Frames.class, (frames, now) -> siblings.heard(frames, links, now));
     onEvent(
         SyncMessage.GatewayChoice.class,
@@ -206,6 +204,13 @@ final class GossipBusHandler {
           prepare.connection().peer().brief());
     }
     NodeBus.answer(message, new RoleAnswer.Prepared(token, prepare.lease()));
+  }
+
+  private void reconcile(RoleMessage.Snapshot snapshot, long now) {
+    links.reconciled(snapshot.serverId(), snapshot.holdings(), now);
+    if (gossip.filters().servesFailover()) {
+      bus.publish(bus.addresses().role(Role.REFRESH), new SyncMessage.ServesFailover());
+    }
   }
 
   private void publish(Publish command, Message<BusRecord> message, long now) {

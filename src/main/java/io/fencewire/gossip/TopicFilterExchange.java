@@ -135,6 +135,10 @@ final class TopicFilterExchange {
     return choice != null;
   }
 
+  boolean servesFailover() {
+    return servesFailover;
+  }
+
   /** Whether this is a device that may have just moved here, and lacks what this gateway is still fetching. */
   boolean isFailoverDevice(GossipLink link) {
     return servesFailover && wanted.isDevice(link);

@@ -25,6 +25,7 @@ import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.bus.message.SyncMessage.ConfiguredPeers;
 import io.fencewire.bus.message.SyncMessage.DialFailed;
 import io.fencewire.bus.message.SyncMessage.GatewayFaults;
+import io.fencewire.bus.message.SyncMessage.ServesFailover;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
@@ -99,6 +100,9 @@ public final class RefreshVerticle extends VerticleBase {
 
   @SuppressWarnings("NullAway.Init")
   private AddressBookSaver saver;
+
+  // Null unless this node is a gateway of devices that fail over.
+  private @Nullable HubWatcher hubWatcher;
 
   private Runnable removeHealthCheck = () -> {};
   private Runnable removeRedundancyCheck = () -> {};
@@ -306,6 +310,11 @@ public final class RefreshVerticle extends VerticleBase {
       if (selector.gatewaysJudged(judged.faults())) {
         tickSoon();
       }
+    } else if (record instanceof ServesFailover) {
+      if (hubWatcher == null) {
+        hubWatcher = new HubWatcher(client, timers, nanoTime);
+        tickSoon();
+      }
     } else if (record instanceof RoleQuestion.AskUplink) {
       NodeBus.answer(message, selector.uplink());
     } else if (record instanceof RoleQuestion.AskStats) {
@@ -362,6 +371,9 @@ public final class RefreshVerticle extends VerticleBase {
   private void stopTicks() {
     nextTick = NextTick.NONE;
     timers.disarmAll();
+    if (hubWatcher != null) {
+      hubWatcher.stop();
+    }
   }
 
   private void tick() {
@@ -383,6 +395,9 @@ public final class RefreshVerticle extends VerticleBase {
         act(selector.tick(snapshots, askedAt));
         if (neighbours != null) {
           selectNeighbours(neighbours, snapshots, askedAt);
+        }
+        if (hubWatcher != null) {
+          hubWatcher.update(snapshots.stream().flatMap(one -> one.holdings().stream()));
         }
         explainNoPeer();
         discover(askedAt);

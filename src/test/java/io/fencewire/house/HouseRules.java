@@ -112,6 +112,7 @@ final class HouseRules {
       "io.fencewire.service.table.TableFile",
       "io.fencewire.gossip.SiblingLinks",
       "io.fencewire.refresh.RefresherFailover",
+      "io.fencewire.refresh.HubWatcher",
       "io.fencewire.refresh.AddressBookFile",
       "io.fencewire.refresh.AddressBookSaver",
       "io.fencewire.ClusterIdentityCheck",

@@ -195,9 +195,7 @@ public final class FailoverSchedule implements Schedule {
         long millis = (world.now() - since) / SimNet.MILLI;
         String result = "a hub's copy takes until " + millis + " ms after " + fault;
         world.note(709, () -> result);
-        // Only its own heartbeat shows a gateway that its uplink is dead.
-        long limit = fault == Fault.UPLINK ? 35_000 : 15_000;
-        site.require("FO3", millis <= limit, result);
+        site.require("FO3", millis <= 15_000, result);
         traffic.setSteady(true);
         site.run(3);
         traffic.awaitDelivery(25);

@@ -454,6 +454,9 @@ public sealed interface SyncMessage extends BusRecord {
   /** To the refresher: why each connected gateway can't serve this device; an empty text if it can. Not answered. */
   record GatewayFaults(Map<PeerId, String> faults) implements SyncMessage {}
 
+  /** To the refresher, repeatedly: this node is a gateway of devices that fail over. Not answered. */
+  record ServesFailover() implements SyncMessage {}
+
   /**
    * A dial has failed, and the node has no peer. Not answered.
    *
