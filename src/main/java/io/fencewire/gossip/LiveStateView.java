@@ -179,6 +179,11 @@ final class LiveStateView implements GossipView, LinkView {
   }
 
   @Override
+  public boolean usesOneHub() {
+    return engine.filters().servesFailover();
+  }
+
+  @Override
   public boolean isUnused(PeerId peer) {
     GossipLink link = engine.links().of(peer);
     return link != null && link.isUnused();

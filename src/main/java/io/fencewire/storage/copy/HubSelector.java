@@ -7,7 +7,6 @@ import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.storage.replica.ReplicaContext;
 import io.fencewire.storage.replica.ReplicaState;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -38,7 +37,8 @@ final class HubSelector {
 
   private void update() {
     List<PeerId> next = node.topology().copyHubs().stream()
-        .sorted(Comparator.comparing((ReplicaState hub) -> hub.isUnresponsive() || !hub.isTrusted())
+        .sorted(node.topology()
+            .hubOrder(node.replicas()::isConfigured)
             .thenComparing(hub -> !node.replicas().isKnown(hub.peer()))
             .thenComparingLong(hub -> weight(hub.peer())))
         .map(ReplicaState::peer)

@@ -149,9 +149,13 @@ public final class ReplicaSet {
     }
   }
 
+  public boolean isConfigured(PeerId peer) {
+    return configured.contains(peer);
+  }
+
   /** Whether a node is no stranger: it is a member, or in the configuration. */
   public boolean isKnown(PeerId peer) {
-    return configured.contains(peer)
+    return isConfigured(peer)
         || (!Authorizer.OPEN.equals(gossip.authorizer()) && !gossip.isExpelled(peer));
   }
 

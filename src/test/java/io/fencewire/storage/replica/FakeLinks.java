@@ -13,6 +13,8 @@ import org.jspecify.annotations.Nullable;
 final class FakeLinks implements LinkView {
   final Map<PeerId, TopicFilter> filters = new HashMap<>();
   final Set<PeerId> oldPeers = new HashSet<>();
+  final Set<PeerId> downlinks = new HashSet<>();
+  boolean usesOneHub;
 
   @Nullable
   TopicFilter own;
@@ -34,12 +36,17 @@ final class FakeLinks implements LinkView {
 
   @Override
   public boolean isDownlink(PeerId peer) {
-    return false;
+    return downlinks.contains(peer);
   }
 
   @Override
   public boolean prefersGateway() {
     return false;
+  }
+
+  @Override
+  public boolean usesOneHub() {
+    return usesOneHub;
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.storage.replica.ReplicaTopology.Kind;
 import io.fencewire.storage.replica.ReplicaTopology.Relation;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -132,6 +133,23 @@ class ReplicaTopologyTest {
     assertThat(topology.hasUplink()).as("it is that gateway's hub").isTrue();
   }
 
+  @Test
+  void aGatewayPrefersItsHubToTheFullNodesOfItsSite() {
+    become(Kind.EDGE_NODE);
+    ReplicaState inbound = add(Relation.FULL_PEER, Fakes.peer(3));
+    ReplicaState discovered = add(Relation.FULL_PEER, Fakes.peer(4));
+    ReplicaState hub = add(Relation.FULL_PEER, Fakes.peer(5));
+    links.downlinks.add(inbound.peer());
+    Comparator<ReplicaState> order = topology.hubOrder(hub.peer()::equals);
+    assertThat(replicas.stream().sorted(order)).containsExactly(discovered, hub, inbound);
+
+    links.usesOneHub = true;
+    assertThat(replicas.stream().sorted(order)).containsExactly(hub, discovered, inbound);
+
+    hub.responsivenessChanged(false);
+    assertThat(replicas.stream().sorted(order)).containsExactly(discovered, hub, inbound);
+  }
+
   private void become(Kind kind) {
     hasFolder = kind != Kind.FULL_NODE;
     links.own = kind == Kind.EDGE_NODE || kind == Kind.DEVICE ? TopicFilter.NONE : null;
@@ -145,6 +163,10 @@ class ReplicaTopologyTest {
     PeerId peer = relation == Relation.GATEWAY
         ? GATEWAY
         : relation == Relation.GATEWAY_HUB ? GATEWAY_HUB : Fakes.peer(2);
+    return add(relation, peer);
+  }
+
+  private ReplicaState add(Relation relation, PeerId peer) {
     ReplicaState replica = new ReplicaState(
         new ReplicaAddress(peer, relation == Relation.OWN_JVM ? "other JVM" : ""),
         new ReplicaReputation(),
