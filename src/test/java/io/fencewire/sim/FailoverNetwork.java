@@ -84,7 +84,7 @@ final class FailoverNetwork {
       devices.add(device);
     }
     site.addAll(devices);
-    up = new SimNet.SharedLink(choices.among(1_000_000, 1_000_000, 500_000));
+    up = new SimNet.SharedLink(choices.among(1_000_000, 1_000_000, 50_000));
     down = new SimNet.SharedLink(up.bytesPerSecond());
     SimLan lan = new SimLan(network.net);
     for (ReplicaHost host : site) {

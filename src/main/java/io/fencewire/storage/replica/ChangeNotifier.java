@@ -32,6 +32,7 @@ public final class ChangeNotifier {
 
   private final LocalStore store;
   private final ReplicaSet replicas;
+  private final GossipView gossip;
   private final ReplicationPort port;
   private final TaskScheduler.Task task;
   private final TaskScheduler.Task farRetry;
@@ -57,6 +58,7 @@ public final class ChangeNotifier {
     this.store = store;
 
     this.replicas = replicas;
+    this.gossip = gossip;
     this.port = port;
     this.task = clock.task(this::flush);
     this.farRetry = clock.task(this::retryFar);
@@ -145,7 +147,16 @@ public final class ChangeNotifier {
     return isLater;
   }
 
+  /** While batches queue for the hub in use, the reserve would pull them over the same uplink. */
   private void notifyReserve() {
+    ReplicaTopology topology = replicas.topology();
+    if (topology.copyHubs().stream()
+        .anyMatch(hub -> !topology.isInReserve(hub.peer())
+            && !hub.isUnresponsive()
+            && gossip.isBehind(hub.peer()))) {
+      reserveTask.after(RESERVE_MILLIS);
+      return;
+    }
     inReserve.forEach(this::notifyWatcher);
     inReserve.clear();
   }
