@@ -108,6 +108,22 @@ final class BatchCache {
     return entry;
   }
 
+  /** The same for a batch that the store has already, under this order key. The holders are not sent it. */
+  void acceptStored(
+      LogState log,
+      Batch batch,
+      List<GossipLink> holders,
+      CachedBatch.Use use,
+      long order,
+      long now) {
+    CachedBatch entry = hold(log, batch, holders, use, now, now);
+    entry.handOver();
+    entry.setOrder(order);
+    onAccept.accept(entry);
+    joinTracker.accepted(entry);
+    advanced(log);
+  }
+
   /** The validator has refused a correctly signed batch. */
   void refuse(LogState log, Batch batch) {
     log.refuse(batch);

@@ -63,6 +63,7 @@ final class GossipEngine {
   private final LinkScheduler scheduler = new LinkScheduler();
   private final Set<GossipLink> links = scheduler.all();
   private final ItemDeduplicator items;
+  private final FetchedBatchForwarder forwarder;
   private final ValidationPipeline validation;
   private final SourceSelector sources;
   private final RepairScheduler repair;
@@ -136,6 +137,7 @@ final class GossipEngine {
     MissingBatchIndex missing =
         new MissingBatchIndex(logs, cache, validation, wanted, this::neededFrom);
     this.repair = new RepairScheduler(missing, links, counters);
+    this.forwarder = new FetchedBatchForwarder(links, logs, cache, items, repair, wanted);
     this.singleCopies = new SingleCopyScheduler(scheduler.unfiltered(), cache);
     this.publishing = new PublishPipeline(
         format,
@@ -218,6 +220,10 @@ final class GossipEngine {
 
   ItemDeduplicator items() {
     return items;
+  }
+
+  FetchedBatchForwarder forwarder() {
+    return forwarder;
   }
 
   RepairScheduler repair() {

@@ -251,6 +251,13 @@ final class LiveStateView implements GossipView, LinkView {
   }
 
   @Override
+  public void fetched(Batch batch, long order) {
+    if (engine.filters().servesFailover()) {
+      engine.forwarder().forward(batch, order, engine.now());
+    }
+  }
+
+  @Override
   public void verify(Batch batch, Consumer<Boolean> isSigned) {
     validator.verify(batch, false, (result, now) -> isSigned.accept(result));
   }

@@ -32,7 +32,7 @@ final class TopicFilterExchange {
    * Gossip still offers batches of this age on a topic that was added. The filter may have been
    * delayed by an outage as long as the default {@code server.idleTimeout}, and by a resend.
    */
-  private static final long LATE_NANOS = 90_000_000_000L;
+  static final long LATE_NANOS = 90_000_000_000L;
 
   private final WantedTopics wanted;
   private final Collection<GossipLink> links;

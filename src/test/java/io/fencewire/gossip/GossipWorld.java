@@ -236,8 +236,9 @@ final class GossipWorld {
     private final End[] ends = new End[2];
 
     private Wire(Node one, Node other, boolean plain) {
-      ends[0] = new End(this, one, other, plain);
-      ends[1] = new End(this, other, one, plain);
+      ends[0] = new End(this, one, other, plain, Direction.OUTBOUND);
+      ends[1] = new End(
+          this, other, one, plain, other.isGateway ? Direction.INBOUND : Direction.OUTBOUND);
     }
 
     private void open() {
@@ -277,14 +278,14 @@ final class GossipWorld {
     private long reported;
     private long brought;
 
-    private End(Wire wire, Node node, Node other, boolean plain) {
+    private End(Wire wire, Node node, Node other, boolean plain, Direction direction) {
       this.wire = wire;
       this.node = node;
       this.connection = new PeerConnection(
           new ConnectionToken(new ServerId(1, 1), ++tokens),
           other.id,
           new ListenAddress("10.0.0.1", 4130),
-          Direction.OUTBOUND,
+          direction,
           new PeerTraits(
               NodeType.CLIENT, 1, plain ? 0 : Math.min(node.extensions, other.extensions)),
           tokens);
@@ -369,6 +370,7 @@ final class GossipWorld {
     long starts;
     private boolean plain;
     private boolean isEdge;
+    private boolean isGateway;
     private ItemFormat form = ItemFormat.PRIVATE;
     private final int journalBytes;
     private final Map<ConnectionToken, End> ends = new LinkedHashMap<>();
@@ -392,12 +394,15 @@ final class GossipWorld {
     }
 
     private GossipEngine begin() {
-      GossipOptions options =
-          new GossipOptions(journalBytes, GossipOptions.VALIDATE, form, NETWORK);
+      GossipOptions.Carry carry = isGateway
+          ? GossipOptions.Carry.SITE
+          : isEdge ? GossipOptions.Carry.WANTED : GossipOptions.Carry.ALL;
+      GossipOptions options = new GossipOptions(
+          journalBytes, GossipOptions.VALIDATE, form, NETWORK, GossipOptions.LINGER, carry);
       Batch.Signer signer = form == ItemFormat.PRIVATE ? digest -> signature(id, digest) : null;
       BatchWriter author = new BatchWriter(NETWORK, id, signer, starts++, random);
       return new GossipEngine(
-          isEdge ? options.asEdge() : options,
+          options,
           author,
           this,
           view -> new ReplicationEngine(id, instances, 8 << 20, 1 << 20, view, sync, now),
@@ -410,6 +415,12 @@ final class GossipWorld {
       isEdge = true;
       gossip = begin();
       return this;
+    }
+
+    /** The same as a gateway. Its devices are the first argument of {@link GossipWorld#connect}. */
+    Node gateway() {
+      isGateway = true;
+      return edge();
     }
 
     /** A peer that knows transactions and solutions alone, as those of snarkOS. */

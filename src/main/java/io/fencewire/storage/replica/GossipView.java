@@ -107,6 +107,9 @@ public interface GossipView {
   /** A batch is new in the store. It has its present age. */
   void added(Batch batch, boolean isFetched);
 
+  /** That batch was fetched, and has this order key. A gateway's devices may need it. */
+  void fetched(Batch batch, long order);
+
   /** More of this log can be read from disk. */
   void stored(LogId log);
 

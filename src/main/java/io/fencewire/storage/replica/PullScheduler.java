@@ -33,7 +33,7 @@ public final class PullScheduler {
   /** A log is left to gossip for no longer without progress. */
   private static final long GOSSIP_MILLIS = 120_000;
 
-  /** A peer in reserve is pulled from only after this time. Gossip forwards no pulled batch to subscribers elsewhere. */
+  /** A peer in reserve is pulled from only after this time, so that a batch crosses the uplink once. */
   private static final long RESERVE_MILLIS = 8_000;
 
   private static final Comparator<SourceQueue> BEST_FIRST = Comparator.comparing(

@@ -217,6 +217,7 @@ public final class StoreWriter {
       add(log, batch);
       gossip.added(batch.aged(fetched.age()), true);
       log.resume().markFetched(batch.number(), order);
+      gossip.fetched(batch.aged(fetched.age()), order);
     }
     // What was evicted came before all that is stored.
     StoredBatch offered = result != AddResult.STORED && wasEvicted
