@@ -1,5 +1,6 @@
 package io.fencewire.refresh;
 
+import io.fencewire.bus.message.DirectMessage.CloseDeadCircuits;
 import io.fencewire.bus.message.DirectMessage.Reached;
 import io.fencewire.bus.message.SyncMessage.GatewayChoice;
 import io.fencewire.common.BoundedMap;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +47,8 @@ final class GatewaySelector {
   private final Predicate<PeerId> isConfigured;
   private final Comparator<Peer> order;
   private final Map<PeerId, String> faults = new BoundedMap<>(GATEWAYS_MAX, true);
+  private final Set<PeerId> namedHubs =
+      Collections.newSetFromMap(new BoundedMap<>(GATEWAYS_MAX, true));
   private final GatewayAuditor auditor = new GatewayAuditor();
   private Map<PeerId, Long> usableSince = Map.of();
   private List<PeerId> ownHubs = List.of();
@@ -139,6 +143,7 @@ final class GatewaySelector {
   void update(int expected, List<PeerId> hubs, long now) {
     ownHubs = hubs;
     List<Peer> all = gateways();
+    all.forEach(one -> namedHubs.addAll(one.hubs()));
     faults.keySet().removeIf(id -> !peers.isConnected(id));
     Map<PeerId, Long> usable = new HashMap<>();
     all.stream()
@@ -231,10 +236,13 @@ final class GatewaySelector {
         : List.of();
   }
 
-  /** The gateways that have no hub, once there is another uplink. Requests would wait for the circuits through them. */
-  List<PeerId> cutOff() {
+  /** For the gateways that have no hub, once there is another uplink. Requests would wait for the circuits through them. */
+  List<CloseDeadCircuits> deadCircuits() {
     return usesGateway() || hasHub()
-        ? gateways().stream().filter(one -> one.hubs().isEmpty()).map(Peer::id).toList()
+        ? gateways().stream()
+            .filter(one -> one.hubs().isEmpty())
+            .map(one -> new CloseDeadCircuits(one.id(), List.copyOf(namedHubs)))
+            .toList()
         : List.of();
   }
 

@@ -1,5 +1,6 @@
 package io.fencewire.refresh;
 
+import io.fencewire.bus.message.DirectMessage.CloseDeadCircuits;
 import io.fencewire.bus.message.DirectMessage.Reached;
 import io.fencewire.bus.message.KnownAddress;
 import io.fencewire.bus.message.LanPeer;
@@ -451,9 +452,9 @@ final class PeerSelector {
     return gateways.watched();
   }
 
-  /** The gateways whose dead circuits are to be closed. */
-  List<PeerId> cutOffGateways() {
-    return gateways.cutOff();
+  /** The circuits to close, through gateways that have lost their hubs. */
+  List<CloseDeadCircuits> deadCircuits() {
+    return gateways.deadCircuits();
   }
 
   /** The addresses of gateways beside the trusted ones. Without those or a LAN, any of {@code peers.bootstrap} may be one. */

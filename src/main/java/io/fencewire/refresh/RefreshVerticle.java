@@ -450,10 +450,7 @@ public final class RefreshVerticle extends VerticleBase {
         .watchedGateway()
         .ifPresent(
             token -> client.ping(token, Lease.NONE, NoncePing.PROBE.nonce(), GATEWAY_IDLE_NANOS));
-    selector
-        .cutOffGateways()
-        .forEach(gateway ->
-            bus.publish(bus.addresses().reach(), new DirectMessage.CloseDeadCircuits(gateway)));
+    selector.deadCircuits().forEach(dead -> bus.publish(bus.addresses().reach(), dead));
   }
 
   private void selectNeighbours(LanNeighbourSelector lan, List<Snapshot> snapshots, long askedAt) {

@@ -70,8 +70,8 @@ public sealed interface DirectMessage extends BusRecord {
   /** Closes the direct on-demand connection to a peer, so that a lasting one can be made. Answered with {@link RoleAnswer.Taken}. */
   record CloseVisit(PeerId peer) implements DirectMessage {}
 
-  /** Closes the unresponsive connections through a relay that has lost its uplink. Not answered. */
-  record CloseDeadCircuits(PeerId relay) implements DirectMessage {}
+  /** Closes connections through a relay that has lost its uplink: those to these hubs, and the unresponsive ones. Not answered. */
+  record CloseDeadCircuits(PeerId relay, List<PeerId> hubs) implements DirectMessage {}
 
   /** Does this relay lead to this peer? The peer authenticates, and no connection remains. Answered with {@link Reached}. */
   record ProbeRelay(PeerId relay, PeerId peer) implements DirectMessage {}

@@ -238,7 +238,7 @@ public final class ReachVerticle extends VerticleBase {
               problem -> NodeBus.fail(message, 0, String.valueOf(problem.getMessage())));
     } else if (message.body() instanceof DirectMessage.CloseDeadCircuits dead) {
       routes
-          .closeDeadCircuits(dead.relay())
+          .closeDeadCircuits(dead.relay(), dead.hubs())
           .onFailure(problem ->
               LOG.debug("can't close dead circuits; it is retried: {}", problem.toString()));
     } else if (message.body() instanceof BypassRelay bypass) {

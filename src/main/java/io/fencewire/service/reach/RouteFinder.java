@@ -468,13 +468,14 @@ final class RouteFinder {
             .toList()));
   }
 
-  /** Closes the unresponsive connections through a relay, so that their requests take another route. */
-  Future<?> closeDeadCircuits(PeerId relay) {
+  /** Closes the connections through a relay that are unresponsive or lead to these hubs, so that requests take another route. */
+  Future<?> closeDeadCircuits(PeerId relay, List<PeerId> hubs) {
     return neighbours
         .peers()
         .compose(all -> Future.all(all.stream()
             .map(PeerStatus::connection)
-            .filter(one -> relay.equals(one.address().relay()) && !neighbours.isResponsive(one))
+            .filter(one -> relay.equals(one.address().relay()))
+            .filter(one -> hubs.contains(one.peer()) || !neighbours.isResponsive(one))
             .map(one -> network.disconnect(one.token()))
             .toList()));
   }
