@@ -216,10 +216,14 @@ final class TopicFilterExchange {
   private void updateUplinks() {
     List<GossipLink> dialled = dialled();
     dialled.forEach(this::updateUse);
-    TopicFilter next = TopicFilter.ofGateway(dialled.stream()
-        .filter(link -> (link.forwardsAll() || (link.isUnused() && link.filter() == null))
-            && link.isResponsive())
-        .map(GossipLink::peer));
+    List<GossipLink> hubs = dialled.stream()
+        .filter(link -> link.forwardsAll() || (link.isUnused() && link.filter() == null))
+        .toList();
+    TopicFilter next =
+        servesFailover && !hubs.isEmpty() && hubs.stream().noneMatch(GossipLink::isResponsive)
+            ? TopicFilter.ofGatewayWithSilentHubs()
+            : TopicFilter.ofGateway(
+                hubs.stream().filter(GossipLink::isResponsive).map(GossipLink::peer));
     if (!next.equals(toDevices)) {
       toDevices = next;
       links.stream().filter(wanted::isDevice).forEach(this::send);

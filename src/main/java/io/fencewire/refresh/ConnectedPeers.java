@@ -80,6 +80,11 @@ final class ConnectedPeers {
       return topics == null ? List.of() : topics.hubs();
     }
 
+    /** Whether it is a gateway whose hubs don't respond. */
+    boolean hasSilentHubs() {
+      return topics != null && topics.hasSilentHubs();
+    }
+
     ConnectionToken token() {
       return connection.token();
     }

@@ -166,7 +166,13 @@ final class GatewaySelector {
     boolean works = wasUplink && current != null && usableSince.containsKey(current.id());
     boolean lacksHub =
         current != null && current.isResponsive() && current.hubs().isEmpty();
-    if (wasUplink && lacksHub && (state == State.GATEWAY || stateNanos < REDIAL_NANOS)) {
+    // A second gateway may share the dead uplink, and be about to say so.
+    boolean isWorthWaiting =
+        !usableSince.isEmpty() || (current != null && !current.hasSilentHubs());
+    if (wasUplink
+        && lacksHub
+        && isWorthWaiting
+        && (state == State.GATEWAY || stateNanos < REDIAL_NANOS)) {
       enter(State.REDIALING, current, now);
       return;
     }

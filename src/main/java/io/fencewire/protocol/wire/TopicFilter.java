@@ -32,6 +32,7 @@ public record TopicFilter(List<String> topics, List<String> prefixes) implements
   private static final String GATEWAY = TopicMessage.OF_NODES + "gateway";
   private static final String SITE = TopicMessage.OF_NODES + "site";
   private static final String STANDBY_MARK = TopicMessage.OF_NODES + "standby";
+  private static final String SILENT = TopicMessage.OF_NODES + "silent";
   private static final String HUB = TopicMessage.OF_NODES + "hub.";
   private static final Pattern HUB_NAME = Pattern.compile(Pattern.quote(HUB) + "[0-9a-f]{64}");
   private static final int HUBS_MAX = 3;
@@ -50,6 +51,16 @@ public record TopicFilter(List<String> topics, List<String> prefixes) implements
         Stream.concat(Stream.of(GATEWAY), hubs.limit(HUBS_MAX).map(hub -> HUB + hub))
             .toList(),
         ALL.prefixes);
+  }
+
+  /** The same of a gateway whose hubs are connected and don't respond. It is not about to dial them again. */
+  public static TopicFilter ofGatewayWithSilentHubs() {
+    return new TopicFilter(List.of(GATEWAY, SILENT), ALL.prefixes);
+  }
+
+  /** Whether the sender is such a gateway. */
+  public boolean hasSilentHubs() {
+    return Collections.binarySearch(topics, SILENT) >= 0;
   }
 
   /** What a gateway that wants these topics tells any other node that dials it. */
