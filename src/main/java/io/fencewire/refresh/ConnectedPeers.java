@@ -163,7 +163,7 @@ final class ConnectedPeers {
 
   /** Gateways can't be chained. */
   private boolean fillsSlot(Peer peer) {
-    return !isReplaced(peer) && (prefersGateway || isGateway ? !peer.isEdge() : peer.isUplink());
+    return !isReplaced(peer) && ((prefersGateway || isGateway) ? !peer.isEdge() : peer.isUplink());
   }
 
   /** Whether it is a hub that does not answer. An edge node with failover then dials another. */
