@@ -4,6 +4,7 @@ import static io.fencewire.refresh.Stage.address;
 import static io.fencewire.refresh.Stage.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.bus.message.DirectMessage.CloseDeadCircuits;
 import io.fencewire.bus.message.DirectMessage.Reached;
 import io.fencewire.bus.message.LanPeer;
 import io.fencewire.peer.CloseReason;
@@ -31,6 +32,7 @@ class GatewaySelectorTest {
 
   private final Set<Integer> down = new HashSet<>();
   private final Set<Integer> forwardsNothing = new HashSet<>();
+  private final Set<Integer> hasNoHub = new HashSet<>();
   private final List<Integer> dialled = new ArrayList<>();
   private Stage stage = device(List.of(HUB), List.of(FIRST, SECOND));
 
@@ -63,6 +65,15 @@ class GatewaySelectorTest {
     assertThat(stage.refresh.uplink().lostGateways()).isOne();
     assertThat(stage.refresh.uplink().problem())
         .contains("lost 1 of its 2 gateways", address(FIRST).toString());
+  }
+
+  @Test
+  void theCircuitsToHubsThroughAGatewayWithoutOneAreClosed() {
+    hasNoHub.add(FIRST);
+    run(10);
+
+    assertThat(stage.refresh.deadCircuits())
+        .containsExactly(new CloseDeadCircuits(id(FIRST), List.of(id(HUB))));
   }
 
   @Test
@@ -189,10 +200,9 @@ class GatewaySelectorTest {
     if (down.contains(number)) {
       stage.refused(target, CloseReason.DIAL_FAILED);
     } else {
-      stage.met(
-          target,
-          number,
-          stage.asEdge(number, number == HUB ? null : TopicFilter.ofGateway(Stream.of(id(HUB)))));
+      TopicFilter filter =
+          TopicFilter.ofGateway(hasNoHub.contains(number) ? Stream.empty() : Stream.of(id(HUB)));
+      stage.met(target, number, stage.asEdge(number, number == HUB ? null : filter));
     }
   }
 
