@@ -572,6 +572,11 @@ final class PeerServer {
     turn(now, () -> shutdown.closeAll(now));
   }
 
+  /** Whether it dials and accepts no more. */
+  boolean isStopping() {
+    return shutdown.hasBegun();
+  }
+
   // What there is.
 
   ConnectionTable table() {

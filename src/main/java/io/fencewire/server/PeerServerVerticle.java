@@ -222,6 +222,9 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
     ServerConnection connection = server().dial(address, peer, server().dialNanos(), now());
     connection.looks(looks);
     bus.whenDialled(connection, promise::tryComplete);
+    if (server().isStopping()) { // the circuit was opened before; closing the connection ends it
+      server().closeAll(now());
+    }
   }
 
   /** Closes a peer's connection through this relay, if it is idle. Answers whether it was. */

@@ -26,6 +26,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.protocol.handshake.HandshakeSettings;
 import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Batches;
 import io.fencewire.protocol.wire.Bytes;
@@ -42,6 +43,8 @@ import io.fencewire.protocol.wire.UnconfirmedSolution;
 import io.fencewire.protocol.wire.WireMessage;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
@@ -167,6 +170,31 @@ class PeerServerVerticleTest {
         .containsEntry("timers", 0L)
         .containsEntry("queued_bytes", 0L);
     assertThat(stats().counters()).containsEntry("closes.shutdown", 1L);
+  }
+
+  @Test
+  void aCircuitThatOpensDuringAShutdownLeadsToNoConnection() {
+    SigningIdentity identity = Ed25519Identity.fromSeed(new byte[32]);
+    PeerServerVerticle relayed = PeerServerVerticle.forGuests(
+        "node",
+        ServerOptions.at(new ListenAddress("127.0.0.1", 0)),
+        identity,
+        ServerOptions.Purpose.RELAYED);
+    await(vertx.deployVerticle(relayed));
+    await(bus.ask(
+        bus.addresses().server(relayed.serverId()),
+        new ServerCommand.Drain(),
+        20_000,
+        Answer.class));
+    NetServer relay =
+        await(vertx.createNetServer().connectHandler(silent -> {}).listen(0, "127.0.0.1"));
+    NetSocket stream = await(vertx.createNetClient().connect(relay.actualPort(), "127.0.0.1"));
+    Runnable close = () -> stream.close().onFailure(bus.reporter());
+    RelayCircuit circuit = new RelayCircuit(stream, stream, close, close);
+
+    assertThat(await(relayed.connect(circuit, identity.peerId(), PeerId.of(new byte[PeerId.SIZE])))
+            .refusal())
+        .isEqualTo(CloseReason.SHUTDOWN);
   }
 
   @Test
