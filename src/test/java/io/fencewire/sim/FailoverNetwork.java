@@ -75,6 +75,8 @@ final class FailoverNetwork {
         gateways.add(gateway);
       } else if (intruder == Intruder.RESTRICTED) {
         gateway.member = new FleetMembership(gateway, true, true);
+      } else if (intruder == Intruder.DEAD_END) { // else a request could lead it to a real hub
+        hubs.forEach(hub -> network.net.cut(gateway.address, hub.address, true));
       }
     }
     gateways.sort(Comparator.comparing(SiteNetwork::id));
