@@ -43,6 +43,7 @@ final class ConnectedPeers {
   private boolean isGateway;
   private final boolean prefersGateway;
   private boolean knowsOtherHubs;
+  private boolean servesFailover;
   private final Map<DialTarget, PeerId> owners = new BoundedMap<>(OWNERS_MAX);
 
   /**
@@ -171,9 +172,14 @@ final class ConnectedPeers {
     return !peer.isEdge() && !peer.isResponsive() && failsOver();
   }
 
-  /** Whether this is an edge node that prefers a gateway, or knows a further hub. */
+  /** Whether this is an edge node that prefers a gateway, is the gateway of such nodes, or knows a further hub. */
   boolean failsOver() {
-    return prefersGateway || (isEdge && knowsOtherHubs);
+    return prefersGateway || servesFailover || (isEdge && knowsOtherHubs);
+  }
+
+  /** This is a gateway of devices that prefer one. */
+  void serveFailover() {
+    servesFailover = true;
   }
 
   /** Whether members have reported where further hubs of a role are. */

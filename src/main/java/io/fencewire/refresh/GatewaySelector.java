@@ -138,7 +138,7 @@ final class GatewaySelector {
    * Chooses again, after a snapshot.
    *
    * @param expected how many gateways may be about to connect after the start
-   * @param hubs the nodes that have authenticated at the configured addresses of hubs
+   * @param hubs the nodes that have authenticated at the configured addresses of hubs, and the known hubs of a role
    */
   void update(int expected, List<PeerId> hubs, long now) {
     ownHubs = hubs;
@@ -242,19 +242,26 @@ final class GatewaySelector {
         : List.of();
   }
 
-  /** For the gateways that have no hub, once there is another uplink. Requests would wait for the circuits through them. */
+  /**
+   * For the gateways that are no uplink, once there is another one. Requests would wait for the circuits through them. One
+   * that has a hub may still relay, so it keeps the circuits that answer.
+   */
   List<CloseDeadCircuits> deadCircuits() {
     return usesGateway() || hasHub()
         ? gateways().stream()
-            .filter(one -> one.hubs().isEmpty())
-            .map(one -> new CloseDeadCircuits(one.id(), List.copyOf(namedHubs)))
+            .filter(one -> !faultOf(one).isEmpty())
+            .map(one -> new CloseDeadCircuits(
+                one.id(), one.hubs().isEmpty() ? List.copyOf(namedHubs) : List.of()))
             .toList()
         : List.of();
   }
 
-  /** The connection to the gateway in use, which is pinged when it is idle. The heartbeat is too slow for a failover. */
-  Optional<ConnectionToken> watched() {
-    return Optional.ofNullable(used).filter(Peer::isResponsive).map(Peer::token);
+  /**
+   * The connections to ping when they are idle, because the heartbeat is too slow for a failover. A gateway that stands by
+   * is pinged too, since circuits may pass it.
+   */
+  List<ConnectionToken> watched() {
+    return gateways().stream().filter(Peer::isResponsive).map(Peer::token).toList();
   }
 
   /** What gossip is told. */

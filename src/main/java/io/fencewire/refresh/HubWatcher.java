@@ -4,7 +4,6 @@ import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.TimerSet;
 import io.fencewire.bus.message.Holding;
 import io.fencewire.bus.message.ServerAnswer.Answer;
-import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.Outcome;
@@ -17,7 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * Pings the hub of a gateway whose devices fail over. They rely on its list of hubs, and the heartbeat is too slow for that.
- * An idle uplink carries the pings of one hub only. The others are pinged while that one does not answer.
+ * An idle uplink carries the pings of one hub only. The others are pinged while circuits pass them, or while that one does not
+ * answer.
  */
 final class HubWatcher {
   private static final long IDLE_NANOS = 3_000_000_000L;
@@ -30,7 +30,7 @@ final class HubWatcher {
   private final ServerClient client;
   private final TimerSet<String> timers;
   private final LongSupplier nanoTime;
-  private List<ConnectionToken> hubs = List.of();
+  private List<Holding> hubs = List.of();
   private boolean isOn;
 
   HubWatcher(ServerClient client, TimerSet<String> timers, LongSupplier nanoTime) {
@@ -46,7 +46,6 @@ final class HubWatcher {
         .filter(held -> held.connection().direction() == Direction.OUTBOUND)
         .sorted(Comparator.comparing(
             held -> held.ownTopics() != null && held.ownTopics().isStandby()))
-        .map(held -> held.connection().token())
         .toList();
     if (!isOn && !hubs.isEmpty()) {
       isOn = true;
@@ -68,9 +67,10 @@ final class HubWatcher {
     }
     ping(hubs.get(0)).onSuccess(answer -> {
       boolean isHeard = answer.outcome() == Outcome.BUSY;
-      if (wasPinged && !isHeard) {
-        hubs.stream().skip(1).forEach(this::ping);
-      }
+      hubs.stream()
+          .skip(1)
+          .filter(hub -> !hub.isIdle() || (wasPinged && !isHeard))
+          .forEach(this::ping);
       if (isOn) {
         long pause = isHeard ? IDLE_NANOS - answer.idleNanos() : PONG_NANOS;
         timers.arm(TIMER, nanoTime.getAsLong() + pause, () -> check(!isHeard));
@@ -78,7 +78,7 @@ final class HubWatcher {
     });
   }
 
-  private Future<Answer> ping(ConnectionToken hub) {
-    return client.ping(hub, Lease.NONE, NoncePing.PROBE.nonce(), IDLE_NANOS);
+  private Future<Answer> ping(Holding hub) {
+    return client.ping(hub.connection().token(), Lease.NONE, NoncePing.PROBE.nonce(), IDLE_NANOS);
   }
 }

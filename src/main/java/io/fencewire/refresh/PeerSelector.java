@@ -15,7 +15,6 @@ import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.TrustedPeer;
-import io.fencewire.policy.HubDirectory;
 import io.fencewire.refresh.ConnectedPeers.Peer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -163,10 +162,15 @@ final class PeerSelector {
     bootstrapTracker.setAddresses(options.dialled() > 0 ? configured : List.of(), now);
   }
 
-  /** Sets the hubs of a role that members have reported. See {@link ConnectedPeers#setKnowsOtherHubs}. */
-  void setRoleHubs(HubDirectory hubs) {
-    roleHubs = hubs.all().stream().map(hub -> hub.node().identity()).toList();
-    peers.setKnowsOtherHubs(!hubs.addresses().isEmpty());
+  /** Sets the hubs of a role that members have reported, and whether one has a known address. */
+  void setRoleHubs(List<PeerId> hubs, boolean hasAddress) {
+    roleHubs = hubs;
+    peers.setKnowsOtherHubs(hasAddress);
+  }
+
+  /** See {@link ConnectedPeers#serveFailover}. */
+  void serveFailover() {
+    peers.serveFailover();
   }
 
   /** See {@link ConnectedPeers#failsOver}. */
@@ -447,8 +451,8 @@ final class PeerSelector {
     return peer.isGateway() || (peer.isEdge() && now - peer.since() < FILTER_NANOS);
   }
 
-  /** The connection to ping unless it has had traffic lately. */
-  Optional<ConnectionToken> watchedGateway() {
+  /** The connections to ping unless they have had traffic lately. */
+  List<ConnectionToken> watchedGateways() {
     return gateways.watched();
   }
 
@@ -553,8 +557,7 @@ final class PeerSelector {
   private List<PeerId> findOwnHubs() {
     List<PeerId> edges =
         peers.live().stream().filter(Peer::isEdge).map(Peer::id).toList();
-    return hubAddresses()
-        .map(peers::ownerOf)
+    return Stream.concat(hubAddresses().map(peers::ownerOf), roleHubs.stream())
         .filter(Objects::nonNull)
         .filter(id -> !edges.contains(id))
         .distinct()

@@ -202,7 +202,9 @@ public final class RefreshVerticle extends VerticleBase {
 
   private void applyHubs(PolicyState policy) {
     selector.setNetworkBootstrap(networkBootstrap.get(), nanoTime.getAsLong());
-    selector.setRoleHubs(policy.hubs());
+    selector.setRoleHubs(
+        policy.hubs().all().stream().map(hub -> hub.node().identity()).toList(),
+        !policy.hubs().addresses().isEmpty());
   }
 
   @Override
@@ -313,6 +315,7 @@ public final class RefreshVerticle extends VerticleBase {
     } else if (record instanceof ServesFailover) {
       if (hubWatcher == null) {
         hubWatcher = new HubWatcher(client, timers, nanoTime);
+        selector.serveFailover();
         tickSoon();
       }
     } else if (record instanceof RoleQuestion.AskUplink) {
@@ -447,8 +450,8 @@ public final class RefreshVerticle extends VerticleBase {
     selector.hubProbes(now).forEach(this::probe);
     selector.audits(now).forEach(this::audit);
     selector
-        .watchedGateway()
-        .ifPresent(
+        .watchedGateways()
+        .forEach(
             token -> client.ping(token, Lease.NONE, NoncePing.PROBE.nonce(), GATEWAY_IDLE_NANOS));
     selector.deadCircuits().forEach(dead -> bus.publish(bus.addresses().reach(), dead));
   }

@@ -158,6 +158,34 @@ class GatewaySelectorTest {
     assertThat(stage.refresh.uplink().lostGateways()).isOne();
   }
 
+  @Test
+  void aDiscoveredGatewayWithOnlyANewHubOfTheRoleIsUsed() {
+    stage = device(List.of(HUB), List.of());
+    stage.refresh.setLanKind(LanPeer.Kind.EDGE);
+    run(5);
+    stage.refresh.setRoleHubs(List.of(id(HUB), id(9)), true);
+    stage.asEdge(FIRST, TopicFilter.ofGateway(Stream.of(id(9))));
+    run(20);
+
+    assertThat(stage.refresh.gatewayChoice().gateway()).isEqualTo(id(FIRST));
+  }
+
+  @Test
+  void aGatewayThatStandsByIsPingedToo() {
+    run(10);
+
+    assertThat(stage.refresh.watchedGateways()).hasSize(2);
+  }
+
+  @Test
+  void onlyTheSilentCircuitsThroughAGatewayThatForwardsNothingAreClosed() {
+    forwardsNothing.add(FIRST);
+    run(30);
+
+    assertThat(stage.refresh.deadCircuits())
+        .containsExactly(new CloseDeadCircuits(id(FIRST), List.of()));
+  }
+
   private static Stage device(List<Integer> bootstrap, List<Integer> trusted) {
     return new Stage(
         new RefreshOptions(
