@@ -134,8 +134,8 @@ final class GossipEngine {
     this.validation = new ValidationPipeline(
         format, validator, policy, logs, cache, items, counters, this::isAwaited);
     this.sources = new SourceSelector(links);
-    MissingBatchIndex missing =
-        new MissingBatchIndex(logs, cache, validation, wanted, this::neededFrom);
+    MissingBatchIndex missing = new MissingBatchIndex(
+        logs, cache, validation, wanted, options.prefersGateway(), this::neededFrom);
     this.repair = new RepairScheduler(missing, links, counters);
     this.forwarder = new FetchedBatchForwarder(links, logs, cache, items, repair, wanted);
     this.singleCopies = new SingleCopyScheduler(scheduler.unfiltered(), cache);

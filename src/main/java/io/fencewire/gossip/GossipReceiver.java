@@ -268,9 +268,9 @@ final class GossipReceiver {
     if (pending != null) { // this one may still come
       last = Math.min(last, pending - 1);
     }
+    // These peers may have no other source, and after a Gone they wait only 5 s for our repair.
     if (last >= range.from()
-        && (link.dependsOnRepair()
-            || filters.isFailoverDevice(link))) { // after a Gone it waits only 5 s for our repair
+        && (link.dependsOnRepair() || link.filter() != null || filters.servesFailover())) {
       last = Math.min(last, repair.firstOffered(range.log(), range.from()) - 1);
     }
     if (last >= range.from()) {

@@ -151,7 +151,7 @@ final class LinkRegistry {
     publishing.met(link, now);
     joinTracker.met(now);
     link.begin(links, link.isPlain() ? cache.since(now - RECENT_NANOS) : cache.end(), now);
-    filters.send(link);
+    filters.sendFirst(link, now);
     if (link.isPlain()) {
       link.sender().wantsUnheard(); // it can't ask
     } else {

@@ -12,6 +12,7 @@ final class MissingBatchIndex implements RepairScheduler.Missing {
   private final BatchCache cache;
   private final ValidationPipeline validation;
   private final WantedTopics wanted;
+  private final long lostNanos;
   private final ToLongFunction<LogId> neededFrom;
 
   MissingBatchIndex(
@@ -19,7 +20,10 @@ final class MissingBatchIndex implements RepairScheduler.Missing {
       BatchCache cache,
       ValidationPipeline validation,
       WantedTopics wanted,
+      boolean prefersGateway,
       ToLongFunction<LogId> neededFrom) {
+    // A gateway that has just taken over may still be fetching what the device has missed.
+    this.lostNanos = prefersGateway ? RepairScheduler.SLOW_NANOS : RepairScheduler.LOST_NANOS;
     this.logs = logs;
     this.cache = cache;
     this.validation = validation;
@@ -98,7 +102,7 @@ final class MissingBatchIndex implements RepairScheduler.Missing {
   public long lossTimeout(LogId id) {
     LogState log = logs.get(id);
     boolean isOfNodes = log != null && log.topic().startsWith(TopicMessage.OF_NODES);
-    return isOfNodes ? RepairScheduler.PUSH_TIMEOUT_NANOS : RepairScheduler.LOST_NANOS;
+    return isOfNodes ? RepairScheduler.PUSH_TIMEOUT_NANOS : lostNanos;
   }
 
   @Override

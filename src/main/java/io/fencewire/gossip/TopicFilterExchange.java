@@ -34,6 +34,9 @@ final class TopicFilterExchange {
    */
   static final long LATE_NANOS = 90_000_000_000L;
 
+  /** A failover takes less than this. So a device offers its next gateway no batch that was older when it began. */
+  private static final long SWITCH_NANOS = 30_000_000_000L;
+
   private final WantedTopics wanted;
   private final Collection<GossipLink> links;
   private final LogRegistry logs;
@@ -53,6 +56,10 @@ final class TopicFilterExchange {
   /** Whether this is a gateway that a device with failover has dialled. It then uses one hub at a time. */
   private boolean servesFailover;
 
+  /** Of a device with failover: the links that lead to a hub, and when they last had no backlog. */
+  private List<GossipLink> uplinks = List.of();
+
+  private @Nullable Long caughtUpAt;
   private long sendAt;
   private long announceAt;
 
@@ -91,12 +98,28 @@ final class TopicFilterExchange {
     this.wanted = wanted;
     this.links = links;
     this.logs = logs;
+
     this.sendAt = now;
     this.announceAt = now;
   }
 
   boolean isEdge() {
     return wanted.isEdge();
+  }
+
+  /**
+   * Sends the filter of a new link. A device that has just lost its gateway adds its topics with a second one. The hub then
+   * offers only their recent batches, and not the history that the device has read before.
+   */
+  void sendFirst(GossipLink link, long now) {
+    if (caughtUpAt != null
+        && now - caughtUpAt < SWITCH_NANOS
+        && link.forwardsAll()
+        && link.takesFilters()
+        && !link.isInbound()) {
+      link.hand(TopicFilter.STANDBY);
+    }
+    send(link);
   }
 
   /** Sends our filter, if this is an edge node. */
@@ -139,11 +162,6 @@ final class TopicFilterExchange {
     return servesFailover;
   }
 
-  /** Whether this is a device that may have just moved here, and lacks what this gateway is still fetching. */
-  boolean isFailoverDevice(GossipLink link) {
-    return servesFailover && wanted.isDevice(link);
-  }
-
   /** The refresher has chosen this device's gateway. */
   void choose(GatewayChoice next) {
     if (choice != null && !next.equals(choice)) {
@@ -164,6 +182,13 @@ final class TopicFilterExchange {
 
   private static boolean isUsedUplink(GossipLink link) {
     return link.forwardsAll() || (isToGateway(link) && !link.isUnused());
+  }
+
+  private static boolean leadsToHub(GossipLink link) {
+    TopicFilter theirs = link.filter();
+    return isUsedUplink(link)
+        && link.isResponsive()
+        && (theirs == null || !theirs.hubs().isEmpty());
   }
 
   /** The hubs of this edge node have other ranks. */
@@ -216,6 +241,9 @@ final class TopicFilterExchange {
   private void updateUplinks() {
     List<GossipLink> dialled = dialled();
     dialled.forEach(this::updateUse);
+    uplinks = choice == null
+        ? List.of()
+        : dialled.stream().filter(TopicFilterExchange::leadsToHub).toList();
     List<GossipLink> hubs = dialled.stream()
         .filter(link -> link.forwardsAll() || (link.isUnused() && link.filter() == null))
         .toList();
@@ -336,6 +364,11 @@ final class TopicFilterExchange {
       unannounced.forEach((link, change) -> announceNew(link, change, now));
       unannounced.clear();
     }
+    if (unannounced.isEmpty()
+        && !uplinks.isEmpty()
+        && uplinks.stream().noneMatch(link -> link.sender().hasBacklog())) {
+      caughtUpAt = now;
+    }
   }
 
   /**
@@ -351,6 +384,11 @@ final class TopicFilterExchange {
     added.stream()
         .filter(log -> !before.matches(log.topic()))
         .forEach(log -> link.sender().hideBefore(log, now - LATE_NANOS));
+    if (caughtUpAt != null
+        && isToGateway(link)) { // it has none of them, and would ask for the oldest first
+      long since = caughtUpAt - SWITCH_NANOS;
+      added.forEach(log -> link.sender().hideBefore(log, since));
+    }
     link.announce(added.stream(), now);
   }
 

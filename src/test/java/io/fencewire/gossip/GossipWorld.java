@@ -371,6 +371,7 @@ final class GossipWorld {
     private boolean plain;
     private boolean isEdge;
     private boolean isGateway;
+    private boolean prefersGateway;
     private ItemFormat form = ItemFormat.PRIVATE;
     private final int journalBytes;
     private final Map<ConnectionToken, End> ends = new LinkedHashMap<>();
@@ -398,7 +399,15 @@ final class GossipWorld {
           ? GossipOptions.Carry.SITE
           : isEdge ? GossipOptions.Carry.WANTED : GossipOptions.Carry.ALL;
       GossipOptions options = new GossipOptions(
-          journalBytes, GossipOptions.VALIDATE, form, NETWORK, GossipOptions.LINGER, carry);
+          journalBytes,
+          GossipOptions.VALIDATE,
+          form,
+          NETWORK,
+          GossipOptions.LINGER,
+          carry,
+          GossipOptions.VALIDATION_RETRY,
+          true,
+          prefersGateway);
       Batch.Signer signer = form == ItemFormat.PRIVATE ? digest -> signature(id, digest) : null;
       BatchWriter author = new BatchWriter(NETWORK, id, signer, starts++, random);
       return new GossipEngine(
@@ -420,6 +429,12 @@ final class GossipWorld {
     /** The same as a gateway. Its devices are the first argument of {@link GossipWorld#connect}. */
     Node gateway() {
       isGateway = true;
+      return edge();
+    }
+
+    /** Makes it a device that uses the gateway which the test chooses. */
+    Node preferringGateway() {
+      prefersGateway = true;
       return edge();
     }
 

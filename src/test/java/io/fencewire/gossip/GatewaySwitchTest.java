@@ -1,0 +1,73 @@
+package io.fencewire.gossip;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.bus.message.SyncMessage.GatewayChoice;
+import io.fencewire.gossip.GossipWorld.Node;
+import io.fencewire.gossip.GossipWorld.Reader;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** What gossip offers and waits for when a device changes its gateway. */
+class GatewaySwitchTest {
+  private final GossipWorld world = new GossipWorld(3);
+  private final Node hub = world.node();
+
+  @Test
+  void theNextGatewayGetsWhatTheLastMayHaveLostAndNoOlderHistory() {
+    Node first = world.node().gateway();
+    Node second = world.node().gateway();
+    Node device = world.node().preferringGateway();
+    world.listConnections();
+    for (Node gateway : List.of(first, second)) {
+      world.connect(gateway, hub);
+      world.connect(device, gateway);
+    }
+    Reader orders = hub.subscribe("orders");
+    use(device, first);
+    for (int i = 0; i < 20; i++) {
+      device.publish("orders", "old");
+      world.run(1_000);
+    }
+    world.run(60_000);
+    first.losesInput = true;
+    device.publish("orders", "lost");
+    world.run(5_000);
+    int sent = device.batches;
+
+    use(device, second);
+
+    assertThat(orders.texts).hasSize(21).endsWith("lost");
+    assertThat(device.batches - sent).isOne();
+  }
+
+  private void use(Node device, Node gateway) {
+    device.turn(() -> device.gossip.filters().choose(new GatewayChoice(gateway.id, true)));
+    world.run(10_000);
+  }
+
+  @Test
+  void anEdgeNodeWaitsForWhatItsHubIsStillFetching() {
+    Node author = world.node();
+    Node backend = world.node().edge();
+    world.connect(author, hub);
+    world.connect(backend, hub);
+    Reader orders = backend.subscribe("orders");
+    world.run(1_000);
+    author.publish("orders", "first");
+    world.run(1_000);
+
+    world.misers.add(author);
+    author.publish("orders", "late");
+    world.run(10);
+    world.misers.clear();
+    author.publish("orders", "next");
+    world.run(10);
+    world.misers.add(author);
+    world.run(15_000);
+    world.misers.clear();
+    world.run(15_000);
+
+    assertThat(orders.texts).containsExactly("first", "late", "next");
+  }
+}
