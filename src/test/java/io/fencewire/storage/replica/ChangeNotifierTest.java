@@ -10,8 +10,11 @@ import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.TopicFilter;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -25,7 +28,9 @@ class ChangeNotifierTest {
 
   private final ArrayDeque<Consumer<SyncReply>> notices = new ArrayDeque<>();
   private final TaskScheduler clock = new TaskScheduler(0);
-  private final GossipView gossip = Fakes.of(GossipView.class);
+  private final FakeLinks links = new FakeLinks();
+  private final Set<PeerId> behind = new HashSet<>();
+  private final GossipView gossip = Fakes.gossip(links, behind);
   private final ReplicationPort port =
       Fakes.port((request, reply) -> notices.add(reply), loss -> {});
   private final LocalStore store = new LocalStore(
@@ -81,6 +86,22 @@ class ChangeNotifierTest {
     connect(PEER, StoreKind.RELEASED);
     connect(SIBLING, StoreKind.FOLDER);
     assertThat(answerForAnHour(TIMEOUT)).isZero();
+  }
+
+  @Test
+  void aHubInReserveGetsNoNoticeWhileBatchesQueueForTheOther() {
+    ReplicaAddress inUse = new ReplicaAddress(Fakes.peer(3), "");
+    links.own = TopicFilter.NONE;
+    links.unused.add(PEER.peer());
+    behind.add(inUse.peer());
+    connect(inUse, StoreKind.FOLDER);
+    connect(PEER, StoreKind.FOLDER);
+    notifier.watch(PEER, null);
+
+    notifier.changed(Fakes.log(1));
+    assertThat(answerForAnHour(new NoticeReceipt())).isZero();
+    behind.clear();
+    assertThat(answerForAnHour(new NoticeReceipt())).isEqualTo(1);
   }
 
   private void failFirstNotice() {

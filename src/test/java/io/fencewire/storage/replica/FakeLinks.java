@@ -14,6 +14,7 @@ final class FakeLinks implements LinkView {
   final Map<PeerId, TopicFilter> filters = new HashMap<>();
   final Set<PeerId> oldPeers = new HashSet<>();
   final Set<PeerId> downlinks = new HashSet<>();
+  final Set<PeerId> unused = new HashSet<>();
   boolean usesOneHub;
 
   @Nullable
@@ -51,7 +52,7 @@ final class FakeLinks implements LinkView {
 
   @Override
   public boolean isUnused(PeerId peer) {
-    return false;
+    return unused.contains(peer);
   }
 
   @Override

@@ -71,6 +71,15 @@ public final class Fakes {
     return gossip(Map.of("links", arguments -> links));
   }
 
+  /** Gossip that has these links, and queues batches for these peers. */
+  static GossipView gossip(LinkView links, Set<PeerId> behind) {
+    return gossip(Map.of(
+        "links",
+        arguments -> links,
+        "isBehind",
+        arguments -> behind.contains((PeerId) arguments[0])));
+  }
+
   private static GossipView gossip(Map<String, Function<Object[], Object>> methods) {
     GossipView plain = of(GossipView.class);
     return (GossipView) Proxy.newProxyInstance(
