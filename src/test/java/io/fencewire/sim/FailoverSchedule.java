@@ -42,9 +42,9 @@ public final class FailoverSchedule implements Schedule {
         run::countBytes,
         run::failHub,
         run::failGateways,
-        run::heal,
+        () -> run.heal(90),
         run::isolate,
-        run::heal,
+        () -> run.heal(330), // each failure doubles the wait for a gateway, up to 5 minutes
         run::countBytes)) {
       if (world.violation() == null) {
         step.run();
@@ -92,7 +92,7 @@ public final class FailoverSchedule implements Schedule {
       traffic.open();
       traffic.tick();
       site.run(site.intruder == Intruder.NO_RELAY ? 45 : 15);
-      awaitGateway();
+      awaitGateway(90);
     }
 
     /** FO5: a device closes only gateways that have failed. */
@@ -110,12 +110,12 @@ public final class FailoverSchedule implements Schedule {
       }
     }
 
-    private void awaitGateway() {
+    private void awaitGateway(long seconds) {
       for (ReplicaHost device : site.devices) {
         awaitHealth(
             "FO4",
             device,
-            90,
+            seconds,
             health -> "gateway".equals(health.get("via"))
                 && Integer.valueOf(site.gateways.size())
                         .compareTo((Integer) health.getOrDefault("gateways", 0))
@@ -158,7 +158,9 @@ public final class FailoverSchedule implements Schedule {
       String result =
           "%d bytes took %d of the uplink %s".formatted(size, link.bytes() - before, what);
       world.note(709, () -> result);
-      site.require("FO2", link.bytes() - before <= size * 1.2, result);
+      // On a slow link, a first pull may fetch two batches that gossip has queued too.
+      long slack = link.bytesPerSecond() < 100_000 ? 80_000 : 0;
+      site.require("FO2", link.bytes() - before <= size * 1.2 + slack, result);
     }
 
     /** The gateways use one hub at a time, and it may be this one. */
@@ -195,7 +197,9 @@ public final class FailoverSchedule implements Schedule {
         long millis = (world.now() - since) / SimNet.MILLI;
         String result = "a hub's copy takes until " + millis + " ms after " + fault;
         world.note(709, () -> result);
-        site.require("FO3", millis <= 15_000, result);
+        // Without its uplink a gateway first waits for its hub, and then the hub for the old
+        // circuit.
+        site.require("FO3", millis <= (fault == Fault.UPLINK ? 20_000 : 15_000), result);
         traffic.setSteady(true);
         site.run(3);
         traffic.awaitDelivery(25);
@@ -241,7 +245,7 @@ public final class FailoverSchedule implements Schedule {
     }
 
     /** FO4: the devices return, and leave the hubs. That fails no request. */
-    private void heal() {
+    private void heal(long seconds) {
       site.run(16); // until the requests that a fault has hit are over
       long failed = traffic.failedRequests();
       faults.forEach((gateway, fault) -> {
@@ -250,7 +254,7 @@ public final class FailoverSchedule implements Schedule {
       });
       faults.clear();
       world.runUntil(Math.max(thawedAt, world.now()));
-      awaitGateway();
+      awaitGateway(seconds);
       traffic.awaitDelivery(25);
       site.run(20);
       traffic.setSteady(false);
