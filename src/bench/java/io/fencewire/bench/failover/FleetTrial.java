@@ -76,7 +76,7 @@ public final class FleetTrial {
     setUp();
     System.out.printf(
         Locale.ROOT,
-        "%-16s%-34s%s%n",
+        "%-16s%-37s%s%n",
         "killed",
         "until all tills' orders are booked",
         "until the replacement works");
@@ -232,7 +232,7 @@ public final class FleetTrial {
     awaitOrders(2);
     System.out.printf(
         Locale.ROOT,
-        "%-16s%-34s%.0f s%n",
+        "%-16s%-37s%.0f s%n",
         name,
         String.format(Locale.ROOT, "%.1f s", recovery),
         (System.nanoTime() - start) / 1e9);

@@ -14,7 +14,7 @@ import java.util.Random;
 
 /** A device that publishes orders, and prints the id and the copies of each: {@code TillProgram CONFIG_FILE TOPIC}. */
 public final class TillProgram {
-  private static final long INTERVAL_MILLIS = 50;
+  private static final long INTERVAL_MILLIS = 100;
 
   private TillProgram() {}
 
