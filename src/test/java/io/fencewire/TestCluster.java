@@ -1,6 +1,7 @@
 package io.fencewire;
 
 import static io.fencewire.Ear.await;
+import static io.fencewire.storm.Patience.until;
 
 import com.hazelcast.config.Config;
 import com.hazelcast.config.JoinConfig;
@@ -91,6 +92,10 @@ public final class TestCluster implements AutoCloseable {
               .getPort();
     }
     members.add(vertx);
+    // While partitions move to the new member, a lookup of listeners waits for Hazelcast's retries.
+    until(
+        manager.getHazelcastInstance().getPartitionService()::isClusterSafe,
+        () -> "the new member has no partitions");
     return vertx;
   }
 
