@@ -188,8 +188,8 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
   }
 
   private static String timedOut(String topic, String target, Duration timeout) {
-    return "request on topic '" + topic + "' to " + target + " timed out after "
-        + timeout.toMillis() + " ms";
+    return "request on topic '" + TopicMessage.printable(topic) + "' to " + target
+        + " timed out after " + timeout.toMillis() + " ms";
   }
 
   private static PeerException failure(Call call, Failure failure, Bytes body) {
@@ -200,7 +200,9 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
         why.isEmpty()
             ? switch (failure) {
               case NOT_CONNECTED -> "there is no connection to " + call.peer.brief();
-              case NO_HANDLER -> call.peer.brief() + " has no handler for '" + call.topic + "'";
+              case NO_HANDLER ->
+                call.peer.brief() + " has no handler for '" + TopicMessage.printable(call.topic)
+                    + "'";
               case BUSY ->
                 "too many requests to " + call.peer.brief() + " are in flight; retry later";
               case UNSUPPORTED -> call.peer.brief() + " does not support requests";

@@ -27,6 +27,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.PeerTraits;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.ServerId;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -325,6 +326,16 @@ class RequestTest {
     assertThat(late)
         .hasMessage("TIMEOUT: request on topic 'slow' to peer " + nodes.betaId().brief()
             + " timed out after 200 ms");
+  }
+
+  @Test
+  void anErrorNamesAnInternalTopicWithoutItsControlCharacter() {
+    connect();
+
+    assertThat(failsWith(
+            Failure.NO_HANDLER,
+            alpha.request(nodes.betaId(), TopicMessage.OF_NODES + "none", QUESTION)))
+        .hasMessageEndingWith("has no handler for 'fencewire.none'");
   }
 
   @Test

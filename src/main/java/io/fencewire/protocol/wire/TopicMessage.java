@@ -33,6 +33,11 @@ public final class TopicMessage {
     return topic.startsWith(OF_NODES);
   }
 
+  /** A topic as an error names it. An internal one begins with a NUL, which makes a log a binary file. */
+  public static String printable(String topic) {
+    return isInternal(topic) ? topic.substring(1) : topic;
+  }
+
   /** Whether messages of this topic are known by what is in them. */
   public static boolean isItem(String topic) {
     return topic.equals(TRANSACTIONS) || topic.equals(SOLUTIONS);
