@@ -119,7 +119,8 @@ final class MatrixApp {
   /** From now on it looks for the dead letters of late messages, while it lacks some of a gap. */
   void pollDeadLetters() {
     boolean hasLetters =
-        kind == ConsumerKind.GROUP || (kind == ConsumerKind.READER && !deliversLate);
+        (kind == ConsumerKind.GROUP && !hasStandbys) // with standbys, it delivers late messages
+            || (kind == ConsumerKind.READER && !deliversLate);
     if (hasLetters) {
       poll(network.world.now());
     }

@@ -26,6 +26,7 @@ class MatrixSchedulesTest {
     358, // a new run overtook the earlier ones, while a hub fetched them again after an outage
     471, // a full node's reader got no late messages of an edge node at another hub
     1777, // nor did an edge node's
+    951, // a group with standbys delivers its late messages
   };
 
   @Test
