@@ -2,6 +2,7 @@ package io.fencewire.server;
 
 import io.fencewire.bus.TimerSet;
 import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.PathKind;
 import io.fencewire.peer.PeerId;
 import io.fencewire.server.net.HandshakeWorkers;
 import io.fencewire.server.net.TlsPipe;
@@ -88,6 +89,11 @@ final class RelayedSocket implements SocketPort, TlsPipe.Listener {
   @Override
   public boolean isQueued() {
     return !queued.isEmpty();
+  }
+
+  @Override
+  public PathKind path() {
+    return PathKind.RELAYED;
   }
 
   /** Reports that a dialled socket is open. */

@@ -1,5 +1,7 @@
 package io.fencewire.server;
 
+import io.fencewire.bus.message.SocketEnds;
+import io.fencewire.peer.PathKind;
 import io.fencewire.peer.PeerId;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +57,16 @@ interface SocketPort {
   /** What its dial waits for, if that is not the peer; else empty. */
   default String dialObstacle() {
     return "";
+  }
+
+  /** How its bytes reach the peer. */
+  default PathKind path() {
+    return PathKind.DIRECT;
+  }
+
+  /** Its ends; null if it is not open, or if a proxy, an ingress or a relay is in between. */
+  default @Nullable SocketEnds ends() {
+    return null;
   }
 
   /** Whether its handshake waits for the handshake threads, and has cost nothing yet. */
