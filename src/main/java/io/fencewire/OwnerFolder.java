@@ -6,6 +6,7 @@ import io.fencewire.bus.EventLoopRegistry;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.common.PrivateFiles;
 import io.fencewire.common.TextFileDecoder;
+import io.fencewire.options.DialKeys;
 import io.fencewire.options.InvitationMasker;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
@@ -341,6 +342,14 @@ final class OwnerFolder {
         .set("gossip.edge", true)
         .set("relay.rateLimit", 0)
         .set("server.handshake", "15s");
+    options.getProxy().ifPresent(config::setProxy);
+    options.getDialKeys().forEach((key, value) -> {
+      if (!DialKeys.names().contains(key)) {
+        throw new IllegalArgumentException(
+            "'" + key + "' is no key for dials; these are " + DialKeys.names());
+      }
+      config.set(key, value);
+    });
     return Fencewire.start(vertx, config)
         .compose(node -> Future.succeededFuture()
             .compose(begun -> scanLan(network, node, options))

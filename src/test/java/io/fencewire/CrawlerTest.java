@@ -12,6 +12,7 @@ import io.fencewire.app.crawl.CrawlResult;
 import io.fencewire.app.crawl.CrawlResult.Nobody;
 import io.fencewire.app.crawl.CrawlResult.Node;
 import io.fencewire.app.crawl.CrawlTarget;
+import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
@@ -151,7 +152,7 @@ class CrawlerTest implements CrawlListener {
   private CrawlerNode crawler(ListenAddress start) {
     JsonObject network = new JsonObject().put("profile", "aleo-testnet");
     return new CrawlerNode(
-        CrawlerNode.options(network, null),
+        NodeOptions.fromJson(CrawlerNode.configuration(network, null)),
         RawAleoPeer.account(),
         new CrawlOptions(List.of(start), 100, Duration.ofSeconds(15), 8, true),
         this);

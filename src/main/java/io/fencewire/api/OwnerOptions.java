@@ -3,7 +3,12 @@ package io.fencewire.api;
 import io.fencewire.api.client.ArgumentCheck;
 import io.fencewire.peer.DialTarget;
 import io.vertx.core.Handler;
+import io.vertx.core.net.ProxyOptions;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +23,8 @@ public final class OwnerOptions {
   private boolean isOffline;
   private boolean usesLan;
   private String approval = "";
+  private @Nullable ProxyOptions proxy;
+  private final Map<String, Object> dialKeys = new LinkedHashMap<>();
 
   /** The defaults: online, not forced, and earlier messages stay valid. */
   public OwnerOptions() {}
@@ -32,6 +39,31 @@ public final class OwnerOptions {
   /** The further addresses. */
   public List<String> getPeers() {
     return peers;
+  }
+
+  /** Sets the proxy through which the members are dialled, as {@code FencewireOptions.setProxy} does for a node. */
+  public OwnerOptions setProxy(ProxyOptions options) {
+    proxy = new ProxyOptions(ArgumentCheck.given(options, "options"));
+    return this;
+  }
+
+  /** A copy of the proxy's options, if they were set. */
+  public Optional<ProxyOptions> getProxy() {
+    return Optional.ofNullable(proxy).map(ProxyOptions::new);
+  }
+
+  /**
+   * Sets a configuration key that says how a node dials, such as {@code proxy.bypass}. It wins over
+   * {@link #setProxy}. Any other key, or a wrong value, fails the owner's calls.
+   */
+  public OwnerOptions setDialKey(String key, Object value) {
+    dialKeys.put(ArgumentCheck.given(key, "key"), ArgumentCheck.given(value, "value"));
+    return this;
+  }
+
+  /** The keys that were set with {@link #setDialKey}. */
+  public Map<String, Object> getDialKeys() {
+    return Map.copyOf(dialKeys);
   }
 
   /** Also dials the members that LAN discovery finds, for example when all bootstrap addresses are gone. */

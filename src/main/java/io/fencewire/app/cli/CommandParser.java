@@ -93,6 +93,9 @@ public final class CommandParser implements Callable<Integer> {
   /** The error of the command {@code help}, which has no exception type of its own. */
   private static final Pattern UNKNOWN_TO_HELP = Pattern.compile("Unknown subcommand '(.*)'\\.");
 
+  /** The user and the password in a URL. */
+  private static final Pattern CREDENTIALS = Pattern.compile("(?<=://)\\S+(?=@)");
+
   private static final String BY_PAIRING_CODE =
       "the two ends of a file transfer use a pairing code, and join no network";
 
@@ -276,6 +279,13 @@ public final class CommandParser implements Callable<Integer> {
           problem.getCommandLine(),
           "there is no option --token; use " + AdminToken.OPTION + " FILE");
     }
+    if (Arrays.stream(args)
+        .takeWhile(arg -> !arg.equals("--"))
+        .anyMatch(arg -> arg.matches("(?is)--proxy[-.](user|pass|auth).*"))) {
+      return usageError(
+          problem.getCommandLine(),
+          "a proxy's credentials have no option; set FENCEWIRE_PROXY_USERNAME and FENCEWIRE_PROXY_PASSWORD");
+    }
     String refusal = NO_INVITATION.get(problem.getCommandLine().getCommandName());
     if (refusal != null
         && Arrays.stream(args)
@@ -293,7 +303,9 @@ public final class CommandParser implements Callable<Integer> {
   }
 
   private static int usageError(CommandLine command, String why) {
-    command.getErr().println("fencewire: " + InvitationMasker.mask(why).replaceAll("\\R", " "));
+    String shown =
+        CREDENTIALS.matcher(InvitationMasker.mask(why)).replaceAll(InvitationMasker.MASK);
+    command.getErr().println("fencewire: " + shown.replaceAll("\\R", " "));
     command.getErr().flush();
     return CommandLine.ExitCode.USAGE;
   }
@@ -397,13 +409,16 @@ public final class CommandParser implements Callable<Integer> {
       if (type == ConfigCommand.class) {
         return type.cast(new ConfigCommand(around.environment()));
       }
+      if (type == SendFileCommand.class) {
+        return type.cast(new SendFileCommand(around.environment()));
+      }
       String directory =
           around.properties().getOrDefault("user.dir", ""); // not yet known to be a valid path
       if (type == OwnerFolderMixin.class) {
         return type.cast(new OwnerFolderMixin(directory));
       }
       if (type == OwnerPeersMixin.class) {
-        return type.cast(new OwnerPeersMixin(directory));
+        return type.cast(new OwnerPeersMixin(directory, around.environment()));
       }
       if (type == NetworkCommand.class) {
         return type.cast(new NetworkCommand(directory));

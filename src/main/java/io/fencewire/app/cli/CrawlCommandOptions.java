@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options of {@code fencewire peers --crawl}, and the code that runs the crawl. */
-final class CrawlCommandOptions {
+final class CrawlCommandOptions extends DialMixin {
   /** The time allowed for startup, the last visits and shutdown, beyond {@code --for}. */
   private static final Duration OVERHEAD_MAX = Duration.ofMinutes(1);
 
@@ -112,7 +112,8 @@ final class CrawlCommandOptions {
   void run(Map<String, String> environment, Function<@Nullable Long, CrawlReport> reports)
       throws IOException {
     CrawlOptions options = new CrawlOptions(starts, limit, time, atOnce, network.isAleo());
-    NodeOptions node = CrawlerNode.options(network(), transport);
+    NodeOptions node =
+        NodeOptions.of(settings(CrawlerNode.configuration(network(), transport), environment));
     CrawlReport report =
         reports.apply(network.isAleo() ? node.server().profile().version() : null);
     if (network.isAleo() && invitation != null) {

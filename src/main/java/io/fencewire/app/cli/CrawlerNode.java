@@ -38,7 +38,7 @@ public final class CrawlerNode {
   /**
    * Creates a crawler.
    *
-   * @param node the result of {@link #options}
+   * @param node the options of {@link #configuration}
    */
   public CrawlerNode(
       NodeOptions node, SigningIdentity identity, CrawlOptions options, CrawlListener listener) {
@@ -60,23 +60,22 @@ public final class CrawlerNode {
   }
 
   /**
-   * The options of a crawler's node.
+   * The configuration of a crawler's node.
    *
    * @param network the {@code network} group of a configuration
    * @param transport the network's transport; null for its default
-   * @throws IllegalArgumentException if a value is invalid; the message names the key
    */
-  public static NodeOptions options(JsonObject network, @Nullable Transport transport) {
+  public static JsonObject configuration(JsonObject network, @Nullable Transport transport) {
     JsonObject listen = new JsonObject().put("host", "127.0.0.1").put("port", 0);
     if (transport != null) {
       listen.put("transport", EnumNames.of(transport));
     }
     JsonObject peers = new JsonObject().put("inbound", 0).put("outbound", 0).put("addressBook", "");
-    return NodeOptions.fromJson(new JsonObject()
+    return new JsonObject()
         .put("node", NODE)
         .put("network", network)
         .put("listen", listen)
-        .put("peers", peers));
+        .put("peers", peers);
   }
 
   /** Runs the crawl to its end. Closing Vert.x closes the remaining connections. */

@@ -30,9 +30,7 @@ import picocli.CommandLine.Option;
  * The options with which {@code publish} and {@code subscribe} join a network themselves. Their node is
  * an edge node without a store: it gets no other topics, and no removal waits for it.
  */
-final class JoinMixin {
-  private static final List<String> VARIABLES =
-      List.of("FENCEWIRE_NETWORK_NAME", "FENCEWIRE_LISTEN_TRANSPORT", "FENCEWIRE_PROXY_");
+final class JoinMixin extends DialMixin {
 
   @Option(
       names = "--bootstrap",
@@ -68,7 +66,12 @@ final class JoinMixin {
 
   /** Whether the command joins, and uses no running node. */
   boolean isGiven() {
-    return lan || bootstrap != null || invitation != null || data != null || name != null;
+    return lan
+        || bootstrap != null
+        || invitation != null
+        || data != null
+        || name != null
+        || !givenDialOptions().isEmpty();
   }
 
   /** Starts the node. It has no peer before {@link #connect}. */
@@ -114,10 +117,9 @@ final class JoinMixin {
   }
 
   private NodeOptions options(AdminPortMixin admin, @Nullable Invitation invited) {
-    Map<String, String> variables = new HashMap<>(admin.environment());
-    variables.keySet().removeIf(variable -> VARIABLES.stream().noneMatch(variable::startsWith));
+
     List<String> dialled = lan ? targets.stream().map(String::valueOf).toList() : List.of();
-    NodeSettings settings = NodeSettings.read(
+    NodeSettings settings = settings(
         JsonObject.of(
             "network",
             JsonObject.of(
@@ -142,7 +144,9 @@ final class JoinMixin {
             JsonObject.of("handshake", TemporaryNode.HANDSHAKE_MAX.toString()),
             "gossip",
             JsonObject.of("edge", true, "linger", admin.timeout().toMillis() + "ms")),
-        variables);
+        admin.environment(),
+        "FENCEWIRE_NETWORK_NAME",
+        "FENCEWIRE_LISTEN_TRANSPORT");
     return NodeOptions.of(
         name == null ? settings : settings.withFlag("--network-name", "network.name", name));
   }

@@ -1,9 +1,13 @@
 package io.fencewire.app.cli;
 
 import io.fencewire.api.OwnerOptions;
+import io.fencewire.options.DialKeys;
 import io.fencewire.peer.DialTarget;
+import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** The options of an owner's command that dials the network. */
@@ -24,13 +28,21 @@ final class OwnerPeersMixin extends OwnerFolderMixin {
   @Option(names = "--lan", description = "Also dial the members on the LAN that run with --lan.")
   private boolean lan;
 
-  OwnerPeersMixin(String directory) {
+  @Mixin
+  private final DialMixin dial = new DialMixin();
+
+  private final Map<String, String> environment;
+
+  OwnerPeersMixin(String directory, Map<String, String> environment) {
     super(directory);
+    this.environment = environment;
   }
 
-  /** New options with these peers. */
+  /** New options with these peers, and the way to dial them. */
   OwnerOptions options() {
-    return new OwnerOptions()
+    OwnerOptions options = new OwnerOptions();
+    DialKeys.given(dial.settings(new JsonObject(), environment)).forEach(options::setDialKey);
+    return options
         .setPeers(OwnerRunner.texts(peers))
         .setLanDiscovery(lan)
         .setWarningHandler(warning -> line()

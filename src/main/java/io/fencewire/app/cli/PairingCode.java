@@ -2,14 +2,16 @@ package io.fencewire.app.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.fencewire.options.NodeOptions;
+import io.fencewire.options.NodeSettings;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.HostAddress;
-import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Transport;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.server.AccessRules;
 import io.fencewire.server.ServerOptions;
+import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
@@ -78,22 +80,28 @@ final class PairingCode {
     }
   }
 
+  /** What the nodes of both ends have in common. */
+  static JsonObject configuration() {
+    return JsonObject.of(
+        "network", JsonObject.of("name", NETWORK),
+        "listen", JsonObject.of("host", "127.0.0.1", "port", 0));
+  }
+
   /** The node that receives, and lets in only the sender. */
-  TemporaryNode receiver(ListenAddress listen) throws IOException {
+  TemporaryNode receiver(NodeSettings settings) throws IOException {
     DialTarget nowhere = new HostAddress("sender", 1); // it is never dialled
-    return new TemporaryNode(options(listen, nowhere, sender), receiver);
+    return new TemporaryNode(options(settings, nowhere, sender), receiver);
   }
 
   /** The node that sends, and accepts only the receiver at this address. */
-  TemporaryNode sender(DialTarget target) throws IOException {
-    ListenAddress unused = new ListenAddress("127.0.0.1", 0);
-    return new TemporaryNode(options(unused, target, receiver).withInbound(0), sender);
+  TemporaryNode sender(DialTarget target, NodeSettings settings) throws IOException {
+    return new TemporaryNode(options(settings, target, receiver).withInbound(0), sender);
   }
 
   private static ServerOptions options(
-      ListenAddress listen, DialTarget target, SigningIdentity other) {
-    return ServerOptions.at(listen)
-        .withNetwork(NETWORK)
+      NodeSettings settings, DialTarget target, SigningIdentity other) {
+    return NodeOptions.of(settings)
+        .server()
         .withTransport(Transport.TLS)
         .withAccess(new AccessRules(false, true, Map.of(target, other.peerId())), null);
   }

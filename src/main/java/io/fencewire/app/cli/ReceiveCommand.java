@@ -1,5 +1,6 @@
 package io.fencewire.app.cli;
 
+import io.fencewire.options.NodeSettings;
 import io.fencewire.peer.AddressKind;
 import io.fencewire.peer.ListenAddress;
 import java.io.IOException;
@@ -59,7 +60,10 @@ public final class ReceiveCommand implements Callable<Integer> {
       throw new IllegalArgumentException("--listen: " + wrong.getMessage());
     }
     PairingCode code = PairingCode.draw(new SecureRandom());
-    try (TemporaryNode node = code.receiver(address)) {
+    NodeSettings settings = NodeSettings.read(PairingCode.configuration())
+        .withFlag("--listen", "listen.host", address.ip())
+        .withFlag("--listen", "listen.port", String.valueOf(address.port()));
+    try (TemporaryNode node = code.receiver(settings)) {
       FileReceiver incoming = new FileReceiver(node.vertx(), folder.toAbsolutePath(), out);
       node.await(incoming::listen);
       invite(out, code, node.listening());

@@ -9,6 +9,7 @@ import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.bus.JsonMapper;
 import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.options.MemberOptions;
+import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.PeerId;
@@ -61,6 +62,9 @@ public final class RequestCommand implements Callable<Integer> {
 
   @Mixin
   private final HeaderMixin headers = new HeaderMixin();
+
+  @Mixin
+  private final DialMixin dial = new DialMixin();
 
   @Parameters(
       index = "0",
@@ -167,7 +171,7 @@ public final class RequestCommand implements Callable<Integer> {
       throw new IllegalArgumentException("--peer replaces ADDRESS: only TOPIC and TEXT may follow");
     }
     if (usesRunningNode()) {
-      mustBeLeftOut("--peer without --bootstrap", "--key", "--network-name", "--transport");
+      mustNotConfigureOwnNode("--peer without --bootstrap");
       print(askByRunningNode(peer, first, request(second)));
     } else {
       mustNotNameRunningNode();
@@ -183,7 +187,7 @@ public final class RequestCommand implements Callable<Integer> {
     mustBeLeftOut("--topic", "--peer");
     Envelope<Buffer> request = request(first);
     if (usesRunningNode()) {
-      mustBeLeftOut("--topic without --bootstrap", "--key", "--network-name", "--transport");
+      mustNotConfigureOwnNode("--topic without --bootstrap");
       return askByRunningNode(null, wanted, request);
     }
     mustNotNameRunningNode();
@@ -217,6 +221,10 @@ public final class RequestCommand implements Callable<Integer> {
         AdminTrustStore.OPTION,
         AdminToken.OPTION,
         "--node");
+  }
+
+  private void mustNotConfigureOwnNode(String beside) {
+    mustBeLeftOut(beside, "--key", "--network-name", "--transport", DialMixin.PROXY);
   }
 
   private void mustBeLeftOut(String beside, String... options) {
@@ -258,7 +266,9 @@ public final class RequestCommand implements Callable<Integer> {
       BiFunction<PeerNetwork, PeerId, Future<Envelope<Buffer>>> question)
       throws IOException {
     JsonObject network = new JsonObject().put("protocol", "fencewire").put("name", name);
-    ServerOptions options = CrawlerNode.options(network, transport).server();
+    ServerOptions options = NodeOptions.of(
+            dial.settings(CrawlerNode.configuration(network, transport), admin.environment()))
+        .server();
     SigningIdentity identity = TemporaryNode.identity(key, Ed25519Identity.KEY_FORM);
     MembershipOptions membership = membership();
     MembershipStore store =
@@ -283,8 +293,8 @@ public final class RequestCommand implements Callable<Integer> {
     try {
       return node.connect(target);
     } catch (IOException problem) {
-      throw problem.getCause() instanceof DialException dial
-              && dial.reason() == CloseReason.OTHER_NETWORK
+      throw problem.getCause() instanceof DialException failed
+              && failed.reason() == CloseReason.OTHER_NETWORK
           ? new IOException(
               problem.getMessage() + "; a network with members needs " + MembershipOptions.OPTION
                   + "; --network-name is "

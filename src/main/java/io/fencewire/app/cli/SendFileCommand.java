@@ -14,10 +14,12 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -59,6 +61,15 @@ public final class SendFileCommand implements Callable<Integer> {
       description = "The file's name at the receiver. Default: that of FILE.")
   private @Nullable String name;
 
+  @Mixin
+  private final DialMixin dial = new DialMixin();
+
+  private final Map<String, String> environment;
+
+  SendFileCommand(Map<String, String> environment) {
+    this.environment = environment;
+  }
+
   @Override
   public Integer call() throws IOException {
     PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
@@ -79,7 +90,8 @@ public final class SendFileCommand implements Callable<Integer> {
     DialTarget target = DialTarget.parse(where.substring(at + 1));
     PairingCode code = PairingCode.parse(where.substring(0, at));
     try (InputStream in = open();
-        TemporaryNode node = code.sender(target)) {
+        TemporaryNode node =
+            code.sender(target, dial.settings(PairingCode.configuration(), environment))) {
       out.println(send(node, connect(node, target), in, out));
     }
     return 0;
@@ -97,8 +109,8 @@ public final class SendFileCommand implements Callable<Integer> {
     try {
       return node.connect(target);
     } catch (IOException problem) {
-      throw problem.getCause() instanceof DialException dial
-              && dial.reason() == CloseReason.NOT_ADMITTED
+      throw problem.getCause() instanceof DialException failed
+              && failed.reason() == CloseReason.NOT_ADMITTED
           ? new IOException(
               "at " + target
                   + " the receiver expects another code; use the line that 'fencewire receive' "

@@ -19,6 +19,11 @@ record CommandRun(int code, String out, String err) {
     return of(Map.of(), Map.of("user.dir", directory.toString()), args);
   }
 
+  /** With this current directory, and these variables. */
+  static CommandRun in(Path directory, Map<String, String> environment, String... args) {
+    return of(environment, Map.of("user.dir", directory.toString()), args);
+  }
+
   private static CommandRun of(
       Map<String, String> environment, Map<String, String> properties, String[] args) {
     StringWriter out = new StringWriter();

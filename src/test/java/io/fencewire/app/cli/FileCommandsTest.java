@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.NodeVerticle;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
+import io.fencewire.options.NodeSettings;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.buffer.Buffer;
@@ -101,7 +102,8 @@ class FileCommandsTest {
     DialTarget target = DialTarget.parse(address.substring(at + 1));
     PairingCode code = PairingCode.parse(address.substring(0, at));
     Buffer offer = new JsonObject().put("name", "a").put("bytes", 3).toBuffer();
-    try (TemporaryNode sender = code.sender(target)) {
+    try (TemporaryNode sender =
+        code.sender(target, NodeSettings.read(PairingCode.configuration()))) {
       PeerId receiver = sender.connect(target);
       sender.await(network -> network.request(receiver, FileReceiver.OFFER, offer));
       sender.await(network -> network
