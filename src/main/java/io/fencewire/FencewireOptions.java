@@ -127,6 +127,14 @@ public final class FencewireOptions {
   }
 
   /**
+   * Sets whether the node shares its addresses with a relayed peer, so that they can connect directly: on their LAN, over IPv6, or by
+   * hole punching. Both ends need it. The node then listens at all addresses by default.
+   */
+  public FencewireOptions setDirectConnections(boolean isEnabled) {
+    return set("discovery.direct", isEnabled);
+  }
+
+  /**
    * Sets the key file, which keeps the identity across restarts. It is created if it is missing.
    */
   public FencewireOptions setKeyFile(@Nullable String path) {

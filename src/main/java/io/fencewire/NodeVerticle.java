@@ -541,7 +541,7 @@ public final class NodeVerticle extends VerticleBase {
               : refresher);
     }
     if (roles.contains(Role.SERVER) && chosen.gossip().signs()) {
-      OnDemandServers onDemand = new OnDemandServers(chosen, known);
+      OnDemandServers onDemand = new OnDemandServers(chosen, known, servers.get(0)::listening);
       parts.add(new ReachVerticle(node, known.peerId(), kind, chosen.reach(), onDemand));
       parts.add(onDemand);
       parts.add(new WorkVerticle(node, known.peerId()));

@@ -3,7 +3,9 @@ package io.fencewire;
 import io.fencewire.api.PeerStream;
 import io.fencewire.bus.EventLoopRegistry;
 import io.fencewire.bus.VertxInternals;
+import io.fencewire.bus.message.LocalAddress;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.SocketEnds;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
@@ -12,6 +14,7 @@ import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.server.PeerServerVerticle;
 import io.fencewire.server.RelayCircuit;
 import io.fencewire.server.ServerOptions.Purpose;
+import io.fencewire.server.net.LocalAddressReader;
 import io.fencewire.service.reach.ReachVerticle;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -33,10 +36,14 @@ final class OnDemandServers implements ReachVerticle.Guests, Deployable {
   private final List<Supplier<Future<?>>> stops = new ArrayList<>();
   private final NodeOptions options;
   private final SigningIdentity identity;
+  private final Supplier<ListenAddress> listening;
   private final Map<Purpose, Future<PeerServerVerticle>> servers = new EnumMap<>(Purpose.class);
   private boolean isStopped;
 
-  OnDemandServers(NodeOptions options, SigningIdentity identity) {
+  /** {@code listening} gives the address of the node's other servers, once they have started. */
+  OnDemandServers(
+      NodeOptions options, SigningIdentity identity, Supplier<ListenAddress> listening) {
+    this.listening = listening;
     this.options = options;
     this.identity = identity;
   }
@@ -95,6 +102,25 @@ final class OnDemandServers implements ReachVerticle.Guests, Deployable {
   @Override
   public Future<ConnectAnswer> visit(ListenAddress address, PeerId peer) {
     return with(Purpose.VISITS, server -> server.visit(address, peer));
+  }
+
+  @Override
+  public Future<ConnectAnswer> upgrade(ListenAddress address, PeerId peer) {
+    return with(Purpose.VISITS, server -> server.upgrade(address, peer));
+  }
+
+  @Override
+  public Future<ConnectAnswer> punch(SocketEnds ends, PeerId peer, long timeoutNanos) {
+    return with(Purpose.VISITS, server -> server.punch(ends, peer, timeoutNanos));
+  }
+
+  /** It starts the server that will dial, because the two ends must punch at about the same time. */
+  @Override
+  public Future<List<LocalAddress>> localAddresses() {
+    ListenAddress address =
+        options.server().inboundMax() == 0 ? ListenAddress.NOWHERE : listening.get();
+    return with(Purpose.VISITS, server -> deployed.future())
+        .compose(context -> context.executeBlocking(() -> LocalAddressReader.read(address), false));
   }
 
   @Override

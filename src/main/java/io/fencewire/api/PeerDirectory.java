@@ -3,6 +3,7 @@ package io.fencewire.api;
 import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ServerClient;
+import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.DirectMessage.BypassRelay;
 import io.fencewire.bus.message.DirectMessage.Reach;
 import io.fencewire.bus.message.DirectMessage.Reached;
@@ -40,6 +41,9 @@ final class PeerDirectory {
 
   /** How long an application's stream waits for a route. Two satellite links need 7 s. */
   private static final long STREAM_ROUTE_NANOS = 30_000_000_000L;
+
+  /** Longer than the reach service lets a stream wait for a direct connection. */
+  private static final long DIRECT_MILLIS = 12_000;
 
   private static final long ANSWER_NANOS = ServerDirectory.ANSWER_MILLIS * 1_000_000;
 
@@ -132,7 +136,8 @@ final class PeerDirectory {
               peer,
               topic,
               location -> location.isHere
-                  ? client.open(location.server, peer, topic, end)
+                  ? directIfPossible(peer, topic, location)
+                      .compose(best -> client.open(best.server, peer, topic, end))
                   : Future.failedFuture(new PeerException(
                       Failure.NOT_CONNECTED,
                       "the connection to " + peer.brief()
@@ -141,6 +146,23 @@ final class PeerDirectory {
               new Opened(Failure.NOT_CONNECTED, null, 0, 0),
               nanoTime.getAsLong() + ANSWER_NANOS));
     });
+  }
+
+  /** An open stream can't move, so it waits a moment for a direct connection. If that fails in any way, the relay still works. */
+  private Future<Location> directIfPossible(PeerId peer, String topic, Location location) {
+    if (location.path != Path.RELAYED || TopicMessage.isInternal(topic)) {
+      return Future.succeededFuture(location);
+    }
+    return bus.askHere(
+            bus.addresses().reach(),
+            new DirectMessage.AwaitDirect(peer),
+            DIRECT_MILLIS,
+            Reached.class)
+        .compose(direct -> direct.connected()
+            ? find(peer, topic, nanoTime.getAsLong() + ANSWER_NANOS)
+            : Future.succeededFuture(location))
+        .map(found -> found != null && found.isHere ? found : location)
+        .otherwise(location);
   }
 
   /**
@@ -212,7 +234,11 @@ final class PeerDirectory {
       long until) {
     Function<Location, Future<T>> request = location -> {
       if (location.path == Path.RELAYED && !topic.startsWith(TopicMessage.OF_NODES)) {
-        bus.tell(bus.addresses().reach(), new BypassRelay(peer));
+        if (location.isHere) {
+          bus.tellHere(bus.addresses().reach(), new BypassRelay(peer));
+        } else {
+          bus.tell(bus.addresses().reach(), new BypassRelay(peer));
+        }
       } else if (location.path == Path.UNRESPONSIVE && !topic.startsWith(TopicMessage.OF_NODES)) {
         return detour(peer, topic, location, until).compose(send);
       }

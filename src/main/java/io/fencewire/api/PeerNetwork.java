@@ -655,6 +655,11 @@ public final class PeerNetwork {
         .compose(shown -> servers.rtts(shown).map(measured -> peers(shown, measured)))));
   }
 
+  /** Lists the same connections, each with its path: direct, punched, relayed or a WebSocket, and why it is not direct. */
+  public Future<List<PeerPath>> paths() {
+    return bus.call(() -> servers.with(client -> new PathLister(bus, servers).list()));
+  }
+
   /**
    * Dials an address or a host name, from the server with the fewest connections, unless one is
    * already connected to it.
@@ -753,11 +758,7 @@ public final class PeerNetwork {
   private static List<PeerStatus> peers(List<Snapshot> shown, Map<ConnectionToken, Rtt> measured) {
     return shown.stream()
         .flatMap(one -> one.holdings().stream())
-        .map(holding -> new PeerStatus(
-            holding.connection(),
-            holding.state(),
-            measured.get(holding.connection().token()),
-            holding.height()))
+        .map(holding -> PathLister.status(holding, measured))
         .toList();
   }
 

@@ -141,6 +141,7 @@ final class NetworkKeys {
     }
     mustBeLeftOut(
         all, OptionKeys.DISCOVERY_LAN, false, "the nodes of an Aleo network send no beacons");
+    mustBeLeftOut(all, OptionKeys.DISCOVERY_DIRECT, false, "an Aleo network has no relays");
     mustBeLeftOut(all, OptionKeys.GOSSIP_GATEWAY, false, "an Aleo network has no edge nodes");
     mustBeLeftOut(all, OptionKeys.PEERS_PREFER_GATEWAY, false, "an Aleo network has no gateways");
     mustBeLeftOut(

@@ -68,7 +68,7 @@ final class OptionKeys {
       "listen.host",
       ip(),
       all -> isDialledOnLan(all) ? "0.0.0.0" : SERVER.listen().ip(),
-      SERVER.listen().ip() + "; 0.0.0.0 with discovery.lan",
+      SERVER.listen().ip() + "; 0.0.0.0 with discovery.lan or discovery.direct",
       "the IP address to listen at"));
   static final OptionKey<Integer> LISTEN_PORT = key(
       "listen.port",
@@ -225,6 +225,11 @@ final class OptionKeys {
       flag(),
       false,
       "whether the node finds the nodes of its network on the LAN, by multicast");
+  static final OptionKey<Boolean> DISCOVERY_DIRECT = key(
+      "discovery.direct",
+      flag(),
+      false,
+      "whether the node shares its addresses with a relayed peer, so that they can connect directly");
   static final OptionKey<Integer> RELAY_RATE_LIMIT = key(
       "relay.rateLimit",
       size(0),
@@ -328,7 +333,7 @@ final class OptionKeys {
   }
 
   private static boolean isDialledOnLan(NodeSettings all) {
-    return all.get(DISCOVERY_LAN) && all.get(PEERS_INBOUND) > 0;
+    return (all.get(DISCOVERY_LAN) || all.get(DISCOVERY_DIRECT)) && all.get(PEERS_INBOUND) > 0;
   }
 
   /** All of them, in the order in which they are printed. */

@@ -193,7 +193,7 @@ final class AdmissionControl {
 
   /** Whether we have dialled another identity than this. */
   boolean isAnother(PeerId peer, ServerConnection connection) {
-    return connection.direction() == Direction.OUTBOUND
+    return connection.wasDialled()
         && (differs(connection.expected(), peer) || differs(expectedAt(connection.remote()), peer));
   }
 

@@ -6,6 +6,7 @@ import io.fencewire.bus.message.RoleMessage.Refused;
 import io.fencewire.bus.message.ServerAnswer.Answer;
 import io.fencewire.bus.message.ServerAnswer.BlocksTold;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.ServerAnswer.EndsAnswer;
 import io.fencewire.bus.message.ServerAnswer.HandshakesAnswer;
 import io.fencewire.bus.message.ServerAnswer.Load;
 import io.fencewire.bus.message.ServerAnswer.LoadsAnswer;
@@ -120,6 +121,11 @@ record CommandHandler(
       NodeBus.answer(
           message,
           new ProgressAnswer(connection == null ? 0 : connection.activity().partialBytes(), now));
+    } else if (command instanceof ServerCommand.AskEnds ask) {
+      ServerConnection connection = server.table().at(ask.token());
+      NodeBus.answer(
+          message,
+          new EndsAnswer(connection == null ? null : connection.socket().ends(), now));
     } else if (command instanceof ServerCommand.AskRefusals) {
       NodeBus.answer(message, new RefusalsAnswer(bus.refusals().list(now), now));
     } else if (command instanceof ServerCommand.AskFlight) {

@@ -212,10 +212,10 @@ final class ConnectionCloser {
       port.ended(connection, wasLive, ending);
     } else if (connection.isProven()) {
       port.abandoned(connection.handshake().proven(), ending);
-    } else if (connection.direction() == Direction.INBOUND && !isProbe) {
+    } else if (!connection.wasDialled() && !isProbe) {
       port.turnedAway(connection, ending);
     }
-    if (!wasLive && connection.direction() == Direction.OUTBOUND) {
+    if (!wasLive && connection.wasDialled()) {
       port.dialFailed(connection, ending);
     }
   }

@@ -68,13 +68,11 @@ final class ConnectionPromoter {
   /** Assigns the token and asks the roles to prepare. */
   void begin(ServerConnection connection, long now) {
     AuthenticatedPeer proven = connection.handshake().proven();
-    ListenAddress address = connection.direction() == Direction.OUTBOUND
-        ? connection.remote()
-        : new ListenAddress(connection.remote().ip(), proven.listenPort());
+
     PeerConnection facts = new PeerConnection(
         table.drawToken(),
         proven.peer(),
-        address,
+        address(connection, proven),
         connection.direction(),
         proven.traits(),
         proven.session());
@@ -87,6 +85,16 @@ final class ConnectionPromoter {
       assign(connection, role, instances.choose(role, null));
     }
     promoteIfPrepared(connection, now);
+  }
+
+  /** An address with port 0 is never dialled, saved or passed on. So a shared address stays between the two ends. */
+  private static ListenAddress address(ServerConnection connection, AuthenticatedPeer proven) {
+    if (connection.isUpgrade()) {
+      return new ListenAddress(connection.remote().ip(), 0);
+    }
+    return connection.direction() == Direction.OUTBOUND
+        ? connection.remote()
+        : new ListenAddress(connection.remote().ip(), proven.listenPort());
   }
 
   /** A role has set up its state under a lease, or is known to be absent. */
@@ -184,7 +192,7 @@ final class ConnectionPromoter {
     port.promoted(connection);
     duplicates.promoted(connection, now);
     promoted.add(connection);
-    if (connection.direction() == Direction.OUTBOUND) {
+    if (connection.wasDialled()) {
       port.dialSucceeded(connection);
     }
   }

@@ -182,26 +182,46 @@ record DuplicateConnectionResolver(
       connection.contender(null);
       closer.close(weaker, CloseReason.TIE_BREAK, "both ends dialled", now);
     }
-    if (connection.remote().isThrough()) {
+    if (onDemand) {
       PeerId peer = connection.handshake().proven().peer();
       table.listWithoutToken().stream()
           .filter(dial -> peer.equals(dial.expected()) && !dial.isProven() && !dial.looks())
+          .filter(dial -> areExclusive(dial, connection))
           .toList()
           .forEach(dial -> cancel(dial, now));
     }
   }
 
-  /** Whether a handshake may begin. A relayed dial may replace only an unresponsive connection without streams. */
+  /** Whether a handshake may begin. A relayed dial or an upgrade may replace only an unresponsive connection without streams. */
   boolean mayBegin(ServerConnection dial, long now) {
     PeerId peer = dial.expected();
-    ServerConnection held = peer != null && dial.remote().isThrough() ? table.of(peer) : null;
-    if (held == null
-        || dial.looks()
-        || (!held.replies().isResponsive() && held.streams().open() == 0)) {
+    if (peer == null || !onDemand || dial.looks()) {
+      return true;
+    }
+    ServerConnection held = table.of(peer);
+    boolean isNeeded = held == null
+        || !areExclusive(dial, held)
+        || (!held.replies().isResponsive() && held.streams().open() == 0);
+    if (isNeeded && !hasRivalUpgrade(dial, peer)) {
       return true;
     }
     cancel(dial, now);
     return false;
+  }
+
+  /** Whether the first of two connections to a peer makes the second needless. */
+  private static boolean areExclusive(ServerConnection one, ServerConnection other) {
+    return one.remote().isThrough() || one.isUpgrade() || other.isUpgrade();
+  }
+
+  /**
+   * A punched socket and a dialled one end at different servers of the peer, and both would accept. Here the later one
+   * could then win the tie-break against a connection that is in use. So only the first open socket has a handshake.
+   */
+  private boolean hasRivalUpgrade(ServerConnection dial, PeerId peer) {
+    return table.listWithoutToken().stream()
+        .filter(other -> other.is(ConnectionState.HANDSHAKING) && peer.equals(other.expected()))
+        .anyMatch(other -> dial.isUpgrade() || other.isUpgrade());
   }
 
   /** Only safe before the dial has sent our proof. After that, the peer may have chosen it. */

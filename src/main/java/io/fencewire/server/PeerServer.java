@@ -263,9 +263,20 @@ final class PeerServer {
    * @param expected the only identity that is accepted there, if the address alone permits others
    */
   ServerConnection dial(ListenAddress address, @Nullable PeerId expected, long timeout, long now) {
-    counters.count(ServerCounters.Event.DIALLED);
     protocol.dialled(address, now);
-    ServerConnection connection = open(port.dial(address), Direction.OUTBOUND, address);
+    return dial(port.dial(address), Direction.OUTBOUND, address, expected, timeout, now);
+  }
+
+  /** The same with a socket that is being opened. It is inbound if the peer dials too, and begins the handshake. */
+  ServerConnection dial(
+      SocketPort socket,
+      Direction direction,
+      ListenAddress address,
+      @Nullable PeerId expected,
+      long timeout,
+      long now) {
+    counters.count(ServerCounters.Event.DIALLED);
+    ServerConnection connection = open(socket, direction, address);
     connection.expect(expected);
     connection.dialled(now);
     connection.deadlines().set(TimeoutKind.DIAL, now + timeout);

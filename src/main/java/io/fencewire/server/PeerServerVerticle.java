@@ -10,7 +10,9 @@ import io.fencewire.bus.message.ServerAnswer.Answer;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.bus.message.SiblingMessage.Home;
+import io.fencewire.bus.message.SocketEnds;
 import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.Direction;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
@@ -33,6 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -206,11 +209,43 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
 
   /** Dials an address, where only this peer is accepted; answers once there is a LIVE connection. */
   public Future<ConnectAnswer> visit(ListenAddress address, PeerId peer) {
+    return dialUnlessRefused(
+        address, () -> server().dial(address, peer, server().dialNanos(), now()));
+  }
+
+  /** The same for an address that the peer has shared with this node alone. */
+  public Future<ConnectAnswer> upgrade(ListenAddress address, PeerId peer) {
+    return dialUnlessRefused(
+        address, () -> asUpgrade(server().dial(address, peer, server().dialNanos(), now())));
+  }
+
+  /** The same from a local port, while the peer dials this node. The lower identity begins the handshake. */
+  public Future<ConnectAnswer> punch(SocketEnds ends, PeerId peer, long timeoutNanos) {
+    boolean isClient = identity.peerId().compareTo(peer) < 0;
+    return dialUnlessRefused(
+        ends.remote(),
+        () -> asUpgrade(server()
+            .dial(
+                network.punch(ends, isClient, timeoutNanos),
+                isClient ? Direction.OUTBOUND : Direction.INBOUND,
+                ends.remote(),
+                peer,
+                timeoutNanos,
+                now())));
+  }
+
+  private static ServerConnection asUpgrade(ServerConnection connection) {
+    connection.markAsUpgrade();
+    return connection;
+  }
+
+  private Future<ConnectAnswer> dialUnlessRefused(
+      ListenAddress address, Supplier<ServerConnection> dial) {
     Promise<ConnectAnswer> promise = Promise.promise();
     context.runOnContext(turn -> {
       CloseReason refusal = server().refusalToDial(address, now());
       if (refusal == null) {
-        dial(address, peer, false, promise);
+        bus.whenDialled(dial.get(), promise::tryComplete);
       } else {
         promise.complete(ConnectAnswer.refused(null, refusal, "", now()));
       }

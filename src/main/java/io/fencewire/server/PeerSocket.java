@@ -2,7 +2,9 @@ package io.fencewire.server;
 
 import io.fencewire.bus.TimerSet;
 import io.fencewire.bus.VertxInternals;
+import io.fencewire.bus.message.SocketEnds;
 import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.PathKind;
 import io.fencewire.peer.PeerId;
 import io.fencewire.server.net.HandshakeGate;
 import io.fencewire.server.net.PortListener;
@@ -52,6 +54,9 @@ final class PeerSocket implements SocketPort {
   private @Nullable Throwable failure;
   private boolean ended;
   private boolean hasInput;
+  private boolean isTunnel;
+  private boolean isPunched;
+  private boolean answersDial;
   private String dialObstacle = "the handshake threads of this JVM are busy";
   private @Nullable Throwable writeError;
   private long drainTimer = -1;
@@ -99,9 +104,39 @@ final class PeerSocket implements SocketPort {
     dialObstacle = obstacle;
   }
 
+  /** Its other end is a proxy. */
+  void markAsTunnel() {
+    isTunnel = true;
+  }
+
+  boolean hasEnded() {
+    return ended;
+  }
+
+  @Override
+  public PathKind path() {
+    return isPunched ? PathKind.PUNCHED : PathKind.DIRECT;
+  }
+
+  @Override
+  public @Nullable SocketEnds ends() {
+    return socket == null || isTunnel || ended
+        ? null
+        : new SocketEnds(
+            PortListener.end(socket.localAddress()), PortListener.end(socket.remoteAddress()));
+  }
+
+  /** Opens the socket by a dial that meets the peer's. Two TLS clients would fail, so one end acts as if it had accepted it. */
+  void punch(boolean isClient, Supplier<Future<NetSocket>> dial) {
+    isPunched = true;
+    answersDial = !isClient;
+    dialObstacle = "";
+    dial(null, dial);
+  }
+
   /** Opens the socket by a dial. TLS sends the server name, if there is one. */
   void dial(@Nullable String serverName, Supplier<Future<NetSocket>> dial) {
-    if (tlsFactory == null) {
+    if (tlsFactory == null || answersDial) {
       context.runOnContext(owned -> dial(dial, null)); // it may fail at once
       return;
     }
@@ -147,7 +182,11 @@ final class PeerSocket implements SocketPort {
   /** The dial has come to an end. */
   private void dialled(AsyncResult<NetSocket> dial, @Nullable SSLEngine engine) {
     if (dial.succeeded()) {
-      carry(dial.result(), engine);
+      if (answersDial) {
+        carry(dial.result());
+      } else {
+        carry(dial.result(), engine);
+      }
       if (!ended) {
         events.opened(owner());
       }

@@ -243,7 +243,8 @@ final class ServerBus implements ServerPort {
         member.status(),
         member.issuer(),
         connection.replies().isResponsive(),
-        connection.isIdle(reading()));
+        connection.isIdle(reading()),
+        connection.socket().path());
   }
 
   private Snapshot snapshot(List<Holding> holdings) {

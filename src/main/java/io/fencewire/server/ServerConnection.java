@@ -57,6 +57,7 @@ final class ServerConnection {
   private @Nullable PeerId expected;
   private boolean looks;
   private boolean mayCross;
+  private boolean isUpgrade;
   private @Nullable Handshake handshake;
   private @Nullable PeerConnection facts;
   private ServerPort.@Nullable Ending ending;
@@ -180,6 +181,20 @@ final class ServerConnection {
 
   void mayCross(boolean isLikely) {
     mayCross = isLikely;
+  }
+
+  /** Whether it is to replace a relayed connection, at an address that the peer has shared with this node alone. */
+  boolean isUpgrade() {
+    return isUpgrade;
+  }
+
+  void markAsUpgrade() {
+    isUpgrade = true;
+  }
+
+  /** Whether this end has dialled. Both ends of a punched connection have, though one of them is inbound. */
+  boolean wasDialled() {
+    return direction == Direction.OUTBOUND || dialledAt != null;
   }
 
   /** Whether it closes as soon as the peer is authenticated. */

@@ -1,5 +1,6 @@
 package io.fencewire.server;
 
+import io.fencewire.bus.message.SocketEnds;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.server.net.ProxyRules;
 import io.vertx.core.Context;
@@ -17,6 +18,15 @@ interface SocketProvider {
 
   /** Starts to open a socket; the events report the result. */
   SocketPort dial(ListenAddress address);
+
+  /**
+   * Starts to open a socket from this local port to a peer that does the same; the events report the result.
+   *
+   * @param isClient whether this end begins the handshake
+   */
+  default SocketPort punch(SocketEnds ends, boolean isClient, long timeoutNanos) {
+    throw new UnsupportedOperationException("these sockets have no ports");
+  }
 
   /** The proxy of its dials, or null. */
   default @Nullable ProxyRules proxy() {

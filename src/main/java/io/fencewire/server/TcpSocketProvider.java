@@ -1,10 +1,12 @@
 package io.fencewire.server;
 
 import io.fencewire.bus.TimerSet;
+import io.fencewire.bus.message.SocketEnds;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.server.net.PortListener;
 import io.fencewire.server.net.ProxyRules;
+import io.fencewire.server.net.PunchDialer;
 import io.fencewire.server.net.SocketDialer;
 import io.fencewire.server.net.TlsLayer;
 import io.vertx.core.Context;
@@ -131,9 +133,22 @@ final class TcpSocketProvider implements SocketProvider {
     return dialled;
   }
 
+  @Override
+  public SocketPort punch(SocketEnds ends, boolean isClient, long timeoutNanos) {
+    PeerSocket punched = new PeerSocket(events, timers, context, tls, open::remove);
+    punched.punch(
+        isClient,
+        () -> proxy != null && proxy.covers(ends.remote())
+            ? Future.failedFuture("that address is reached through the proxy " + proxy)
+            : PunchDialer.dial(context.owner(), ends, timeoutNanos, punched::hasEnded)
+                .onSuccess(socket -> open.add(punched)));
+    return punched;
+  }
+
   private Future<NetSocket> connect(PeerSocket dialled, ListenAddress address) {
     if (proxy != null && proxy.covers(address)) {
       dialled.setDialObstacle("the proxy " + proxy + " opened no tunnel");
+      dialled.markAsTunnel();
       return dialer.dial(address, proxy);
     }
     dialled.setDialObstacle("");

@@ -12,6 +12,7 @@ import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PathKind;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.protocol.wire.TopicFilter;
 import java.util.ArrayList;
@@ -53,7 +54,8 @@ class LanNeighbourSelectorTest {
         null,
         null,
         isResponsive,
-        isIdle);
+        isIdle,
+        PathKind.DIRECT);
   }
 
   private static Holding hub(boolean isResponsive) {

@@ -1,6 +1,7 @@
 package io.fencewire.server;
 
 import io.fencewire.bus.TimerSet;
+import io.fencewire.bus.message.SocketEnds;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.sim.Actor;
 import io.fencewire.sim.SimEnd;
@@ -55,6 +56,13 @@ final class SimNetwork implements SocketProvider {
   public SocketPort dial(ListenAddress address) {
     SimEnd end = net.dial(actor, host, address, patienceNanos());
     return new SimSocket(events, timers, written, end, this::count);
+  }
+
+  @Override
+  public SocketPort punch(SocketEnds ends, boolean isClient, long timeoutNanos) {
+    return new SimSocket(
+            events, timers, written, net.punch(actor, host, ends, timeoutNanos), this::count)
+        .asPunched();
   }
 
   /** The net may be more patient than the server, which must not wait for it. */

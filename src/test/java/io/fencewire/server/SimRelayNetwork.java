@@ -5,6 +5,7 @@ import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.TimerSet;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PathKind;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -108,6 +109,11 @@ final class SimRelayNetwork implements SocketProvider {
         close();
         events.closed(owner, reason, "");
       });
+    }
+
+    @Override
+    public PathKind path() {
+      return PathKind.RELAYED;
     }
 
     @Override

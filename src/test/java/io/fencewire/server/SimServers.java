@@ -1,7 +1,9 @@
 package io.fencewire.server;
 
 import io.fencewire.api.PeerStream;
+import io.fencewire.bus.message.LocalAddress;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.SocketEnds;
 import io.fencewire.common.EnumNames;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ListenAddress;
@@ -166,6 +168,21 @@ public final class SimServers implements ReachVerticle.Guests {
   @Override
   public Future<ConnectAnswer> visit(ListenAddress address, PeerId peer) {
     return guest(Purpose.VISITS).compose(server -> server.visit(address, peer));
+  }
+
+  @Override
+  public Future<ConnectAnswer> upgrade(ListenAddress address, PeerId peer) {
+    return guest(Purpose.VISITS).compose(server -> server.upgrade(address, peer));
+  }
+
+  @Override
+  public Future<ConnectAnswer> punch(SocketEnds ends, PeerId peer, long timeoutNanos) {
+    return guest(Purpose.VISITS).compose(server -> server.punch(ends, peer, timeoutNanos));
+  }
+
+  @Override
+  public Future<List<LocalAddress>> localAddresses() {
+    return guest(Purpose.VISITS).map(List.of(net.localAddress(host)));
   }
 
   @Override

@@ -1,8 +1,10 @@
 package io.fencewire.server;
 
 import io.fencewire.bus.TimerSet;
+import io.fencewire.bus.message.SocketEnds;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.PathKind;
 import io.fencewire.peer.PeerId;
 import io.fencewire.sim.SimEnd;
 import java.io.ByteArrayOutputStream;
@@ -21,6 +23,7 @@ final class SimSocket implements SocketPort, SimEnd.User {
   private final IntConsumer counted;
   private final AnsweredPings pings = new AnsweredPings();
   private @Nullable ServerConnection connection;
+  private PathKind path = PathKind.DIRECT;
   private boolean open;
   private boolean ended;
 
@@ -45,6 +48,21 @@ final class SimSocket implements SocketPort, SimEnd.User {
 
   SimEnd end() {
     return end;
+  }
+
+  SimSocket asPunched() {
+    path = PathKind.PUNCHED;
+    return this;
+  }
+
+  @Override
+  public PathKind path() {
+    return path;
+  }
+
+  @Override
+  public @Nullable SocketEnds ends() {
+    return end.ends();
   }
 
   /** What was asked on it, and answered. */

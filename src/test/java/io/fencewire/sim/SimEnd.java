@@ -1,5 +1,6 @@
 package io.fencewire.sim;
 
+import io.fencewire.bus.message.SocketEnds;
 import io.fencewire.peer.ListenAddress;
 import java.util.ArrayDeque;
 import java.util.Objects;
@@ -50,6 +51,7 @@ public final class SimEnd {
   private State state = State.WAITING;
   private @Nullable SimEnd other;
   private @Nullable User user;
+  private @Nullable SocketEnds ends;
   private @Nullable String ending;
   private boolean announced;
   private boolean endsAtOnce;
@@ -123,6 +125,15 @@ public final class SimEnd {
   /** Names who is told; before anything happens. */
   public void user(User told) {
     user = told;
+  }
+
+  /** Its addresses, as its host sees them; null until its dial has arrived. */
+  public @Nullable SocketEnds ends() {
+    return ends;
+  }
+
+  void setEnds(SocketEnds addresses) {
+    ends = addresses;
   }
 
   void connect(SimEnd peer) {

@@ -1,5 +1,7 @@
 package io.fencewire.sim;
 
+import io.fencewire.bus.message.LocalAddress;
+import io.fencewire.bus.message.SocketEnds;
 import io.fencewire.peer.ListenAddress;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -36,6 +38,7 @@ public final class SimNet {
   private final List<Actor> aims = new ArrayList<>();
   private final Map<Integer, SimLan> lans = new HashMap<>();
   private final Map<List<Integer>, Integer> dials = new HashMap<>();
+  private final SimRouters routers = new SimRouters();
   private final int kernelBytes;
   private Consumer<SimEnd> witness = end -> {};
   private int hiddenFrom = Integer.MAX_VALUE;
@@ -84,11 +87,41 @@ public final class SimNet {
    */
   public SimEnd dial(Actor actor, int host, ListenAddress to, long patienceNanos) {
     SimEnd end = begin(actor, host);
-    int there = hostOf(to);
+    int there = SimRouters.isPrivate(to) ? routers.hostAt(to, host) : hostOf(to);
     dials.merge(List.of(host, there), 1, Integer::sum);
     world.at(world.now() + patienceNanos, actor, () -> end.refused("connection timed out"));
     world.after(latency(host, there, true), () -> arrive(end, to, there));
     return end;
+  }
+
+  /** Dials from a chosen port. It opens if the other host does the same in time. */
+  public SimEnd punch(Actor actor, int host, SocketEnds between, long patienceNanos) {
+    SimEnd end = begin(actor, host);
+    end.setEnds(between);
+    dials.merge(List.of(host, hostOf(between.remote())), 1, Integer::sum);
+    world.at(world.now() + patienceNanos, actor, () -> end.refused("connection timed out"));
+    SimEnd other = routers.meet(new SimRouters.Punch(end, between));
+    if (other != null) {
+      world.after(latency(host, other.host(), true), () -> {
+        if (end.isWaiting() && other.isWaiting() && !cut[host][other.host()]) {
+          other.connect(end);
+          end.connect(other);
+          world.at(world.now(), other.actor(), other::opened);
+          world.at(world.now() + latency(other.host(), host, true), actor, end::opened);
+        }
+      });
+    }
+    return end;
+  }
+
+  SimRouters routers() {
+    return routers;
+  }
+
+  /** The address of a host's own interface, with the port at which its node listens. */
+  public LocalAddress localAddress(int host) {
+    return new LocalAddress(
+        new ListenAddress(routers.localIp(host), address(host).port()), 24);
   }
 
   /** This one is told which ends their servers close because the peer has come on another. */
@@ -304,14 +337,15 @@ public final class SimNet {
 
   private void arrive(SimEnd dialler, ListenAddress to, int there) {
     if (there < 0
-        || isHidden(there, dialler.host())
+        || (!SimRouters.isPrivate(to) && isHidden(there, dialler.host()))
         || cut[dialler.host()][there]
         || vanished[there]) {
       return; // the dialler runs out of patience
     }
     long back = latency(there, dialler.host(), true);
+    ListenAddress bound = SimRouters.isPrivate(to) ? new ListenAddress(ip(there), to.port()) : to;
     List<Listener> all =
-        listeners.stream().filter(listener -> listener.address.equals(to)).toList();
+        listeners.stream().filter(listener -> listener.address.equals(bound)).toList();
     if (all.isEmpty()) {
       world.at(world.now() + back, dialler.actor(), () -> dialler.refused("connection refused"));
       return;
@@ -320,8 +354,12 @@ public final class SimNet {
     SimEnd accepted = begin(listener.actor, there);
     accepted.connect(dialler);
     accepted.out().notBefore(world.now() + back);
-    String from = to.ip().equals(SHARED_IP) ? SHARED_IP : ip(dialler.host());
-    ListenAddress remote = new ListenAddress(from, ++ports);
+    int port = ++ports;
+    ListenAddress remote = to.ip().equals(SHARED_IP)
+        ? new ListenAddress(SHARED_IP, port)
+        : routers.seenBy(there, dialler.host(), port);
+    dialler.setEnds(new SocketEnds(new ListenAddress(routers.localIp(dialler.host()), port), to));
+    accepted.setEnds(new SocketEnds(to, remote));
     world.at(world.now(), listener.actor, () -> accepted.accepted(listener.acceptor, remote));
     world.after(back, () -> opened(dialler, accepted));
   }

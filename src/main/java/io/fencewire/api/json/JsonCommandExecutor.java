@@ -4,8 +4,8 @@ import io.fencewire.api.Envelope;
 import io.fencewire.api.From;
 import io.fencewire.api.JsonCommands;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerPath;
 import io.fencewire.api.PeerRequestOptions;
-import io.fencewire.api.PeerStatus;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.client.EnvelopeCodec;
@@ -257,7 +257,7 @@ public final class JsonCommandExecutor {
 
   private Future<JsonObject> peers(JsonCommandParser request) {
     request.end();
-    return network.peers().map(JsonCommandExecutor::list);
+    return network.paths().map(JsonCommandExecutor::list);
   }
 
   private Future<JsonObject> connect(JsonCommandParser request) {
@@ -287,12 +287,14 @@ public final class JsonCommandExecutor {
     return new JsonObject().put("outcome", EnumNames.of(outcome));
   }
 
-  private static JsonObject list(List<PeerStatus> peers) {
+  private static JsonObject list(List<PeerPath> paths) {
     JsonArray array = new JsonArray();
-    peers.forEach(peer -> array.add(JsonMapper.of(peer.connection())
-        .put("state", EnumNames.of(peer.state()))
-        .put("rtt", rtt(peer.rtt()))
-        .put("height", peer.height())));
+    paths.forEach(path -> array.add(JsonMapper.of(path.connection())
+        .put("state", EnumNames.of(path.status().state()))
+        .put("rtt", rtt(path.status().rtt()))
+        .put("height", path.status().height())
+        .put("path", EnumNames.of(path.kind()))
+        .put("pathReason", path.reason().isEmpty() ? null : path.reason())));
     return new JsonObject().put("peers", array);
   }
 

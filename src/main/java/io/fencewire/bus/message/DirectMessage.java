@@ -67,6 +67,9 @@ public sealed interface DirectMessage extends BusRecord {
   /** If this peer is reached through a relay, a direct connection is worth a try. Not answered. */
   record BypassRelay(PeerId peer) implements DirectMessage {}
 
+  /** A stream to a relayed peer is about to open, and can't move later. Answered with {@link Reached}: whether there is a direct connection. */
+  record AwaitDirect(PeerId peer) implements DirectMessage {}
+
   /** Closes the direct on-demand connection to a peer, so that a lasting one can be made. Answered with {@link RoleAnswer.Taken}. */
   record CloseVisit(PeerId peer) implements DirectMessage {}
 

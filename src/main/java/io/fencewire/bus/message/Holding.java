@@ -3,6 +3,7 @@ package io.fencewire.bus.message;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.MemberStatus;
+import io.fencewire.peer.PathKind;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
  * @param issuer the key that has signed its peer's certificate; null if it has none
  * @param isResponsive false from an unanswered probe until the peer's next byte
  * @param isIdle whether nothing is queued or open on it, and no application has used it for a minute
+ * @param path how its bytes reach the peer
  */
 public record Holding(
     PeerConnection connection,
@@ -38,7 +40,8 @@ public record Holding(
     @Nullable MemberStatus member,
     @Nullable PeerId issuer,
     boolean isResponsive,
-    boolean isIdle) {
+    boolean isIdle,
+    PathKind path) {
   /**
    * The total bytes exchanged with gossip. They correct its counts after a lost message.
    *
@@ -75,7 +78,8 @@ public record Holding(
         null,
         null,
         true,
-        !busy);
+        !busy,
+        connection.address().isThrough() ? PathKind.RELAYED : PathKind.DIRECT);
   }
 
   /** A connection between two nodes that carry every topic. */

@@ -161,4 +161,7 @@ public sealed interface RoleAnswer extends BusRecord {
 
   /** Whether another node has confirmed a message. It may have it in memory only. */
   record ReceiptAnswer(Receipt receipt) implements RoleAnswer {}
+
+  /** Why each of these peers is relayed. */
+  record RelayReasons(Map<PeerId, String> reasons) implements RoleAnswer {}
 }

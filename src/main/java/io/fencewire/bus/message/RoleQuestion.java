@@ -1,6 +1,8 @@
 package io.fencewire.bus.message;
 
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import java.util.List;
 
 /** Read-only requests to a role. */
 public sealed interface RoleQuestion extends BusRecord {
@@ -47,4 +49,7 @@ public sealed interface RoleQuestion extends BusRecord {
 
   /** To gossip of a node that is about to stop: has a peer confirmed this own message? Answered with {@link RoleAnswer.ReceiptAnswer} within {@code gossip.linger}. */
   record AskReceipt(LogId log, long number) implements RoleQuestion {}
+
+  /** Asks why these relayed peers are not connected directly; answered with {@link RoleAnswer.RelayReasons}. */
+  record AskRelayReasons(List<PeerId> peers) implements RoleQuestion {}
 }

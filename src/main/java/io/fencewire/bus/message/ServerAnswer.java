@@ -124,6 +124,9 @@ public sealed interface ServerAnswer extends BusRecord {
   /** How many bytes of a peer have arrived in reads that ended inside a frame; 0 without a connection. */
   record ProgressAnswer(long bytes, long reading) implements ServerAnswer {}
 
+  /** The ends of a connection's socket; null if the token is stale, or something is between this node and the peer. */
+  record EndsAnswer(@Nullable SocketEnds ends, long reading) implements ServerAnswer {}
+
   /** What every connection that is PREPARING or LIVE carries. */
   record LoadsAnswer(List<Load> loads, long reading) implements ServerAnswer {}
 

@@ -154,6 +154,9 @@ public sealed interface ServerCommand extends BusRecord {
   /** Asks whether a long frame of this peer is arriving; answered with {@link ServerAnswer.ProgressAnswer}. */
   record AskProgress(PeerId peer) implements ServerCommand {}
 
+  /** Asks for the addresses of a connection's socket; answered with {@link ServerAnswer.EndsAnswer}. */
+  record AskEnds(ConnectionToken token) implements ServerCommand {}
+
   /**
    * Asks which commands it has refused lately; answered with {@link ServerAnswer.RefusalsAnswer}.
    */

@@ -12,6 +12,7 @@ import io.fencewire.protocol.wire.StreamWindow;
  * @param circuitsPerPeer the limit of those that one peer has opened; 0 for the default
  * @param isGateway whether the node routes the circuits of a site's devices
  * @param usesLan whether the node sends beacons on its LANs, and dials the nodes that it hears there
+ * @param sharesAddresses whether it shares its addresses with a relayed peer, to connect directly
  */
 public record ReachOptions(
     Ask ask,
@@ -20,7 +21,8 @@ public record ReachOptions(
     int circuits,
     int circuitsPerPeer,
     boolean isGateway,
-    boolean usesLan) {
+    boolean usesLan,
+    boolean sharesAddresses) {
   /** The limit of a gateway's devices. */
   public static final int DEVICES_MAX = 1_024;
 
@@ -29,12 +31,19 @@ public record ReachOptions(
 
   /** With the default limits. */
   public ReachOptions(Ask ask, long passBytes, Tells card) {
-    this(ask, passBytes, card, 0, 0, false, false);
+    this(ask, passBytes, card, 0, 0, false, false, false);
   }
 
   /** The same with LAN discovery. */
   public ReachOptions withLan() {
-    return new ReachOptions(ask, passBytes, card, circuits, circuitsPerPeer, isGateway, true);
+    return new ReachOptions(
+        ask, passBytes, card, circuits, circuitsPerPeer, isGateway, true, sharesAddresses);
+  }
+
+  /** The same with direct connections. */
+  public ReachOptions withDirect() {
+    return new ReachOptions(
+        ask, passBytes, card, circuits, circuitsPerPeer, isGateway, usesLan, true);
   }
 
   /** Members are no strangers, so the defaults follow the inbound slots, as far as the heap allows. */
@@ -50,7 +59,8 @@ public record ReachOptions(
         total,
         circuitsPerPeer > 0 ? circuitsPerPeer : total - total / 4,
         isGateway,
-        usesLan);
+        usesLan,
+        sharesAddresses);
   }
 
   /** The limit of relayed circuits. */

@@ -9,7 +9,7 @@ import io.vertx.core.buffer.Buffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The kinds of reach request and their encoding: a kind byte, then a peer id or a provider query.
+ * The kinds of reach request and their encoding: a kind byte, then its arguments.
  */
 enum ReachRequestCodec {
   /** Are you connected to this peer, and do you relay for it? */
@@ -30,7 +30,13 @@ enum ReachRequestCodec {
   /** Publish a query for the providers of this service. */
   ASK_NETWORK_WHO_DOES,
   /** Close your circuit through me to this peer, if it is idle. */
-  RELEASE;
+  RELEASE,
+  /** Where do you see this connection of mine, and this peer, to which I have a circuit through you? It may know my address. */
+  OBSERVE,
+  /** Try a direct connection with me. Sent over a relayed connection. */
+  TRY_DIRECT,
+  /** These are my addresses for that attempt. Sent over a relayed connection. */
+  OFFER;
 
   private static final ReachRequestCodec[] ALL = values();
 
@@ -38,7 +44,13 @@ enum ReachRequestCodec {
   record Request(
       ReachRequestCodec kind,
       @Nullable PeerId peer,
-      @Nullable ProviderQuery wanted) {}
+      @Nullable ProviderQuery wanted,
+      long session,
+      @Nullable DirectOffer offer) {
+    Request(ReachRequestCodec kind, @Nullable PeerId peer, @Nullable ProviderQuery wanted) {
+      this(kind, peer, wanted, 0, null);
+    }
+  }
 
   Buffer of(ProviderQuery wanted) {
     ByteWriter out = new ByteWriter(64).u8(ordinal() + 1);
@@ -48,6 +60,17 @@ enum ReachRequestCodec {
 
   Buffer of(PeerId peer) {
     return buffer(new ByteWriter(1 + PeerId.SIZE).u8(ordinal() + 1).bytes(peer.toBytes()));
+  }
+
+  Buffer of(PeerId peer, long session) {
+    return buffer(
+        new ByteWriter(9 + PeerId.SIZE).u8(ordinal() + 1).bytes(peer.toBytes()).u64(session));
+  }
+
+  Buffer of(DirectOffer offer) {
+    ByteWriter out = new ByteWriter(80).u8(ordinal() + 1);
+    offer.writeTo(out);
+    return buffer(out);
   }
 
   Buffer alone() {
@@ -69,7 +92,11 @@ enum ReachRequestCodec {
     return switch (request) {
       case WHERE, ASK_NETWORK, WHO_IS, RELEASE ->
         new Request(request, PeerId.of(in.array(PeerId.SIZE, "identity")), null);
-      case WHERE_ARE_YOU, DIAL_ME -> new Request(request, null, null);
+      case WHERE_ARE_YOU, DIAL_ME, TRY_DIRECT -> new Request(request, null, null);
+      case OBSERVE ->
+        new Request(
+            request, PeerId.of(in.array(PeerId.SIZE, "identity")), null, in.u64("session"), null);
+      case OFFER -> new Request(request, null, null, 0, DirectOffer.read(in));
       case DO_YOU, ASK_NETWORK_WHO_DOES -> new Request(request, null, ProviderQuery.read(in));
     };
   }

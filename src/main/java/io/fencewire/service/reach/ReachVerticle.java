@@ -12,7 +12,9 @@ import io.fencewire.bus.message.DirectMessage.AnnounceService;
 import io.fencewire.bus.message.DirectMessage.BypassRelay;
 import io.fencewire.bus.message.DirectMessage.FindProviders;
 import io.fencewire.bus.message.DirectMessage.Reach;
+import io.fencewire.bus.message.DirectMessage.Reached;
 import io.fencewire.bus.message.DirectMessage.Searched;
+import io.fencewire.bus.message.LocalAddress;
 import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleAnswer.ServersAnswer;
@@ -20,6 +22,7 @@ import io.fencewire.bus.message.RoleMessage.Responsiveness;
 import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.RoleQuestion.AskServers;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.SocketEnds;
 import io.fencewire.peer.Budget;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.ListenAddress;
@@ -43,6 +46,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -82,6 +86,9 @@ public final class ReachVerticle extends VerticleBase {
 
   @SuppressWarnings("NullAway.Init")
   private RouteFinder routes;
+
+  @SuppressWarnings("NullAway.Init")
+  private DirectPathFinder directPaths;
 
   @SuppressWarnings("NullAway.Init")
   private RelayService relay;
@@ -131,6 +138,15 @@ public final class ReachVerticle extends VerticleBase {
     /** Dials a peer; completes when the connection is LIVE or has failed. */
     Future<ConnectAnswer> visit(ListenAddress address, PeerId peer);
 
+    /** The same for an address that the peer has shared with this node alone. */
+    Future<ConnectAnswer> upgrade(ListenAddress address, PeerId peer);
+
+    /** The same from a local port, while the peer dials this node. */
+    Future<ConnectAnswer> punch(SocketEnds ends, PeerId peer, long timeoutNanos);
+
+    /** The addresses of this machine. */
+    Future<List<LocalAddress>> localAddresses();
+
     /** Closes a peer's connection through this relay, if it is idle. Completes with whether it was. */
     Future<Boolean> release(PeerId peer, PeerId relay);
 
@@ -156,6 +172,7 @@ public final class ReachVerticle extends VerticleBase {
         devices,
         new LanRouteClient(bus, options),
         this::publish);
+    directPaths = new DirectPathFinder(context, bus, neighbours, self, options, onDemand);
     router =
         new CircuitRouter(neighbours, devices, options.isGateway(), peer -> routes.reach(peer, 0));
     relay = new RelayService(
@@ -169,11 +186,7 @@ public final class ReachVerticle extends VerticleBase {
     MessageConsumer<RoleQuestion> metrics = bus.listen(
         bus.addresses().reach(bus.jvm()),
         RoleQuestion.class,
-        message -> NodeBus.answer(
-            message,
-            message.body() instanceof AskServers
-                ? new ServersAnswer(onDemand.servers())
-                : metrics()));
+        message -> NodeBus.answer(message, report(message.body())));
     network
         .subscribe(RECORDS)
         .exceptionHandler(this::failed)
@@ -183,11 +196,13 @@ public final class ReachVerticle extends VerticleBase {
       if (event instanceof PeerEvent.Connected now) {
         neighbours.connected(now.connection());
         routes.connected(now.connection());
+        directPaths.connected(now.connection());
         providers.connected();
         lookups.connected(now.connection());
       } else if (event instanceof PeerEvent.Disconnected ended) {
         neighbours.disconnected(ended.connection());
         lookups.disconnected(ended.connection());
+        directPaths.disconnected(ended.connection(), ended.reason());
 
         router.disconnected(ended.connection()).onFailure(this::failed);
       }
@@ -217,6 +232,7 @@ public final class ReachVerticle extends VerticleBase {
   @Override
   public Future<?> stop() {
     routes.close();
+    directPaths.close();
     return Future.succeededFuture();
   }
 
@@ -242,9 +258,15 @@ public final class ReachVerticle extends VerticleBase {
           .onFailure(problem ->
               LOG.debug("can't close dead circuits; it is retried: {}", problem.toString()));
     } else if (message.body() instanceof BypassRelay bypass) {
-      if (!options.isGateway()) {
-        routes.bypassRelay(bypass.peer());
-      }
+      dialIfDialable(bypass.peer());
+      directPaths.requestRelayed(bypass.peer());
+    } else if (message.body() instanceof DirectMessage.AwaitDirect stream) {
+      dialIfDialable(stream.peer());
+      directPaths
+          .awaitDirect(stream.peer())
+          .onComplete(
+              isDirect -> NodeBus.answer(message, new Reached(isDirect, "")),
+              problem -> NodeBus.fail(message, 0, String.valueOf(problem.getMessage())));
     } else if (message.body() instanceof AnnounceService announce) {
       if (options.ask() == ReachOptions.Ask.NETWORK) {
         offer(announce.service());
@@ -255,6 +277,21 @@ public final class ReachVerticle extends VerticleBase {
           .onComplete(
               end -> NodeBus.answer(message, new Searched(end.succeeded() && end.result())));
     }
+  }
+
+  private void dialIfDialable(PeerId relayed) {
+    if (!options.isGateway()) {
+      routes.bypassRelay(relayed);
+    }
+  }
+
+  private RoleAnswer report(RoleQuestion question) {
+    if (question instanceof RoleQuestion.AskRelayReasons ask) {
+      return new RoleAnswer.RelayReasons(ask.peers().stream()
+          .distinct()
+          .collect(Collectors.toMap(peer -> peer, directPaths::reason)));
+    }
+    return question instanceof AskServers ? new ServersAnswer(onDemand.servers()) : metrics();
   }
 
   private void update(Responsiveness report) {
@@ -295,6 +332,7 @@ public final class ReachVerticle extends VerticleBase {
   private RoleStats metrics() {
     Map<String, Long> counters = new HashMap<>(relay.counters());
     counters.putAll(routes.counters());
+    counters.putAll(directPaths.counters());
     counters.put("questions_refused", queriesRefused);
     counters.put("errors", errors);
     return new RoleStats(Map.of("streams", relay.streams(), "searches", routes.size()), counters);
@@ -334,6 +372,19 @@ public final class ReachVerticle extends VerticleBase {
       case RELEASE ->
         release(request.from(), Objects.requireNonNull(asked.peer())).map(ReachVerticle::yes);
       case DIAL_ME -> dialBack(request.from());
+      case OBSERVE -> {
+        PeerId peer = Objects.requireNonNull(asked.peer());
+        yield options.isGateway() || !relay.joins(request.from(), peer)
+            ? Future.succeededFuture(Buffer.buffer())
+            : directPaths
+                .observe(request.from(), asked.session(), peer)
+                .map(RelayObservation::encode);
+      }
+      case TRY_DIRECT -> Future.succeededFuture(directPaths.invited(request.from()));
+      case OFFER -> {
+        directPaths.offered(request.from(), Objects.requireNonNull(asked.offer()));
+        yield Future.succeededFuture(Buffer.buffer());
+      }
       case DO_YOU ->
         providers.isHere(Objects.requireNonNull(asked.wanted()).service()).map(ReachVerticle::yes);
       case ASK_NETWORK_WHO_DOES -> {

@@ -5,6 +5,7 @@ import io.fencewire.sim.BackpressureSchedule;
 import io.fencewire.sim.CompanySchedule;
 import io.fencewire.sim.CopySchedule;
 import io.fencewire.sim.CrowdSchedule;
+import io.fencewire.sim.DirectSchedule;
 import io.fencewire.sim.DrainSchedule;
 import io.fencewire.sim.EdgeAuthorSchedule;
 import io.fencewire.sim.ExpirySchedule;
@@ -70,6 +71,7 @@ final class Schedules {
       Map.entry("reads", ReadRightsSchedule::new),
       Map.entry("sites", SiteSchedule::new),
       Map.entry("lan", LanSchedule::new),
+      Map.entry("direct", DirectSchedule::new),
       Map.entry("failover", FailoverSchedule::new),
       Map.entry("matrix", MatrixSchedule::new),
       Map.entry("sitematrix", () -> new MatrixSchedule(MatrixCell.FAILOVER, measurement -> {})),
