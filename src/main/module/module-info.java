@@ -8,6 +8,7 @@ module io.fencewire {
   requires transitive io.vertx.core;
   requires io.netty.buffer;
   requires io.netty.codec;
+  requires io.netty.codec.http;
   requires io.netty.common;
   requires io.netty.handler;
   requires io.netty.transport;

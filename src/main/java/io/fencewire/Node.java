@@ -15,6 +15,7 @@ import io.vertx.core.Vertx;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -70,6 +71,11 @@ public final class Node {
    */
   public String address() {
     return verticle.listening().toString();
+  }
+
+  /** The URL of the WebSocket port, as {@code ws://ip:port}; empty unless {@code webSocket.enabled}. */
+  public Optional<String> webSocketUrl() {
+    return Optional.ofNullable(verticle.webSocketAddress()).map(address -> "ws://" + address);
   }
 
   /** The messaging API of this node. */

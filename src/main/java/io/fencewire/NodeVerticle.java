@@ -192,6 +192,11 @@ public final class NodeVerticle extends VerticleBase {
     return first().listening();
   }
 
+  /** Where they accept WebSockets; null if nowhere. */
+  public @Nullable ListenAddress webSocketAddress() {
+    return first().webSocketAddress();
+  }
+
   /** The ids of the node's servers in this JVM. They change with each start. */
   public List<ServerId> serverIds() {
     return servers.stream().map(PeerServerVerticle::serverId).toList();

@@ -307,13 +307,17 @@ public record NodeOptions(
 
   /** A warning if strangers on other machines can join this node, unless it is a member; else null. */
   public @Nullable String exposure() {
+    ListenAddress webSocket = server.run().webSocket().listen();
     boolean isClosed = !roles.contains(Role.SERVER)
-        || server.listen().inetAddress().isLoopbackAddress()
+        || (server.listen().inetAddress().isLoopbackAddress() && webSocket == null)
         || server.access().listedOnly()
         || server.access().trustedOnly();
     return isClosed || !gossip.signs()
         ? null // an Aleo network is public
-        : "this node is open at " + server.listen().ip()
+        : "this node is open at "
+            + (webSocket != null && server.listen().inetAddress().isLoopbackAddress()
+                ? "its WebSocket port"
+                : server.listen().ip())
             + ": anybody who reaches it and knows network.name can read and publish; set network.invitation, or peers.admit = listed";
   }
 
@@ -344,6 +348,7 @@ public record NodeOptions(
         .withCircuits(all.get(OptionKeys.RELAY_MAX_CIRCUITS))
         .withLoops(all.get(OptionKeys.SERVER_LOOPS))
         .withProxy(ProxyKeys.settings(all))
+        .withWebSocket(WebSocketKeys.settings(all))
         .withFlights(FlightKeys.options(all));
     return NetworkKeys.in(all, server);
   }

@@ -343,6 +343,7 @@ final class OptionKeys {
             StorageKeys.all(),
             NetworkKeys.all(),
             ProxyKeys.all(),
+            WebSocketKeys.all(),
             FlightKeys.all(),
             AdminKeys.all())
         .<OptionKey<?>>flatMap(List::stream)

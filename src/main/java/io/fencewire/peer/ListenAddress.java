@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param ip an IPv4 or IPv6 literal as the JDK prints it; IPv4-mapped IPv6 becomes IPv4. A
  *     configured link-local IPv6 address may have a {@link #zone()}, as in
- *     {@code fe80:0:0:0:0:0:0:1%eth0}. For a relayed peer it is a placeholder: see {@link #relay()}
+ *     {@code fe80:0:0:0:0:0:0:1%eth0}. For a relayed peer or a URL it is a placeholder: see {@link #relay()} and {@link #url()}
  * @param port 0 to 65535; 0 means unknown, and is never dialled
  */
 public record ListenAddress(String ip, int port) implements DialTarget {
@@ -27,6 +27,7 @@ public record ListenAddress(String ip, int port) implements DialTarget {
   private static final Pattern RELAY = Pattern.compile("%[0-9a-f]{64}");
   private static final Pattern HOST = Pattern.compile("%[a-z0-9._-]{1,253}");
   private static final byte PROXIED = (byte) 240;
+  private static final byte WEB_SOCKET = (byte) 241;
   private static final Pattern PORT = Pattern.compile("[0-9]{1,5}");
   private static final int PORT_MAX = 65_535;
 
@@ -56,7 +57,8 @@ public record ListenAddress(String ip, int port) implements DialTarget {
     return literal instanceof Inet6Address
         ? literal.isLinkLocalAddress() && ZONE.matcher(zone).matches()
         : (literal.getAddress()[0] == 0 && RELAY.matcher(zone).matches())
-            || (literal.getAddress()[0] == PROXIED && HOST.matcher(zone).matches());
+            || (literal.getAddress()[0] == PROXIED && HOST.matcher(zone).matches())
+            || (literal.getAddress()[0] == WEB_SOCKET && isUrl(zone.substring(1)));
   }
 
   /**
@@ -67,10 +69,38 @@ public record ListenAddress(String ip, int port) implements DialTarget {
     if (host == null) {
       throw new IllegalArgumentException("host must not be null");
     }
-    int hash = host.name().hashCode();
-    String ip =
-        of(new byte[] {PROXIED, (byte) hash, (byte) (hash >> 8), (byte) (hash >> 16)}, 0).ip;
-    return new ListenAddress(ip + "%" + host.name(), host.port());
+    return new ListenAddress(placeholder(PROXIED, host.name()) + "%" + host.name(), host.port());
+  }
+
+  /**
+   * Creates the placeholder address of a URL. Its IP address is in the reserved 241.0.0.0/8, and
+   * its zone is the URL.
+   */
+  public static ListenAddress webSocket(WebSocketUrl url) {
+    if (url == null) {
+      throw new IllegalArgumentException("url must not be null");
+    }
+    return new ListenAddress(
+        placeholder(WEB_SOCKET, url.hostName()) + "%" + url, url.host().port());
+  }
+
+  private static String placeholder(byte block, String name) {
+    int hash = name.hashCode();
+    return of(new byte[] {block, (byte) hash, (byte) (hash >> 8), (byte) (hash >> 16)}, 0).ip;
+  }
+
+  private static boolean isUrl(String text) {
+    return text.startsWith("ws") && WebSocketUrl.parse(text).toString().equals(text);
+  }
+
+  @Override
+  public boolean isWebSocket() {
+    return ip.startsWith("241.") && ip.indexOf('%') > 0;
+  }
+
+  /** The URL of such a placeholder; null for any other address. */
+  public @Nullable WebSocketUrl url() {
+    return isWebSocket() ? WebSocketUrl.parse(zone()) : null;
   }
 
   /** The host name of such a placeholder; null for any other address. */
@@ -263,7 +293,7 @@ public record ListenAddress(String ip, int port) implements DialTarget {
     }
   }
 
-  /** The format of {@link #parse}. A relayed peer prints as {@code through 3b6a27bc}, a proxied one by name. */
+  /** The format of {@link #parse}. A relayed peer prints as {@code through 3b6a27bc}, a proxied one by name, and a URL as it is. */
   @Override
   public String toString() {
     PeerId relay = relay();
@@ -271,6 +301,8 @@ public record ListenAddress(String ip, int port) implements DialTarget {
       return "through " + relay.brief();
     } else if (proxiedHost() != null) {
       return proxiedHost() + ":" + port;
+    } else if (isWebSocket()) {
+      return zone();
     }
     return ip.indexOf(':') >= 0 ? "[" + ip + "]:" + port : ip + ":" + port;
   }

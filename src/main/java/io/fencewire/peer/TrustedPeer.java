@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  */
 public record TrustedPeer(DialTarget address, @Nullable PeerId identity) {
   /**
-   * Parses {@code host:port} or {@code identity@host:port}.
+   * Parses {@code host:port} or {@code identity@host:port}. A URL may stand for the host and port.
    *
    * @throws IllegalArgumentException for any other text
    */
@@ -18,7 +18,7 @@ public record TrustedPeer(DialTarget address, @Nullable PeerId identity) {
     if (text == null) {
       throw new IllegalArgumentException("trusted peer must not be null; expected host:port");
     }
-    int at = text.indexOf('@');
+    int at = text.split("://", 2)[0].indexOf('@'); // a URL's path may have one
     PeerId identity = at < 0 ? null : PeerId.parse(text.substring(0, at));
     return new TrustedPeer(DialTarget.parse(text.substring(at + 1)), identity);
   }

@@ -129,6 +129,7 @@ final class PolicyCodec {
     }
     List<DialTarget> bootstrap = Invitation.decodeAddresses(in);
     count(bootstrap.size(), Invitation.ADDRESSES_MAX, "bootstrap addresses");
+    require(bootstrap.stream().noneMatch(DialTarget::isWebSocket), "has a URL as an address");
     List<Bytes> ancestors = new ArrayList<>();
     for (int left = count(in.u16("ancestors"), PolicyEditor.ANCESTORS_MAX, "ancestors");
         left > 0;

@@ -158,7 +158,7 @@ public final class PolicyEditor {
         reads.put(role.name(), Policy.EVERYTHING);
       }
       extension =
-          new Policy.Extension(Map.copyOf(reads), List.copyOf(bootstrap), ancestors, notice);
+          new Policy.Extension(Map.copyOf(reads), withoutUrls(bootstrap), ancestors, notice);
     }
     return this;
   }
@@ -178,8 +178,19 @@ public final class PolicyEditor {
   /** Tells the members where to find the network. */
   public PolicyEditor setBootstrap(List<DialTarget> bootstrap) {
     extension = new Policy.Extension(
-        extension("an address for the members").reads(), List.copyOf(bootstrap), ancestors, notice);
+        extension("an address for the members").reads(), withoutUrls(bootstrap), ancestors, notice);
     return this;
+  }
+
+  private static List<DialTarget> withoutUrls(List<DialTarget> bootstrap) {
+    for (DialTarget address : bootstrap) {
+      if (address.isWebSocket()) {
+        throw new IllegalArgumentException(
+            "the policy can't hold the URL " + address
+                + ", because released members would reject it; put it into an invitation or into peers.bootstrap");
+      }
+    }
+    return List.copyOf(bootstrap);
   }
 
   /** Replaces the patterns that a role may read. */

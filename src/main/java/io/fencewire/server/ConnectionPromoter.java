@@ -72,7 +72,7 @@ final class ConnectionPromoter {
     PeerConnection facts = new PeerConnection(
         table.drawToken(),
         proven.peer(),
-        address(connection, proven),
+        address(connection),
         connection.direction(),
         proven.traits(),
         proven.session());
@@ -88,13 +88,13 @@ final class ConnectionPromoter {
   }
 
   /** An address with port 0 is never dialled, saved or passed on. So a shared address stays between the two ends. */
-  private static ListenAddress address(ServerConnection connection, AuthenticatedPeer proven) {
+  private static ListenAddress address(ServerConnection connection) {
     if (connection.isUpgrade()) {
       return new ListenAddress(connection.remote().ip(), 0);
     }
     return connection.direction() == Direction.OUTBOUND
         ? connection.remote()
-        : new ListenAddress(connection.remote().ip(), proven.listenPort());
+        : connection.claimedAddress();
   }
 
   /** A role has set up its state under a lease, or is known to be absent. */

@@ -101,7 +101,8 @@ record DialHandler(
         Consumer<ConnectAnswer> caller) {
       this.target = target;
       this.looks = looks;
-      this.until = now + server.dialNanos();
+      this.until = now
+          + server.dialNanos() * (target.isWebSocket() ? TcpSocketProvider.WEB_SOCKET_STEPS : 1);
       this.caller = caller;
       this.mayCross = expected != null;
       this.expected = expected != null ? expected : server.dials().expectedAt(target);

@@ -278,6 +278,11 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
     return Objects.requireNonNull(listening, "the server has not started");
   }
 
+  /** Where it accepts WebSockets, once it has started; null if nowhere. */
+  public @Nullable ListenAddress webSocketAddress() {
+    return network.webSocketAddress();
+  }
+
   // Start.
 
   @Override
@@ -309,6 +314,9 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
     if (!options.areForGuests()) {
       LOG.info(
           "{} listens at {} over {} as {}", node, address, options.transport(), home.identity());
+    }
+    if (webSocketAddress() != null) {
+      LOG.info("{} accepts WebSockets at ws://{}", node, webSocketAddress());
     }
     return readList(made)
         .compose(read -> {

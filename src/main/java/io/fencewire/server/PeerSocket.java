@@ -55,6 +55,7 @@ final class PeerSocket implements SocketPort {
   private boolean ended;
   private boolean hasInput;
   private boolean isTunnel;
+  private boolean isWebSocket;
   private boolean isPunched;
   private boolean answersDial;
   private String dialObstacle = "the handshake threads of this JVM are busy";
@@ -109,13 +110,19 @@ final class PeerSocket implements SocketPort {
     isTunnel = true;
   }
 
+  /** Its bytes travel in WebSocket frames. */
+  void markAsWebSocket() {
+    isWebSocket = true;
+    isTunnel = true;
+  }
+
   boolean hasEnded() {
     return ended;
   }
 
   @Override
   public PathKind path() {
-    return isPunched ? PathKind.PUNCHED : PathKind.DIRECT;
+    return isWebSocket ? PathKind.WEB_SOCKET : isPunched ? PathKind.PUNCHED : PathKind.DIRECT;
   }
 
   @Override

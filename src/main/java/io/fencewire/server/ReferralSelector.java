@@ -40,8 +40,7 @@ final class ReferralSelector {
   /** The referrals for this authenticated peer, which is then tracked as refused itself. */
   List<ListenAddress> instead(ServerConnection refused, long now) {
     recentlyRefused.values().removeIf(at -> now - at >= REFUSED_NANOS);
-    ListenAddress asker =
-        new ListenAddress(refused.remote().ip(), refused.handshake().proven().listenPort());
+    ListenAddress asker = refused.claimedAddress();
     List<ListenAddress> recent = spread(reachable(recentlyRefused.keySet().stream(), asker));
     List<ListenAddress> live = spread(reachable(
         Stream.concat(table.listHeld().stream().map(ServerConnection::facts), siblings.held())

@@ -6,6 +6,7 @@ import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PathKind;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
@@ -151,6 +152,12 @@ final class ServerConnection {
 
   ListenAddress remote() {
     return remote;
+  }
+
+  /** Where an inbound peer says that it listens. Behind an ingress that is not believed. */
+  ListenAddress claimedAddress() {
+    boolean isWebSocket = socket.path() == PathKind.WEB_SOCKET;
+    return new ListenAddress(remote.ip(), isWebSocket ? 0 : handshake().proven().listenPort());
   }
 
   /** Where the peer comes from, as far as its address tells. */

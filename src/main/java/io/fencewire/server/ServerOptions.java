@@ -69,7 +69,7 @@ public record ServerOptions(
         Times.of(Time::usual, time -> false),
         new Queues(256 * 1024, 64 * 1024 * 1024, 4 * 1024, 64, 256 * 1024),
         Transport.PLAIN,
-        new Run(1, FlightOptions.DEFAULT, Purpose.PEERS, null));
+        new Run(1, FlightOptions.DEFAULT, Purpose.PEERS, null, WebSocketSettings.NONE));
   }
 
   /** What the connections of a server are for. */
@@ -92,7 +92,7 @@ public record ServerOptions(
     int attempts = Math.max(limits.attemptsMax, purpose == Purpose.RELAYED ? entry.circuitsMax : 0);
     return withInbound(entry.circuitsMax)
         .withAdmission(new AdmissionLimits(limits.pendingMax, attempts, limits.attemptsWindow))
-        .withRun(new Run(1, run.flights, purpose, run.proxy));
+        .withRun(new Run(1, run.flights, purpose, run.proxy, run.webSocket));
   }
 
   /** What the connections are for. */
@@ -152,17 +152,22 @@ public record ServerOptions(
 
   /** These options for so many servers. */
   public ServerOptions withLoops(int other) {
-    return withRun(new Run(other, run.flights, run.purpose, run.proxy));
+    return withRun(new Run(other, run.flights, run.purpose, run.proxy, run.webSocket));
   }
 
   /** These options with other flight recorders. */
   public ServerOptions withFlights(FlightOptions other) {
-    return withRun(new Run(run.loops, other, run.purpose, run.proxy));
+    return withRun(new Run(run.loops, other, run.purpose, run.proxy, run.webSocket));
   }
 
   /** These options with a proxy for dials, or without one. */
   public ServerOptions withProxy(@Nullable ProxySettings proxy) {
-    return withRun(new Run(run.loops, run.flights, run.purpose, proxy));
+    return withRun(new Run(run.loops, run.flights, run.purpose, proxy, run.webSocket));
+  }
+
+  /** These options with other settings for WebSockets. */
+  public ServerOptions withWebSocket(WebSocketSettings webSocket) {
+    return withRun(new Run(run.loops, run.flights, run.purpose, run.proxy, webSocket));
   }
 
   private ServerOptions withRun(Run other) {
@@ -289,12 +294,14 @@ public record ServerOptions(
    * @param flights what the flight recorder of each of them is told
    * @param purpose what the connections are for
    * @param proxy the proxy for dials, or null
+   * @param webSocket how peers are accepted and dialled over WebSocket
    */
   public record Run(
       int loops,
       FlightOptions flights,
       Purpose purpose,
-      @Nullable ProxySettings proxy) {}
+      @Nullable ProxySettings proxy,
+      WebSocketSettings webSocket) {}
 
   /**
    * Bounds on handshakes.

@@ -33,6 +33,11 @@ interface SocketProvider {
     return null;
   }
 
+  /** Where it accepts WebSockets, once it listens; null if nowhere. */
+  default @Nullable ListenAddress webSocketAddress() {
+    return null;
+  }
+
   /** Makes it notice a lost local address sooner. Call it before {@link #listen}. */
   default void pollOften() {}
 

@@ -3,12 +3,16 @@ package io.fencewire.server;
 import io.fencewire.bus.TimerSet;
 import io.fencewire.bus.message.SocketEnds;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.WebSocketUrl;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.server.net.PortListener;
 import io.fencewire.server.net.ProxyRules;
 import io.fencewire.server.net.PunchDialer;
 import io.fencewire.server.net.SocketDialer;
 import io.fencewire.server.net.TlsLayer;
+import io.fencewire.server.net.TrustedProxies;
+import io.fencewire.server.net.WebSocketDialer;
+import io.fencewire.server.net.WebSocketListener;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -20,12 +24,13 @@ import java.net.SocketException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Provides TCP sockets, with or without TLS. */
+/** Provides TCP sockets, with or without TLS, and WebSockets with TLS inside. */
 @SuppressWarnings("NullAway.Init") // some fields are set when it starts
 final class TcpSocketProvider implements SocketProvider {
   private static final Logger LOG = LoggerFactory.getLogger(TcpSocketProvider.class);
@@ -35,6 +40,9 @@ final class TcpSocketProvider implements SocketProvider {
 
   /** The same with LAN discovery, whose peers find a new address at once. */
   private static final long OFTEN_MILLIS = 2_000;
+
+  /** The dial of a URL has one connect timeout each for TCP, the outer TLS and the upgrade. */
+  static final int WEB_SOCKET_STEPS = 3;
 
   // The addresses of this machine, for all nodes in this JVM, and when they were read.
   private static Set<String> latest = Set.of();
@@ -51,7 +59,10 @@ final class TcpSocketProvider implements SocketProvider {
   private SocketEvents events;
   private TimerSet<PeerSocket> timers;
   private SocketDialer dialer;
+  private WebSocketDialer webSockets;
+  private @Nullable ListenAddress webSocketAddress;
   private @Nullable NetServer bound;
+  private Supplier<Future<Void>> closeWebSocketPort = Future::succeededFuture;
   private WorkerExecutor worker;
   private long pollMillis = POLL_MILLIS;
   private long pollTimer = -1;
@@ -87,6 +98,11 @@ final class TcpSocketProvider implements SocketProvider {
   }
 
   @Override
+  public @Nullable ListenAddress webSocketAddress() {
+    return webSocketAddress;
+  }
+
+  @Override
   public void pollOften() {
     pollMillis = OFTEN_MILLIS;
   }
@@ -98,17 +114,26 @@ final class TcpSocketProvider implements SocketProvider {
     events = told;
     timers = new TimerSet<>(vertx, System::nanoTime);
     dialer = new SocketDialer(vertx, options.times().dial(), options.listen());
+    webSockets = new WebSocketDialer(
+        vertx,
+        dialer,
+        proxy,
+        options.run().webSocket().caFile(),
+        options.times().dial().multipliedBy(WEB_SOCKET_STEPS));
     worker = vertx.createSharedWorkerExecutor("fencewire-addresses", 1);
     return pollAddresses()
         .transform(polled ->
             proxy == null ? Future.succeededFuture() : proxy.prepare(vertx).mapEmpty())
+        .compose(ready -> webSockets.prepare())
         .compose(ready -> TlsLayer.prepare(
             options.listen(), options.transport(), options.times().flush(), identity, loop))
         .compose(tlsFactory -> {
           tls = tlsFactory;
           return listener == null
               ? Future.succeededFuture(ListenAddress.NOWHERE)
-              : listener.listen(vertx, this::accept).map(this::listening);
+              : listenForWebSockets(listener)
+                  .compose(ready -> listener.listen(vertx, this::accept))
+                  .map(this::listening);
         });
   }
 
@@ -117,11 +142,37 @@ final class TcpSocketProvider implements SocketProvider {
     return new ListenAddress(options.listen().ip(), server.actualPort());
   }
 
+  private Future<?> listenForWebSockets(PortListener peers) {
+    WebSocketSettings settings = options.run().webSocket();
+    ListenAddress wanted = settings.listen();
+    if (wanted == null) {
+      return Future.succeededFuture();
+    }
+    PortListener port = peers.webSocket(wanted);
+    WebSocketListener upgrades = new WebSocketListener(
+        context.owner(),
+        new TrustedProxies(settings.proxies()),
+        (socket, client) -> accept(socket, client, true));
+    return port.listen(context.owner(), upgrades::accept).andThen(done -> {
+      if (done.succeeded()) {
+        closeWebSocketPort = () -> port.close(done.result(), context);
+        webSocketAddress = new ListenAddress(wanted.ip(), done.result().actualPort());
+      }
+    });
+  }
+
   private void accept(NetSocket socket) {
+    accept(socket, PortListener.end(socket.remoteAddress()), false);
+  }
+
+  private void accept(NetSocket socket, ListenAddress remote, boolean isWebSocket) {
     PeerSocket accepted = new PeerSocket(events, timers, context, tls, open::remove);
+    if (isWebSocket) {
+      accepted.markAsWebSocket();
+    }
     open.add(accepted);
     accepted.carry(socket);
-    events.accepted(accepted, PortListener.end(socket.remoteAddress()));
+    events.accepted(accepted, remote);
   }
 
   @Override
@@ -146,6 +197,15 @@ final class TcpSocketProvider implements SocketProvider {
   }
 
   private Future<NetSocket> connect(PeerSocket dialled, ListenAddress address) {
+    WebSocketUrl url = address.url();
+    if (url != null) {
+      dialled.markAsWebSocket();
+      dialled.setDialObstacle(url.authority() + " opened no WebSocket"
+          + (proxy != null && proxy.covers(url.host()) ? " through the proxy " + proxy : ""));
+      return tls == null
+          ? Future.failedFuture("a WebSocket needs listen.transport = tls")
+          : webSockets.dial(url);
+    }
     if (proxy != null && proxy.covers(address)) {
       dialled.setDialObstacle("the proxy " + proxy + " opened no tunnel");
       dialled.markAsTunnel();
@@ -162,6 +222,8 @@ final class TcpSocketProvider implements SocketProvider {
             bound == null || listener == null
                 ? Future.succeededFuture()
                 : listener.close(bound, context),
+            closeWebSocketPort.get(),
+            webSockets.close(),
             dialer.close(),
             worker.close())
         .onComplete(done -> timers.disarmAll());

@@ -67,6 +67,9 @@ public final class AddressArgument {
   }
 
   private static String complete(String text, String host, int port) {
+    if (text.contains("://")) {
+      return text;
+    }
     if (text.matches(":?\\d+")) {
       return host + ":" + text.replace(":", "");
     }

@@ -12,6 +12,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
+import io.fencewire.peer.WebSocketUrl;
 import io.fencewire.server.flight.FlightEvent.Became;
 import io.fencewire.server.flight.FlightEvent.Began;
 import io.fencewire.server.flight.FlightEvent.Commanded;
@@ -113,7 +114,10 @@ final class FlightParser {
   }
 
   private static ListenAddress remote(JsonObject json) {
-    ListenAddress address = ListenAddress.parse(text(json, "address"));
+    String text = text(json, "address");
+    ListenAddress address = text.contains("://")
+        ? ListenAddress.webSocket(WebSocketUrl.parse(text))
+        : ListenAddress.parse(text);
     return json.containsKey("through")
         ? ListenAddress.through(PeerId.parse(text(json, "through")), address.port())
         : address;

@@ -29,6 +29,7 @@ public final class PortListener {
 
   // Vert.x shows the listening channel only as the parent of a socket.
   private final AtomicReference<@Nullable Channel> channel = new AtomicReference<>();
+  private @Nullable PortListener webSocket;
 
   /**
    * Port 0 takes a free one. Vert.x shares none that was asked for as 0, but it takes a negative
@@ -38,6 +39,14 @@ public final class PortListener {
     this.ip = wanted.ip();
     this.port =
         wanted.port() != 0 ? wanted.port() : -1 - new SecureRandom().nextInt(Integer.MAX_VALUE);
+  }
+
+  /** The WebSocket port of the same servers. They all want the same address. */
+  public synchronized PortListener webSocket(ListenAddress wanted) {
+    if (webSocket == null) {
+      webSocket = new PortListener(wanted);
+    }
+    return webSocket;
   }
 
   /** Adds a listening server; its sockets arrive on the calling context. */

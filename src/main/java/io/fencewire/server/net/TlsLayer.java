@@ -54,7 +54,7 @@ public final class TlsLayer {
   }
 
   /**
-   * Adds TLS at the front of a pipeline, or behind the TLS to a proxy.
+   * Adds TLS at the front of a pipeline, or behind a WebSocket or the TLS to a proxy.
    *
    * @param steps runs key agreement and signature checks, which must stay off the event loop
    * @param end is called if the handshake fails or the peer exceeds a limit
@@ -70,11 +70,13 @@ public final class TlsLayer {
         end.accept(problem);
       }
     });
-    ChannelHandlerContext proxyTls = pipeline.context(SslHandler.class);
-    if (proxyTls == null) {
+    ChannelHandlerContext webSocket = pipeline.context(WebSocketCodec.class);
+    ChannelHandlerContext below =
+        webSocket == null ? pipeline.context(SslHandler.class) : webSocket;
+    if (below == null) {
       pipeline.addFirst("tls", handler);
     } else {
-      pipeline.addAfter(proxyTls.name(), "tls", handler);
+      pipeline.addAfter(below.name(), "tls", handler);
     }
     pipeline.addAfter("tls", "records", handler.plaintextObserver());
     pipeline.addBefore("tls", "first byte", new TransportDetector(end));

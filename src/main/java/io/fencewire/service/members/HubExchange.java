@@ -98,7 +98,9 @@ final class HubExchange {
         .filter(hub -> isReported(hub.node()))
         .map(hub -> {
           Link link = linkTo(hub.node().identity());
-          return link == null || link.connection.address().proxiedHost() != null
+          return link == null
+                  || link.connection.address().proxiedHost() != null
+                  || link.connection.address().isWebSocket()
               ? hub
               : new KnownHub(hub.node(), link.connection.address().withoutZone(), true);
         })
