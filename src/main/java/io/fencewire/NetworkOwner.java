@@ -54,7 +54,7 @@ public final class NetworkOwner {
   /**
    * Creates a network of policy format 1, and its folder. Move {@code root.key} from there to a safe place.
    *
-   * @param bootstrap where members will listen, as {@code ip:port} or {@code name:port}; 1 to 16
+   * @param bootstrap where members will listen, as {@code ip:port}, {@code name:port} or {@code wss://host/path}; 1 to 16
    * @return the first invitation: member {@code first}, with all rights. It carries the policy
    */
   public static Future<String> create(
@@ -348,7 +348,7 @@ public final class NetworkOwner {
   }
 
   /** Sets the addresses that later commands dial, and that later invitations name. In policy format 2 the members
-   * learn them too. If they can't, the warning handler is told. */
+   * learn them too, except URLs. If they can't, the warning handler is told. */
   public Future<Void> setBootstrap(String... bootstrap) {
     return folder.setAddresses(options, () -> addresses(bootstrap));
   }

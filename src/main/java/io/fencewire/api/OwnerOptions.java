@@ -53,7 +53,7 @@ public final class OwnerOptions {
   }
 
   /**
-   * Sets a configuration key that says how a node dials, such as {@code proxy.bypass}. It wins over
+   * Sets a configuration key that says how a node dials, which is {@code webSocket.caFile} or a {@code proxy} key. It wins over
    * {@link #setProxy}. Any other key, or a wrong value, fails the owner's calls.
    */
   public OwnerOptions setDialKey(String key, Object value) {

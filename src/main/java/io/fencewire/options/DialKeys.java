@@ -3,13 +3,15 @@ package io.fencewire.options;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The keys that say how a node dials. The short-lived nodes of commands take these, too. */
 public final class DialKeys {
   private DialKeys() {}
 
   private static List<OptionKey<?>> all() {
-    return ProxyKeys.all();
+    return Stream.concat(ProxyKeys.all().stream(), Stream.of(WebSocketKeys.CA_FILE))
+        .toList();
   }
 
   /** Their names. */

@@ -11,6 +11,8 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.ToIntFunction;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
@@ -48,6 +50,10 @@ public record Invitation(
   }
 
   private static final char FORMAT = '1';
+
+  /** The same fields, with a URL among the addresses. Release 4 says that it can't read this format. */
+  private static final char URL_FORMAT = '2';
+
   private static final int SEED_SIZE = 32;
 
   /** The escapes of JSON, and each character that base64url lacks. */
@@ -85,7 +91,7 @@ public record Invitation(
         .bytes(fields)
         .u32(checksum(fields));
     return kind.prefix
-        + FORMAT
+        + (hasUrl(addresses) ? URL_FORMAT : FORMAT)
         + Base64.getUrlEncoder().withoutPadding().encodeToString(all.toArray());
   }
 
@@ -97,28 +103,53 @@ public record Invitation(
   public static Invitation parse(String typed, Kind kind) {
     String text = FILLER.matcher(typed).replaceAll("");
     // A word before it may have the prefix, too. So may the base64 of another kind.
-    String format = Stream.of(Kind.values()).anyMatch(any -> text.contains(any.prefix + FORMAT))
-        ? String.valueOf(FORMAT)
-        : "";
+    ToIntFunction<Kind> position = Stream.of(Kind.values()).anyMatch(any -> find(any, text, 0) >= 0)
+        ? any -> find(any, text, 0)
+        : any -> text.indexOf(any.prefix);
     Kind first = Stream.of(Kind.values())
-        .filter(any -> text.contains(any.prefix + format))
-        .min(Comparator.comparingInt(any -> text.indexOf(any.prefix + format)))
-        .orElseThrow(() -> wrong(
-            kind, typed.isBlank() ? "is empty" : "does not start with " + kind.prefix + FORMAT));
+        .filter(any -> position.applyAsInt(any) >= 0)
+        .min(Comparator.comparingInt(position))
+        .orElseThrow(() ->
+            wrong(kind, typed.isBlank() ? "is empty" : "does not start with " + starts(kind)));
     if (first != kind) {
       throw wrong(kind, "is " + first.noun + " of a network instead");
     }
-    int start = text.indexOf(kind.prefix + format);
-    String rest = text.substring(start + kind.prefix.length());
-    if (!rest.isEmpty() && rest.charAt(0) != FORMAT) {
-      throw wrong(
-          kind, "has a format that this version can't read; expected " + kind.prefix + FORMAT);
+    String rest = text.substring(position.applyAsInt(kind) + kind.prefix.length());
+    if (!rest.isEmpty() && rest.charAt(0) != FORMAT && rest.charAt(0) != URL_FORMAT) {
+      throw wrong(kind, "has a format that this version can't read; expected " + starts(kind));
     }
     try {
-      return decode(fields(rest.substring(Math.min(1, rest.length())), kind));
+      Invitation read = decode(fields(rest.substring(Math.min(1, rest.length())), kind));
+      if (hasUrl(read.addresses) != (rest.charAt(0) == URL_FORMAT)) { // no checksum covers it
+        throw wrong(kind, "has a wrong digit after " + kind.prefix + "; copy it again");
+      }
+      return read;
     } catch (WireException malformed) {
       throw wrong(kind, "is malformed: " + malformed.getMessage());
     }
+  }
+
+  /** The index of the next prefix with a known format; -1 if there is none. */
+  private static int find(Kind kind, String text, int from) {
+    Matcher start =
+        Pattern.compile(kind.prefix + "[" + FORMAT + URL_FORMAT + "]").matcher(text);
+    return start.find(from) ? start.start() : -1;
+  }
+
+  private static String starts(Kind kind) {
+    return kind.prefix + FORMAT + " or " + kind.prefix + URL_FORMAT;
+  }
+
+  /** Whether one of these is the URL of a WebSocket, which releases up to 4 can't read. */
+  public static boolean hasUrl(List<DialTarget> addresses) {
+    return addresses.stream().anyMatch(DialTarget::isWebSocket);
+  }
+
+  /** The addresses of a policy, and the URLs of an invitation or a folder, which no policy has. */
+  public static List<DialTarget> withUrlsOf(List<DialTarget> inPolicy, List<DialTarget> own) {
+    return Stream.concat(inPolicy.stream(), own.stream().filter(DialTarget::isWebSocket))
+        .distinct()
+        .toList();
   }
 
   private static ByteReader fields(String text, Kind kind) throws WireException {
@@ -132,7 +163,7 @@ public record Invitation(
       throw wrong(
           kind, "is cut off: " + (end - text.length()) + " characters are missing; copy all of it");
     }
-    if (text.indexOf(kind.prefix + FORMAT, end) >= 0) {
+    if (find(kind, text, end) >= 0) {
       throw wrong(kind, "is followed by another one; give only one");
     }
     ByteReader in = reader(text.substring(LENGTH_CHARS, end));
@@ -170,7 +201,7 @@ public record Invitation(
         addresses.add(DialTarget.parse(
             new String(in.array(in.u16("length"), "address"), StandardCharsets.UTF_8)));
       } catch (IllegalArgumentException wrong) {
-        throw new WireException("an address is neither ip:port nor name:port");
+        throw new WireException("an address is neither ip:port, name:port nor a URL");
       }
     }
     return addresses;

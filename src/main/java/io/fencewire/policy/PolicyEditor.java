@@ -182,15 +182,9 @@ public final class PolicyEditor {
     return this;
   }
 
+  /** Release 4 rejects a whole policy that has a URL. The owner's folder and the invitations keep them. */
   private static List<DialTarget> withoutUrls(List<DialTarget> bootstrap) {
-    for (DialTarget address : bootstrap) {
-      if (address.isWebSocket()) {
-        throw new IllegalArgumentException(
-            "the policy can't hold the URL " + address
-                + ", because released members would reject it; put it into an invitation or into peers.bootstrap");
-      }
-    }
-    return List.copyOf(bootstrap);
+    return bootstrap.stream().filter(address -> !address.isWebSocket()).toList();
   }
 
   /** Replaces the patterns that a role may read. */

@@ -8,6 +8,8 @@ import static io.fencewire.policy.PolicySamples.seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fencewire.options.InvitationMasker;
+import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.PolicyMessage;
@@ -119,9 +121,25 @@ class InvitationTest {
         SENT.encode(Invitation.Kind.OWNER_KEY),
         "the invitation is the owner key of a network instead");
     assertRefused(SENT.encode(Invitation.Kind.ROOT_KEY), "is the root key");
-    assertRefused("fwinv2" + TEXT.substring(6), "a format that this version can't read");
+    assertRefused("fwinv3" + TEXT.substring(6), "a format that this version can't read");
     assertThatThrownBy(() -> Invitation.parse(TEXT, Invitation.Kind.ROOT_KEY))
         .hasMessage("the root key is the invitation of a network instead");
+  }
+
+  @Test
+  void onlyAUrlMakesItFormat2() {
+    List<DialTarget> addresses =
+        List.of(DialTarget.parse("hub.test:4130"), DialTarget.parse("wss://hub.test/Peers?a=1"));
+    Invitation sent = new Invitation(NETWORK, seed(3), FIRST.version(), addresses, Bytes.EMPTY);
+    String text = sent.encode(Invitation.Kind.INVITATION);
+
+    assertThat(TEXT).startsWith("fwinv1");
+    assertThat(text).startsWith("fwinv2");
+    assertThat(parse("Your fwinv: '" + text + "'.")).isEqualTo(sent);
+    assertThat(InvitationMasker.mask("a " + text + " b")).isEqualTo("a *** b");
+    assertRefused("fwinv1" + text.substring(6), "a wrong digit");
+    assertRefused(TEXT + " or " + text, "give only one");
+    assertRefused(sent.encode(Invitation.Kind.ROOT_KEY), "is the root key");
   }
 
   @Test

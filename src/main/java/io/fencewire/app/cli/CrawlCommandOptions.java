@@ -42,7 +42,7 @@ final class CrawlCommandOptions extends DialMixin {
       arity = "1..*",
       required = true,
       description = "Start at these addresses, visit every node that they lead to, and list the "
-          + "nodes: ip:port, [ipv6]:port or name:port. With --json, print one line as "
+          + "nodes: ip:port, [ipv6]:port, name:port or a wss:// URL. With --json, print one line as "
           + "each visit ends.")
   private List<DialTarget> starts = List.of();
 

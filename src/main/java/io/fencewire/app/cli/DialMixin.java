@@ -13,6 +13,7 @@ import picocli.CommandLine.Option;
 /** The options of every command that dials a peer. They and the variables set the node's own keys. */
 class DialMixin {
   static final String PROXY = "--proxy";
+  static final String CA_FILE = "--wss-ca-file";
 
   @Option(
       names = PROXY,
@@ -21,9 +22,16 @@ class DialMixin {
           + " FENCEWIRE_PROXY_URL. FENCEWIRE_PROXY_USERNAME and FENCEWIRE_PROXY_PASSWORD log in.")
   private @Nullable String proxy;
 
-  /** Those of these options that were given. */
-  final List<String> givenDialOptions() {
-    return proxy == null ? List.of() : List.of(PROXY);
+  @Option(
+      names = CA_FILE,
+      paramLabel = "FILE",
+      description =
+          "For a wss:// URL, also trust these PEM certificates. Default: FENCEWIRE_WEB_SOCKET_CA_FILE.")
+  private @Nullable String caFile;
+
+  /** Whether one of these options was given. */
+  final boolean hasDialOption() {
+    return proxy != null || caFile != null;
   }
 
   /**
@@ -41,6 +49,9 @@ class DialMixin {
     if (proxy != null && ProxyRules.hasCredentials(proxy)) {
       throw new IllegalArgumentException(PROXY
           + " takes no credentials; set FENCEWIRE_PROXY_USERNAME and FENCEWIRE_PROXY_PASSWORD");
+    }
+    if (caFile != null) {
+      settings = settings.withFlag(CA_FILE, "webSocket.caFile", caFile);
     }
     return proxy == null ? settings : settings.withFlag(PROXY, "proxy.url", proxy);
   }

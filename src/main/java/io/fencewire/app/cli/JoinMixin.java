@@ -71,7 +71,7 @@ final class JoinMixin extends DialMixin {
         || invitation != null
         || data != null
         || name != null
-        || !givenDialOptions().isEmpty();
+        || hasDialOption();
   }
 
   /** Starts the node. It has no peer before {@link #connect}. */
@@ -82,7 +82,10 @@ final class JoinMixin extends DialMixin {
         admin.given("--admin", AdminTrustStore.OPTION, AdminToken.OPTION, "--node");
     if (!unused.isEmpty()) {
       throw new IllegalArgumentException(unused.get(0)
-          + " is for a running node; --bootstrap, --lan, --invitation and --data work without one");
+          + " is for a running node; --bootstrap, --lan, --invitation and --data work without one"
+          + (unused.get(0).equals(AdminTrustStore.OPTION)
+              ? ". For a wss:// URL, use " + CA_FILE
+              : ""));
     }
     targets = bootstrap == null ? List.of() : AddressArgument.targets("--bootstrap", bootstrap);
     Path key = data == null ? null : data.resolve(NodeFlags.COMMAND_KEY);
@@ -171,12 +174,14 @@ final class JoinMixin extends DialMixin {
     }
   }
 
-  private static String advice(CloseReason reason) {
+  private String advice(CloseReason reason) {
     return switch (reason) {
       case OTHER_NETWORK ->
         "; a private network needs its --invitation, and an open one its --network-name";
       case DIAL_FAILED, DIAL_TIMEOUT ->
-        "; check that a node runs there with --listen, and that no firewall blocks the port";
+        "; check that a node runs there with "
+            + (Invitation.hasUrl(targets) ? "webSocket.port" : "--listen")
+            + ", and that no firewall blocks the port";
       default -> "";
     };
   }

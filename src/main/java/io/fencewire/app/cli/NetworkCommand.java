@@ -3,6 +3,7 @@ package io.fencewire.app.cli;
 import io.fencewire.NetworkOwner;
 import io.fencewire.api.OwnerReport;
 import io.fencewire.peer.DialTarget;
+import io.fencewire.policy.Invitation;
 import io.fencewire.policy.PolicyEditor;
 import io.fencewire.service.members.OwnerStore;
 import java.io.IOException;
@@ -25,7 +26,7 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true)
 public final class NetworkCommand {
   private static final String ADDRESSES =
-      "Where members will listen: 1 to 16 of ip:port, [ipv6]:port or name:port.";
+      "Where members will listen: 1 to 16 of ip:port, [ipv6]:port, name:port or wss://host/path.";
 
   private final String directory;
 
@@ -87,6 +88,11 @@ public final class NetworkCommand {
     line.getErr()
         .println("Start a node at " + bootstrap.get(0) + " with this invitation in --invitation or "
             + MembershipOptions.VARIABLE + ".");
+    if (Invitation.hasUrl(bootstrap)) {
+      line.getErr()
+          .println(
+              "A URL must lead to that node's webSocket.port. Nodes of release 4 can't read invitations with a URL.");
+    }
     line.getErr().println(MemberCommand.PASSWORD_ADVICE);
   }
 
@@ -145,7 +151,7 @@ public final class NetworkCommand {
   @Command(
       name = "bootstrap",
       description =
-          "Sets the addresses that later commands dial, and that later invitations name. In policy format 2 the members learn them too.",
+          "Sets the addresses that later commands dial, and that later invitations name. In policy format 2 the members learn them too, except URLs.",
       mixinStandardHelpOptions = true)
   void bootstrap(
       @Mixin OwnerPeersMixin owner,

@@ -1,5 +1,6 @@
 package io.fencewire.app.cli;
 
+import io.fencewire.app.launcher.AddressArgument;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.peer.AddressKind;
 import io.fencewire.peer.ListenAddress;
@@ -13,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Model.CommandSpec;
@@ -41,6 +43,13 @@ public final class ReceiveCommand implements Callable<Integer> {
       description = "The address to listen at. Default: 0.0.0.0:0, a free port on all addresses.")
   private String listen = "0.0.0.0:0";
 
+  @Option(
+      names = "--websocket",
+      paramLabel = "[IP:]PORT",
+      description =
+          "Also accept the sender over WebSocket here, for example behind an HTTP ingress.")
+  private @Nullable String webSocket;
+
   @Override
   public Integer call() throws IOException {
     PrintWriter out = Objects.requireNonNull(spec).commandLine().getOut();
@@ -63,24 +72,40 @@ public final class ReceiveCommand implements Callable<Integer> {
     NodeSettings settings = NodeSettings.read(PairingCode.configuration())
         .withFlag("--listen", "listen.host", address.ip())
         .withFlag("--listen", "listen.port", String.valueOf(address.port()));
+    List<ListenAddress> upgrading = List.of();
+    if (webSocket != null) {
+      ListenAddress at = AddressArgument.local("--websocket", webSocket, "0.0.0.0", 0);
+      if (at.port() == 0) {
+        throw new IllegalArgumentException("--websocket needs a port from 1 to 65535");
+      }
+      settings = settings
+          .withFlag("--websocket", "webSocket.host", at.ip())
+          .withFlag("--websocket", "webSocket.port", String.valueOf(at.port()));
+      upgrading = reachable(at);
+    }
     try (TemporaryNode node = code.receiver(settings)) {
       FileReceiver incoming = new FileReceiver(node.vertx(), folder.toAbsolutePath(), out);
       node.await(incoming::listen);
-      invite(out, code, node.listening());
+      invite(out, code, reachable(node.listening()), upgrading);
       String line = node.await(network -> incoming.received());
       out.println(line);
     }
     return 0;
   }
 
-  private static void invite(PrintWriter out, PairingCode code, ListenAddress listening)
-      throws IOException {
-    List<ListenAddress> all = reachable(listening);
+  private static void invite(
+      PrintWriter out, PairingCode code, List<ListenAddress> tcp, List<ListenAddress> webSockets) {
+    List<String> all = Stream.concat(
+            tcp.stream().map(String::valueOf), webSockets.stream().map(one -> "ws://" + one))
+        .toList();
     out.println(
         all.size() == 1
             ? "Type on the other machine:"
             : "Type on the other machine, with the address that it can reach:");
     all.forEach(one -> out.println("  fencewire send-file " + code + "@" + one + " FILE"));
+    if (!webSockets.isEmpty()) {
+      out.println("Behind an ingress, put its wss:// URL after the code.");
+    }
     out.flush();
   }
 

@@ -71,8 +71,9 @@ public final class RequestCommand implements Callable<Integer> {
       arity = "0..1",
       paramLabel = "ADDRESS",
       parameterConsumer = RawArgumentConsumer.class,
-      description = "Where the node listens: ip:port, [ipv6]:port or name:port; not with --peer"
-          + " or --topic.")
+      description =
+          "Where the node listens: ip:port, [ipv6]:port, name:port or a wss:// URL; not with --peer"
+              + " or --topic.")
   private @Nullable String first;
 
   @Parameters(
@@ -224,7 +225,8 @@ public final class RequestCommand implements Callable<Integer> {
   }
 
   private void mustNotConfigureOwnNode(String beside) {
-    mustBeLeftOut(beside, "--key", "--network-name", "--transport", DialMixin.PROXY);
+    mustBeLeftOut(
+        beside, "--key", "--network-name", "--transport", DialMixin.PROXY, DialMixin.CA_FILE);
   }
 
   private void mustBeLeftOut(String beside, String... options) {
@@ -232,7 +234,9 @@ public final class RequestCommand implements Callable<Integer> {
     if (!inVain.isEmpty()) {
       throw new IllegalArgumentException(String.join(", ", inVain)
           + (inVain.size() == 1 ? " has" : " have") + " no effect beside " + beside
-          + "; leave it out");
+          + (inVain.contains(AdminTrustStore.OPTION)
+              ? "; leave it out, or for a wss:// URL use " + DialMixin.CA_FILE
+              : "; leave it out"));
     }
   }
 

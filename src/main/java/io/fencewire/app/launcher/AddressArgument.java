@@ -44,7 +44,7 @@ public final class AddressArgument {
   }
 
   /** The address to bind, with these defaults. A host name is resolved. */
-  static ListenAddress local(String flag, String text, String host, int port) {
+  public static ListenAddress local(String flag, String text, String host, int port) {
     try {
       String whole = complete(checked(text).strip().replaceFirst("^\\*", "0.0.0.0"), host, port);
       String name = whole.substring(0, whole.lastIndexOf(':'));

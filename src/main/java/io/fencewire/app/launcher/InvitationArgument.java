@@ -30,7 +30,7 @@ public final class InvitationArgument {
         return argument;
       }
       throw new IllegalArgumentException(
-          "the invitation does not start with fwinv1, and names no readable file");
+          "the invitation does not start with fwinv1 or fwinv2, and names no readable file");
     }
   }
 }

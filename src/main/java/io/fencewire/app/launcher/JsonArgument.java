@@ -36,7 +36,7 @@ public final class JsonArgument {
   private static final Pattern PLACE = Pattern.compile("line: (\\d+), column: (\\d+)");
 
   /** A string that is an invitation. JSON forbids the line breaks that a mail may have added. */
-  private static final Pattern INVITATION = Pattern.compile("\"\\s*+fwinv1[\\w\\s-]++\"");
+  private static final Pattern INVITATION = Pattern.compile("\"\\s*+fwinv[12][\\w\\s-]++\"");
 
   private JsonArgument() {}
 

@@ -38,6 +38,9 @@ public final class MembershipStore {
   private static final String HUBS = "hubs";
   private static final String HUBS_HEAD = "fwhublst";
 
+  /** The first release that reads a URL among the addresses. */
+  private static final int URL_RELEASE = 5;
+
   private final DirectoryGuard guard;
   private final MembershipFile file;
   private final PolicyState state;
@@ -152,7 +155,7 @@ public final class MembershipStore {
   }
 
   /**
-   * Where a member dials now: the policy's addresses, unless the invitation is newer, and those of the
+   * Where a member dials now: the policy's addresses, unless the invitation is newer, the invitation's URLs, and the addresses of the
    * known hubs. It does not block.
    */
   public List<DialTarget> bootstrap() {
@@ -160,7 +163,7 @@ public final class MembershipStore {
     List<DialTarget> given =
         policy == null || policy.bootstrap().isEmpty() || invitedUnder.isAfter(policy.version())
             ? file.addresses()
-            : policy.bootstrap();
+            : Invitation.withUrlsOf(policy.bootstrap(), file.addresses());
     return Stream.concat(given.stream(), state.hubs().addresses().stream())
         .distinct()
         .toList();
@@ -203,6 +206,9 @@ public final class MembershipStore {
                 MembershipReader.fileName(manifest.name()), manifest.bytes(0, Integer.MAX_VALUE));
         manifests.add(manifest.name());
       }
+    }
+    if (Invitation.hasUrl(file.addresses())) {
+      DirectoryVersion.raise(guard, URL_RELEASE);
     }
     Policy policy = current.policy();
     guard

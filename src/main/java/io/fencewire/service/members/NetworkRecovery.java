@@ -5,6 +5,7 @@ import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
 import io.fencewire.common.EnumNames;
 import io.fencewire.peer.DialTarget;
+import io.fencewire.policy.Invitation;
 import io.fencewire.policy.Manifest;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
@@ -85,7 +86,9 @@ public final class NetworkRecovery {
                     folder,
                     next,
                     manifests,
-                    next.bootstrap().isEmpty() ? bootstrap : next.bootstrap(),
+                    next.bootstrap().isEmpty()
+                        ? bootstrap
+                        : Invitation.withUrlsOf(next.bootstrap(), bootstrap),
                     owner::verify);
               })
               .compose(saved -> {

@@ -484,6 +484,11 @@ public final class OwnerSession {
           "in policy format 1, members don't learn these addresses. Give each a new invitation, or upgrade the network");
       return finish();
     }
+    if (addresses.stream()
+        .anyMatch(one -> one.isWebSocket() && !store.addresses().contains(one))) {
+      warn(
+          "members don't learn a URL from the policy. Add it to peers.bootstrap of each that needs it; later invitations have it");
+    }
     publisher.addAddresses(addresses);
     return writer
         .connect()

@@ -9,22 +9,34 @@ import io.fencewire.FencewireOptions;
 import io.fencewire.NetworkOwner;
 import io.fencewire.Node;
 import io.fencewire.PortAllocator;
+import io.fencewire.PrivateNetworkFixture;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.RoleOptions;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
+import io.fencewire.bus.PolicyRegistry;
+import io.fencewire.house.TestCertificate;
 import io.fencewire.peer.DialTarget;
+import io.fencewire.policy.Policy;
+import io.fencewire.service.members.MembershipFolder;
+import io.fencewire.storage.file.DirectoryGuard;
+import io.fencewire.storage.file.DirectoryVersion;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetServerOptions;
+import io.vertx.core.net.PemKeyCertOptions;
 import io.vertx.core.net.ProxyOptions;
 import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +45,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The commands dial as a node does. No name here resolves, except at the mock proxy. */
 @Timeout(120)
@@ -161,6 +174,122 @@ class DialCommandsTest {
     sendFile("--listen 127.0.0.1:" + port, "laptop.invalid:" + port);
   }
 
+  private FencewireOptions withWebSocket() {
+    return new FencewireOptions().set("webSocket.port", port);
+  }
+
+  /** Starts an ingress with TLS in front of the WebSocket port, and returns its URL. */
+  private String startIngress() throws Exception {
+    TestCertificate pem = TestCertificate.create(folder, "-1d");
+    Files.copy(pem.certificate(), folder.resolve("ca.pem"));
+    NetClient client = vertx.createNetClient();
+    NetServer ingress = await(vertx
+        .createNetServer(new NetServerOptions()
+            .setSsl(true)
+            .setKeyCertOptions(new PemKeyCertOptions()
+                .setCertPath(pem.certificate().toString())
+                .setKeyPath(pem.key().toString())))
+        .connectHandler(from -> {
+          from.pause();
+          client.connect(port, "127.0.0.1").onFailure(problem -> from.close()).onSuccess(to -> {
+            from.pipeTo(to);
+            to.pipeTo(from);
+          });
+        })
+        .listen(0, "127.0.0.1"));
+    return "wss://127.0.0.1:" + ingress.actualPort() + "/peers";
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("slow")
+  void theCommandsOfOwnerAndMemberNeedOnlyAWebSocket(boolean isProxied) {
+    inviteUseAndRemove(url(isProxied), withWebSocket());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("slow")
+  void aFileIsSentOverAWebSocket(boolean isProxied) throws Exception {
+    sendFile("--listen 127.0.0.1:0 --websocket 127.0.0.1:" + port, url(isProxied));
+  }
+
+  private String url(boolean isProxied) {
+    if (isProxied) {
+      useProxy();
+    }
+    return "ws://" + (isProxied ? "hub.invalid" : "127.0.0.1") + ":" + port + "/peers";
+  }
+
+  @Test
+  @Tag("slow")
+  void aPrivateCertificateIsTrustedByOptionOrVariable() throws Exception {
+    String url = startIngress();
+    String invitation = succeed("network create shops --bootstrap " + url);
+    startHub(invitation, withWebSocket());
+    String request = "request --topic stock milk --invitation " + invitation;
+
+    assertThat(run(request).code()).isEqualTo(1);
+    assertThat(run(request + " --ca-file ca.pem").err()).contains("--wss-ca-file");
+    assertThat(succeed(request + " --wss-ca-file " + folder.resolve("ca.pem"))).isEqualTo("7");
+    environment.put("FENCEWIRE_WEB_SOCKET_CA_FILE", folder.resolve("ca.pem").toString());
+    assertThat(run("member invite anna").err()).doesNotContain("No member has the new policy");
+  }
+
+  @Test
+  @Tag("slow")
+  void aUrlOutlastsARestartAndARecoveryButIsInNoPolicy() throws Exception {
+    String url = url(false);
+    String closed = "127.0.0.1:" + PortAllocator.reserve();
+    Node hub =
+        startHub(succeed("network create shops --format 2 --bootstrap " + closed), withWebSocket());
+
+    assertThat(run("network bootstrap " + closed + "," + url).err())
+        .contains("members don't learn a URL")
+        .doesNotContain("no member was reached");
+    succeed("network recover --root shops/root.key");
+    String invitation = succeed("member invite anna");
+
+    assertThat(invitation).startsWith("fwinv2");
+    assertThat(Objects.requireNonNull(PolicyRegistry.ofNode(vertx, hub.name()))
+            .current()
+            .policy())
+        .extracting(Policy::bootstrap)
+        .isEqualTo(List.of(DialTarget.parse(closed)));
+    FencewireOptions anna =
+        new FencewireOptions().setKeyFile(folder.resolve("anna.key").toString());
+    for (FencewireOptions start :
+        List.of(new FencewireOptions(anna).setInvitation(invitation), anna)) {
+      Node node = await(Fencewire.start(vertx, start));
+      while (!PrivateNetworkFixture.peers(node).contains(hub.identity())) {
+        await(vertx.timer(10));
+      }
+      assertThat(await(node.network().request(hub.identity(), "stock", Buffer.buffer())))
+          .hasToString("7");
+      await(node.close());
+    }
+    assertThat(DirectoryVersion.read(
+            DirectoryGuard.withoutClocks(MembershipFolder.at(folder.resolve("shops")))))
+        .isEqualTo(5);
+  }
+
+  @Test
+  @Tag("slow")
+  void aHubMayHaveBothKindsOfAddress() {
+    int tcp = PortAllocator.reserve();
+    String invitation =
+        succeed("network create shops --format 2 --bootstrap " + url(false) + ",127.0.0.1:" + tcp);
+    startHub(invitation, withWebSocket().setListen("127.0.0.1", tcp));
+
+    for (int round = 0; round < 3; round++) {
+      assertThat(run("member invite m" + round).err())
+          .doesNotContain("No member has the new policy");
+      assertThat(succeed("request --topic stock milk --invitation " + invitation))
+          .isEqualTo("7");
+      succeed("publish orders milk --invitation " + invitation);
+    }
+  }
+
   @Test
   @Tag("slow")
   void anOwnerInJavaUsesTheProxy() {
@@ -199,6 +328,10 @@ class DialCommandsTest {
     "peers --crawl hub.invalid:1 --proxy 127.0.0.1, has no port",
     "request --topic a b --proxy 127.0.0.1:1, --proxy has no effect",
     "publish a b --proxy 127.0.0.1:1, give --bootstrap",
+    "network create shops --bootstrap wss://till:sesame@hub.invalid, no user name",
+    "publish a b --bootstrap wss://till:sesame@hub.invalid, no user name",
+    "network create shops --bootstrap https://hub.invalid, wss://host/path",
+    "receive --websocket 127.0.0.1, needs a port",
   })
   void aWrongOptionIsNamedWithoutThePassword(String line, String words) {
     CommandRun run = run(line);
