@@ -54,11 +54,11 @@ final class WebSocketKeys {
     }
     if (all.get(OptionKeys.LISTEN_TRANSPORT) != Transport.TLS) {
       throw all.wrong(
-          ENABLED, "it needs listen.transport = tls, or the ingress could read all traffic");
+          ENABLED, true, "it needs listen.transport = tls, or the ingress could read all traffic");
     }
     int port = all.get(PORT);
     if (port != 0 && port == all.get(OptionKeys.LISTEN_PORT)) {
-      throw all.wrong(PORT, "it must differ from listen.port");
+      throw all.wrong(PORT, port, "it must differ from listen.port");
     }
     return new WebSocketSettings(
         new ListenAddress(all.get(HOST), port), all.get(PROXIES), all.get(CA_FILE));
