@@ -37,6 +37,7 @@ record DialHandler(
     PeerServer server,
     ServerBus bus,
     HostResolver resolver,
+    SocketProvider network,
     Context context,
     LongSupplier nanoTime,
     ListenAddress listening,
@@ -163,6 +164,9 @@ record DialHandler(
     /** Each address that is left has the same share of the time that is left. */
     private void dial(ListenAddress address, long now) {
       long timeout = Math.max(1, (until - now) / (left.size() + 1));
+      if (target instanceof HostAddress host) {
+        network.nameNextDial(host.name());
+      }
       ServerConnection connection = server.dial(address, expected, timeout, now);
       connection.looks(looks);
       connection.mayCross(mayCross);

@@ -305,8 +305,8 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
     server = made;
     bus.serve(made);
     resolver = new HostResolver(vertx, lookup, network.proxy());
-    DialHandler dialing =
-        new DialHandler(made, bus, resolver, context, nanoTime, address, new AtomicInteger());
+    DialHandler dialing = new DialHandler(
+        made, bus, resolver, network, context, nanoTime, address, new AtomicInteger());
     commands = new CommandHandler(made, bus, dialing, network, nanoTime);
     Home home = new Home(nodeBus.jvm(), identity.peerId());
     membership =

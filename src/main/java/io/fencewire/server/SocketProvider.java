@@ -19,6 +19,9 @@ interface SocketProvider {
   /** Starts to open a socket; the events report the result. */
   SocketPort dial(ListenAddress address);
 
+  /** Sets the host name that TLS sends in the next dial. An ingress may route by it. */
+  default void nameNextDial(String serverName) {}
+
   /**
    * Starts to open a socket from this local port to a peer that does the same; the events report the result.
    *

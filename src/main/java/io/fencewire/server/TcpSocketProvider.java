@@ -61,6 +61,7 @@ final class TcpSocketProvider implements SocketProvider {
   private SocketDialer dialer;
   private WebSocketDialer webSockets;
   private @Nullable ListenAddress webSocketAddress;
+  private @Nullable String nextServerName;
   private @Nullable NetServer bound;
   private Supplier<Future<Void>> closeWebSocketPort = Future::succeededFuture;
   private WorkerExecutor worker;
@@ -100,6 +101,11 @@ final class TcpSocketProvider implements SocketProvider {
   @Override
   public @Nullable ListenAddress webSocketAddress() {
     return webSocketAddress;
+  }
+
+  @Override
+  public void nameNextDial(String serverName) {
+    nextServerName = serverName;
   }
 
   @Override
@@ -178,9 +184,10 @@ final class TcpSocketProvider implements SocketProvider {
   @Override
   public SocketPort dial(ListenAddress address) {
     PeerSocket dialled = new PeerSocket(events, timers, context, tls, open::remove);
+    String serverName = nextServerName == null ? address.proxiedHost() : nextServerName;
+    nextServerName = null;
     dialled.dial(
-        address.proxiedHost(),
-        () -> connect(dialled, address).onSuccess(socket -> open.add(dialled)));
+        serverName, () -> connect(dialled, address).onSuccess(socket -> open.add(dialled)));
     return dialled;
   }
 

@@ -7,6 +7,9 @@ import io.fencewire.Ear;
 import io.fencewire.RawPeer;
 import io.fencewire.RawTls;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.ServerCommand;
+import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.Transport;
@@ -26,7 +29,9 @@ import io.vertx.core.internal.net.NetSocketInternal;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +42,7 @@ import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Names in TLS: we send none, and one that we are sent means nothing and is kept nowhere. */
+/** Names in TLS: we send a dialled host name, and one that we are sent means nothing and is kept nowhere. */
 class ServerNameTest {
   private static final Ed25519Identity PEER = RawPeer.identity(7);
   private static final int SERVER_NAME = 0;
@@ -71,6 +76,35 @@ class ServerNameTest {
       }
       events.next(PeerEvent.Disconnected.class);
     }
+  }
+
+  @Test
+  void aDialSendsItsHostName() {
+    PeerServerVerticle server = new PeerServerVerticle(
+        "node",
+        ServerOptions.at(new ListenAddress("127.0.0.1", 0)).withTransport(Transport.TLS),
+        RawPeer.identity(1),
+        name -> new InetAddress[] {InetAddress.getLoopbackAddress()});
+    await(vertx.deployVerticle(server));
+    Promise<String> hello = Promise.promise();
+    NetServer ingress = await(vertx
+        .createNetServer()
+        .connectHandler(socket -> socket.handler(bytes -> {
+          hello.tryComplete(bytes.toString(StandardCharsets.ISO_8859_1));
+          socket.close();
+        }))
+        .listen(0, "127.0.0.1"));
+    NodeBus bus = new NodeBus(vertx, "node");
+
+    await(bus.ask(
+        bus.addresses().server(server.serverId()),
+        new ServerCommand.Connect(
+            new HostAddress("hub.example.org", ingress.actualPort()),
+            System.nanoTime() + 20_000_000_000L),
+        20_000,
+        ConnectAnswer.class));
+
+    assertThat(await(hello.future())).contains("hub.example.org");
   }
 
   @Test
