@@ -83,8 +83,11 @@ final class AddressBook {
     return true;
   }
 
-  /** A dial of this address has succeeded. */
+  /** A dial of this address has succeeded. A URL stays out: only the configuration may name one. */
   void reached(ListenAddress address, long now) {
+    if (address.isWebSocket()) {
+      return;
+    }
     Entry known = entries.get(address);
     Entry entry = known == null ? new Entry(address, address.network(), now) : known;
     changed |= entry.failures > 0 || entry.reachedAt == null;

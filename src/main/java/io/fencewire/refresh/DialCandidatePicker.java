@@ -239,6 +239,11 @@ final class DialCandidatePicker {
         && backoff.isOverWithoutPeers(address, now);
   }
 
+  /** Whether an address may be dialled now in place of another one. */
+  boolean mayFallBack(DialTarget address, long now) {
+    return mayRedial(address, now) && backoff.cooldownNanos(address, now) <= 0;
+  }
+
   private boolean mayDialNow(DialTarget address, long now) {
     return isFree(address) && !peers.isConnected(address) && backoff.isOver(address, now);
   }

@@ -82,6 +82,7 @@ final class PeerSelector {
   private final PeerRotation rotation;
   private final BootstrapTracker bootstrapTracker;
   private final DialCandidatePicker picker;
+  private final WebSocketFallback fallback;
   private final NoPeerReporter noPeerReporter = new NoPeerReporter();
   private final LanPeerTable lan;
   private final List<DialTarget> dialsNow = new ArrayList<>();
@@ -143,6 +144,8 @@ final class PeerSelector {
         bootstrapTracker,
         () -> bootstrap,
         now);
+    this.fallback = new WebSocketFallback(
+        peers, dials, () -> configuredAddresses().toList(), picker::mayFallBack);
     this.missing = options.dialled();
     this.startedAt = now;
 
@@ -222,10 +225,11 @@ final class PeerSelector {
 
   /** The peers that have authenticated at the configured addresses. */
   List<PeerId> configuredPeers() {
-    return Stream.concat(configured.stream(), options.trusted().stream().map(TrustedPeer::address))
-        .map(peers::ownerOf)
-        .filter(Objects::nonNull)
-        .toList();
+    return configuredAddresses().map(peers::ownerOf).filter(Objects::nonNull).toList();
+  }
+
+  private Stream<DialTarget> configuredAddresses() {
+    return Stream.concat(configured.stream(), options.trusted().stream().map(TrustedPeer::address));
   }
 
   /** Whether the node would dial more peers if it knew where. */
@@ -238,6 +242,7 @@ final class PeerSelector {
     return missing <= 0
         && !options.prefersGateway()
         && !rotation.isRunning()
+        && !fallback.isRacing()
         && options.trusted().stream().allMatch(picker::isConnected);
   }
 
@@ -288,7 +293,8 @@ final class PeerSelector {
     if (!options.prefersGateway()) {
       rotation.step(now);
     }
-    picker.missingTrusted(now).forEach(this::dial);
+    fallback.due(now).forEach(this::dial);
+    picker.missingTrusted(now).forEach(address -> dialPreferringTcp(address, now));
     if (options.prefersGateway()) {
       failOver(now);
     }
@@ -297,7 +303,7 @@ final class PeerSelector {
     missing = needsHubs ? options.dialled() - peers.dialled() - dials.unseen(peers) : 0;
     boolean waits = peers.dialled() > 0 && dials.mayWait(now);
     List<DialTarget> candidates = picker.candidates(waits ? 0 : missing, now);
-    candidates.forEach(this::dial);
+    candidates.forEach(address -> dialPreferringTcp(address, now));
     failuresBefore = missing > 0 ? failuresBefore : dialFailures;
     // The book has too few addresses, or stale ones: peers may know better ones. A node that knows
     // only its peers may have been eclipsed by them when it joined.
@@ -305,8 +311,8 @@ final class PeerSelector {
         candidates.size() < missing || dialFailures > failuresBefore || lacksReplacement;
     boolean asks = knowsTooFew && !options.trustedOnly();
     if (needsHubs) {
-      picker.lostBootstrap(now).forEach(this::dial);
-      lanHub(now).ifPresent(this::dial);
+      picker.lostBootstrap(now).forEach(address -> dialPreferringTcp(address, now));
+      lanHub(now).ifPresent(address -> dialPreferringTcp(address, now));
     }
 
     dialsNow.forEach(address -> bootstrapTracker.dialled(address, now));
@@ -404,7 +410,7 @@ final class PeerSelector {
   private List<ListenAddress> anchors(long now) {
     List<ListenAddress> lasting = peers.live().stream()
         .filter(peer -> peer.isDialled() && !isTrusted(peer) && !peer.isEdge())
-        .filter(peer -> now - peer.since() >= LASTING_NANOS)
+        .filter(peer -> now - peer.since() >= LASTING_NANOS && !peer.address().isWebSocket())
         .sorted(Comparator.comparingLong(Peer::since))
         .map(Peer::address)
         .toList();
@@ -425,8 +431,10 @@ final class PeerSelector {
             .addressesOf(peer.id())
             .forEach(address -> isGatewayAt.put(address, peer.isGateway())));
     List<DialTarget> candidates = gatewayCandidates();
-    candidates.stream().filter(address -> picker.mayRedial(address, now)).forEach(this::dial);
-    lanGateways(now).forEach(this::dial);
+    candidates.stream()
+        .filter(address -> picker.mayRedial(address, now))
+        .forEach(address -> dialPreferringTcp(address, now));
+    lanGateways(now).forEach(address -> dialPreferringTcp(address, now));
     ownHubs = probedHubs.isEmpty()
         ? findOwnHubs()
         : ownHubs; // a partial list would rule out a good gateway
@@ -441,7 +449,10 @@ final class PeerSelector {
         && options.dialled() > 0
         && peers.dialled() == 0
         && now - hubDialAt >= 0) {
-      picker.nextHub(now).forEach(this::dial); // dials to dead gateways and hubs must not delay it
+      picker
+          .nextHub(now)
+          .forEach(address ->
+              dialPreferringTcp(address, now)); // dials to dead gateways and hubs must not delay it
       hubDialAt = now + NEXT_HUB_NANOS;
     }
   }
@@ -671,6 +682,15 @@ final class PeerSelector {
         .forEach(address -> backOff(address, RedialPolicy.AFTER_COOLDOWN, now));
   }
 
+  private void dialPreferringTcp(DialTarget wanted, long now) {
+    if (dials.hasCapacity()) {
+      fallback.choose(wanted, now).ifPresent(address -> {
+        dial(address);
+        fallback.dialled(address, now);
+      });
+    }
+  }
+
   private void dial(DialTarget address) {
     if (dials.hasCapacity()) {
       dials.begin(address);
@@ -684,6 +704,7 @@ final class PeerSelector {
   void dialed(DialTarget address, ConnectAnswer answer, long now) {
     if (answer.peer() != null) {
       peers.met(address, answer.peer());
+      fallback.reached(address);
     }
     String network = address instanceof ListenAddress listener ? listener.network() : "name";
     exchange.referred(answer.others(), network, now);

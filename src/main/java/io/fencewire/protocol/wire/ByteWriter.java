@@ -75,7 +75,7 @@ public final class ByteWriter {
     for (int i = ip.length - 1; i >= 0; i--) {
       u8(ip[i]);
     }
-    return u16(address.port());
+    return u16(address.isWebSocket() ? 0 : address.port()); // nobody may dial its placeholder
   }
 
   /** Writes four bytes over those at {@code position}, the low one first. */
