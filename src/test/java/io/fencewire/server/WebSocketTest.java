@@ -7,10 +7,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
+import io.fencewire.PortAllocator;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerPath;
 import io.fencewire.house.TestCertificate;
+import io.fencewire.peer.PathKind;
 import io.fencewire.peer.PeerConnection;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.HttpServer;
 import io.vertx.core.http.HttpServerOptions;
 import io.vertx.core.http.WebSocketClient;
@@ -83,7 +88,53 @@ class WebSocketTest {
       assertThat(connection.peer()).isEqualTo(hub.identity());
       assertThat(connection.address()).hasToString(url(hub));
       assertThat(await(till.connect(url(hub))).token()).isEqualTo(connection.token());
+      assertThat(await(till.paths()))
+          .extracting(PeerPath::kind)
+          .containsExactly(PathKind.WEB_SOCKET);
     }
+    assertThat(await(hub.network().paths()))
+        .extracting(PeerPath::kind)
+        .containsOnly(PathKind.WEB_SOCKET);
+  }
+
+  @Test
+  void aBootstrapUrlCarriesMessagesWhenTcpIsClosed() {
+    Node hub = hub(new FencewireOptions());
+    await(hub.network().publish("prices", Buffer.buffer("tea")));
+    String closed = "127.0.0.1:" + PortAllocator.reserve();
+    String url = "ws://127.0.0.1:" + ingress(hub, new HttpServerOptions()) + "/peers";
+    Promise<Buffer> received = Promise.promise();
+
+    start(new FencewireOptions().set("peers.bootstrap", List.of(closed, url)))
+        .network()
+        .replay("prices")
+        .handler(message -> received.tryComplete(message.body()));
+
+    assertThat(await(received.future())).hasToString("tea");
+  }
+
+  @Test
+  void aFailedUpgradeNamesItsCause() {
+    HttpServer site = await(vertx
+        .createHttpServer()
+        .requestHandler(request -> request
+            .response()
+            .setStatusCode(Integer.parseInt(request.path().substring(1)))
+            .end("no"))
+        .listen(0, "127.0.0.1"));
+    String url = "://127.0.0.1:" + site.actualPort();
+    PeerNetwork till = start(new FencewireOptions()).network();
+    PeerNetwork plain =
+        start(new FencewireOptions().set("listen.transport", "plain")).network();
+
+    assertThatThrownBy(() -> await(till.connect("ws" + url + "/404")))
+        .hasMessageContainingAll("404 Not Found", "path");
+    assertThatThrownBy(() -> await(till.connect("ws" + url + "/502")))
+        .hasMessageContaining("webSocket.port");
+    assertThatThrownBy(() -> await(plain.connect("ws" + url)))
+        .hasMessageContaining("listen.transport = tls");
+    assertThatThrownBy(() -> hub(new FencewireOptions().set("listen.transport", "plain")))
+        .hasMessageContaining("listen.transport = tls");
   }
 
   @Test
