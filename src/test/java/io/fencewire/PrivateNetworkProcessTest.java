@@ -45,7 +45,7 @@ class PrivateNetworkProcessTest {
         assertThat(run(1, "publish", "prices", "1", atAnna, token))
             .contains("may not publish on 'prices'");
         assertThat(run(0, "peers", atHub, token))
-            .containsPattern("MEMBER +ROLE\n(.*\n)*.* anna +till");
+            .containsPattern("MEMBER +ROLE +PATH\n(.*\n)*.* anna +till");
         assertThat(run(0, "member", "remove", "anna", owner))
             .contains("anna is removed", "answered: first", "1 batch stays valid");
         assertThat(run(1, "publish", "orders.berlin", "tea", atAnna, token))

@@ -88,23 +88,26 @@ public final class PeersCommand implements Callable<Integer> {
     List<JsonObject> all = connections.stream().map(JsonObject.class::cast).toList();
     boolean hasMembers = all.stream().anyMatch(connection -> connection.containsKey("member"));
     List<List<String>> rows = new ArrayList<>();
-    rows.add(hasMembers ? withMember(HEAD, "MEMBER", "ROLE") : HEAD);
+
+    rows.add(extended(HEAD, hasMembers ? List.of("MEMBER", "ROLE") : List.of(), "PATH"));
     for (JsonObject connection : all) {
-      List<String> row = connectionRow(connection);
-      rows.add(
-          hasMembers
-              ? withMember(
-                  row,
-                  connection.getString("member", UNKNOWN),
-                  connection.getString("role", UNKNOWN))
-              : row);
+      List<String> member = hasMembers
+          ? List.of(connection.getString("member", UNKNOWN), connection.getString("role", UNKNOWN))
+          : List.of();
+      rows.add(extended(connectionRow(connection), member, path(connection)));
     }
     return TerminalFormat.table(rows);
   }
 
-  /** The columns of a private network come last, so that the others keep their place. */
-  private static List<String> withMember(List<String> row, String member, String role) {
-    return Stream.concat(row.stream(), Stream.of(member, role)).toList();
+  /** The columns of later releases come last, so that the others keep their place. */
+  private static List<String> extended(List<String> row, List<String> member, String path) {
+    return Stream.of(row, member, List.of(path)).flatMap(List::stream).toList();
+  }
+
+  /** A node of an earlier release names no path. */
+  private static String path(JsonObject connection) {
+    String reason = connection.getString("pathReason");
+    return connection.getString("path", UNKNOWN) + (reason == null ? "" : " (" + reason + ")");
   }
 
   private List<String> connectionRow(JsonObject connection) {

@@ -48,10 +48,11 @@ class OperatorCommandsTest {
     List<String> lines = done("peers").lines().toList();
     assertThat(lines).hasSize(2);
     assertThat(lines.get(0))
-        .matches("TOKEN +PEER +ADDRESS +DIRECTION +STATE +AGE +RTT +IN +OUT +QUEUED");
+        .matches("TOKEN +PEER +ADDRESS +DIRECTION +STATE +AGE +RTT +IN +OUT +QUEUED +PATH");
     assertThat(lines.get(1).split(" +"))
         .startsWith(brief(token), beta.substring(0, 8), nodes.betaAddress(), "outbound", "live")
-        .hasSize(10);
+        .endsWith("direct")
+        .hasSize(11);
     assertThat(lines.get(1).indexOf("outbound")).isEqualTo(lines.get(0).indexOf("DIRECTION"));
     assertThat(lines.get(1)).containsPattern(" [0-9]+s +([0-9.]+ms|-) +[0-9.]+(B|KiB) ");
     assertThat(done("peers", "--full")).contains(token, beta);

@@ -46,6 +46,7 @@ class RelayedPeersTest {
     String table = done("peers");
     assertThat(line(table, bob.substring(0, 8)))
         .containsPattern(" through " + hub.substring(0, 8) + " +outbound +live +[0-9]+s ")
+        .endsWith("relayed (discovery.direct is off on this node)")
         .doesNotContain("0.0.0.0");
     assertThat(line(table, "  " + hub.substring(0, 8))).contains(nodes.hub.address());
     assertThat(done("peers", "--full")).contains("through " + hub);

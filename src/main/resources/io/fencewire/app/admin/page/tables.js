@@ -22,6 +22,9 @@ export const words = {
   /** As the log shows it, and as `fencewire disconnect` takes it. */
   token: token => token.slice(0, token.indexOf('@') + 9),
   through: ({ through }) => through ? `, through ${through.slice(0, 8)}` : '',
+  /** A direct connection is the usual one, and a relayed one is known by its relay. */
+  path: ({ path, pathReason }) =>
+    ({ punched: ', punched', web_socket: ', WebSocket' }[path] ?? '') + (pathReason ? ` (${visible(pathReason)})` : ''),
 };
 
 const ROWS_MAX = 100;
@@ -130,7 +133,7 @@ export function connections(table, peers, courses, open) {
     const cells = made.get(token).cells;
     set(cells[0], peer.peer.slice(0, 12) + (peer.member ? ` ${visible(peer.member)} (${visible(peer.role)})` : ''));
     cells[0].title = `${peer.peer} ${peer.through ? `through ${peer.through}` : `at ${peer.address}`}`;
-    set(cells[1], peer.direction + words.through(peer));
+    set(cells[1], peer.direction + words.through(peer) + words.path(peer));
     set(cells[2], peer.state);
     set(cells[3], peer.ageMillis === undefined ? '–' : words.age(peer.ageMillis));
     set(cells[4], words.token(token));
