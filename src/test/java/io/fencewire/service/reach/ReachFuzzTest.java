@@ -50,11 +50,21 @@ class ReachFuzzTest {
         bytes -> Optional.ofNullable(ReachRequestCodec.address(Buffer.buffer(bytes)))
             .filter(one -> one.port() != 0),
         address -> ReachRequestCodec.answer(address.orElse(null)).getBytes());
+    check(
+        input,
+        bytes -> Optional.ofNullable(RelayObservation.decode(Buffer.buffer(bytes))),
+        observation -> RelayObservation.encode(observation.orElse(null)).getBytes());
   }
 
   private static byte[] encode(ReachRequestCodec.Request asked) {
     PeerId peer = asked.peer();
     ProviderQuery wanted = asked.wanted();
+    DirectOffer offer = asked.offer();
+    if (offer != null) {
+      return asked.kind().of(offer).getBytes();
+    } else if (peer != null && asked.kind() == ReachRequestCodec.OBSERVE) {
+      return asked.kind().of(peer, asked.session()).getBytes();
+    }
     return (peer != null
             ? asked.kind().of(peer)
             : wanted != null ? asked.kind().of(wanted) : asked.kind().alone())
@@ -103,6 +113,12 @@ class ReachFuzzTest {
             new LookupMessage(new MessageId(new LogId(peer, 1), 1), Bytes.wrap(wanted.encode()))),
         ProviderQuery.offer(wanted.service(), card),
         ReachRequestCodec.DO_YOU.of(wanted).getBytes(),
+        ReachRequestCodec.OBSERVE.of(peer, -7).getBytes(),
+        ReachRequestCodec.TRY_DIRECT.alone().getBytes(),
+        ReachRequestCodec.OFFER
+            .of(new DirectOffer(true, List.of(address, new ListenAddress("2a00::1", 4130))))
+            .getBytes(),
+        RelayObservation.encode(new RelayObservation(address, address)).getBytes(),
         ReachRequestCodec.answer(address).getBytes());
   }
 }

@@ -1,0 +1,157 @@
+package io.fencewire.server;
+
+import static io.fencewire.Ear.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.PortAllocator;
+import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.SocketEnds;
+import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.Direction;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerConnection;
+import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Transport;
+import io.fencewire.protocol.identity.Ed25519Identity;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetServer;
+import io.vertx.core.net.NetSocket;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Two servers that both dial make one connection over TLS. On loopback two dials never meet, so a server joins them, as
+ * two routers would. deploy/routers.sh has real ones.
+ */
+class PunchTest {
+  private static final long TIMEOUT_NANOS = 20_000_000_000L;
+
+  private final Vertx vertx = Vertx.vertx();
+  private final List<NetSocket> met = new CopyOnWriteArrayList<>();
+  private final NetServer relay =
+      await(vertx.createNetServer().connectHandler(socket -> {}).listen(0, "127.0.0.1"));
+  private final NetClient client = vertx.createNetClient();
+  private final int port = PortAllocator.reserve();
+
+  @AfterEach
+  void close() {
+    await(vertx.close());
+  }
+
+  @Test
+  void bothEndsDialFromThePortOfAnOpenConnectionAndOneActsAsTheServer() {
+    ListenAddress first = portInUse();
+    ListenAddress second = portInUse();
+    Future<ConnectAnswer> one = punch(1, first, 2);
+    Future<ConnectAnswer> other =
+        punch(2, second, 1); // the first is refused meanwhile, and dials again
+    join();
+
+    List<PeerConnection> ends = List.of(
+        Objects.requireNonNull(await(one).connection()),
+        Objects.requireNonNull(await(other).connection()));
+    assertThat(ends)
+        .extracting(PeerConnection::direction)
+        .containsExactlyInAnyOrder(Direction.INBOUND, Direction.OUTBOUND);
+    assertThat(ends)
+        .extracting(PeerConnection::session)
+        .containsOnly(ends.get(0).session());
+    assertThat(ends).extracting(end -> end.address().port()).containsOnly(0);
+    assertThat(met)
+        .extracting(socket -> socket.remoteAddress().port())
+        .containsExactlyInAnyOrder(first.port(), second.port());
+  }
+
+  /** Whichever of them begins the handshake. */
+  @ParameterizedTest
+  @CsvSource({"1, 2", "2, 1"})
+  void anotherNodeAtThatAddressIsRefused(int key, int stranger) {
+    PeerId self = identity(key).peerId();
+    boolean isClient = self.compareTo(identity(stranger).peerId()) < 0;
+    int expected = IntStream.iterate(3, next -> next + 1)
+        .filter(next -> self.compareTo(identity(next).peerId()) < 0 == isClient)
+        .findFirst()
+        .orElseThrow();
+    Future<ConnectAnswer> answer = punch(key, portInUse(), expected);
+    Future<ConnectAnswer> strangers = punch(stranger, portInUse(), key);
+    join();
+
+    assertThat(await(answer).refusal()).isEqualTo(CloseReason.NOT_ADMITTED);
+    assertThat(await(strangers).connection()).isNull();
+  }
+
+  /** The peer would accept both, at different servers, and the later one could win the tie-break. */
+  @Test
+  void aPunchThatOpensLateHasNoHandshake() {
+    PeerServerVerticle server = start(1);
+    PeerId peer = identity(2).peerId();
+    Promise<Buffer> hello = Promise.promise();
+    NetServer silent = await(vertx
+        .createNetServer()
+        .connectHandler(socket -> socket.handler(hello::tryComplete))
+        .listen(0, "127.0.0.1"));
+    Future<ConnectAnswer> first =
+        server.visit(new ListenAddress("127.0.0.1", silent.actualPort()), peer);
+    await(hello.future());
+    await(vertx.createNetServer().connectHandler(NetSocket::close).listen(port, "127.0.0.1"));
+
+    ConnectAnswer late = await(server.punch(
+        new SocketEnds(portInUse(), new ListenAddress("127.0.0.1", port)), peer, TIMEOUT_NANOS));
+
+    assertThat(late.refusal()).isEqualTo(CloseReason.ALREADY_CONNECTED);
+    assertThat(first.isComplete()).isFalse();
+  }
+
+  private ListenAddress portInUse() {
+    return new ListenAddress(
+        "127.0.0.1",
+        await(client.connect(relay.actualPort(), "127.0.0.1")).localAddress().port());
+  }
+
+  private static Ed25519Identity identity(int key) {
+    byte[] seed = new byte[32];
+    seed[0] = (byte) key;
+    return Ed25519Identity.fromSeed(seed);
+  }
+
+  private PeerServerVerticle start(int key) {
+    ServerOptions options = ServerOptions.at(new ListenAddress("127.0.0.1", 0))
+        .withTransport(Transport.TLS)
+        .withTime(ServerOptions.Time.HANDSHAKE, Duration.ofNanos(TIMEOUT_NANOS));
+    PeerServerVerticle server = PeerServerVerticle.forGuests(
+        "node" + key, options, identity(key), ServerOptions.Purpose.VISITS);
+    await(vertx.deployVerticle(server));
+    return server;
+  }
+
+  private Future<ConnectAnswer> punch(int key, ListenAddress from, int peer) {
+    return start(key)
+        .punch(
+            new SocketEnds(from, new ListenAddress("127.0.0.1", port)),
+            identity(peer).peerId(),
+            TIMEOUT_NANOS);
+  }
+
+  private void join() {
+    await(vertx
+        .createNetServer()
+        .connectHandler(socket -> {
+          met.add(socket.pause());
+          if (met.size() == 2) {
+            var unused = Future.join(met.get(0).pipeTo(socket), socket.pipeTo(met.get(0)));
+          }
+        })
+        .listen(port, "127.0.0.1"));
+  }
+}
