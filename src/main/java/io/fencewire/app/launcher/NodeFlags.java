@@ -26,6 +26,7 @@ public final class NodeFlags {
       "--invitation",
       "--admin",
       "--lan",
+      "--direct",
       "--network-name",
       "--prefer-gateway");
 
@@ -53,6 +54,12 @@ public final class NodeFlags {
       description =
           "Find the network's nodes on the LAN, and listen at all addresses. It needs --network-name or a private network.")
   private boolean lan;
+
+  @Option(
+      names = "--direct",
+      description =
+          "Share addresses with relayed peers, to connect directly, and listen at all addresses.")
+  private boolean direct;
 
   @Option(
       names = "--network-name",
@@ -108,6 +115,9 @@ public final class NodeFlags {
     }
     if (lan) {
       all = all.withFlag("--lan", "discovery.lan", "true");
+    }
+    if (direct) {
+      all = all.withFlag("--direct", "discovery.direct", "true");
     }
     if (networkName != null) {
       all = all.withFlag("--network-name", "network.name", networkName);

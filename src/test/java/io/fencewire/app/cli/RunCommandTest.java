@@ -59,11 +59,13 @@ class RunCommandTest {
 
   @Test
   void flagsWithoutAValueReachTheNodeAndNotTheLauncherOfVertx() {
-    Launch launch = launch(Map.of(), "run", "--lan", "--network-name", "shop", "--prefer-gateway");
+    Launch launch =
+        launch(Map.of(), "run", "--lan", "--network-name", "shop", "--prefer-gateway", "--direct");
 
     assertThat(launch.node().reach().usesLan()).isTrue();
     assertThat(launch.node().server().profile().network()).isEqualTo("shop");
-    assertThat(launch.rest()).doesNotContain("--lan", "--prefer-gateway");
+    assertThat(launch.rest()).doesNotContain("--lan", "--prefer-gateway", "--direct");
+    assertThat(launch.node().reach().sharesAddresses()).isTrue();
   }
 
   @Test
