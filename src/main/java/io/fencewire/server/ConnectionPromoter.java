@@ -184,7 +184,8 @@ final class ConnectionPromoter {
     connection.activity().heard(now);
     connection.deadlines().set(TimeoutKind.SILENCE, now + times.silence().toNanos());
     if (onDemand) {
-      connection.exchanged(now, true);
+      connection.exchanged(
+          now, !connection.isUpgrade()); // an application's traffic has caused an upgrade
       connection.deadlines().set(TimeoutKind.IDLE, connection.idleAt());
     }
     counters.count(ServerCounters.Event.PROMOTED);

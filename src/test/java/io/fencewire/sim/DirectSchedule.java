@@ -38,12 +38,19 @@ public final class DirectSchedule implements Schedule {
     /** A dial and a punch both work, and race. */
     PUBLIC(null),
     RANDOM_PORTS(PathKind.RELAYED),
-    KEY_OFF(PathKind.RELAYED);
+    KEY_OFF(PathKind.RELAYED),
+    /** Only the called end can dial. */
+    PUBLIC_CALLER(PathKind.DIRECT);
 
     private final @Nullable PathKind expected;
 
     Layout(@Nullable PathKind expected) {
       this.expected = expected;
+    }
+
+    /** Whether a dial of a public address works, which needs no attempt. */
+    private boolean isDialable() {
+      return this == PUBLIC || this == PUBLIC_CALLER;
     }
   }
 
@@ -94,7 +101,10 @@ public final class DirectSchedule implements Schedule {
 
     private void start() {
       world.note(703, layout::name);
-      if (layout != Layout.PUBLIC) {
+      if (layout == Layout.PUBLIC_CALLER) {
+        net.hideFrom(2);
+        net.routers().put(2, new SimRouters.Site(2, false));
+      } else if (layout != Layout.PUBLIC) {
         net.hideFrom(1);
         boolean isOneSite =
             layout == Layout.ONE_SITE || (layout == Layout.KEY_OFF && choices.oneIn(2));
@@ -145,7 +155,7 @@ public final class DirectSchedule implements Schedule {
 
     /** A few requests start no attempt. Today's dial of the peer's public address is the only one. */
     private void trickle() {
-      if (layout != Layout.PUBLIC && choices.oneIn(2)) {
+      if (!layout.isDialable() && choices.oneIn(2)) {
         for (int i = 0; i < 12; i++) {
           request(1);
           run(5 * SECOND);
@@ -171,7 +181,7 @@ public final class DirectSchedule implements Schedule {
           }
         }
       }
-      run(hasStream ? 4 * SECOND : 6 * SECOND);
+      run(hasStream ? 3 * SECOND : 6 * SECOND);
       requireDirect();
       stream(ENDS.get(choices.pick(2)));
       if (choices.oneIn(2)) {
@@ -199,7 +209,7 @@ public final class DirectSchedule implements Schedule {
 
     /** The relay takes over, and a direct connection returns. What was on the lost path may fail. */
     private void loseDirectPath() {
-      if (layout == Layout.PUBLIC || choices.oneIn(2)) {
+      if (layout.isDialable() || choices.oneIn(2)) {
         return;
       }
       faultUntil = Long.MAX_VALUE;
@@ -261,7 +271,7 @@ public final class DirectSchedule implements Schedule {
             "n" + end + " has only " + paths);
         require(
             "DP5",
-            layout == Layout.PUBLIC
+            layout.isDialable()
                 || paths.stream()
                     .allMatch(path -> path.kind() == PathKind.RELAYED
                         || path.connection().address().port() == 0),

@@ -55,6 +55,12 @@ final class DirectAttemptScheduler {
         || now - history.endedAt >= history.backoffNanos;
   }
 
+  /** Whether the last attempt, or the connection that it made, has failed. */
+  boolean hasFailed(PeerId peer) {
+    PeerHistory history = peers.get(peer);
+    return history != null && !history.reason.isEmpty();
+  }
+
   /** Whether the peer may start one; if so, it counts. The peer's backoff may end a little before ours. */
   boolean tryAccept(PeerId peer, long now) {
     PeerHistory history = peers.get(peer);

@@ -39,8 +39,8 @@ final class DirectPathFinder {
 
   static final int ATTEMPTS_MAX = 32;
 
-  /** How long a new stream waits for an attempt. */
-  static final long STREAM_WAIT_MILLIS = 2_000;
+  /** How long a new stream waits for an attempt at most. One that fails takes 3 s; only a slow handshake takes longer. */
+  static final long STREAM_WAIT_MILLIS = 10_000;
 
   private static final long ANSWER_MILLIS = 2_000;
 
@@ -102,20 +102,18 @@ final class DirectPathFinder {
         && scheduler.mayStart(peer, now());
   }
 
-  /** A stream is about to open. Completes with whether there is a direct connection, when an attempt has ended or had its time. */
+  /**
+   * A stream is about to open. Completes with whether there is a direct connection. It waits for an attempt, unless the last one has
+   * failed: the next will hardly do better.
+   */
   Future<Boolean> awaitDirect(PeerId peer) {
     if (whyOff.isEmpty() && mayStart(peer)) {
       start(peer, false);
     }
     RunningAttempt running = attempts.get(peer);
-    Future<?> ended = running == null
+    Future<?> ended = running == null || scheduler.hasFailed(peer)
         ? Future.succeededFuture()
-        : running
-            .end
-            .future()
-            .timeout(
-                STREAM_WAIT_MILLIS + neighbours.allowanceNanos() / 1_000_000,
-                TimeUnit.MILLISECONDS);
+        : running.end.future().timeout(STREAM_WAIT_MILLIS, TimeUnit.MILLISECONDS);
     return ended.transform(either -> neighbours.connectionsOf(peer)).map(this::hasDirect);
   }
 
@@ -374,8 +372,9 @@ final class DirectPathFinder {
             failedPunches += failure.isEmpty() || refusal == CloseReason.ALREADY_CONNECTED ? 0 : 1;
             ended(
                 failure,
-                refusal == CloseReason.DIAL_TIMEOUT
-                    ? "hole punching has timed out, as it does if a router takes random ports"
+                refusal == CloseReason.DIAL_TIMEOUT || refusal == CloseReason.DIAL_FAILED
+                    ? "hole punching has failed, as it does if a router takes random ports: "
+                        + failure
                     : "hole punching has failed: " + failure);
           }));
     }

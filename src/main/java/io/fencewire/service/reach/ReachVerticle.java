@@ -380,7 +380,14 @@ public final class ReachVerticle extends VerticleBase {
                 .observe(request.from(), asked.session(), peer)
                 .map(RelayObservation::encode);
       }
-      case TRY_DIRECT -> Future.succeededFuture(directPaths.invited(request.from()));
+      case TRY_DIRECT -> {
+        Buffer answer = directPaths.invited(request.from());
+        if (ReachRequestCodec.isYes(answer)) {
+          // The peer would ask for that only after its own dial has timed out.
+          dialIfDialable(request.from());
+        }
+        yield Future.succeededFuture(answer);
+      }
       case OFFER -> {
         directPaths.offered(request.from(), Objects.requireNonNull(asked.offer()));
         yield Future.succeededFuture(Buffer.buffer());
