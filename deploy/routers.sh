@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
-# Twelve nodes, eight of them behind routers: does every node get an answer from every other one?
+# Nodes behind Linux routers: does every node get an answer from every other one, and on which path?
 # Ends with 0 if all holds, 1 if not, and 2 if it could not be tried.
 #   deploy/routers.sh [pairs | quiet [SECONDS] | losses [REQUESTS] | transfer [MIB]
-#     | workers [JOBS]]
+#     | workers [JOBS] | paths | punch [PAIRS] | switch [REQUESTS] | speed [MB] | lan [MB] | faults [NUMBER]]
+#
+# Twelve nodes, eight of them behind routers:
 # pairs: each node asks each other ten times, by its identity alone; then again in a network in which
 #   each node dials two peers, so that some pairs have none in common.
 # quiet: nobody asks, for ten minutes; then the same with discovery.scope = off. No message that looks for a
@@ -12,10 +14,24 @@
 # transfer: 1 GiB between two of them, and as much on 64 streams between eight pairs.
 # workers: one node has 10,000 jobs that any other may do, twice, while these are killed and come back.
 # Four nodes are public. Two have a router that lets everybody in, three one that lets in only answers,
-# and three one that does so and takes another port for each connection. All are processes on this
-# machine, in network namespaces that end with the script; nothing leaves them. Logs are in
-# target/routers. It needs Linux, root or user namespaces, ip and nft (on Debian: apt-get install
+# and three one that does so and takes another port for each connection.
+#
+# A hub and two sites with discovery.direct, 40 ms of round trip apart (routers/sites.sh):
+# paths: prints the path for each pair of router kinds.
+# punch: 100 pairs behind each kind of router that allows hole punching. 95 must be direct within 3 s,
+#   and still answer after the hub is killed. Pairs behind random ports must work through the hub.
+# switch: 10,000 requests while their connections become direct. None may fail or run twice.
+# speed: 100 MB on a punched connection and on a plain socket, over an uplink of 100 Mbit/s.
+# lan: a first stream of 100 MB within a LAN must stay off the uplink. Two sites with the same subnet
+#   must not dial each other's private addresses.
+# faults: attempts with both ends at once, one end off, edge nodes, a closed connection, a killed hub,
+#   routers that forget their mappings, and an idle close. With a number, only that one of the seven.
+# These also need cc and /dev/net/tun. ROUTERS_JITTER_MILLIS adds a random delay of up to that to each packet.
+#
+# All are processes on this machine, in network namespaces that end with the script; nothing leaves them.
+# Logs are in target/routers. It needs Linux, root or user namespaces, ip and nft (on Debian: apt-get install
 # iproute2 nftables), a JDK, 2 GiB of memory, and what `mvn -B -DskipTests -Dmaven.test.skip=false package` builds.
+# ROUTERS_CLASS_PATH names other classes to run.
 set -eEuo pipefail
 cd "$(dirname "$0")/.."
 
@@ -25,13 +41,18 @@ untried() {
 }
 
 what=${1:-pairs}
+network=twelve
 case $what in
   pairs) size=0 ;;
   quiet) size=${2:-600} ;;
   losses) size=${2:-10000} ;;
   transfer) size=${2:-1024} ;;
   workers) size=${2:-10000} ;;
-  *) untried "usage: $0 [pairs | quiet [SECONDS] | losses [REQUESTS] | transfer [MIB] | workers [JOBS]]" ;;
+  paths) size=0 network=sites ;;
+  punch | speed | lan) size=${2:-100} network=sites ;;
+  faults) size=${2:-0} network=sites ;;
+  switch) size=${2:-10000} network=sites ;;
+  *) untried "there is no scenario $what; the head of $0 lists them" ;;
 esac
 [[ $size =~ ^[0-9]{1,9}$ ]] || untried "$size is no number"
 
@@ -39,7 +60,7 @@ if [[ ${3:-} != --inside ]]; then
   for program in unshare ip nft java; do
     command -v "$program" >/dev/null || untried "there is no $program"
   done
-  [[ -f target/fencewire.jar && -f target/test-classes/io/fencewire/routers/Routers.class ]] \
+  [[ -n ${ROUTERS_CLASS_PATH:-} || (-f target/fencewire.jar && -d target/test-classes/io/fencewire/routers) ]] \
     || untried "the program is not built; build it with: mvn -B -DskipTests -Dmaven.test.skip=false package"
   namespaces=(unshare -n -m -p -f --kill-child)
   ((EUID == 0)) || namespaces+=(-r)
@@ -82,11 +103,13 @@ router() {
   fi
 }
 
-build() {
+build_sites() {
+  cc -O2 -Wall -o target/routers/delay deploy/routers/delay.c
+  deploy/routers/sites.sh build target/routers/delay
+}
+
+build_twelve() {
   local i=0 kind
-  mkdir -p /run/netns
-  mount -t tmpfs tmpfs /run/netns
-  mount -t proc proc /proc
   namespace internet
   for kind in public public public public open open restricted restricted restricted \
     symmetric symmetric symmetric; do
@@ -109,8 +132,12 @@ build() {
 
 places=()
 trap 'untried "the network could not be built"' ERR
-build
-trap - ERR
 rm -rf target/routers
-exec java -Xmx128m -XX:+UseSerialGC -XX:-UsePerfData -cp target/fencewire.jar:target/test-classes \
+mkdir -p target/routers /run/netns
+mount -t tmpfs tmpfs /run/netns
+mount -t proc proc /proc
+"build_$network"
+trap - ERR
+exec java -Xmx128m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData \
+  -cp "${ROUTERS_CLASS_PATH:-target/fencewire.jar:target/test-classes}" \
   io.fencewire.routers.Routers target/routers "$what" "$size" "${places[@]}"

@@ -11,7 +11,6 @@ import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
 import io.fencewire.api.PeerStream;
 import io.fencewire.app.admin.AdminVerticle;
-import io.fencewire.matrix.Member;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.PeerId;
@@ -24,11 +23,9 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -62,7 +59,9 @@ public final class RoutedNode {
   /** Long enough for any search: what ends by it was not told that its path is lost. */
   private static final Duration WORK_PATIENCE = Duration.ofSeconds(20);
 
-  private static final int PIECE = 64 * 1024;
+  private static final long POLL_MILLIS = 50;
+
+  static final int PIECE = 64 * 1024;
 
   private final Vertx vertx;
   private final Context context;
@@ -85,59 +84,46 @@ public final class RoutedNode {
 
   /** The configuration of the node, as JSON. */
   public static void main(String[] args) {
-    Vertx vertx = Vertx.vertx();
-    Fencewire.start(vertx, new FencewireOptions(new JsonObject(args[0])))
-        .compose(node -> {
-          AdminVerticle admin =
-              new AdminVerticle(AdminOptions.at(0), List.of(node.name()), new JsonObject());
-          return vertx.deployVerticle(admin).map(up -> new RoutedNode(vertx, node, admin.port()));
-        })
-        .compose(RoutedNode::serve)
+    start(Vertx.vertx(), new JsonObject(args[0]))
+        .onSuccess(one -> CommandReader.start(
+            one.context, one.node.identity().toString(), one::obey, one.node::close))
         .onFailure(problem -> {
           System.err.println("the node has not started: " + problem);
           System.exit(1);
         });
   }
 
+  /** Starts a node with its handlers. */
+  static Future<RoutedNode> start(Vertx vertx, JsonObject configuration) {
+    return Fencewire.start(vertx, new FencewireOptions(configuration))
+        .compose(node -> {
+          AdminVerticle admin =
+              new AdminVerticle(AdminOptions.at(0), List.of(node.name()), new JsonObject());
+          return vertx.deployVerticle(admin).map(up -> new RoutedNode(vertx, node, admin.port()));
+        })
+        .compose(one -> one.serve().map(one));
+  }
+
+  PeerId identity() {
+    return node.identity();
+  }
+
   private Future<?> serve() {
     return Future.all(
-            network.handle(
-                ECHO,
-                request -> Future.succeededFuture(
-                    Buffer.buffer(node.identity() + " " + request.from() + " " + request.body()))),
-            network.handle(WORK, request -> work(request.body().getLong(0))),
-            network.handle(JOB, 4, request -> job(request.body())),
-            network.onStream(SINK, this::sink))
-        .onSuccess(ready -> {
-          say("ready " + node.identity());
-          Thread reader = new Thread(this::read, "commands");
-          reader.start();
-        });
+        network.handle(
+            ECHO,
+            request -> Future.succeededFuture(
+                Buffer.buffer(node.identity() + " " + request.from() + " " + request.body()))),
+        network.handle(WORK, request -> work(request.body())),
+        network.handle(JOB, 4, request -> job(request.body())),
+        network.onStream(SINK, this::sink));
   }
 
-  private static void say(String line) {
-    System.out.println(Member.MARK + line);
-    System.out.flush();
-  }
-
-  private void read() {
-    try (BufferedReader lines = new BufferedReader(new InputStreamReader(System.in, UTF_8))) {
-      for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        JsonObject command = new JsonObject(line);
-        context.runOnContext(turn -> Future.succeededFuture()
-            .compose(begun -> obey(command))
-            .otherwise(problem -> new JsonObject().put("problem", problem.toString()))
-            .onSuccess(answer -> say(answer.put("id", command.getLong("id")).encode())));
-      }
-    } catch (IOException problem) {
-      System.err.println("there are no more commands: " + problem);
-    }
-    node.close().onComplete(closed -> System.exit(0)); // the harness has gone, or says goodbye
-  }
-
-  private Future<JsonObject> obey(JsonObject command) {
+  Future<JsonObject> obey(JsonObject command) {
     return switch (command.getString("do")) {
       case "peers" -> peers();
+      case "path" -> path(PeerId.parse(command.getString("peer")));
+      case "upgrade" -> upgrade(PeerId.parse(command.getString("peer")), command.getLong("millis"));
       case "ask" -> ask(PeerId.parse(command.getString("peer")), command.getInteger("times"));
       case "figures" -> figures();
       case "work" -> work(command);
@@ -174,6 +160,40 @@ public final class RoutedNode {
         .map(PeerId::toString)
         .findFirst()
         .orElse("");
+  }
+
+  /** The path that is used to a peer: one that is not relayed, if there is any. */
+  private Future<JsonObject> path(PeerId peer) {
+    return network
+        .paths()
+        .map(all -> all.stream()
+            .filter(path -> path.connection().peer().equals(peer))
+            .filter(path -> path.status().state() == ConnectionState.LIVE)
+            .min(Comparator.comparing(path -> path.connection().address().isThrough()))
+            .map(path ->
+                new JsonObject().put("kind", path.kind().name()).put("reason", path.reason()))
+            .orElseGet(() -> new JsonObject().put("kind", "NONE").put("reason", "not connected")));
+  }
+
+  /** Sends a short stream, which starts an attempt, and waits up to so long for a direct path. */
+  private Future<JsonObject> upgrade(PeerId peer, long millis) {
+    long begun = System.nanoTime();
+    Future<?> sent = network.openStream(peer, SINK).compose(stream -> push(stream, 1));
+    return awaitDirect(peer, begun, millis).compose(sent::map);
+  }
+
+  private Future<JsonObject> awaitDirect(PeerId peer, long begun, long millis) {
+    return path(peer).compose(path -> {
+      long waited = (System.nanoTime() - begun) / 1_000_000;
+      return isDirect(path) || waited > millis
+          ? Future.succeededFuture(path.put("millis", waited))
+          : vertx.timer(POLL_MILLIS).compose(due -> awaitDirect(peer, begun, millis));
+    });
+  }
+
+  /** Whether the answer to {@code path} or {@code upgrade} names a path without a relay. */
+  static boolean isDirect(JsonObject path) {
+    return List.of("DIRECT", "PUNCHED").contains(path.getString("kind"));
   }
 
   private Future<JsonObject> drop(PeerId peer) {
@@ -246,11 +266,12 @@ public final class RoutedNode {
 
   // Many requests to several peers at a time.
 
-  private Future<Buffer> work(long number) {
+  private Future<Buffer> work(Buffer request) {
+    long number = request.getLong(0);
     seen.merge(number, 1, Integer::sum);
     Promise<Buffer> answer = Promise.promise();
     vertx.setTimer(
-        1 + ThreadLocalRandom.current().nextInt(WORK_MILLIS),
+        1 + ThreadLocalRandom.current().nextInt(request.getInt(Long.BYTES)),
         done -> answer.complete(Buffer.buffer().appendLong(number)));
     return answer.future();
   }
@@ -266,17 +287,18 @@ public final class RoutedNode {
     JsonArray ends = new JsonArray();
     List<Future<?>> lanes = new ArrayList<>();
     long number = command.getLong("first");
+    int millis = command.getInteger("millis", WORK_MILLIS);
     for (Object peer : command.getJsonArray("peers")) {
       Promise<Void> over = Promise.promise();
       lanes.add(over.future());
       long until = number + command.getLong("times");
-      work(new Lane(PeerId.parse((String) peer), until, ends, over), number);
+      work(new Lane(PeerId.parse((String) peer), until, millis, ends, over), number);
       number = until;
     }
     return Future.all(lanes).map(done -> new JsonObject().put("ends", ends));
   }
 
-  private record Lane(PeerId peer, long until, JsonArray ends, Promise<Void> over) {}
+  private record Lane(PeerId peer, long until, int millis, JsonArray ends, Promise<Void> over) {}
 
   private void work(Lane lane, long number) {
     if (number == lane.until) {
@@ -285,7 +307,11 @@ public final class RoutedNode {
     }
     long begun = System.nanoTime();
     network
-        .request(lane.peer, WORK, Buffer.buffer().appendLong(number), WORK_PATIENCE)
+        .request(
+            lane.peer,
+            WORK,
+            Buffer.buffer().appendLong(number).appendInt(lane.millis),
+            WORK_PATIENCE)
         .map(answer -> answer.getLong(0) == number ? "answered" : "a wrong answer")
         .otherwise(RoutedNode::failure)
         .onSuccess(end -> {

@@ -54,8 +54,20 @@ public final class Routers {
             Map.of("reach.pass", Transfer.PASS + "B", "heartbeat.interval", "1s"),
             place -> place.kind().isDialable(),
             site -> new Transfer(site).run(size << 20));
+      case "paths" -> inTwoSites(false, sites -> new PathTable(sites).run());
+      case "punch" -> inTwoSites(false, sites -> new PunchScenario(sites).run((int) size));
+      case "switch" -> inTwoSites(false, sites -> new SwitchScenario(sites).run(size));
+      case "faults" -> inTwoSites(false, sites -> new PathFaultScenario(sites).run((int) size));
+      case "speed" -> inTwoSites(true, sites -> new SpeedScenario(sites).run(size * 1_000_000));
+      case "lan" -> inTwoSites(false, sites -> new SameLanScenario(sites).run(size * 1_000_000));
       default -> throw new IllegalArgumentException("no such scenario: " + what);
     };
+  }
+
+  private boolean inTwoSites(boolean isCompiled, Predicate<SiteNetwork> scenario) {
+    try (SiteNetwork sites = new SiteNetwork(folder, isCompiled)) {
+      return scenario.test(sites);
+    }
   }
 
   /** In a network with these settings. */

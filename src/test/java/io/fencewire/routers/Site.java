@@ -60,14 +60,19 @@ final class Site implements AutoCloseable {
     List<Place> publics =
         places.stream().filter(other -> other.kind() == Place.Kind.PUBLIC).toList();
     Place first = publics.get((places.indexOf(place) + 1) % publics.size());
-    JsonObject configuration = new JsonObject();
     Map<String, Object> all = new HashMap<>(settings);
     all.put("node", place.name());
     all.put("key", folder.resolve(place.name() + ".key").toString());
     all.put("listen.host", "0.0.0.0");
     all.put("listen.port", 4130);
     all.put("peers.bootstrap", new JsonArray().add(first.address()));
-    all.forEach((key, value) -> {
+    place.start(configuration(all), folder, !isMeasured.test(place));
+  }
+
+  /** Nests keys such as {@code listen.port}. */
+  static JsonObject configuration(Map<String, Object> settings) {
+    JsonObject configuration = new JsonObject();
+    settings.forEach((key, value) -> {
       String[] names = key.split("\\.");
       if (names.length == 1) {
         configuration.put(key, value);
@@ -76,7 +81,7 @@ final class Site implements AutoCloseable {
         configuration.put(names[0], group.put(names[1], value));
       }
     });
-    place.start(configuration, folder, !isMeasured.test(place));
+    return configuration;
   }
 
   Path logOf(Place place) {
