@@ -198,7 +198,8 @@ final class TcpSocketProvider implements SocketProvider {
         isClient,
         () -> proxy != null && proxy.covers(ends.remote())
             ? Future.failedFuture("that address is reached through the proxy " + proxy)
-            : PunchDialer.dial(context.owner(), ends, timeoutNanos, punched::hasEnded)
+            : PunchDialer.dial(
+                    context.owner(), ends.local(), ends.remote(), timeoutNanos, punched::hasEnded)
                 .onSuccess(socket -> open.add(punched)));
     return punched;
   }

@@ -43,6 +43,7 @@ final class HouseRules {
       "io.fencewire.app.admin.BridgeSubscription",
       "io.fencewire.server.PeerSocket",
       "io.fencewire.server.SocketProvider",
+      "io.fencewire.server.LocalAddressReader",
       "io.fencewire.server.TcpSocketProvider",
       "io.fencewire.server.RelayCircuit",
       "io.fencewire.server.RelayedSocketProvider",
@@ -268,7 +269,7 @@ final class HouseRules {
               + " CopyClient DeadLetter DialClient Discovery Envelope EventBusBridge"
               + " EventBusBridgeOptions GroupStatus HandlerRegistration HeldBackReport HeldBatch"
               + " JobCaller JsonCommands JsonGateway Key Latest LenientJsonDecoder Membership"
-              + " MessageStream NetworkAdapter OwnerOptions PeerDirectory PeerException PeerNetwork"
+              + " MessageStream NetworkAdapter OwnerOptions PathLister PeerDirectory PeerException PeerNetwork"
               + " PeerRequest PeerRequestOptions PeerStream Presence PublishClient PublishOptions"
               + " ReaderAdmin ReaderOptions Reading RequestClient RoleOptions RttCache ServerDirectory"
               + " SilentReplicaException StatusListener StreamClient Topic Topics"
@@ -320,7 +321,7 @@ final class HouseRules {
           "DiscoveryAdapter HeldBatchServer PeerRightsClient PendingPeersClient ReplyWatchdog SyncClient SyncServer"),
       room(
           "service.reach",
-          "CircuitRouter GatewayAnnouncer LanRouteClient LookupExchange NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),
+          "CircuitRouter DirectPathFinder GatewayAnnouncer LanRouteClient LookupExchange NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),
       room(
           "monitor",
           "CoalescingQuery DegradationProbe HealthProbe MeterSet MetricHelp MetricsCollector PartClient"),

@@ -1,6 +1,5 @@
 package io.fencewire.server.net;
 
-import io.fencewire.bus.message.SocketEnds;
 import io.fencewire.peer.ListenAddress;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -33,25 +32,33 @@ public final class PunchDialer {
   private int dials;
 
   private PunchDialer(
-      Vertx vertx, SocketEnds ends, long timeoutNanos, BooleanSupplier isCancelled) {
+      Vertx vertx,
+      ListenAddress local,
+      ListenAddress remote,
+      long timeoutNanos,
+      BooleanSupplier isCancelled) {
     this.vertx = vertx;
     this.client = vertx.createNetClient(new TcpClientConfig(new NetClientOptions()
             .setTcpKeepAlive(true)
             .setReuseAddress(true)
             .setReconnectAttempts(0))
         .setLocalAddress(SocketAddress.inetSocketAddress(
-            new InetSocketAddress(ends.local().inetAddress(), ends.local().port()))));
-    this.remote = ends.remote();
+            new InetSocketAddress(local.inetAddress(), local.port()))));
+    this.remote = remote;
     this.deadline = System.nanoTime() + timeoutNanos;
     this.isCancelled = isCancelled;
   }
 
   /** Opens one socket. The timeout covers all dials. */
   public static Future<NetSocket> dial(
-      Vertx vertx, SocketEnds ends, long timeoutNanos, BooleanSupplier isCancelled) {
+      Vertx vertx,
+      ListenAddress local,
+      ListenAddress remote,
+      long timeoutNanos,
+      BooleanSupplier isCancelled) {
     PunchDialer dialer;
     try {
-      dialer = new PunchDialer(vertx, ends, timeoutNanos, isCancelled);
+      dialer = new PunchDialer(vertx, local, remote, timeoutNanos, isCancelled);
     } catch (LinkageError olderVertx) {
       return Future.failedFuture("this version of Vert.x can't choose a local port");
     }

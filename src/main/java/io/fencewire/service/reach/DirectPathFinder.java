@@ -326,7 +326,7 @@ final class DirectPathFinder {
 
     private void observed(DirectAttempt attempt, Buffer answer) {
       try {
-        RelayObservation observation = RelayObservation.decode(answer);
+        RelayObservation observation = RelayObservation.decode(answer.getBytes());
         if (observation == null) {
           attempt.notObserved(
               "the relay does not see both ends: the circuit may pass a gateway or a second relay",

@@ -378,7 +378,7 @@ public final class ReachVerticle extends VerticleBase {
             ? Future.succeededFuture(Buffer.buffer())
             : directPaths
                 .observe(request.from(), asked.session(), peer)
-                .map(RelayObservation::encode);
+                .map(observation -> Buffer.buffer(RelayObservation.encode(observation)));
       }
       case TRY_DIRECT -> {
         Buffer answer = directPaths.invited(request.from());

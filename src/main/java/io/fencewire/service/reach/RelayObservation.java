@@ -4,7 +4,6 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.WireException;
-import io.vertx.core.buffer.Buffer;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -22,20 +21,20 @@ record RelayObservation(ListenAddress own, @Nullable ListenAddress other) {
   }
 
   /** A refusal, which is null, is empty. */
-  static Buffer encode(@Nullable RelayObservation observation) {
+  static byte[] encode(@Nullable RelayObservation observation) {
     ByteWriter out = new ByteWriter(40);
     if (observation != null) {
       Stream.of(observation.own, observation.other).filter(Objects::nonNull).forEach(out::address);
     }
-    return Buffer.buffer(out.toArray());
+    return out.toArray();
   }
 
   /** Null for a refusal. */
-  static @Nullable RelayObservation decode(Buffer answer) throws WireException {
-    if (answer.length() == 0) {
+  static @Nullable RelayObservation decode(byte[] answer) throws WireException {
+    if (answer.length == 0) {
       return null;
     }
-    ByteReader in = new ByteReader(answer.getBytes(), 0, answer.length());
+    ByteReader in = new ByteReader(answer, 0, answer.length);
     return new RelayObservation(in.address(), in.remaining() == 0 ? null : in.address());
   }
 }

@@ -74,7 +74,8 @@ class AddressPrivacyTest {
     Buffer request = ReachRequestCodec.OBSERVE.of(
         peer.identity(), pathTo(asker, relay).connection().session());
     return RelayObservation.decode(
-        await(asker.network().request(relay.identity(), NeighbourClient.TOPIC, request)));
+        await(asker.network().request(relay.identity(), NeighbourClient.TOPIC, request))
+            .getBytes());
   }
 
   private static PeerPath pathTo(Node from, Node to) {

@@ -52,8 +52,8 @@ class ReachFuzzTest {
         address -> ReachRequestCodec.answer(address.orElse(null)).getBytes());
     check(
         input,
-        bytes -> Optional.ofNullable(RelayObservation.decode(Buffer.buffer(bytes))),
-        observation -> RelayObservation.encode(observation.orElse(null)).getBytes());
+        bytes -> Optional.ofNullable(RelayObservation.decode(bytes)),
+        observation -> RelayObservation.encode(observation.orElse(null)));
   }
 
   private static byte[] encode(ReachRequestCodec.Request asked) {
@@ -118,7 +118,7 @@ class ReachFuzzTest {
         ReachRequestCodec.OFFER
             .of(new DirectOffer(true, List.of(address, new ListenAddress("2a00::1", 4130))))
             .getBytes(),
-        RelayObservation.encode(new RelayObservation(address, address)).getBytes(),
+        RelayObservation.encode(new RelayObservation(address, address)),
         ReachRequestCodec.answer(address).getBytes());
   }
 }

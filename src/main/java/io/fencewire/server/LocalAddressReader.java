@@ -1,4 +1,4 @@
-package io.fencewire.server.net;
+package io.fencewire.server;
 
 import io.fencewire.bus.message.LocalAddress;
 import io.fencewire.peer.ListenAddress;
