@@ -788,11 +788,12 @@ final class PeerSelector {
   private void backOff(DialTarget address, RedialPolicy policy, long now) {
     switch (policy) {
       case NEVER -> {
-        if (address instanceof ListenAddress listener) {
+        if (address instanceof ListenAddress listener && !address.isWebSocket()) {
           rules.foundOwn(listener);
           book.forget(listener);
         } else {
-          backoff.refused(address, AGAIN_NANOS, now); // other nodes may get the same name later
+          backoff.refused(
+              address, AGAIN_NANOS, now); // other nodes may get the same name or URL later
         }
       }
       case SOON -> backoff.refused(address, AGAIN_NANOS, now);
