@@ -122,7 +122,7 @@ final class TcpSocketProvider implements SocketProvider {
     dialer = new SocketDialer(vertx, options.times().dial(), options.listen());
     webSockets = new WebSocketDialer(
         vertx,
-        dialer,
+        this::openTcp,
         proxy,
         options.run().webSocket().caFile(),
         options.times().dial().multipliedBy(WEB_SOCKET_STEPS));
@@ -217,10 +217,16 @@ final class TcpSocketProvider implements SocketProvider {
     if (proxy != null && proxy.covers(address)) {
       dialled.setDialObstacle("the proxy " + proxy + " opened no tunnel");
       dialled.markAsTunnel();
-      return dialer.dial(address, proxy);
+    } else {
+      dialled.setDialObstacle("");
     }
-    dialled.setDialObstacle("");
-    return dialer.dial(address, addresses.contains(address.withoutZone().ip()));
+    return openTcp(address);
+  }
+
+  private Future<NetSocket> openTcp(ListenAddress address) {
+    return proxy != null && proxy.covers(address)
+        ? dialer.dial(address, proxy)
+        : dialer.dial(address, addresses.contains(address.withoutZone().ip()));
   }
 
   @Override

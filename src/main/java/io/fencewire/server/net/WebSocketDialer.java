@@ -28,6 +28,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import javax.net.ssl.SNIHostName;
@@ -45,9 +46,9 @@ public final class WebSocketDialer {
   private static final long CLOSE_MILLIS = 500;
 
   private final Vertx vertx;
-  private final SocketDialer dialer;
+  private final Function<ListenAddress, Future<NetSocket>> dialer;
   private final HostResolver resolver;
-  private final @Nullable ProxyRules proxy;
+
   private final String caFile;
   private final long timeoutMillis;
   private final SecureRandom random = new SecureRandom();
@@ -56,19 +57,20 @@ public final class WebSocketDialer {
   /**
    * A dialer with the node's proxy, if it has one.
    *
+   * @param dialer opens a TCP socket, or a tunnel
    * @param caFile certificates that are trusted beside the JVM's; empty for none
    * @param timeout how long an open socket waits for the upgrade
    */
   public WebSocketDialer(
       Vertx vertx,
-      SocketDialer dialer,
+      Function<ListenAddress, Future<NetSocket>> dialer,
       @Nullable ProxyRules proxy,
       String caFile,
       Duration timeout) {
     this.vertx = vertx;
     this.dialer = dialer;
     this.resolver = new HostResolver(vertx, InetAddress::getAllByName, proxy);
-    this.proxy = proxy;
+
     this.caFile = caFile;
     this.timeoutMillis = timeout.toMillis();
   }
@@ -101,10 +103,7 @@ public final class WebSocketDialer {
   }
 
   private Future<NetSocket> connect(List<ListenAddress> addresses, int index) {
-    ListenAddress address = addresses.get(index);
-    Future<NetSocket> socket = proxy != null && proxy.covers(address)
-        ? dialer.dial(address, proxy)
-        : dialer.dial(address, false);
+    Future<NetSocket> socket = dialer.apply(addresses.get(index));
     return index + 1 == addresses.size()
         ? socket
         : socket.recover(failed -> connect(addresses, index + 1));
