@@ -9,7 +9,7 @@ import ssl
 
 from websockets.sync.client import connect
 
-from processes import DEPLOY, FENCEWIRE, OPENAPI, ROOT, WORK, attempt, certificate, need, run, server, write
+from processes import DEPLOY, FENCEWIRE, OPENAPI, ROOT, WORK, attempt, certificate, need, nginx_server, run, server, write
 
 TOKEN = secrets.token_hex()
 AUTHORIZATION = {"Authorization": f"Bearer {TOKEN}"}
@@ -59,13 +59,11 @@ def nginx():
     pem, _ = certificate()
     tls = ssl.create_default_context(cafile=pem)
     site = (DEPLOY / "nginx.conf").read_text().replace("/etc/fencewire", str(WORK))
-    folders = "".join(f"{kind}_temp_path nginx-temp;" for kind in ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"])
-    conf = write("nginx.conf", f"daemon off; master_process off; pid nginx.pid; events {{}} http {{ access_log off; {folders}\n{site}}}")
 
     def proxy():
         return http.client.HTTPSConnection("localhost", 8443, context=tls, timeout=20)
 
-    with node("nginx"), server("nginx", ["nginx", "-e", "stderr", "-p", WORK, "-c", conf], lambda _: (WORK / "nginx.pid").exists()):
+    with node("nginx"), nginx_server("nginx", site):
         assert b"<title>Fencewire" in call(proxy(), "GET", "/").read()
         call(proxy(), "GET", "/", status=401, Authorization="")
         message = {"topic": "a/b", "text": "through nginx"}

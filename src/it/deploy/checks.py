@@ -7,11 +7,12 @@ import traceback
 import admin_port
 import containers
 import files
+import ingress
 from processes import WORK, Skipped
 
 CHECKS = {check.__name__: check for check in [
     files.systemd, files.compose, files.kubernetes, containers.containers, files.rules, files.openapi,
-    admin_port.metrics, admin_port.nginx, admin_port.schemathesis]}
+    admin_port.metrics, admin_port.nginx, admin_port.schemathesis, ingress.ingress]}
 
 if set(sys.argv[1:]) - set(CHECKS):
     sys.exit("the checks are: " + " ".join(CHECKS))

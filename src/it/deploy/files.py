@@ -50,6 +50,8 @@ def kubernetes():
         for manifest in DEPLOY / "hub/kubernetes.yaml", DEPLOY / "kubernetes/fencewire.yaml":
             verify(lambda file: [*kubectl, "apply", "--dry-run=server", "--validate=strict", "-f", file], manifest,
                    "runAsNonRoot: true", "runAsNonRoot: false")
+        verify(lambda file: [*kubectl, "apply", "--dry-run=server", "--validate=strict", "-f", file], DEPLOY / "hub/ingress.yaml",
+               "pathType: Prefix", "pathType: Start")
 
 
 def rules():

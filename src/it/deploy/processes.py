@@ -58,6 +58,13 @@ def server(name, command, is_ready, **options):
         process.wait()
 
 
+def nginx_server(name, site):
+    """One nginx process with this site."""
+    folders = "".join(f"{kind}_temp_path nginx-temp;" for kind in ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"])
+    conf = write(f"{name}.conf", f"daemon off; master_process off; pid {name}.pid; events {{}} http {{ access_log off; {folders}\n{site}}}")
+    return server(name, ["nginx", "-e", "stderr", "-p", WORK, "-c", conf], lambda _: (WORK / f"{name}.pid").exists())
+
+
 @functools.cache
 def certificate():
     """A certificate for localhost, and its key."""
