@@ -23,9 +23,13 @@ final class FleetLauncher {
   private static final String QUICK_JIT = "-XX:TieredStopAtLevel=1";
   private static final String HUB_FLAGS = "-Xmx1g " + FleetSettings.text("HUB_FLAGS", QUICK_JIT);
 
-  static final List<String> ADDRESSES = IntStream.range(0, FleetSettings.HUBS)
-      .mapToObj(index -> "127.0.0.1:" + (PORT + index))
-      .toList();
+  static final boolean HAS_INGRESS = FleetSettings.isSet("INGRESS");
+
+  static final List<String> ADDRESSES = HAS_INGRESS
+      ? List.of("wss://localhost/peers")
+      : IntStream.range(0, FleetSettings.HUBS)
+          .mapToObj(index -> "127.0.0.1:" + (PORT + index))
+          .toList();
 
   private final FleetSettings settings;
   private final List<FleetProcess> running = new ArrayList<>();
@@ -61,6 +65,10 @@ final class FleetLauncher {
         "-cp",
         System.getProperty("java.class.path")));
     command.addAll(List.of(flags.split("\\s+")));
+    if (HAS_INGRESS) {
+      command.addAll(List.of(
+          "-Djavax.net.ssl.trustStore=trust.p12", "-Djavax.net.ssl.trustStorePassword=throwaway"));
+    }
     command.add(main.getName());
     command.addAll(List.of(arguments));
     return command;
@@ -163,6 +171,9 @@ final class FleetLauncher {
                 "enabled", true, "port", ADMIN_PORT + index, "tokenFile", name + "/admin.token"))
         .put("gossip", storage(name, expires));
     keys.getJsonObject("server").put("attempts", 100);
+    if (HAS_INGRESS) {
+      keys.put("webSocket", JsonObject.of("port", 4140, "proxies", "127.0.0.1"));
+    }
     Path file = Files.writeString(Path.of(name, "hub.json"), keys.encode());
     return listening(
         start(
@@ -174,6 +185,13 @@ final class FleetLauncher {
                 "--startup-timeout-seconds=" + START_SECONDS)),
         PORT + index,
         ADMIN_PORT + index);
+  }
+
+  /** Starts nginx with the files that the script has made. */
+  static FleetProcess startIngress() throws IOException, InterruptedException {
+    return listening(
+        new FleetProcess("nginx", List.of("nginx", "-e", "stderr", "-p", ".", "-c", "nginx.conf")),
+        443);
   }
 
   private static FleetProcess listening(FleetProcess hub, int... ports)

@@ -34,6 +34,7 @@ final class FleetPhases {
   private final FleetProcess edges;
   private final String hubInvitation;
   private final List<FleetProcess> hubs = new ArrayList<>();
+  private final List<FleetProcess> ingress = new ArrayList<>();
   private final List<Long> emptyKib = new ArrayList<>();
   private String edgeInvitation = "";
   private List<?> ids = List.of();
@@ -58,6 +59,9 @@ final class FleetPhases {
     for (int index = 0; index < HUBS; index++) {
       hubs.add(launcher.startHub(index, hubInvitation, expires));
     }
+    if (FleetLauncher.HAS_INGRESS) {
+      ingress.add(FleetLauncher.startIngress());
+    }
     edgeInvitation =
         phases.contains("remove") ? backend.ask("invite", "devices").toString() : hubInvitation;
     startBackend();
@@ -74,6 +78,7 @@ final class FleetPhases {
         case "newcomer" -> newcomer();
         case "requests" -> requests();
         case "restart" -> restart();
+        case "ingress" -> restartIngress();
         case "replay" -> askBackend("caught_up", "replay");
         case "off" -> {
           setLoad(false);
@@ -237,6 +242,21 @@ final class FleetPhases {
       double begun = line.seconds();
       hubs.set(0, launcher.startHub(0, hubInvitation, expires));
       line.put("listens_s", line.seconds() - begun).put("done", flushed.await());
+    }
+  }
+
+  /** The same for nginx. */
+  private void restartIngress() throws Exception {
+    if (ingress.isEmpty()) {
+      throw new IllegalArgumentException("the phase 'ingress' needs INGRESS=1");
+    }
+    ingress.remove(0).stop();
+    FleetCondition flushed = edges.expect("flushed", started);
+    try (Measure line = meter.begin("ingress")) {
+      line.per("edge", size);
+      edges.ask("flush");
+      ingress.add(FleetLauncher.startIngress());
+      line.put("done", flushed.await());
     }
   }
 

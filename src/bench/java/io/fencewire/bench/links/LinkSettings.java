@@ -12,6 +12,7 @@ final class LinkSettings {
   static final double SHARE = env("SHARE", .4);
   static final double EACH = env("EACH", 5);
   static final int JOBS = (int) env("JOBS", 1);
+  static final boolean WEB_SOCKET = env("WEB_SOCKET", 0) != 0;
   static final boolean LOG = env("LOG", 0) != 0;
 
   private LinkSettings() {}

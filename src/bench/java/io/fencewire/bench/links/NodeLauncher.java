@@ -18,6 +18,8 @@ final class NodeLauncher {
   /** The emulator refuses dials to this port of a home host. */
   private static final int PORT = 4130;
 
+  private static final int WEB_SOCKET_PORT = 4140;
+
   /** Networks start one at a time, because handshakes take processor time. */
   private static final Object STARTUP = new Object();
 
@@ -99,7 +101,13 @@ final class NodeLauncher {
   private Node start(String ip, UnaryOperator<FencewireOptions> configure) {
     FencewireOptions options = new FencewireOptions().setListen(ip, PORT);
     if (!publicNodes.isEmpty()) {
-      options.setBootstrap(publicNodes.get(0).address());
+      String first = publicNodes.get(0).address();
+      options.setBootstrap(
+          LinkSettings.WEB_SOCKET
+              ? "ws://" + first.replace(":" + PORT, ":" + WEB_SOCKET_PORT)
+              : first);
+    } else if (LinkSettings.WEB_SOCKET) {
+      options.set("webSocket.port", WEB_SOCKET_PORT);
     }
     LinkSettings.applyTo(options);
     Node node = Fencewire.start(vertx, configure.apply(options)).await();
