@@ -56,7 +56,6 @@ class WebSocketPortTest {
   private final NodeBus bus = new NodeBus(vertx, "node");
   private final WebSocketClient client = vertx.createWebSocketClient();
   private final Ear events = Ear.at(bus, bus.addresses().events());
-  private final List<NetServer> bridges = new ArrayList<>();
 
   @AfterEach
   void stop() {
@@ -98,7 +97,7 @@ class WebSocketPortTest {
               });
         })
         .listen(0, "127.0.0.1"));
-    bridges.add(bridge);
+
     RawTls tls = RawTls.with(PEER, Certificates.good(PEER));
     RawPeer peer =
         RawPeer.over(tls.dial(new ListenAddress("127.0.0.1", bridge.actualPort())), PEER);
