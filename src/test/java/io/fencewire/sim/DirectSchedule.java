@@ -167,13 +167,13 @@ public final class DirectSchedule implements Schedule {
     }
 
     private void upgrade() {
-      boolean hasStream = choices.oneIn(2);
+      boolean hasStream = choices.oneIn(2) || layout == Layout.PUBLIC_CALLER;
       if (choices.oneIn(3)) { // its dials and handshakes come late
         world.after(
             choices.among(0, 100 * MILLI, 300 * MILLI), () -> pause(ENDS.get(choices.pick(2))));
       }
       for (int end : ENDS) {
-        if (requesters.isEmpty() || choices.oneIn(2)) {
+        if (requesters.isEmpty() || (layout != Layout.PUBLIC_CALLER && choices.oneIn(2))) {
           requesters.add(end);
           requestSteadily(end);
           if (hasStream) {
