@@ -4,6 +4,7 @@ import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.peer.AddressKind;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.Direction;
 import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Outcome;
@@ -164,10 +165,11 @@ record DialHandler(
     /** Each address that is left has the same share of the time that is left. */
     private void dial(ListenAddress address, long now) {
       long timeout = Math.max(1, (until - now) / (left.size() + 1));
-      if (target instanceof HostAddress host) {
-        network.nameNextDial(host.name());
-      }
-      ServerConnection connection = server.dial(address, expected, timeout, now);
+      SocketPort socket = target instanceof HostAddress host
+          ? network.dial(address, host.name())
+          : network.dial(address);
+      ServerConnection connection =
+          server.dial(socket, Direction.OUTBOUND, address, expected, timeout, now);
       connection.looks(looks);
       connection.mayCross(mayCross);
       await(connection, address);

@@ -263,7 +263,6 @@ final class PeerServer {
    * @param expected the only identity that is accepted there, if the address alone permits others
    */
   ServerConnection dial(ListenAddress address, @Nullable PeerId expected, long timeout, long now) {
-    protocol.dialled(address, now);
     return dial(port.dial(address), Direction.OUTBOUND, address, expected, timeout, now);
   }
 
@@ -276,6 +275,7 @@ final class PeerServer {
       long timeout,
       long now) {
     counters.count(ServerCounters.Event.DIALLED);
+    protocol.dialled(address, now);
     ServerConnection connection = open(socket, direction, address);
     connection.expect(expected);
     connection.dialled(now);

@@ -19,8 +19,10 @@ interface SocketProvider {
   /** Starts to open a socket; the events report the result. */
   SocketPort dial(ListenAddress address);
 
-  /** Sets the host name that TLS sends in the next dial. An ingress may route by it. */
-  default void nameNextDial(String serverName) {}
+  /** The same for an address of this host name. TLS sends the name, because an ingress may route by it. */
+  default SocketPort dial(ListenAddress address, String serverName) {
+    return dial(address);
+  }
 
   /**
    * Starts to open a socket from this local port to a peer that does the same; the events report the result.

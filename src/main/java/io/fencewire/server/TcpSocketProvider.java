@@ -61,7 +61,7 @@ final class TcpSocketProvider implements SocketProvider {
   private SocketDialer dialer;
   private WebSocketDialer webSockets;
   private @Nullable ListenAddress webSocketAddress;
-  private @Nullable String nextServerName;
+
   private @Nullable NetServer bound;
   private Supplier<Future<Void>> closeWebSocketPort = Future::succeededFuture;
   private WorkerExecutor worker;
@@ -101,11 +101,6 @@ final class TcpSocketProvider implements SocketProvider {
   @Override
   public @Nullable ListenAddress webSocketAddress() {
     return webSocketAddress;
-  }
-
-  @Override
-  public void nameNextDial(String serverName) {
-    nextServerName = serverName;
   }
 
   @Override
@@ -183,9 +178,12 @@ final class TcpSocketProvider implements SocketProvider {
 
   @Override
   public SocketPort dial(ListenAddress address) {
+    return dial(address, address.proxiedHost());
+  }
+
+  @Override
+  public SocketPort dial(ListenAddress address, @Nullable String serverName) {
     PeerSocket dialled = new PeerSocket(events, timers, context, tls, open::remove);
-    String serverName = nextServerName == null ? address.proxiedHost() : nextServerName;
-    nextServerName = null;
     dialled.dial(
         serverName, () -> connect(dialled, address).onSuccess(socket -> open.add(dialled)));
     return dialled;
