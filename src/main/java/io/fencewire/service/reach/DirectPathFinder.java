@@ -412,6 +412,9 @@ final class DirectPathFinder {
     }
     CloseReason refusal = dial.result().refusal();
     String detail = dial.result().detail();
-    return refusal == null ? "" : detail.isEmpty() ? refusal.name() : detail;
+    if (refusal == null || !detail.isEmpty()) {
+      return detail;
+    }
+    return refusal == CloseReason.DIAL_TIMEOUT ? "nothing has answered" : refusal.name();
   }
 }
