@@ -383,8 +383,8 @@ public final class ReachVerticle extends VerticleBase {
       case TRY_DIRECT -> {
         Buffer answer = directPaths.invited(request.from());
         if (ReachRequestCodec.isYes(answer)) {
-          // The peer would ask for that only after its own dial has timed out.
-          dialIfDialable(request.from());
+          // The peer would ask for that only after its own dial has timed out. It never fails.
+          var unused = dialBack(request.from());
         }
         yield Future.succeededFuture(answer);
       }

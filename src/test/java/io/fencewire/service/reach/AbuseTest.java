@@ -1,6 +1,7 @@
 package io.fencewire.service.reach;
 
 import static io.fencewire.service.reach.Outlaw.await;
+import static io.fencewire.storm.Patience.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -139,5 +140,44 @@ class AbuseTest {
     }
 
     assertThat(calls).hasSize(1);
+  }
+
+  @Test
+  void anInvitationToADirectConnectionHasNoVictimDialled() {
+    Node relay = await(Fencewire.start(vertx));
+    Node alice = await(Fencewire.start(
+        vertx, new FencewireOptions().set("peers.inbound", 0).setDirectConnections(true)));
+    Outlaw liar = Outlaw.start(vertx, 1);
+    await(alice.network().connect(relay.address()));
+    await(liar.network().connect(relay.address()));
+    AtomicInteger calls = new AtomicInteger();
+    NetServer victim = await(vertx
+        .createNetServer()
+        .connectHandler(socket -> calls.incrementAndGet())
+        .listen(0, "127.0.0.1"));
+    ListenAddress address = new ListenAddress("127.0.0.1", victim.actualPort());
+    List<Byte> asked = new CopyOnWriteArrayList<>();
+    await(liar.network().handle(QUESTIONS, request -> {
+      asked.add(request.body().getByte(0));
+      return Future.succeededFuture(ReachRequestCodec.answer(address));
+    }));
+    liar.connectThrough(vertx, relay.identity(), alice.identity());
+
+    Buffer answer = await(
+        liar.network().request(alice.identity(), QUESTIONS, ReachRequestCodec.TRY_DIRECT.alone()));
+    await(liar.network()
+        .request(
+            alice.identity(),
+            QUESTIONS,
+            ReachRequestCodec.OFFER.of(new DirectOffer(true, List.of(address)))));
+
+    assertThat(ReachRequestCodec.isYes(answer)).isTrue();
+    until(() -> !asked.isEmpty(), () -> "alice has made no offer");
+    assertThat(asked).containsExactly(ReachRequestCodec.OFFER.alone().getByte(0));
+    until(
+        () -> await(alice.network().paths()).stream()
+            .noneMatch(path -> path.reason().contains("being tried")),
+        () -> "the attempt has not ended");
+    assertThat(calls).hasValue(0);
   }
 }

@@ -1,6 +1,9 @@
 package io.fencewire.service.reach;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerStream;
 import io.fencewire.gossip.GossipOptions;
 import io.fencewire.gossip.GossipVerticle;
 import io.fencewire.peer.ListenAddress;
@@ -8,13 +11,15 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Transport;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.server.PeerServerVerticle;
+import io.fencewire.server.RelayCircuit;
 import io.fencewire.server.ServerOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.TimeUnit;
 
 /** A node that says to others what a test wants, where an honest one finds ways. */
-record Outlaw(PeerNetwork network, PeerId identity, String address) {
+record Outlaw(PeerNetwork network, PeerId identity, String address, PeerServerVerticle relayed) {
   static Outlaw start(Vertx vertx, int key) {
     byte[] seed = new byte[32];
     seed[0] = (byte) key;
@@ -27,7 +32,21 @@ record Outlaw(PeerNetwork network, PeerId identity, String address) {
     await(vertx.deployVerticle(new GossipVerticle(name, gossip, identity, 1)));
     await(vertx.deployVerticle(server));
     return new Outlaw(
-        PeerNetwork.of(vertx, name), identity.peerId(), server.listening().toString());
+        PeerNetwork.of(vertx, name),
+        identity.peerId(),
+        server.listening().toString(),
+        PeerServerVerticle.forGuests(name, options, identity, ServerOptions.Purpose.RELAYED));
+  }
+
+  /** Makes its one relayed connection. */
+  void connectThrough(Vertx vertx, PeerId relay, PeerId peer) {
+    await(vertx.deployVerticle(relayed));
+    PeerStream stream = await(network.openStream(relay, ReachVerticle.PASS));
+    await(stream.write(Buffer.buffer(peer.toBytes())));
+    Runnable close = () -> stream.reset(0);
+    assertThat(await(relayed.connect(new RelayCircuit(stream, stream, close, close), relay, peer))
+            .refusal())
+        .isNull();
   }
 
   static <T> T await(Future<T> future) {
