@@ -49,8 +49,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 class WebSocketPortTest {
   private static final Ed25519Identity PEER = RawPeer.identity(7);
   private static final String UPGRADE =
-      "GET /any HTTP/1.1\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\n"
-          + "Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r\n";
+      """
+      GET /any HTTP/1.1\r
+      Upgrade: websocket\r
+      Sec-WebSocket-Version: 13\r
+      Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r
+      """;
 
   private final Vertx vertx = Vertx.vertx();
   private final NodeBus bus = new NodeBus(vertx, "node");
