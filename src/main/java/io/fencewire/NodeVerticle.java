@@ -39,6 +39,7 @@ import io.fencewire.protocol.wire.NodeKind;
 import io.fencewire.refresh.RefreshVerticle;
 import io.fencewire.server.BeaconVerticle;
 import io.fencewire.server.PeerServerVerticle;
+import io.fencewire.server.WebSocketSettings;
 import io.fencewire.server.net.MulticastTransport;
 import io.fencewire.service.history.HistoryVerticle;
 import io.fencewire.service.members.MembershipFolder;
@@ -505,7 +506,9 @@ public final class NodeVerticle extends VerticleBase {
     }
     ArrayDeque<Deployable> parts = new ArrayDeque<>();
     if (membership != null) {
-      parts.add(new MembershipVerticle(node, membership));
+      MembershipVerticle member = new MembershipVerticle(node, membership);
+      WebSocketSettings webSocket = chosen.server().run().webSocket();
+      parts.add(webSocket.listen() == null ? member : member.withWebSocket(webSocket.url()));
     }
     NodeKind kind =
         NodeKind.of(chosen.gossip().carry() != GossipOptions.Carry.ALL, journal != null);

@@ -2,9 +2,12 @@ package io.fencewire.options;
 
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.Transport;
+import io.fencewire.peer.WebSocketUrl;
 import io.fencewire.server.WebSocketSettings;
 import io.fencewire.server.net.TrustedProxies;
 import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /** The keys of peers over WebSocket; listed by {@link OptionKeys}. */
 final class WebSocketKeys {
@@ -34,6 +37,13 @@ final class WebSocketKeys {
       }),
       List.of(),
       "the reverse proxies whose X-Forwarded-For header is believed");
+  static final OptionKey<String> URL = new OptionKey<>(
+      "webSocket.url",
+      OptionType.checked(
+          "a URL such as wss://hub.example.org/peers", text -> Optional.ofNullable(url(text))),
+      all -> "",
+      "none",
+      "where others reach the WebSocket port; a hub of a role announces it to the members");
   static final OptionKey<String> CA_FILE = new OptionKey<>(
       "webSocket.caFile",
       OptionType.fileOrNone(),
@@ -44,13 +54,20 @@ final class WebSocketKeys {
   private WebSocketKeys() {}
 
   static List<OptionKey<?>> all() {
-    return List.of(ENABLED, HOST, PORT, PROXIES, CA_FILE);
+    return List.of(ENABLED, HOST, PORT, PROXIES, URL, CA_FILE);
+  }
+
+  private static @Nullable WebSocketUrl url(String text) {
+    return text.isEmpty() ? null : WebSocketUrl.parse(text);
   }
 
   static WebSocketSettings settings(NodeSettings all) {
     if (!all.get(ENABLED)) {
+      if (!all.get(URL).isEmpty()) {
+        throw all.wrong(URL, "the node has no WebSocket port; set webSocket.port");
+      }
 
-      return new WebSocketSettings(null, List.of(), all.get(CA_FILE));
+      return new WebSocketSettings(null, List.of(), all.get(CA_FILE), null);
     }
     if (all.get(OptionKeys.LISTEN_TRANSPORT) != Transport.TLS) {
       throw all.wrong(
@@ -61,6 +78,9 @@ final class WebSocketKeys {
       throw all.wrong(PORT, port, "it must differ from listen.port");
     }
     return new WebSocketSettings(
-        new ListenAddress(all.get(HOST), port), all.get(PROXIES), all.get(CA_FILE));
+        new ListenAddress(all.get(HOST), port),
+        all.get(PROXIES),
+        all.get(CA_FILE),
+        url(all.get(URL)));
   }
 }

@@ -48,8 +48,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 @SuppressWarnings("try") // a peer only has to stay connected
 class WebSocketPortTest {
   private static final Ed25519Identity PEER = RawPeer.identity(7);
-  private static final String UPGRADE =
-      """
+  private static final String UPGRADE = """
       GET /any HTTP/1.1\r
       Upgrade: websocket\r
       Sec-WebSocket-Version: 13\r
@@ -75,7 +74,7 @@ class WebSocketPortTest {
             .withTime(ServerOptions.Time.HANDSHAKE, Duration.ofMinutes(1))
             .withTime(ServerOptions.Time.STALL, Duration.ofSeconds(2))
             .withAdmission(new ServerOptions.AdmissionLimits(128, 2, Duration.ofHours(1)))
-            .withWebSocket(new WebSocketSettings(any, List.of(proxies), "")),
+            .withWebSocket(new WebSocketSettings(any, List.of(proxies), "", null)),
         RawPeer.identity(1));
     await(vertx.deployVerticle(server));
     return server;

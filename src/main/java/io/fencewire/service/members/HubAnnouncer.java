@@ -7,6 +7,7 @@ import io.fencewire.bus.SingleTimer;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
+import io.fencewire.peer.WebSocketUrl;
 import io.fencewire.policy.KnownHub;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.ByteReader;
@@ -19,6 +20,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,11 +44,11 @@ final class HubAnnouncer {
   private boolean isScheduled;
   private long ticks;
 
-  HubAnnouncer(Vertx vertx, PeerNetwork network, PolicyState state) {
+  HubAnnouncer(Vertx vertx, PeerNetwork network, PolicyState state, @Nullable WebSocketUrl ownUrl) {
     this.vertx = vertx;
     this.network = network;
     this.state = state;
-    this.exchange = new HubExchange(state);
+    this.exchange = new HubExchange(state, ownUrl);
     this.timer = new SingleTimer(vertx);
   }
 

@@ -6,6 +6,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
+import io.fencewire.peer.WebSocketUrl;
 import io.fencewire.policy.HubRole;
 import io.fencewire.policy.KnownHub;
 import io.fencewire.policy.MemberNode;
@@ -27,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HubExchange {
   private final PolicyState state;
+  private final @Nullable ListenAddress ownUrl;
   // For a moment a peer may have two connections. The latest one counts.
   private final Map<PeerId, ArrayDeque<Link>> links = new LinkedHashMap<>();
 
@@ -41,7 +43,9 @@ final class HubExchange {
     }
   }
 
-  HubExchange(PolicyState state) {
+  /** {@code ownUrl} is where others reach this node's WebSocket port; null if that is not known. */
+  HubExchange(PolicyState state, @Nullable WebSocketUrl ownUrl) {
+    this.ownUrl = ownUrl == null ? null : ListenAddress.webSocket(ownUrl);
     this.state = state;
   }
 
@@ -88,6 +92,11 @@ final class HubExchange {
         && readsAll(member.role());
   }
 
+  private boolean isHub(PeerId peer) {
+    MemberNode node = state.hubs().find(peer);
+    return node != null && isReported(node);
+  }
+
   private boolean readsAll(String role) {
     Policy policy = state.current().policy();
     return policy != null && policy.reads(role).contains("*");
@@ -98,6 +107,10 @@ final class HubExchange {
         .filter(hub -> isReported(hub.node()))
         .map(hub -> {
           Link link = linkTo(hub.node().identity());
+          if (link != null
+              && hub.hasUrl()) { // only the hub itself knows that, and all members can dial it
+            return new KnownHub(hub.node(), hub.address(), true);
+          }
           return link == null
                   || link.connection.address().proxiedHost() != null
                   || link.connection.address().isWebSocket()
@@ -119,7 +132,7 @@ final class HubExchange {
     // A device tells a hub only what that lacks.
     List<KnownHub> hubs = Stream.concat(
             reportedHubs().stream(),
-            isHub ? Stream.of(new KnownHub(state.self(), null, true)) : Stream.empty())
+            isHub ? Stream.of(new KnownHub(state.self(), ownUrl, true)) : Stream.empty())
         .filter(hub -> !hub.node().identity().equals(peer))
         .filter(hub -> isHub
             || !isDialled
@@ -141,6 +154,7 @@ final class HubExchange {
   private static KnownHub reachableFrom(Link link, KnownHub hub) {
     ListenAddress address = hub.address();
     return address == null
+            || hub.hasUrl()
             || (address.port() != 0 && AddressKind.reaches(link.connection.address(), address))
         ? hub
         : new KnownHub(hub.node(), null, hub.isConnected());
@@ -182,12 +196,10 @@ final class HubExchange {
         state.followHubs(member.role());
       }
       if (isReported(node) && !node.identity().equals(state.self().identity())) {
-        state
-            .hubs()
-            .add(
-                isUplink && !links.containsKey(node.identity())
-                    ? reachableFrom(link, hub)
-                    : new KnownHub(node, null, false));
+        boolean isBelieved = hub.hasUrl()
+            ? isHub(peer) // a name may lead anywhere
+            : isUplink && !links.containsKey(node.identity());
+        state.hubs().add(isBelieved ? reachableFrom(link, hub) : new KnownHub(node, null, false));
       }
     }
     return true;

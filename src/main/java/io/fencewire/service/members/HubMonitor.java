@@ -26,6 +26,7 @@ final class HubMonitor {
 
   private final PeerNetwork network;
   private final PolicyState state;
+  private final boolean lacksUrl;
   private final Set<PeerId> asking = new HashSet<>();
   private final Set<PeerId> unreachable = new TreeSet<>();
   private boolean hasCaughtUp;
@@ -33,7 +34,9 @@ final class HubMonitor {
   private long ticks;
   private volatile String finding = "";
 
-  HubMonitor(PeerNetwork network, PolicyState state) {
+  /** With {@code lacksUrl}, this node has a WebSocket port that it can't announce. */
+  HubMonitor(PeerNetwork network, PolicyState state, boolean lacksUrl) {
+    this.lacksUrl = lacksUrl;
     this.network = network;
     this.state = state;
   }
@@ -68,6 +71,10 @@ final class HubMonitor {
     if (!hasCaughtUp && missingBatches > 0 && !others.isEmpty()) {
       problems.add(
           "this hub has yet to fetch " + missingBatches + " batches that other nodes store");
+    }
+    if (lacksUrl && !others.isEmpty()) {
+      problems.add(
+          "members that don't know this hub's URL can't fail over to it; set webSocket.url");
     }
     finding = String.join("; ", problems);
   }

@@ -24,6 +24,7 @@ import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerEvent;
+import io.fencewire.peer.WebSocketUrl;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.LetterClaim;
 import io.fencewire.policy.MemberNode;
@@ -42,6 +43,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
@@ -74,6 +76,8 @@ public final class MembershipVerticle extends VerticleBase {
   private long incompleteTicks;
   private int refusals;
   private String saveFailure = "";
+  private boolean hasWebSocketPort;
+  private @Nullable WebSocketUrl ownUrl;
 
   @SuppressWarnings("NullAway.Init") // set by start()
   private NodeBus bus;
@@ -97,6 +101,13 @@ public final class MembershipVerticle extends VerticleBase {
     this.state = store.state();
   }
 
+  /** The node has a WebSocket port, which others reach at this URL, if that is known. Call it before the start. */
+  public MembershipVerticle withWebSocket(@Nullable WebSocketUrl url) {
+    hasWebSocketPort = true;
+    ownUrl = url;
+    return this;
+  }
+
   @Override
   public Future<?> start() {
     diskThreads = new DiskExecutor(vertx);
@@ -106,9 +117,10 @@ public final class MembershipVerticle extends VerticleBase {
     manifests = new ManifestFetcher(vertx, state, client, () -> nanoTime.getAsLong() / 1_000_000);
     PolicyRegistry.set(vertx, node, state);
     stopWatching = state.onChange(() -> bus.run(context, this::changed));
-    hubs = new HubAnnouncer(vertx, client.network(), state);
+    hubs = new HubAnnouncer(vertx, client.network(), state, ownUrl);
     stopWatchingHubs = state.hubs().onChange(() -> bus.run(context, this::hubsChanged));
-    HubMonitor monitor = new HubMonitor(client.network(), state);
+    HubMonitor monitor =
+        new HubMonitor(client.network(), state, hasWebSocketPort && ownUrl == null);
     removeHealthCheck = bus.health()
         .add(HealthRegistry.Subject.REDUNDANCY, () -> Future.succeededFuture(monitor.finding()));
     vertx.setPeriodic(TICK_MILLIS, due -> {

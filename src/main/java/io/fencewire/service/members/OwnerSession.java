@@ -487,7 +487,7 @@ public final class OwnerSession {
     if (addresses.stream()
         .anyMatch(one -> one.isWebSocket() && !store.addresses().contains(one))) {
       warn(
-          "members don't learn a URL from the policy. Add it to peers.bootstrap of each that needs it; later invitations have it");
+          "members don't learn a URL from the policy. A hub of a role announces its webSocket.url; add any other to peers.bootstrap. Later invitations have it");
     }
     publisher.addAddresses(addresses);
     return writer

@@ -24,6 +24,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.PeerTraits;
 import io.fencewire.peer.RoleRights;
 import io.fencewire.peer.ServerId;
+import io.fencewire.peer.WebSocketUrl;
 import io.fencewire.policy.HubDirectory;
 import io.fencewire.policy.HubRole;
 import io.fencewire.policy.KnownHub;
@@ -34,6 +35,9 @@ import io.fencewire.policy.PolicyEditor;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.PolicyVersion;
 import io.fencewire.protocol.identity.SigningIdentity;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.WireException;
 import io.vertx.core.buffer.Buffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,7 +85,7 @@ class HubExchangeTest {
   }
 
   private static HubExchange connect(PolicyState state, MemberNode peer, Direction direction) {
-    HubExchange exchange = new HubExchange(state);
+    HubExchange exchange = new HubExchange(state, null);
     state.met(peer);
     exchange.connected(connection(peer, direction, HubReport.EXTENSIONS_SINCE));
     return exchange;
@@ -146,6 +150,46 @@ class HubExchangeTest {
         .containsExactlyInAnyOrder(ONE, TWO);
     exchange.connected(connection(MEMBER, Direction.INBOUND, HubReport.EXTENSIONS_SINCE - 1));
     assertThat(exchange.next(MEMBER.identity())).as("a released peer").isNull();
+  }
+
+  @Test
+  void aNewHubsUrlReachesTheDevicesOfAnother() throws WireException {
+    ListenAddress url = ListenAddress.webSocket(WebSocketUrl.parse("wss://hub.example.org/two"));
+    PolicyState newHub = state(TWO);
+    PolicyState oldHub = state(ONE);
+    PolicyState device = state(MEMBER);
+    Stream.of(newHub, oldHub, device).forEach(state -> state.followHubs(ROLE.name()));
+    newHub.met(ONE);
+    HubExchange atNew = new HubExchange(newHub, url.url());
+    atNew.connected(connection(ONE, Direction.OUTBOUND, HubReport.EXTENSIONS_SINCE));
+    HubExchange atOld = connect(oldHub, TWO, Direction.INBOUND);
+    atOld.connected(connection(MEMBER, Direction.INBOUND, HubReport.EXTENSIONS_SINCE));
+
+    atOld.received(TWO.identity(), sent(atNew, ONE));
+    atOld.noteAddresses();
+    connect(device, ONE, Direction.OUTBOUND).received(ONE.identity(), sent(atOld, MEMBER));
+
+    assertThat(device.hubs().addresses()).containsExactly(url);
+    assertThat(oldHub.hubs().addresses()).containsExactly(url);
+  }
+
+  @Test
+  void onlyAHubMayNameAUrl() {
+    PolicyState state = state(ONE);
+    state.followHubs(ROLE.name());
+
+    connect(state, MEMBER, Direction.OUTBOUND)
+        .received(
+            MEMBER.identity(),
+            report(TWO, ListenAddress.webSocket(WebSocketUrl.parse("ws://intranet/admin"))));
+
+    assertThat(state.hubs().find(TWO.identity())).isNotNull();
+    assertThat(state.hubs().addresses()).isEmpty();
+  }
+
+  private static HubReport sent(HubExchange from, MemberNode to) throws WireException {
+    byte[] bytes = Objects.requireNonNull(from.next(to.identity())).encode(POLICY.version());
+    return HubReport.decode(ByteReader.of(Bytes.wrap(bytes)), POLICY.version());
   }
 
   @Test
