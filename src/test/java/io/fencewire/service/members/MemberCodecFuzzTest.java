@@ -7,7 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.code_intelligence.jazzer.junit.FuzzTest;
 import io.fencewire.fuzz.RoundTrip;
+import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.WebSocketUrl;
 import io.fencewire.policy.BatchOrigin;
+import io.fencewire.policy.KnownHub;
 import io.fencewire.policy.LetterClaim;
 import io.fencewire.policy.NodeProfile;
 import io.fencewire.policy.ReadScope;
@@ -34,6 +37,7 @@ class MemberCodecFuzzTest {
     RoundTrip.check(input, MemberCodec::decodeCall, MemberCodec::encode);
     RoundTrip.check(input, MemberCodec::decodeStatus, MemberCodec::encode);
     RoundTrip.check(input, MemberCodec::decodeNodes, MemberCodec::encode);
+    RoundTrip.check(input, KnownHub::decode, KnownHub::encode);
     RoundTrip.check(
         input,
         LetterClaim::decode,
@@ -57,6 +61,10 @@ class MemberCodecFuzzTest {
             Bytes.EMPTY),
         new byte[10],
         MemberCodec.encodeProfiles(List.of(NodeProfile.of(NODE.peerId(), null, ReadScope.ALL)), 1),
+        KnownHub.encode(List.of(
+            new KnownHub(MEMBER, ListenAddress.parse("11.0.0.2:4130"), true),
+            new KnownHub(
+                MEMBER, ListenAddress.webSocket(WebSocketUrl.parse("wss://hub/peers")), false))),
         MemberCodec.encode(List.of(MEMBER, MEMBER)));
   }
 
