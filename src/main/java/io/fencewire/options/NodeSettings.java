@@ -342,7 +342,8 @@ public final class NodeSettings {
         .filter(candidate -> candidate.variable().equals(variable)
             || KeyAliases.old(candidate).variable().equals(variable))
         .findAny()
-        .orElseThrow(() -> wrong(variable, text, "there is no key of this name"));
+        .orElseThrow(() ->
+            wrong(variable, text, "there is no key of this name" + similarVariable(variable)));
     // An invitation is ASCII: what was lost around it, such as curly quotes, does not count.
     if (InvisibleCharacters.areLost(text) && !isInvitation(key)) {
       throw new IllegalArgumentException(variable + " = "
@@ -357,6 +358,16 @@ public final class NodeSettings {
     put(
         key,
         new Input(key.variable().equals(variable) ? key : KeyAliases.old(key), variable, text));
+  }
+
+  /** Names the variable that differs only in its underscores, if there is one. */
+  private static String similarVariable(String variable) {
+    return OptionKeys.all().stream()
+        .map(OptionKey::variable)
+        .filter(known -> known.replace("_", "").equals(variable.replace("_", "")))
+        .map(known -> "; did you mean " + known + "?")
+        .findFirst()
+        .orElse("");
   }
 
   /** By name: the first call of a record's {@code equals} generates dozens of classes. */

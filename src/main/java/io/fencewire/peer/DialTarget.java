@@ -24,7 +24,11 @@ public sealed interface DialTarget permits ListenAddress, HostAddress {
    */
   static DialTarget parse(String text) {
     if (text != null && text.contains("://")) {
-      return ListenAddress.webSocket(WebSocketUrl.parse(text));
+      return ListenAddress.webSocket(WebSocketUrl.parse(text.strip()));
+    }
+    if (text != null && text.matches("[^/]+\\D/.*|[^/]+:\\d+/.*")) {
+      throw new IllegalArgumentException(
+          "'" + text + "' has a path; expected host:port, or a URL that starts with wss://");
     }
     int colon = ListenAddress.colon(text);
     String host = text.substring(0, colon);

@@ -90,6 +90,7 @@ class NodeSettingsTest {
         "FENCEWIRE_PEERS_INBOUND     | \"20\" | a whole number from 0 to 10000; it has quotes around it",
         "FENCEWIRE_KEY               | 'a'  | the name of a file; it has quotes around it",
         "FENCEWIRE_LISTN_PORT        | 1   | there is no key of this name",
+        "FENCEWIRE_WEBSOCKET_PORT    | 1   | there is no key of this name; did you mean FENCEWIRE_WEB_SOCKET_PORT?",
       })
   void anErrorNamesTheVariable(String variable, String value, String right) {
     assertThatThrownBy(() -> NodeSettings.read(new JsonObject(), Map.of(variable, value)))

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.Objects;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -34,6 +35,8 @@ class WebSocketUrlTest {
   @ParameterizedTest
   @CsvSource({
     "https://hub.example.org/, wss://host/path",
+    "hub.example.org:8443/peers, starts with wss://",
+    "hub.example.org/peers, starts with wss://",
     "wss:///peers, has no host",
     "wss://till:sesame@hub.example.org, no password",
     "wss://hub.example.org/a b, percent-encoding",
@@ -48,5 +51,11 @@ class WebSocketUrlTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(cause)
         .hasMessageNotContaining("sesame");
+  }
+
+  @Test
+  void spacesAroundAUrlAreNoPartOfIt() {
+    assertThat(DialTarget.parse(" wss://hub.example.org/peers "))
+        .hasToString("wss://hub.example.org/peers");
   }
 }

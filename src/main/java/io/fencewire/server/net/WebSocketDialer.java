@@ -128,7 +128,7 @@ public final class WebSocketDialer {
         .onFailure(answer::tryFail);
     return answer.future().transform(end -> {
       vertx.cancelTimer(timer);
-      String problem = end.succeeded() ? refusal(end.result(), key) : explain(end.cause());
+      String problem = end.succeeded() ? refusal(end.result(), key, url) : explain(end.cause());
       if (problem != null) {
         TlsLayer.cut(socket);
         return Future.failedFuture(
@@ -139,7 +139,7 @@ public final class WebSocketDialer {
     });
   }
 
-  private static @Nullable String refusal(HttpHead answer, String key) {
+  private static @Nullable String refusal(HttpHead answer, String key, WebSocketUrl url) {
     Matcher status = STATUS.matcher(answer.firstLine());
     if (!status.lookingAt()) {
       return "its answer is not HTTP";
@@ -151,6 +151,7 @@ public final class WebSocketDialer {
                 && answer.header("sec-websocket-accept").equals(WebSocketCodec.acceptance(key))
             ? null
             : answered + ", but not to this request";
+      case "400" -> answered + (url.isSecure() ? "" : "; if that port has TLS, try wss://");
       case "426" -> answered + "; the ingress must pass on the Upgrade header";
       case "200", "404" -> answered + "; check the URL's path";
       case "301", "302", "307", "308" -> answered + "; redirects are not followed";
@@ -165,7 +166,8 @@ public final class WebSocketDialer {
     if (problem instanceof NotSslRecordException) {
       return "it has no TLS; try ws://";
     } else if (problem.getCause() instanceof CertificateException) {
-      return "its certificate is not trusted (see webSocket.caFile): " + problem.getMessage();
+      return "its certificate is not trusted (see webSocket.caFile, or a command's --wss-ca-file): "
+          + problem.getMessage();
     }
     return Objects.requireNonNullElse(problem.getMessage(), "it closed the connection");
   }
