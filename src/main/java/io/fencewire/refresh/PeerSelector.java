@@ -144,8 +144,8 @@ final class PeerSelector {
         bootstrapTracker,
         () -> bootstrap,
         now);
-    this.fallback = new WebSocketFallback(
-        peers, dials, () -> configuredAddresses().toList(), picker::mayFallBack);
+    this.fallback =
+        new WebSocketFallback(peers, dials, this::configuredBeside, picker::mayFallBack);
     this.missing = options.dialled();
     this.startedAt = now;
 
@@ -230,6 +230,13 @@ final class PeerSelector {
 
   private Stream<DialTarget> configuredAddresses() {
     return Stream.concat(configured.stream(), options.trusted().stream().map(TrustedPeer::address));
+  }
+
+  /** The trusted addresses if this is one, else the bootstrap addresses. A hub's URL must not stand in for a gateway. */
+  private List<DialTarget> configuredBeside(DialTarget address) {
+    List<DialTarget> trusted =
+        options.trusted().stream().map(TrustedPeer::address).toList();
+    return trusted.contains(address) ? trusted : configured;
   }
 
   /** Whether the node would dial more peers if it knew where. */

@@ -11,13 +11,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiPredicate;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
  * Gives the configured TCP addresses a head start over the configured URLs, as Happy Eyeballs (RFC
  * 8305) does for IPv6. Which addresses lead to one peer is known only after a handshake. Until
- * then, any two may.
+ * then, any two of one list may.
  */
 final class WebSocketFallback {
 
@@ -29,20 +29,20 @@ final class WebSocketFallback {
 
   private final ConnectedPeers peers;
   private final PendingDials dials;
-  private final Supplier<List<DialTarget>> configured;
+  private final Function<DialTarget, List<DialTarget>> listOf;
   private final BiPredicate<DialTarget, Long> mayDial;
   private final Map<DialTarget, Long> racingSince = new LinkedHashMap<>();
   private final Map<DialTarget, Long> lostAt = new BoundedMap<>(ConnectedPeers.OWNERS_MAX);
 
-  /** {@code mayDial} says whether an address is free to be dialled at a time. */
+  /** {@code listOf} gives the configured addresses that serve the same purpose as one. {@code mayDial} says whether an address is free to be dialled at a time. */
   WebSocketFallback(
       ConnectedPeers peers,
       PendingDials dials,
-      Supplier<List<DialTarget>> configured,
+      Function<DialTarget, List<DialTarget>> listOf,
       BiPredicate<DialTarget, Long> mayDial) {
     this.peers = peers;
     this.dials = dials;
-    this.configured = configured;
+    this.listOf = listOf;
     this.mayDial = mayDial;
   }
 
@@ -105,7 +105,7 @@ final class WebSocketFallback {
 
   /** The configured addresses of the other kind that may lead to the same peer. */
   private Stream<DialTarget> alternatives(DialTarget address) {
-    List<DialTarget> all = configured.get();
+    List<DialTarget> all = listOf.apply(address);
     PeerId owner = peers.ownerOf(address);
     return !all.contains(address)
         ? Stream.empty()

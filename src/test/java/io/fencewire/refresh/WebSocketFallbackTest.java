@@ -36,6 +36,20 @@ class WebSocketFallbackTest {
     }
   }
 
+  /** A trusted peer may be a gateway, beside which the hub must not be dialled. */
+  @Test
+  void aTrustedAddressAndABootstrapAddressAreNoAlternatives() {
+    for (boolean isUrlTrusted : List.of(true, false)) {
+      DialTarget trusted = isUrlTrusted ? URL : TCP;
+      Stage stage =
+          new Stage(Stage.options(0, List.of(isUrlTrusted ? TCP : URL), List.of(trusted)), 1);
+
+      assertThat(stage.tick().dials()).map(String::valueOf).containsExactly(trusted.toString());
+      stage.now += WebSocketFallback.HEAD_START_NANOS;
+      assertThat(stage.tick().dials()).isEmpty();
+    }
+  }
+
   @Test
   void theUrlFollowsWhileTcpIsSilent() {
     for (Stage stage : stages()) {
