@@ -60,6 +60,12 @@ record CandidateRules(List<LocalAddress> local, boolean isMember) {
         && AddressKind.reaches(toRelay.remote(), observed);
   }
 
+  /** Whether an observed address can be that of this node's router. An ingress in front of the relay shows its own for all nodes. */
+  static boolean mayBeRouter(SocketEnds toRelay, ListenAddress observed) {
+    return AddressKind.reaches(toRelay.remote(), observed)
+        && !observed.ip().equals(toRelay.remote().ip());
+  }
+
   private static boolean isPrivate(ListenAddress address) {
     return AddressKind.of(address) == AddressKind.PRIVATE;
   }

@@ -157,7 +157,10 @@ final class DirectAttempt {
   }
 
   private boolean isOneSite() {
-    return observation != null && observation.isOneSite();
+    return observation != null
+        && toRelay != null
+        && observation.isOneSite()
+        && CandidateRules.mayBeRouter(toRelay, observation.own());
   }
 
   private void offer(long now) {

@@ -87,4 +87,20 @@ class CandidateRulesTest {
     assertThat(CandidateRules.mayPunch(toRelay, ListenAddress.parse(observed)))
         .isEqualTo(isPunched);
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "11.0.1.2, 11.0.2.2, true",
+    "10.0.0.1, 10.8.0.1, true",
+    "11.0.1.2, 10.0.0.7, false",
+    "11.0.1.2, 127.0.0.1, false",
+    "11.0.1.2, 11.0.1.2, false"
+  })
+  void theAddressOfTheRelaysIngressIsNoSite(String relay, String observed, boolean isSite) {
+    SocketEnds toRelay =
+        new SocketEnds(ListenAddress.parse("192.168.1.5:50000"), new ListenAddress(relay, 443));
+
+    assertThat(CandidateRules.mayBeRouter(toRelay, new ListenAddress(observed, 40_000)))
+        .isEqualTo(isSite);
+  }
 }
