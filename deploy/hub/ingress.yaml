@@ -4,6 +4,7 @@
 #   kubectl set env statefulset/fencewire-hub FENCEWIRE_WEB_SOCKET_PORT=4140 FENCEWIRE_WEB_SOCKET_PROXIES=CIDR
 #   kubectl apply -f deploy/hub/ingress.yaml
 #
+# With two hubs, give each its own Service, path and FENCEWIRE_WEB_SOCKET_URL.
 # CIDR is the block of the ingress controller's pods. Every pod in it can forge a client's address.
 # The controller must see the clients' addresses, as with externalTrafficPolicy: Local on its own Service.
 # If only port 443 may be open, change the type of the Service in kubernetes.yaml to ClusterIP, and remove its externalTrafficPolicy.

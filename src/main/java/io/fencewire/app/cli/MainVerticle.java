@@ -51,6 +51,7 @@ final class MainVerticle extends VerticleBase {
             node, verticle.identity(), policy == null ? null : policy.network().name())
         .lines(
             node.roles().contains(Role.SERVER) ? verticle.listening() : null,
+            node.roles().contains(Role.SERVER) ? verticle.webSocketAddress() : null,
             admin,
             admin.enabled() ? adminPort() : 0);
   }

@@ -5,6 +5,7 @@ import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Transport;
+import io.fencewire.peer.WebSocketUrl;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,7 +21,11 @@ record NodeSummary(
     NodeOptions node, PeerId identity, @Nullable String privateName) {
   private static final int ADDRESSES_MAX = 4;
 
-  List<String> lines(@Nullable ListenAddress listening, AdminOptions admin, int adminPort) {
+  List<String> lines(
+      @Nullable ListenAddress listening,
+      @Nullable ListenAddress webSocket,
+      AdminOptions admin,
+      int adminPort) {
     List<String> lines = new ArrayList<>();
     Path messages = node.journal().folder();
     lines.add("identity  " + identity);
@@ -37,11 +42,18 @@ record NodeSummary(
     }
     if (listening != null) {
       boolean isLocal = listening.inetAddress().isLoopbackAddress();
+      WebSocketUrl url = node.server().run().webSocket().url();
       lines.add("address   " + listening
-          + (isLocal
+          + (isLocal && webSocket == null
               ? ", for this machine only; --listen :" + listening.port() + " lets others dial it"
               : ""));
-      if (node.gossip().signs() && node.server().inboundMax() > 0) {
+      if (webSocket != null) {
+        lines.add("websocket ws://" + webSocket
+            + (url == null ? ", for an ingress" : ", reached at " + url));
+      }
+      if (url != null) {
+        lines.add("join      " + join("--bootstrap " + quoted(url.toString())));
+      } else if (node.gossip().signs() && node.server().inboundMax() > 0) {
         List<String> ways = node.reach().usesLan()
             ? List.of("--lan")
             : addresses(listening).stream()

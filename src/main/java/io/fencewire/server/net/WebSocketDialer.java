@@ -22,8 +22,12 @@ import java.security.GeneralSecurityException;
 import java.security.KeyStore;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
@@ -165,11 +169,20 @@ public final class WebSocketDialer {
     Throwable problem = TlsLayer.unwrap(wrapped);
     if (problem instanceof NotSslRecordException) {
       return "it has no TLS; try ws://";
+    } else if (isOutOfDate(problem)) {
+      return "its certificate has expired, or is not valid yet; this machine's clock says "
+          + Instant.now().truncatedTo(ChronoUnit.SECONDS);
     } else if (problem.getCause() instanceof CertificateException) {
       return "its certificate is not trusted (see webSocket.caFile, or a command's --wss-ca-file): "
           + problem.getMessage();
     }
     return Objects.requireNonNullElse(problem.getMessage(), "it closed the connection");
+  }
+
+  private static boolean isOutOfDate(@Nullable Throwable problem) {
+    return problem instanceof CertificateExpiredException
+        || problem instanceof CertificateNotYetValidException
+        || (problem != null && isOutOfDate(problem.getCause()));
   }
 
   /** Vert.x can't add it to a socket that has TLS to a proxy already. */

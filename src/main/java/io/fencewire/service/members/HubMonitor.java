@@ -2,8 +2,10 @@ package io.fencewire.service.members;
 
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.bus.message.DirectMessage;
+import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
+import io.fencewire.peer.WebSocketUrl;
 import io.fencewire.policy.HubRole;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.PolicyState;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Tells a hub's health whether messages can have their second copy: each other hub of its role must be reachable, and this
@@ -26,7 +29,8 @@ final class HubMonitor {
 
   private final PeerNetwork network;
   private final PolicyState state;
-  private final boolean lacksUrl;
+  private final boolean hasWebSocketPort;
+  private final @Nullable WebSocketUrl ownUrl;
   private final Set<PeerId> asking = new HashSet<>();
   private final Set<PeerId> unreachable = new TreeSet<>();
   private boolean hasCaughtUp;
@@ -34,9 +38,14 @@ final class HubMonitor {
   private long ticks;
   private volatile String finding = "";
 
-  /** With {@code lacksUrl}, this node has a WebSocket port that it can't announce. */
-  HubMonitor(PeerNetwork network, PolicyState state, boolean lacksUrl) {
-    this.lacksUrl = lacksUrl;
+  /** {@code ownUrl} is where others reach this node's WebSocket port; null if that is not known. */
+  HubMonitor(
+      PeerNetwork network,
+      PolicyState state,
+      boolean hasWebSocketPort,
+      @Nullable WebSocketUrl ownUrl) {
+    this.hasWebSocketPort = hasWebSocketPort;
+    this.ownUrl = ownUrl;
     this.network = network;
     this.state = state;
   }
@@ -72,9 +81,15 @@ final class HubMonitor {
       problems.add(
           "this hub has yet to fetch " + missingBatches + " batches that other nodes store");
     }
-    if (lacksUrl && !others.isEmpty()) {
+    if (hasWebSocketPort && ownUrl == null && !others.isEmpty()) {
       problems.add(
           "members that don't know this hub's URL can't fail over to it; set webSocket.url");
+    }
+    if (ownUrl != null
+        && state.hubs().addresses().contains(ListenAddress.webSocket(ownUrl))
+        && unreachable.isEmpty()) {
+      problems.add("another hub also has the URL " + ownUrl
+          + ", so nodes can't choose between them; give each hub its own webSocket.url");
     }
     finding = String.join("; ", problems);
   }

@@ -119,8 +119,7 @@ public final class MembershipVerticle extends VerticleBase {
     stopWatching = state.onChange(() -> bus.run(context, this::changed));
     hubs = new HubAnnouncer(vertx, client.network(), state, ownUrl);
     stopWatchingHubs = state.hubs().onChange(() -> bus.run(context, this::hubsChanged));
-    HubMonitor monitor =
-        new HubMonitor(client.network(), state, hasWebSocketPort && ownUrl == null);
+    HubMonitor monitor = new HubMonitor(client.network(), state, hasWebSocketPort, ownUrl);
     removeHealthCheck = bus.health()
         .add(HealthRegistry.Subject.REDUNDANCY, () -> Future.succeededFuture(monitor.finding()));
     vertx.setPeriodic(TICK_MILLIS, due -> {
