@@ -335,7 +335,8 @@ public final class DirectSchedule implements Schedule {
                 .handler(received::appendBuffer);
             for (int i = 0; i <= STREAM_BYTES; i++) {
               int at = i;
-              world.after(100 * MILLI * i,
+              world.after(
+                  100 * MILLI * i,
                   () -> hosts
                       .get(from)
                       .main
