@@ -40,10 +40,11 @@ def ingress():
     def connections():
         return [peer for peer in json.loads(on_hub("peers", "--json"))["peers"] if "anna" in json.dumps(peer)]
 
-    first = command("network", "create", "shops", "--format", "2", "--bootstrap", URL)
+    first = command("network", "create", "hives", "--format", "2", "--bootstrap", URL)
     conf = json.loads((DEPLOY / "hub/hub.json").read_text())
     conf["listen"] = {"host": "127.0.0.1", "port": 0}
     conf["storage"]["directory"] = "ingress-messages"
+    conf["key"] = "ingress-hub.key"
     variables = dict(re.findall(r"(FENCEWIRE_\w+)=(\S+)", shipped)) | {"FENCEWIRE_NETWORK_INVITATION": first}
     hub = [*FENCEWIRE, "-conf", write("ingress-hub.json", json.dumps(conf))]
     member = [*FENCEWIRE, "-conf", write("ingress-member.json", json.dumps({
@@ -53,7 +54,7 @@ def ingress():
 
     with server("ingress-hub", hub, is_up, env=client | variables):
         with nginx_server("ingress-nginx", site) as proxy:
-            invitation = command("member", "invite", "anna", "--folder", "shops")
+            invitation = command("member", "invite", "anna", "--folder", "hives")
             on_hub("publish", "orders", "before")
             with (server("ingress-member", member, is_up, env=client | {"FENCEWIRE_NETWORK_INVITATION": invitation}),
                   server("ingress-reader", reader, lambda log: "before" in log)):
@@ -67,6 +68,6 @@ def ingress():
                 on_hub("publish", "orders", "meanwhile")
                 with nginx_server("ingress-nginx-again", site):
                     until("the reader is back", has_read("meanwhile"))
-                    command("member", "remove", "anna", "--folder", "shops")
+                    command("member", "remove", "anna", "--folder", "hives")
                     until("the removed member is gone", lambda: not connections())
     assert "share one limit" not in (WORK / "ingress-hub.log").read_text()
