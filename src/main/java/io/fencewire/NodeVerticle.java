@@ -41,6 +41,9 @@ import io.fencewire.server.BeaconVerticle;
 import io.fencewire.server.PeerServerVerticle;
 import io.fencewire.server.WebSocketSettings;
 import io.fencewire.server.net.MulticastTransport;
+import io.fencewire.service.blob.BlobSettings;
+import io.fencewire.service.blob.BlobVerticle;
+import io.fencewire.service.blob.TemporaryDirectory;
 import io.fencewire.service.history.HistoryVerticle;
 import io.fencewire.service.members.MembershipFolder;
 import io.fencewire.service.members.MembershipStore;
@@ -88,7 +91,7 @@ import org.slf4j.LoggerFactory;
  * One whole node: the composition root. It deploys the node's verticles, which communicate only
  * over the event bus.
  *
- * <p>First come the membership of a private network, heartbeat, history, gossip and the configured tables, so that they are ready for
+ * <p>First come the membership of a private network, heartbeat, history, the file service, gossip and the configured tables, so that they are ready for
  * the first connection. Then come the servers, which share a port, and the refresher, which starts
  * to dial. Last come reach, work, the LAN beacons, the JSON gateway and the verticle that drains running jobs. They
  * are undeployed with this verticle, in reverse order.
@@ -520,6 +523,7 @@ public final class NodeVerticle extends VerticleBase {
       HistoryVerticle history = new HistoryVerticle(
           node, known.peerId(), kind, gossip.signs(), chosen.journal(), journal);
       parts.add(history.asGateway(chosen.reach().isGateway()));
+      parts.add(fileService(chosen, known, kind));
       parts.add(new GossipVerticle(node, gossip, known, startNumber, journal)
           .savingStarts(starts == null ? number -> {} : starts::raise)
           .replicating(chosen.journal().givePerSecond(), history.failures()));
@@ -530,6 +534,8 @@ public final class NodeVerticle extends VerticleBase {
       if (!chosen.groups().isEmpty()) {
         parts.add(groupHub(chosen, known.peerId()));
       }
+    } else {
+      parts.add(fileService(chosen, known, kind));
     }
     if (roles.contains(Role.SERVER)) {
       servers.add(new PeerServerVerticle(node, chosen.server().share(0), known));
@@ -583,6 +589,20 @@ public final class NodeVerticle extends VerticleBase {
         journal = null; // its users close it
       }
     });
+  }
+
+  /** It starts before gossip, so that it sees every stored message. */
+  private BlobVerticle fileService(NodeOptions chosen, SigningIdentity known, NodeKind kind) {
+    return new BlobVerticle(
+        new BlobSettings(
+            chosen.node(),
+            known.peerId(),
+            kind,
+            chosen.reach().isGateway(),
+            chosen.gossip().network(),
+            chosen.journal()),
+        journal,
+        TemporaryDirectory::create);
   }
 
   private GroupHub groupHub(NodeOptions chosen, PeerId self) {

@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.bus.BusAddresses;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.RoleAnswer.Published;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
@@ -9,12 +10,17 @@ import io.fencewire.peer.RoleInstance;
 import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Future;
 import java.util.List;
+import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** Asks gossip to wait for copies, and turns its results into failures. */
 record CopyClient(NodeBus bus, ServerDirectory servers) {
   /** Gossip answers at the timeout. This much later it has failed. */
   private static final long GRACE_MILLIS = 5_000;
+
+  /** The wait for content lasts while it advances. The file service answers when that ends, and when it stops. */
+  private static final long CONTENT_MILLIS = 30L * 86_400_000;
 
   /** Waits for messages that were published together. Never fails. */
   Future<CopyResult> await(Published published, LogRange messages, AwaitCopies wanted) {
@@ -50,13 +56,26 @@ record CopyClient(NodeBus bus, ServerDirectory servers) {
         Math.min(1, result.abandoned())));
   }
 
-  /** Waits for what any JVM of the node has published. Returns the fewest copies of a message. */
+  /** Waits for what any JVM of the node has published: for the messages, and then for the content of files. Returns the fewest copies. */
   Future<Integer> flush(AwaitCopies command) {
+    BusAddresses addresses = bus.addresses();
+    return flush(
+            command, addresses::history, command.timeoutMillis() + GRACE_MILLIS, servers::absent)
+        .compose(messages -> flush(
+                command, addresses::files, CONTENT_MILLIS, () -> Future.succeededFuture(messages))
+            .map(files -> Math.min(messages, files)));
+  }
+
+  private Future<Integer> flush(
+      AwaitCopies command,
+      UnaryOperator<String> addressInJvm,
+      long timeoutMillis,
+      Supplier<Future<Integer>> ifAbsent) {
     List<Future<List<CopyResult>>> asked = bus.members().stream()
         .map(jvm -> bus.ask(
-                new NodeBus.RemoteListener(jvm, bus.addresses().history(jvm)),
+                new NodeBus.RemoteListener(jvm, addressInJvm.apply(jvm)),
                 command,
-                command.timeoutMillis() + GRACE_MILLIS,
+                timeoutMillis,
                 CopyResult.class)
             .map(List::of)
             .otherwise(problem -> NodeBus.isAbsence(problem)
@@ -69,7 +88,7 @@ record CopyClient(NodeBus bus, ServerDirectory servers) {
       List<CopyResult> failed =
           results.stream().filter(one -> !one.problem().isEmpty()).toList();
       if (results.isEmpty()) {
-        return servers.absent();
+        return ifAbsent.get();
       }
       return failed.isEmpty()
           ? Future.succeededFuture(

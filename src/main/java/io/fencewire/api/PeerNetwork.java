@@ -168,7 +168,12 @@ public final class PeerNetwork {
   /** Publishes an encoded body. The id of a transaction or a solution is its hash, so it has no envelope. */
   Future<PublishResult> publish(
       String topic, Buffer body, boolean hasHeaders, @Nullable PublishOptions options) {
-    AwaitCopies copies = options == null ? null : options.toCommand(null);
+    return publishEncoded(
+        topic, body, hasHeaders, options == null ? null : options.toCommand(null));
+  }
+
+  Future<PublishResult> publishEncoded(
+      String topic, Buffer body, boolean hasHeaders, @Nullable AwaitCopies copies) {
     boolean isItem = TopicMessage.isItem(topic);
     if (isItem && EnvelopeCodec.head(body).size() > 0) {
       throw new IllegalArgumentException(
@@ -189,7 +194,7 @@ public final class PeerNetwork {
 
   /**
    * Waits for the copies of all that this node has published, in all its JVMs. That includes
-   * earlier runs in {@code storage.directory}.
+   * earlier runs in {@code storage.directory}, and the content of files.
    *
    * @return fails with a {@link NotReplicatedException} at the timeout, or if a message was evicted
    *     without a copy
@@ -387,7 +392,7 @@ public final class PeerNetwork {
   }
 
   /**
-   * Purges a topic: deletes its messages from {@code storage.directory}, memory, tables and dead letters, in all JVMs
+   * Purges a topic: deletes its messages and files from {@code storage.directory}, memory, tables and dead letters, in all JVMs
    * of this node. Other nodes keep theirs.
    */
   public Future<Void> purge(String topic) {
@@ -463,6 +468,16 @@ public final class PeerNetwork {
   /** A topic of bytes, for {@link Topic#withHeaders} or a table. */
   public Topic<Buffer> topic(String name) {
     return topic(name, EnvelopeCodec.RAW);
+  }
+
+  /** Returns a topic of files: verified, resumable, and fetched once for each site. */
+  public FileTopic files(String topic) {
+    return new FileTopic(this, topic);
+  }
+
+  /** The files of all topics that this JVM of the node knows, the newest first. */
+  public Future<List<FileStatus>> files() {
+    return FileTopic.list(this, null);
   }
 
   /** Returns all topics that match a pattern, to subscribe to, replay or read them with one codec. */

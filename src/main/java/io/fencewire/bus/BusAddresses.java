@@ -92,6 +92,11 @@ public record BusAddresses(String node) {
     return prefix() + "history." + jvm;
   }
 
+  /** One JVM's file service. */
+  public String files(String jvm) {
+    return prefix() + "files." + jvm;
+  }
+
   /** One JVM's updates about the named readers of the others. */
   public String readers(String jvm) {
     return prefix() + "readers." + jvm;

@@ -11,9 +11,12 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -155,6 +158,14 @@ public interface TableService extends Shareable {
 
   /** Unregisters a table. */
   Future<Void> close(String topic, String name, Holder holder);
+
+  /**
+   * Visits the batches of the tables of some topics, with the messages that count. Blocks.
+   *
+   * @param readsClosed whether it also reads the files of the tables that are not open
+   */
+  void forEachBatch(Predicate<String> topics, boolean readsClosed, Consumer<Kept> visitor)
+      throws IOException;
 
   /** The key field of the configured table of this name; null if there is none. */
   @Nullable

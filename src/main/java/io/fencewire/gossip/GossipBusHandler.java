@@ -2,6 +2,7 @@ package io.fencewire.gossip;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ServerClient;
+import io.fencewire.bus.message.BlobMessage;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Deduplicated;
@@ -112,6 +113,11 @@ final class GossipBusHandler {
         (choice, now) ->
             bus.publish(bus.addresses().role(Role.REFRESH), gossip.chooseGateway(choice)));
     on(RoleQuestion.AskHeard.class, this::awaitDelivery);
+    on(
+        BlobMessage.AskBacklog.class,
+        (ask, message, now) -> NodeBus.answer(
+            message,
+            new BlobMessage.Backlog(gossip.replication().backlogs().needed(ask.messages()))));
     onQuery(RoleQuestion.AskLinger.class, () -> new RoleAnswer.LingerAnswer(linger.awaitPeer()));
 
     // From applications.

@@ -218,7 +218,8 @@ public record NodeOptions(
         all.get(OptionKeys.REPLICATION_RATE_LIMIT),
         all.get(OptionKeys.TABLES_MAX_BYTES),
         all.get(OptionKeys.GOSSIP_REQUIRE_DISK),
-        StorageKeys.rules(all));
+        StorageKeys.rules(all),
+        all.get(OptionKeys.FILES_MAX_BYTES));
   }
 
   /** The same with this key file. */

@@ -214,6 +214,12 @@ final class OptionKeys {
       Math.toIntExact(JournalOptions.NONE.tableBytes()),
       "the size limit of a last-value table; beyond it the table is incomplete");
 
+  static final OptionKey<Long> FILES_MAX_BYTES = key(
+      "files.maxBytes",
+      OptionType.largeSize(JournalOptions.KEEP_MIN),
+      JournalOptions.NONE.fileBytes(),
+      "the quota for the content of published files, beside storage.maxBytes");
+
   static final OptionKey<Ask> DISCOVERY_SCOPE = key(
       "discovery.scope",
       choice(Ask.class),

@@ -30,6 +30,7 @@ public enum Right {
           "devices",
           "hubs",
           "kept.groups",
+          "kept.blobs",
           "kept.sync",
           "kept.extensions",
           "kept.issuer",

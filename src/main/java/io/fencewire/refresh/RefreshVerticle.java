@@ -336,6 +336,8 @@ public final class RefreshVerticle extends VerticleBase {
       tickSoon();
     } else if (said instanceof LanMessage.AskAddresses asked) {
       NodeBus.answer(message, new LanMessage.Addresses(lanPeers.addressesOf(asked.peer(), now)));
+    } else if (said instanceof LanMessage.AskNeighbours) {
+      NodeBus.answer(message, new LanMessage.Neighbours(lanPeers.peers(now)));
     } else if (said instanceof LanMessage.Dial dial && neighbours != null) {
       neighbours.request(dial.address(), answer -> NodeBus.answer(message, answer), now);
       tickSoon();

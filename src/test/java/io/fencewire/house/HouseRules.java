@@ -77,6 +77,10 @@ final class HouseRules {
       "io.fencewire.storage.journal.SegmentRecovery",
       "io.fencewire.storage.journal.JournalCheck",
       "io.fencewire.service.reader.ReaderDirectory",
+      "io.fencewire.service.blob.BlobCheck",
+      "io.fencewire.service.blob.BlobFile",
+      "io.fencewire.service.blob.BlobStore",
+      "io.fencewire.service.blob.TemporaryDirectory",
       "io.fencewire.service.table.TableReader",
       "io.fencewire.service.members.MembershipReader",
       "io.fencewire.storage.journal.ActiveSegments",
@@ -152,10 +156,11 @@ final class HouseRules {
       room("bus", "bus.message peer policy protocol.wire"),
       room(
           "api",
-          "api.bridge api.client api.group api.json api.reader api.subscription api.table"
+          "api.bridge api.client api.file api.group api.json api.reader api.subscription api.table"
               + " bus bus.message peer policy protocol.wire"),
       // The parts behind the API. Each may know its public types.
       room("api.client", "api bus peer policy protocol.wire"),
+      room("api.file", "api bus"),
       room("api.subscription", "api api.client bus bus.message peer policy protocol.wire"),
       room(
           "api.reader",
@@ -191,6 +196,9 @@ final class HouseRules {
       room(
           "service.history",
           "api bus service.history.legacy service.history.store service.reader protocol.identity storage.journal storage.file bus.message peer policy protocol.wire service.table storage.engine"),
+      room(
+          "service.blob",
+          "api bus bus.message peer policy protocol.wire service.history storage.file storage.journal"),
       room("service.reach", "api bus bus.message peer policy protocol.wire"),
       room(
           "service.members",
@@ -267,6 +275,7 @@ final class HouseRules {
           "api",
           "AnycastClient ApiAccessProvider Asking AssignmentGuard Blocks Codec ConsumerOptions"
               + " CopyClient DeadLetter DialClient Discovery Envelope EventBusBridge"
+              + " FilePublishOptions FilePublisher FileReference FileStatus FileTopic FileTransfer FileTransferException"
               + " EventBusBridgeOptions GroupStatus HandlerRegistration HeldBackReport HeldBatch"
               + " JobCaller JsonCommands JsonGateway Key Latest LenientJsonDecoder Membership"
               + " MessageStream NetworkAdapter OwnerOptions PathLister PeerDirectory PeerException PeerNetwork"
@@ -278,6 +287,11 @@ final class HouseRules {
           "api.client",
           "ApiAccess EnvelopeCodec MessageTracer NetworkPort OpenTelemetryAdapter"
               + " PermissionCheck ReadGuard UndeliveredRequestException UndeployHook VerticleHandlers"),
+      room("api.file", "FileSource FileTarget PathSource PathTarget StreamSource StreamTarget"),
+      room(
+          "service.blob",
+          "BlobClient BlobContext BlobDownload BlobFetch BlobFetcher BlobOfferer BlobReplicator BlobServer"
+              + " BlobService BlobSweeper BlobUpload DamagedBlobException ReferenceTracker"),
       room(
           "api.subscription",
           "BodySlice DeliverySequencer ExpiryReporter MessageSubscription QueuedMessage"
@@ -310,7 +324,7 @@ final class HouseRules {
       room("storage.table", "TablePolicyFilter TableProgress TableReplica TableServer"),
       room(
           "bus",
-          "DiskExecutor FutureLoops LimitedExecutor ShortWriteExecutor"
+          "DiskExecutor FileService FutureLoops LimitedExecutor ShortWriteExecutor"
               + " BusCodec EventLoopRegistry JobRegistry JsonBus JsonCodec JsonMapper NodeBus PendingRemoteCalls"
               + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets"
               + " RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"

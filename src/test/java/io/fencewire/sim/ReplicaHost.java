@@ -40,6 +40,9 @@ final class ReplicaHost {
   boolean isGateway;
   boolean relays = true;
 
+  /** Whether it runs the file service. */
+  boolean hasFiles;
+
   /** The hubs of a device with {@code peers.preferGateway}; null without that option. */
   @Nullable
   List<ReplicaHost> fallback;
@@ -328,6 +331,9 @@ final class ReplicaHost {
   }
 
   private void written(Batch batch) {
+    if (hasFiles) {
+      return; // the ledger knows only its own bodies
+    }
     network.ledger.saw(batch);
     storage.written(batch);
     if (member instanceof MemberHost checked) {

@@ -20,14 +20,18 @@ import io.fencewire.refresh.SimRefresh;
 import io.fencewire.server.BeaconVerticle;
 import io.fencewire.server.ServerOptions;
 import io.fencewire.server.SimServers;
+import io.fencewire.service.blob.BlobSettings;
+import io.fencewire.service.blob.BlobVerticle;
 import io.fencewire.service.history.HistoryVerticle;
 import io.fencewire.service.members.MembershipStore;
 import io.fencewire.service.members.MembershipVerticle;
 import io.fencewire.service.reach.ReachOptions;
 import io.fencewire.service.reach.ReachVerticle;
 import io.fencewire.service.work.WorkVerticle;
+import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.ConfiguredTableSpec;
 import io.fencewire.storage.journal.DiskJournal;
+import io.fencewire.storage.journal.ForgetfulDisk;
 import io.fencewire.storage.journal.JournalContext;
 import io.fencewire.storage.journal.NetworkBatchFilter;
 import io.vertx.core.Deployable;
@@ -119,6 +123,9 @@ final class ReplicaProcess implements SimServers.Deployer {
             "history",
             actor -> new HistoryVerticle(node, identity.peerId(), kind, true, host.journal, journal)
                 .asGateway(host.isGateway)))
+        .compose(done -> host.hasFiles
+            ? deploy("files", actor -> fileService(kind, gossip))
+            : Future.succeededFuture())
         .compose(done -> deploy(
             "gossip",
             actor -> SimGossip.of(node, gossip, identity, start, journal, jvm.environment())))
@@ -146,6 +153,28 @@ final class ReplicaProcess implements SimServers.Deployer {
           return Future.succeededFuture();
         }))
         .onFailure(this::failed);
+  }
+
+  private BlobVerticle fileService(NodeKind kind, GossipOptions gossip) {
+    StorageDirectory temporary = new ForgetfulDisk();
+    return new BlobVerticle(
+        new BlobSettings(
+            host.node.name(),
+            host.node.identity().peerId(),
+            kind,
+            host.isGateway,
+            gossip.network(),
+            host.journal),
+        journal,
+        () -> new BlobVerticle.Scratch() {
+          @Override
+          public StorageDirectory disk() {
+            return temporary;
+          }
+
+          @Override
+          public void close() {}
+        });
   }
 
   private MembershipStore openMembership(SimMembership member) {

@@ -4,6 +4,7 @@ import io.fencewire.app.check.FileFinding.Severity;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.TopicSelector;
+import io.fencewire.service.blob.BlobCheck;
 import io.fencewire.service.members.MembershipFile;
 import io.fencewire.service.members.MembershipReader;
 import io.fencewire.service.members.OwnerStore;
@@ -116,14 +117,16 @@ final class DirectoryCheck implements DamageHandler {
       case SEGMENT_LIST -> journal::checkList;
       case STORE_STATE -> journal::checkState;
       case LOG_ENDS -> journal::checkEnds;
-      case COPIES, BACKLOG, REVOKED, RESUME, NODES, PROFILES, HUBS, HISTORY ->
+      case BLOB_ENTRY -> () -> affects(name, BlobCheck.run(disk, guard, name));
+      case BLOB_LOSSES, COPIES, BACKLOG, REVOKED, RESUME, NODES, PROFILES, HUBS, HISTORY ->
         guard.snapshot(name)::readBytes;
       case TABLE -> () -> checkTable(name, guard);
       case MEMBERSHIP ->
         () -> MembershipReader.check(
             guard, Ed25519Identity.KEY_FORM.create(new SecureRandom())::verify);
       // These are read with the file that they belong to, or have no content.
-      case OFFSETS, CURSOR, LETTERS, TABLE_CHANGES, MANIFEST, VERSION, MEMBER_MARKER -> () -> {};
+      case BLOB_DATA, OFFSETS, CURSOR, LETTERS, TABLE_CHANGES, MANIFEST, VERSION, MEMBER_MARKER ->
+        () -> {};
     };
     step.run();
   }

@@ -19,5 +19,6 @@ public sealed interface BusRecord
         HistoryMessage,
         SyncMessage,
         StoreMessage,
+        BlobMessage,
         MemberMessage,
         Undecodable {}

@@ -21,6 +21,12 @@ public sealed interface LanMessage extends BusRecord {
   /** The addresses to try, the best first. */
   record Addresses(List<ListenAddress> addresses) implements LanMessage {}
 
+  /** To the refresher: which nodes were heard? Answered with {@link Neighbours}. */
+  record AskNeighbours() implements LanMessage {}
+
+  /** The nodes that may be dialled. */
+  record Neighbours(List<LanPeer> peers) implements LanMessage {}
+
   /**
    * To the refresher: dial one of those addresses for a request. Answered with a {@link
    * ServerAnswer.ConnectAnswer}.

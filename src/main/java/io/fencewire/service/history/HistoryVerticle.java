@@ -2,6 +2,7 @@ package io.fencewire.service.history;
 
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.bus.DiskExecutor;
+import io.fencewire.bus.FileService;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.RuntimeEnvironment;
@@ -394,7 +395,7 @@ public final class HistoryVerticle extends VerticleBase {
         () -> Objects.requireNonNullElse(tables.snapshot(topic), List.of()), false);
   }
 
-  /** Purges memory, then segments, then tables and dead letters: each of them could refill the next. */
+  /** Purges memory, then segments, then tables and dead letters, then files: each of them could refill the next. */
   private Future<?> forget(Forget command) {
     return bus.call(() -> {
           Objects.requireNonNull(readers).checkPurge(command.topic());
@@ -409,7 +410,11 @@ public final class HistoryVerticle extends VerticleBase {
           Objects.requireNonNull(readers).purge(command.topic(), ends);
           return command;
         }))
-        .compose(deleted -> askGossip(command, Taken.class)); // drops what was read meanwhile
+        .compose(deleted -> askGossip(command, Taken.class)) // drops what was read meanwhile
+        .compose(dropped -> {
+          FileService files = FileService.all(vertx).get(node);
+          return files == null ? Future.succeededFuture() : files.purge(command.topic());
+        });
   }
 
   /** A gauge that gossip has not supplied is left out. */

@@ -18,7 +18,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** Finds what a peer may read. The server that holds its connection, in any JVM, knows its certificate. */
-final class PeerRightsClient {
+public final class PeerRightsClient {
   private final NodeBus bus;
   private final PeerNetwork peers;
   // An outdated entry grants nothing extra: the peer has that certificate, and the present policy
@@ -26,7 +26,7 @@ final class PeerRightsClient {
   private final Map<PeerId, PeerRights> known = new BoundedMap<>(PolicyState.NODES_MAX, true);
 
   /** A node with one certificate. */
-  final class PeerRights {
+  public final class PeerRights {
     private final PeerId peer;
     private final @Nullable PeerId issuer;
     private @Nullable PolicyVersion version;
@@ -37,17 +37,16 @@ final class PeerRightsClient {
       this.issuer = issuer;
     }
 
-    PeerId peer() {
+    public PeerId peer() {
       return peer;
     }
 
-    @Nullable
-    PeerId issuer() {
+    public @Nullable PeerId issuer() {
       return issuer;
     }
 
     /** What it may read under the present policy. */
-    ReadScope scope() {
+    public ReadScope scope() {
       Authorizer policy = authorizer();
       if (!policy.version().equals(version)) {
         version = policy.version();
@@ -57,7 +56,7 @@ final class PeerRightsClient {
     }
   }
 
-  PeerRightsClient(NodeBus bus, PeerNetwork peers) {
+  public PeerRightsClient(NodeBus bus, PeerNetwork peers) {
     this.bus = bus;
     this.peers = peers;
   }
@@ -81,12 +80,12 @@ final class PeerRightsClient {
             .scope();
   }
 
-  PeerRights of(PeerId peer, @Nullable PeerId issuer) {
+  public PeerRights of(PeerId peer, @Nullable PeerId issuer) {
     return new PeerRights(peer, issuer);
   }
 
   /** Connects to the peer if that is needed. */
-  Future<PeerRights> find(PeerId peer) {
+  public Future<PeerRights> find(PeerId peer) {
     if (!hasReadRights()) {
       // Another JVM needs the owner's certificate to serve held-back batches.
       PolicyState state = bus.policy();
@@ -115,7 +114,7 @@ final class PeerRightsClient {
     known.remove(peer);
   }
 
-  void onEvent(PeerEvent event) {
+  public void onEvent(PeerEvent event) {
     if (event instanceof PeerEvent.Connected up) {
       forget(up.connection().peer());
     } else if (event instanceof PeerEvent.Disconnected down) {

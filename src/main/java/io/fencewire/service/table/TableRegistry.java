@@ -28,6 +28,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Registers the open tables of this JVM, saves them, and reads them for other nodes. */
@@ -201,18 +202,46 @@ public final class TableRegistry implements TableService {
 
   /** Reads the files that no open table has loaded, one at a time. Blocks. */
   public void readClosed(Consumer<List<Batch>> taker) throws IOException {
+    readClosed(
+        topic -> true,
+        loadedHolders(),
+        table -> taker.accept(table.stream().map(Kept::batch).toList()));
+  }
+
+  private void readClosed(
+      Predicate<String> topics, Map<Key, Holder> open, Consumer<List<Kept>> taker)
+      throws IOException {
     if (store == null) {
       return;
     }
+    for (StoredTable file : store.list()) {
+      if (topics.test(file.topic())
+          && open.keySet().stream().noneMatch(key -> file.isOf(key.topic, key.name))) {
+        taker.accept(store.batches(file));
+      }
+    }
+  }
+
+  private Map<Key, Holder> loadedHolders() {
     Map<Key, Holder> open;
     synchronized (this) {
       open = new LinkedHashMap<>(holders);
     }
     open.values().removeIf(holder -> !holder.isLoaded());
-    for (StoredTable file : store.list()) {
-      if (open.keySet().stream().noneMatch(key -> file.isOf(key.topic, key.name))) {
-        taker.accept(store.batches(file));
+    return open;
+  }
+
+  @Override
+  public void forEachBatch(Predicate<String> topics, boolean readsClosed, Consumer<Kept> visitor)
+      throws IOException {
+    Map<Key, Holder> open = loadedHolders();
+    open.forEach((key, holder) -> {
+      if (topics.test(key.topic)) {
+        holder.save().batches().forEach(visitor);
       }
+    });
+    if (readsClosed) {
+      readClosed(topics, open, table -> table.forEach(visitor));
     }
   }
 

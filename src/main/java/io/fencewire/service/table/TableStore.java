@@ -5,7 +5,6 @@ import io.fencewire.bus.TableService.Kept;
 import io.fencewire.bus.TableService.Saved;
 import io.fencewire.common.AtomicFiles;
 import io.fencewire.common.Sha256;
-import io.fencewire.protocol.wire.Batch;
 import io.fencewire.service.table.TableChangeFile.Digest;
 import io.fencewire.service.table.TableReader.LoadedTable;
 import io.fencewire.storage.file.AppendFile;
@@ -255,11 +254,9 @@ public final class TableStore {
   }
 
   /** The batches of this network in a listed file. */
-  synchronized List<Batch> batches(StoredTable table) throws IOException {
+  synchronized List<Kept> batches(StoredTable table) throws IOException {
     LoadedTable loaded = read(table.file);
-    return loaded == null
-        ? List.of()
-        : ownBatches(loaded.content()).stream().map(Kept::batch).toList();
+    return loaded == null ? List.of() : ownBatches(loaded.content());
   }
 
   /** Only the first call reads the files. */

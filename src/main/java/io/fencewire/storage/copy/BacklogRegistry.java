@@ -1,5 +1,6 @@
 package io.fencewire.storage.copy;
 
+import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.RuleStatus;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AckQuery;
@@ -9,6 +10,7 @@ import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
@@ -16,6 +18,7 @@ import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.journal.Backpressure;
 import io.fencewire.storage.journal.JournalOptions;
+import io.fencewire.storage.journal.LogBacklog;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.journal.StorageRules;
 import io.fencewire.storage.replica.BatchAdmission;
@@ -30,6 +33,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -264,6 +268,23 @@ public final class BacklogRegistry implements BatchAdmission {
   /** Adds the gauges of each rule and reader. */
   public void addGauges(Map<String, Long> gauges) {
     backlogs.values().forEach(backlog -> backlog.addGauges(gauges));
+  }
+
+  /** Those of these messages that a rule must keep. It frees the others only when it needs their space. */
+  public List<Position> needed(List<Position> messages) {
+    Map<LogId, Optional<LogBacklog>> byLog = new HashMap<>();
+    return messages.stream()
+        .filter(one -> byLog
+            .computeIfAbsent(one.log(), this::backlogOf)
+            .filter(backlog -> backlog.has(one))
+            .isPresent())
+        .toList();
+  }
+
+  private Optional<LogBacklog> backlogOf(LogId id) {
+    LogIndex log = store.get().signedLog(id);
+    RuleBacklog rule = log == null ? null : of(log.topic().name);
+    return log == null || rule == null ? Optional.empty() : Optional.of(rule.backlog(log));
   }
 
   /** What each rule waits for. */

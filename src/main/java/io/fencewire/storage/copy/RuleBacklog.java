@@ -350,6 +350,11 @@ final class RuleBacklog {
     return handled;
   }
 
+  /** What it must keep of a log. */
+  LogBacklog backlog(LogIndex log) {
+    return waits.backlog(log);
+  }
+
   /** Whether it waits for this reader in a log's topic. */
   boolean awaits(OffsetClient reader, LogIndex log) {
     return waits.readersOf(log.topic().name).contains(reader);

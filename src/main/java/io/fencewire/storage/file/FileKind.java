@@ -89,6 +89,24 @@ public enum FileKind {
       "fwchange",
       Layout.RECORDS,
       "the table reads its latest changes again from logs and other nodes"),
+  /** What the node knows of a published file. */
+  BLOB_ENTRY(
+      "[0-9a-f]{32}\\.blob",
+      "fwblobid",
+      Layout.SNAPSHOT,
+      "the file's content is deleted, and is fetched again when a node asks for it"),
+  /** A published file's content, whole or in part, or the hashes of its chunks. */
+  BLOB_DATA(
+      "[0-9a-f]{32}\\.(content|partial|hashes)",
+      "",
+      Layout.OTHER,
+      "no damaged byte is delivered, and the damaged chunks are fetched again"),
+  /** How many own files were deleted without a copy. */
+  BLOB_LOSSES(
+      "blobs\\.state",
+      "fwbloblo",
+      Layout.SNAPSHOT,
+      "a flush does not report the files that were deleted without a copy"),
   /** The oldest release that may open the directory. */
   VERSION("directory\\.version", "fwdirver", Layout.SNAPSHOT, "it is written again"),
   /** An empty file that marks a member's directory. */

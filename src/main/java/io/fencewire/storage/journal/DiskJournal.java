@@ -54,6 +54,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   private final JournalWriter writer;
   private final SegmentScrubber scrubber;
   private final @Nullable Thread thread;
+  private volatile BatchListener batchListener = (batch, age, retentionClass) -> {};
 
   // Held while a topic is deleted or compacted: a copy must not bring deleted messages back.
   private final Object rewriting = new Object();
@@ -152,9 +153,11 @@ public final class DiskJournal implements BatchStore, Closeable {
         new SegmentKind(retentionClass, false), new JournalRecord(batch, now(), order), false);
     if (isOwn) {
       writer.add(record);
-      return true;
+    } else if (!writer.offer(record)) {
+      return false;
     }
-    return writer.offer(record);
+    batchListener.added(batch, batch.age(), retentionClass);
+    return true;
   }
 
   @Override
@@ -191,6 +194,7 @@ public final class DiskJournal implements BatchStore, Closeable {
         }
         writer.add(record);
         plan.victims().forEach(one -> store.remove(one, BatchIndex.Removal.DISCARDED));
+        batchListener.added(fetched.batch(), age, retentionClass);
         return AddResult.STORED;
       }
     }
@@ -502,6 +506,16 @@ public final class DiskJournal implements BatchStore, Closeable {
   /** The size of one retention class's segments, live and fetched. */
   public long bytes(RetentionClass retentionClass) {
     return index.bytes(retentionClass);
+  }
+
+  /** Is told of each batch that is added. It runs on the message path, and must not block. */
+  public interface BatchListener {
+    void added(Batch batch, long ageMillis, RetentionClass retentionClass);
+  }
+
+  /** Sets the one listener for added batches. */
+  public void onBatch(BatchListener listener) {
+    batchListener = listener;
   }
 
   /** Reports each stored topic, and each new one, on any thread. */

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param tableBytes the size limit of a last-value table
  * @param requireDisk whether a publish fails if its message could not be persisted
  * @param rules the rules for single topics
+ * @param fileBytes the quota for the content of published files
  */
 public record JournalOptions(
     @Nullable Path folder,
@@ -24,7 +25,10 @@ public record JournalOptions(
     long givePerSecond,
     long tableBytes,
     boolean requireDisk,
-    StorageRules rules) {
+    StorageRules rules,
+    long fileBytes) {
+  private static final long DEFAULT_FILE_BYTES = 4L << 30;
+
   /** No persistence: messages stay in memory only. */
   public static final JournalOptions NONE =
       new JournalOptions(null, 1L << 30, null, 256L << 20, 64L << 20, true);
@@ -36,6 +40,26 @@ public record JournalOptions(
 
   /** A segment is a small part of its retention class, because whole segments are evicted. */
   private static final int SEGMENTS_MIN = 16;
+
+  /** Options with the default quota for files. */
+  public JournalOptions(
+      @Nullable Path folder,
+      long keepBytes,
+      @Nullable Duration keepFor,
+      long givePerSecond,
+      long tableBytes,
+      boolean requireDisk,
+      StorageRules rules) {
+    this(
+        folder,
+        keepBytes,
+        keepFor,
+        givePerSecond,
+        tableBytes,
+        requireDisk,
+        rules,
+        DEFAULT_FILE_BYTES);
+  }
 
   /** Options without rules. */
   public JournalOptions(
@@ -87,18 +111,24 @@ public record JournalOptions(
   /** A copy with this directory. */
   public JournalOptions in(Path other) {
     return new JournalOptions(
-        other, keepBytes, keepFor, givePerSecond, tableBytes, requireDisk, rules);
+        other, keepBytes, keepFor, givePerSecond, tableBytes, requireDisk, rules, fileBytes);
   }
 
   /** A copy with this size limit. */
   public JournalOptions keeping(long bytes) {
     return new JournalOptions(
-        folder, bytes, keepFor, givePerSecond, tableBytes, requireDisk, rules);
+        folder, bytes, keepFor, givePerSecond, tableBytes, requireDisk, rules, fileBytes);
   }
 
   /** A copy with these rules. */
   public JournalOptions with(StorageRules other) {
     return new JournalOptions(
-        folder, keepBytes, keepFor, givePerSecond, tableBytes, requireDisk, other);
+        folder, keepBytes, keepFor, givePerSecond, tableBytes, requireDisk, other, fileBytes);
+  }
+
+  /** A copy with this quota for files. */
+  public JournalOptions withFileBytes(long bytes) {
+    return new JournalOptions(
+        folder, keepBytes, keepFor, givePerSecond, tableBytes, requireDisk, rules, bytes);
   }
 }

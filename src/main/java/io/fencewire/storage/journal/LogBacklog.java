@@ -14,6 +14,14 @@ import java.util.List;
  */
 public record LogBacklog(
     List<Position> offsets, RangeSet missed, RangeSet uncopied, RangeSet letters) {
+  /** Whether it has the message at this position. */
+  public boolean has(Position message) {
+    return isUnread(message.batch(), message.message())
+        || missed.has(message.batch())
+        || uncopied.has(message.message())
+        || letters.has(message.message());
+  }
+
   /** Whether it has any of these batches. */
   boolean hasAny(SegmentBatchRange range) {
     return isAwaited(range) || letters.next(range.firstMessage()) < range.nextMessage();

@@ -10,6 +10,7 @@ import io.fencewire.sim.DrainSchedule;
 import io.fencewire.sim.EdgeAuthorSchedule;
 import io.fencewire.sim.ExpirySchedule;
 import io.fencewire.sim.FailoverSchedule;
+import io.fencewire.sim.FileSchedule;
 import io.fencewire.sim.FleetSchedule;
 import io.fencewire.sim.GroupSchedule;
 import io.fencewire.sim.HubRoleSchedule;
@@ -72,6 +73,7 @@ final class Schedules {
       Map.entry("sites", SiteSchedule::new),
       Map.entry("lan", LanSchedule::new),
       Map.entry("direct", DirectSchedule::new),
+      Map.entry("files", FileSchedule::new),
       Map.entry("failover", FailoverSchedule::new),
       Map.entry("matrix", MatrixSchedule::new),
       Map.entry("sitematrix", () -> new MatrixSchedule(MatrixCell.FAILOVER, measurement -> {})),

@@ -1,0 +1,37 @@
+package io.fencewire.api;
+
+import io.vertx.core.VertxException;
+
+/** A file could not be published or fetched. The message names the cause. */
+public final class FileTransferException extends VertxException {
+  private static final long serialVersionUID = 1;
+
+  private final Reason reason;
+
+  /** Why a transfer has failed. */
+  public enum Reason {
+    /** The author and all other nodes that could have the content have said that they lack it. */
+    NOT_FOUND,
+    /** No chunk has arrived within the timeout. A node that is unreachable may have the content, so retry. */
+    TIMEOUT,
+    /** This node has no room for the content, or has reached a limit. */
+    QUOTA,
+    /** A read or a write of this node's disk has failed, or one of the application's file. */
+    DISK,
+    /** The network's policy has made the reference void. */
+    REVOKED,
+    /** The transfer was cancelled, its verticle or its node has stopped, or its topic was purged. */
+    CANCELLED
+  }
+
+  /** Creates one. An application needs this only for its tests. */
+  public FileTransferException(Reason reason, String message) {
+    super(message, true);
+    this.reason = reason;
+  }
+
+  /** The kind of failure. */
+  public Reason reason() {
+    return reason;
+  }
+}

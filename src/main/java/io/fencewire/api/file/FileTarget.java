@@ -1,0 +1,19 @@
+package io.fencewire.api.file;
+
+import io.vertx.core.Future;
+
+/** Where the bytes of a fetched file go. Each call must wait for the one before. */
+public interface FileTarget {
+  Future<Void> open();
+
+  Future<Void> write(byte[] bytes);
+
+  /** All bytes are written. */
+  Future<Void> commit();
+
+  /** The fetch has failed. */
+  Future<Void> discard();
+
+  /** Fails a wait that might never end. */
+  default void interrupt(Throwable cause) {}
+}

@@ -1,0 +1,125 @@
+package io.fencewire.bus;
+
+import io.fencewire.bus.message.SyncMessage.AwaitCopies;
+import io.fencewire.bus.message.SyncMessage.CopyResult;
+import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.BlobId;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.shareddata.LocalMap;
+import io.vertx.core.shareddata.Shareable;
+import java.util.List;
+import java.util.Map;
+import java.util.function.LongConsumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The node's service for the content of published files. Applications in its JVM call it from any thread, and its futures
+ * complete on the caller's context. Content does not travel as bus records, because only this JVM has the disk.
+ */
+public interface FileService extends Shareable {
+  /** A file that this node is publishing. Each call must wait for the one before. */
+  interface Upload {
+    /** Stores the next bytes. */
+    Future<Void> append(byte[] bytes);
+
+    /** Completes when all bytes are fsynced. */
+    Future<BlobId> finish(String name);
+
+    /** The reference is published as this message. Completes when a restart would remember that. */
+    Future<Void> published(MessageId id);
+
+    /**
+     * Waits until other nodes have fsynced the content. The timeout counts from their last progress.
+     *
+     * @param progress gets the bytes that the slowest needed replica has, on any thread
+     */
+    Future<CopyResult> awaitCopies(AwaitCopies wanted, LongConsumer progress);
+
+    /** Ends all waits, and deletes the content unless it is finished. */
+    void close();
+  }
+
+  /** A part of a file that an application reads. The node fetches what it lacks while this is open. */
+  interface Download {
+    /** The next verified bytes; none at the end. Each call must wait for the one before. */
+    Future<byte[]> next();
+
+    /** Ends the wait, and the fetch unless others need it. */
+    void close();
+  }
+
+  /** What the node has of a file. */
+  enum State {
+    /** Nothing, and it fetches nothing. */
+    ABSENT,
+    /** A part, and it does not fetch the rest now. */
+    PARTIAL,
+    /** It wants a copy, and waits for its turn, a source or space. */
+    WAITING,
+    /** It is fetching. */
+    FETCHING,
+    /** All. */
+    STORED,
+    /** The policy has revoked its reference. */
+    REVOKED
+  }
+
+  /**
+   * A file that the node knows.
+   *
+   * @param timeMillis when it was last published, on this node's clock
+   * @param copies how many other nodes have confirmed a copy to this one
+   * @param isUploading whether this node has yet to pass it to a hub
+   * @param sources the bytes that each node has given to the running fetch
+   * @param problem why its fetch or its upload does not advance; or empty
+   */
+  record Summary(
+      BlobId id,
+      String name,
+      long timeMillis,
+      State state,
+      long storedBytes,
+      int copies,
+      boolean isUploading,
+      Map<PeerId, Long> sources,
+      String problem) {}
+
+  /** The quota and its use, and the bytes that were transferred since the start. */
+  record Usage(
+      long maxBytes,
+      long usedBytes,
+      long files,
+      long fetching,
+      long fetchedBytes,
+      long servedBytes,
+      long corruptChunks) {}
+
+  /**
+   * Begins to store a new file.
+   *
+   * @param size its size if that is known, so that the quota refuses at once; else 0
+   */
+  Future<Upload> upload(String topic, long size);
+
+  /**
+   * Begins to read a range of a file.
+   *
+   * @param timeoutMillis how long a read may go without progress
+   */
+  Future<Download> download(BlobId id, String name, long offset, long length, long timeoutMillis);
+
+  /** The known files of a topic, or with null those of all topics. The newest come first. */
+  Future<List<Summary>> list(@Nullable String topic);
+
+  Future<Usage> usage();
+
+  /** Deletes the content of a topic. */
+  Future<Void> purge(String topic);
+
+  /** Those of all nodes that run in this Vert.x, by the nodes' names. */
+  static LocalMap<String, FileService> all(Vertx vertx) {
+    return vertx.sharedData().getLocalMap("fencewire.files");
+  }
+}

@@ -1,0 +1,43 @@
+package io.fencewire.service.blob;
+
+import io.fencewire.storage.file.DirectoryGuard;
+import io.fencewire.storage.file.StorageDirectory;
+import java.io.IOException;
+import java.util.BitSet;
+import org.jspecify.annotations.Nullable;
+
+/** Verifies a stored file for {@code fencewire check}. */
+public final class BlobCheck {
+  private BlobCheck() {}
+
+  /**
+   * Reports the damage of an entry and of its content to the guard. An unfinished fetch is no damage. Blocks.
+   *
+   * @return the file's topic; null if the entry is unreadable
+   */
+  public static @Nullable String run(StorageDirectory disk, DirectoryGuard guard, String name)
+      throws IOException {
+    BlobEntry entry = guard.snapshot(name).read(BlobEntry::decode);
+    if (entry == null) {
+      return null;
+    }
+    String content = entry.stem + BlobFile.CONTENT;
+    if (disk.has(content)) {
+      BlobLayout layout = new BlobLayout(entry.id.size());
+      BitSet intact = new BlobFile(disk, entry).scan(() -> false);
+      if (intact.nextClearBit(0) < layout.firstChunk()) {
+        guard
+            .damage()
+            .damaged(entry.stem + BlobFile.HASHES, "the hashes of " + entry.id + " are wrong");
+      } else if (intact.cardinality() < layout.pieces() && disk.has(content)) {
+        guard
+            .damage()
+            .damaged(
+                content,
+                (layout.pieces() - intact.cardinality()) + " of the " + layout.chunks()
+                    + " chunks of " + entry.id + " are wrong");
+      }
+    }
+    return entry.id.topic();
+  }
+}

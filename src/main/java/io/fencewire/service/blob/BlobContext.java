@@ -1,0 +1,102 @@
+package io.fencewire.service.blob;
+
+import io.fencewire.api.FileTransferException;
+import io.fencewire.bus.DiskExecutor;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.wire.NodeKind;
+import io.fencewire.storage.file.DirectoryGuard;
+import io.fencewire.storage.file.FailureLog;
+import io.fencewire.storage.journal.DiskJournal;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the parts of the file service share. They all run on its Vert.x context.
+ *
+ * @param journal null without a directory
+ */
+record BlobContext(
+    Context context,
+    NodeBus bus,
+    BlobSettings settings,
+    @Nullable DiskJournal journal,
+    DiskExecutor diskThreads,
+    FailureLog failures,
+    long startNanos) {
+  Vertx vertx() {
+    return context.owner();
+  }
+
+  PeerId self() {
+    return settings.self();
+  }
+
+  /** Milliseconds since the start, on the monotonic clock. */
+  long now() {
+    return (RuntimeEnvironment.of(vertx()).nanoTime().getAsLong() - startNanos) / 1_000_000;
+  }
+
+  long wallMillis() {
+    return RuntimeEnvironment.of(vertx()).wallMillis().getAsLong();
+  }
+
+  Authorizer policy() {
+    PolicyState state = bus.policy();
+    return state == null ? Authorizer.OPEN : state.current();
+  }
+
+  boolean isEdge() {
+    return bus.presentKind(settings.kind()) == NodeKind.EDGE;
+  }
+
+  /** Whether this node fetches files unasked. */
+  boolean isHub() {
+    return journal != null && !isEdge();
+  }
+
+  /** Runs a blocking task beside others. */
+  <T extends @Nullable Object> Future<T> onDisk(Callable<T> task) {
+    return diskThreads.executeBlocking(task, false);
+  }
+
+  /** Runs a blocking task after the earlier ones of this method. Whatever creates or deletes files uses it. */
+  Future<Void> inOrder(DirectoryGuard.Write task) {
+    return diskThreads
+        .executeBlocking(() -> {
+          task.run();
+          return task;
+        })
+        .mapEmpty();
+  }
+
+  /** A failure as a part of a sentence. */
+  static String describe(Throwable problem) {
+    return problem instanceof FileSystemException || problem.getMessage() == null
+        ? problem.toString()
+        : problem.getMessage();
+  }
+
+  /** The error for a caller whose transfer the disk has failed. */
+  Throwable diskFailure(String action, Throwable problem) {
+    if (!(problem instanceof IOException)) {
+      return problem;
+    }
+    failures.report(action, problem);
+    return new FileTransferException(
+        FileTransferException.Reason.DISK, "can't " + action + ": " + describe(problem));
+  }
+
+  FileTransferException stopped() {
+    return new FileTransferException(
+        FileTransferException.Reason.CANCELLED, "node '" + settings.node() + "' has stopped");
+  }
+}

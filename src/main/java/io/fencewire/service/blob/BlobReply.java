@@ -1,0 +1,62 @@
+package io.fencewire.service.blob;
+
+import io.fencewire.protocol.wire.Bytes;
+import java.util.BitSet;
+
+/** The reply to a {@link BlobRequest}. */
+sealed interface BlobReply {
+  /** The node does not have what was asked for, or will not give or take it. */
+  record Refusal(String cause) implements BlobReply {}
+
+  /** What a node does about a blob. The order gives the codes on the wire. */
+  enum Activity {
+    /** It has some pieces, and promises no others. */
+    PARTIAL,
+    /** It fetches the whole blob, and takes its share of the pieces from farther away. */
+    SHARING,
+    /** It fetches the rest for the caller. */
+    FORWARDING,
+    /** It has all pieces. */
+    COMPLETE
+  }
+
+  /**
+   * The reply to {@link BlobRequest.AskStatus}.
+   *
+   * @param progress the bytes that its fetch has received, also those of unfinished pieces
+   * @param pieces a bit for each piece from the first that was asked for
+   * @param problem why its fetch does not advance; or empty
+   */
+  record Status(Activity activity, long progress, BitSet pieces, String problem)
+      implements BlobReply {
+    /** The most pieces in one reply. That keeps it small enough to overtake chunks. */
+    static final int PIECES_MAX = 8_192;
+
+    static Status complete() {
+      return new Status(Activity.COMPLETE, 0, new BitSet(), "");
+    }
+  }
+
+  /** The reply to {@link BlobRequest.Read}. */
+  record Slice(Bytes bytes) implements BlobReply {}
+
+  /** How far a copy is. The order gives the codes on the wire. */
+  enum CopyState {
+    /** The node lacks the reference or a part of the content. */
+    PENDING,
+    /** A gateway has fsynced it, and has yet to pass it to a hub. */
+    HELD,
+    /** It is fsynced. */
+    STORED
+  }
+
+  /**
+   * The reply to {@link BlobRequest.Keep}.
+   *
+   * @param storedBytes of this blob
+   * @param progress changes while the node fetches any blob of that author, because this one may wait for its turn
+   * @param problem why it is pending; or empty
+   */
+  record Copy(CopyState state, long storedBytes, long progress, String problem)
+      implements BlobReply {}
+}

@@ -1,0 +1,115 @@
+package io.fencewire.service.blob;
+
+import io.fencewire.peer.MessageId;
+import io.fencewire.policy.Authorizer;
+import io.fencewire.service.blob.BlobEntry.Grade;
+import io.fencewire.service.blob.BlobEntry.Reference;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** Decides when content ends: with its references, or to make room. */
+final class BlobRetentionPolicy {
+  /** Content that no stored message refers to stays this long after its last use, for a retry and for neighbours. */
+  static final long UNREFERENCED_MILLIS = 600_000;
+
+  private static final Comparator<BlobEntry> EVICTION_ORDER =
+      Comparator.comparing(BlobEntry::grade).thenComparingLong(entry -> entry.timeMillis);
+
+  private BlobRetentionPolicy() {}
+
+  /** Where a message is on this node. */
+  enum MessageState {
+    STORED,
+    /** It was evicted, has expired, or was freed by a refusing rule. */
+    REMOVED,
+    /** It is void, was lost, or has never been stored. */
+    UNLISTED
+  }
+
+  /** On whose behalf content needs room. */
+  enum Claim {
+    /** An edge node has asked a hub for it. It displaces only cached content. */
+    CACHE,
+    /** This node fetches a copy by itself. It displaces nothing newer, or a new hub would fetch a history for nothing. */
+    BACKGROUND,
+    /** A node waits for this copy. */
+    COPY,
+    /** An application of this node, or a gateway's device, waits for it. */
+    APPLICATION
+  }
+
+  /**
+   * Whether an entry has ended, unless a table or a dead letter refers to it.
+   *
+   * @param messages null on a node without a directory
+   */
+  static boolean hasEnded(
+      BlobEntry entry,
+      @Nullable Function<MessageId, MessageState> messages,
+      BlobSettings settings,
+      Authorizer policy,
+      long wallMillis,
+      long now) {
+    if (entry.users > 0) {
+      return false;
+    }
+    boolean isIdle = now - entry.usedAt >= UNREFERENCED_MILLIS;
+    if (entry.references.isEmpty()) {
+      return isIdle;
+    }
+    boolean hasExpired = wallMillis - entry.timeMillis > settings.keepMillis(entry.id.topic());
+    if (messages == null) { // only own messages are known, and they are in memory
+      return hasExpired;
+    }
+    // A rule frees a message when that has a copy, which may be long before its content has one.
+    if (entry.isOwed && settings.keepsUncopied(entry.id.topic()) && !hasExpired) {
+      return false;
+    }
+    for (Reference reference : entry.references) {
+      boolean isKept = switch (messages.apply(reference.id())) {
+        case STORED -> true;
+        case REMOVED -> false;
+        case UNLISTED -> !isIdle || (entry.isVoid(reference, policy) && !hasExpired);
+      };
+      if (isKept) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /** Whether a claim may evict this content, if nothing else needs it. */
+  static boolean mayEvict(BlobEntry victim, @Nullable BlobEntry candidate, Claim claim) {
+    int order = candidate == null ? -1 : victim.grade().compareTo(candidate.grade());
+    return switch (claim) {
+      case CACHE -> victim.grade() == Grade.CACHED;
+      case BACKGROUND ->
+        order < 0
+            || (order == 0 && victim.timeMillis <= Objects.requireNonNull(candidate).timeMillis);
+      case COPY -> order <= 0;
+      case APPLICATION -> true;
+    };
+  }
+
+  /** The first of these entries that free so many bytes: cached content first, then the oldest. Null if all are too few. */
+  static @Nullable List<BlobEntry> victims(Collection<BlobEntry> evictable, long bytes) {
+    List<BlobEntry> victims = new ArrayList<>();
+    long left = bytes;
+    for (BlobEntry entry : inEvictionOrder(evictable)) {
+      if (left > 0 && entry.usedBytes() > 0) {
+        victims.add(entry);
+        left -= entry.usedBytes();
+      }
+    }
+    return left > 0 ? null : victims;
+  }
+
+  static List<BlobEntry> inEvictionOrder(Collection<BlobEntry> entries) {
+    return entries.stream().sorted(EVICTION_ORDER).toList();
+  }
+}

@@ -1,0 +1,292 @@
+package io.fencewire.service.blob;
+
+import io.fencewire.api.FileTransferException;
+import io.fencewire.bus.FileService;
+import io.fencewire.bus.HealthRegistry;
+import io.fencewire.bus.message.SyncMessage.AwaitCopies;
+import io.fencewire.bus.message.SyncMessage.CopyResult;
+import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.BlobId;
+import io.fencewire.service.blob.BlobEntry.Content;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The file service as applications call it. It moves each call to the service's context, and its result back. */
+final class BlobService implements FileService {
+  /** The most files that the applications publish and fetch at a time. */
+  private static final int TRANSFERS_MAX = 1_024;
+
+  private final BlobContext node;
+  private final BlobStore store;
+  private final BlobSweeper sweeper;
+  private final BlobFetcher fetcher;
+  private final BlobReplicator replicator;
+  private final BlobOfferer offerer;
+  private final BlobServer server;
+  private final Set<BlobUpload> uploads = new LinkedHashSet<>();
+  private final Set<BlobDownload> downloads = new HashSet<>();
+  private boolean isStopped;
+
+  BlobService(
+      BlobContext node,
+      BlobStore store,
+      BlobSweeper sweeper,
+      BlobFetcher fetcher,
+      BlobReplicator replicator,
+      BlobOfferer offerer,
+      BlobServer server) {
+    this.node = node;
+    this.store = store;
+    this.sweeper = sweeper;
+    this.fetcher = fetcher;
+    this.replicator = replicator;
+    this.offerer = offerer;
+    this.server = server;
+  }
+
+  private <T> Future<T> call(Supplier<Future<T>> task) {
+    Promise<T> result = Promise.promise();
+    node.bus()
+        .run(
+            node.context(),
+            () -> Future.succeededFuture()
+                .compose(begun -> isStopped ? Future.failedFuture(node.stopped()) : task.get())
+                .onComplete(result));
+    return node.bus().toCaller(result.future());
+  }
+
+  private void checkLimits(boolean isNewEntry) {
+    if (uploads.size() + downloads.size() >= TRANSFERS_MAX) {
+      throw new FileTransferException(
+          FileTransferException.Reason.QUOTA,
+          "this node transfers " + TRANSFERS_MAX + " files, which is the limit; retry later");
+    }
+    if (isNewEntry && store.size() >= BlobStore.ENTRIES_MAX) {
+      throw new FileTransferException(
+          FileTransferException.Reason.QUOTA,
+          "this node needs " + BlobStore.ENTRIES_MAX + " files, which is the limit");
+    }
+  }
+
+  @Override
+  public Future<Upload> upload(String topic, long size) {
+    return call(() -> {
+      checkLimits(true);
+      BlobId.checkSize(size);
+      BlobUpload upload = new BlobUpload(node, store, sweeper, offerer, topic);
+      uploads.add(upload);
+      return upload
+          .begin(size)
+          .onFailure(problem -> close(upload, problem))
+          .map(new UploadHandle(upload));
+    });
+  }
+
+  /** Never fails: the next start deletes a file that is left. */
+  private Future<Void> close(BlobUpload upload, Throwable cause) {
+    uploads.remove(upload);
+    return upload.close(cause).otherwise(problem -> {
+      if (!isStopped) {
+        node.failures().report("delete an unfinished upload", problem);
+      }
+      return null;
+    });
+  }
+
+  private final class UploadHandle implements Upload {
+    private final BlobUpload upload;
+
+    private UploadHandle(BlobUpload upload) {
+      this.upload = upload;
+    }
+
+    @Override
+    public Future<Void> append(byte[] bytes) {
+      return call(() -> upload.append(bytes));
+    }
+
+    @Override
+    public Future<BlobId> finish(String name) {
+      return call(() -> upload.finish(name, fetcher));
+    }
+
+    @Override
+    public Future<Void> published(MessageId id) {
+      return call(() -> upload.published(id));
+    }
+
+    @Override
+    public Future<CopyResult> awaitCopies(AwaitCopies wanted, LongConsumer progress) {
+      return call(() -> upload.awaitCopies(wanted, progress));
+    }
+
+    @Override
+    public void close() {
+      node.bus().run(node.context(), () -> {
+        var unused = BlobService.this.close(
+            upload,
+            new FileTransferException(
+                FileTransferException.Reason.CANCELLED, "the publish was cancelled"));
+      });
+    }
+  }
+
+  @Override
+  public Future<Download> download(
+      BlobId id, String name, long offset, long length, long timeoutMillis) {
+    return call(() -> {
+      checkLimits(store.find(id) == null);
+      BlobEntry entry = store.findOrAdd(id);
+      BlobDownload.checkNotRevoked(node, entry);
+      entry.name = entry.name.isEmpty() ? name : entry.name;
+      BlobDownload download =
+          new BlobDownload(node, store, fetcher, entry, offset, length, timeoutMillis);
+      downloads.add(download);
+      return Future.succeededFuture(new DownloadHandle(download));
+    });
+  }
+
+  private final class DownloadHandle implements Download {
+    private final BlobDownload download;
+
+    private DownloadHandle(BlobDownload download) {
+      this.download = download;
+    }
+
+    @Override
+    public Future<byte[]> next() {
+      return call(() -> downloads.contains(download)
+          ? download.next()
+          : Future.failedFuture(new FileTransferException(
+              FileTransferException.Reason.CANCELLED, "the fetch was cancelled")));
+    }
+
+    @Override
+    public void close() {
+      node.bus().run(node.context(), () -> {
+        downloads.remove(download);
+        download.close();
+        replicator.check(download.entry()); // it may have met damage
+      });
+    }
+  }
+
+  /** Waits for the copies of the content that this JVM has published, on the command's topic or on all. */
+  Future<CopyResult> flush(AwaitCopies wanted) {
+    return call(() -> offerer.flush(wanted));
+  }
+
+  @Override
+  public Future<List<Summary>> list(@Nullable String topic) {
+    return call(() -> Future.succeededFuture(store.all().stream()
+        .filter(entry -> topic == null || entry.id.topic().equals(topic))
+        .sorted(Comparator.comparingLong(entry -> -entry.timeMillis))
+        .map(this::summary)
+        .toList()));
+  }
+
+  private Summary summary(BlobEntry entry) {
+    BlobFetch fetch = entry.content == Content.COMPLETE ? null : fetcher.find(entry.id);
+    String problem = Stream.of(
+            fetch == null ? "" : fetch.problem(), replicator.problem(entry), offerer.problem(entry))
+        .filter(text -> !text.isEmpty())
+        .findFirst()
+        .orElse("");
+    return new Summary(
+        entry.id,
+        entry.name,
+        entry.timeMillis,
+        state(entry, fetch != null),
+        entry.content == Content.COMPLETE
+            ? entry.id.size()
+            : fetch == null ? 0 : fetch.storedBytes(),
+        entry.holders.size(),
+        entry.isOwed,
+        fetch == null ? Map.of() : fetch.receivedBySource(),
+        problem);
+  }
+
+  private State state(BlobEntry entry, boolean isFetching) {
+    if (entry.isRevoked(node.policy())) {
+      return State.REVOKED;
+    } else if (entry.content == Content.COMPLETE) {
+      return State.STORED;
+    } else if (isFetching) {
+      return State.FETCHING;
+    } else if (entry.isWanted) {
+      return State.WAITING;
+    }
+    return entry.content == Content.PARTIAL ? State.PARTIAL : State.ABSENT;
+  }
+
+  /** For health: the copies that this node wants and can't store. */
+  Future<String> refusals() {
+    return call(() -> Future.succeededFuture(HealthRegistry.summary(replicator.refusals())));
+  }
+
+  @Override
+  public Future<Usage> usage() {
+    return call(() -> Future.succeededFuture(usageNow()));
+  }
+
+  Usage usageNow() {
+    return new Usage(
+        node.settings().storage().fileBytes(),
+        store.usedBytes(),
+        store.size(),
+        fetcher.all().stream()
+            .filter(fetch -> fetch.entry.content != Content.COMPLETE)
+            .count(),
+        fetcher.fetchedBytes(),
+        server.servedBytes(),
+        fetcher.corruptPieces());
+  }
+
+  @Override
+  public Future<Void> purge(String topic) {
+    return call(() -> {
+      Predicate<BlobId> isOnTopic = id -> id.topic().equals(topic);
+      Throwable cause = new FileTransferException(
+          FileTransferException.Reason.CANCELLED, "topic '" + topic + "' was purged on this node");
+      List<BlobEntry> purged =
+          store.all().stream().filter(entry -> isOnTopic.test(entry.id)).toList();
+      purged.forEach(entry -> entry.isWanted = false);
+      store.clearLosses(topic);
+      offerer.endWaits(isOnTopic, cause);
+      return endTransfers(topic::equals, cause).compose(ended -> {
+        // A fetch that has begun since then would go on with an entry that is gone.
+        var unused = fetcher.endAll(isOnTopic, cause);
+        return Future.all(purged.stream().map(store::remove).toList()).mapEmpty();
+      });
+    });
+  }
+
+  private Future<?> endTransfers(Predicate<String> topics, Throwable cause) {
+    List<Future<Void>> ends = new ArrayList<>();
+    List.copyOf(uploads).stream()
+        .filter(one -> topics.test(one.topic()))
+        .forEach(one -> ends.add(close(one, cause)));
+    ends.add(fetcher.endAll(id -> topics.test(id.topic()), cause));
+    return Future.join(ends);
+  }
+
+  /** Fails all transfers. Completes when they have left the disk. */
+  Future<?> stop() {
+    isStopped = true;
+    replicator.stop();
+    offerer.stop();
+    return endTransfers(topic -> true, node.stopped());
+  }
+}

@@ -1,0 +1,331 @@
+package io.fencewire.service.blob;
+
+import io.fencewire.common.BoundedMap;
+import io.fencewire.protocol.wire.BlobId;
+import io.fencewire.protocol.wire.ByteReader;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.StateFileCodec;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.protocol.wire.WireException;
+import io.fencewire.service.blob.BlobEntry.Content;
+import io.fencewire.storage.file.FileKind;
+import io.fencewire.storage.file.SnapshotFile;
+import io.fencewire.storage.file.StorageDirectory;
+import io.fencewire.storage.journal.DiskJournal;
+import io.fencewire.storage.journal.JournalRecord;
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The entries of a node and their files. It saves what it is told, and {@link BlobSweeper} decides what is deleted. */
+final class BlobStore {
+  /** The limit of entries, with or without content. */
+  static final int ENTRIES_MAX = 50_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(BlobStore.class);
+  private static final String LOSSES = "blobs.state";
+  private static final int LOSS_TOPICS_MAX = 1_024;
+  private static final int SCAN_BYTES = 1 << 20;
+
+  private final BlobContext node;
+  private final Callable<BlobVerticle.Scratch> scratchFactory;
+  private final Map<BlobId, BlobEntry> entries = new LinkedHashMap<>();
+  // The saves that have not begun. A change until then needs no further one.
+  private final Map<BlobEntry, Promise<Void>> unsaved = new LinkedHashMap<>();
+  // For each topic, how many own files were deleted without a copy and are not accepted as lost.
+  private final Map<String, Long> losses = new BoundedMap<>(LOSS_TOPICS_MAX, true);
+  private BlobVerticle.@Nullable Scratch scratch;
+  private boolean isSaving;
+  private volatile boolean isClosed;
+  private long usedBytes;
+
+  BlobStore(BlobContext node, Callable<BlobVerticle.Scratch> scratchFactory) {
+    this.node = node;
+    this.scratchFactory = scratchFactory;
+  }
+
+  /**
+   * Reads the entries, and deletes what a crash has left without one. Blocks, and runs before any other method.
+   *
+   * @return the last stored batches, whose entries a crash may have lost
+   */
+  List<JournalRecord> load(DiskJournal journal) throws IOException {
+    Set<String> files = new TreeSet<>(journal.disk().names());
+    Set<String> stems = new HashSet<>();
+    for (String name : files) {
+      BlobEntry entry = FileKind.BLOB_ENTRY.matches(name)
+          ? journal.guard().snapshot(name).read(BlobEntry::decode)
+          : null;
+      if (entry != null) {
+        stems.add(entry.stem);
+        entries.put(entry.id, entry);
+        setContent(entry, contentOnDisk(journal.disk(), entry, files));
+      }
+    }
+    for (String name : files) {
+      if (name.endsWith(BlobUpload.SUFFIX)
+          || (FileKind.BLOB_DATA.matches(name)
+              && !stems.contains(name.substring(0, name.indexOf('.'))))) {
+        journal.disk().delete(name);
+      }
+    }
+    Map<String, Long> saved = files.contains(LOSSES)
+        ? journal.guard().snapshot(LOSSES).read(BlobStore::decodeLosses)
+        : null;
+    losses.putAll(Objects.requireNonNullElse(saved, Map.of()));
+    return entries.isEmpty() ? List.of() : journal.recover(SCAN_BYTES).newest();
+  }
+
+  /** A backup may lack one of the files, or have a short one. Such content counts as a part, which is verified before use. */
+  private static Content contentOnDisk(StorageDirectory disk, BlobEntry entry, Set<String> files)
+      throws IOException {
+    String content = entry.stem + BlobFile.CONTENT;
+    String hashes = entry.stem + BlobFile.HASHES;
+    if (!files.contains(content)) {
+      return files.contains(entry.stem + BlobFile.PARTIAL) ? Content.PARTIAL : Content.NONE;
+    }
+    disk.delete(entry.stem + BlobFile.PARTIAL);
+    return files.contains(hashes)
+            && disk.size(hashes) == new BlobLayout(entry.id.size()).hashBytes()
+            && disk.size(content) == entry.id.size()
+        ? Content.COMPLETE
+        : Content.PARTIAL;
+  }
+
+  /** The directory. A temporary one is created on its first use. Blocks. */
+  synchronized StorageDirectory disk() throws IOException {
+    if (isClosed) {
+      throw node.stopped();
+    }
+    DiskJournal journal = node.journal();
+    if (journal != null) {
+      return journal.disk();
+    }
+    if (scratch == null) {
+      try {
+        scratch = scratchFactory.call();
+      } catch (Exception problem) {
+        throw new IOException(
+            "this node has no storage.directory, and can't create a temporary one: " + problem,
+            problem);
+      }
+    }
+    return scratch.disk();
+  }
+
+  /** Blocks. */
+  BlobFile file(BlobEntry entry) throws IOException {
+    return new BlobFile(disk(), entry);
+  }
+
+  // Entries.
+
+  @Nullable
+  BlobEntry find(BlobId id) {
+    return entries.get(id);
+  }
+
+  BlobEntry findOrAdd(BlobId id) {
+    return entries.computeIfAbsent(id, same -> {
+      BlobEntry entry = new BlobEntry(id);
+      entry.timeMillis = node.wallMillis();
+      entry.usedAt = node.now();
+      return entry;
+    });
+  }
+
+  /** Whether it has not been removed. */
+  boolean has(BlobEntry entry) {
+    return entry.equals(entries.get(entry.id));
+  }
+
+  /** A copy of the list of all entries. */
+  List<BlobEntry> all() {
+    return List.copyOf(entries.values());
+  }
+
+  int size() {
+    return entries.size();
+  }
+
+  long usedBytes() {
+    return usedBytes;
+  }
+
+  void setContent(BlobEntry entry, Content content) {
+    if (has(entry)) {
+      usedBytes -= entry.usedBytes();
+      entry.content = content;
+      usedBytes += entry.usedBytes();
+    }
+  }
+
+  /** Keeps an entry and its content until {@link #release}. */
+  void acquire(BlobEntry entry) {
+    entry.users++;
+  }
+
+  void release(BlobEntry entry) {
+    entry.usedAt = node.now();
+    if (--entry.users == 0
+        && entry.references.isEmpty()
+        && entry.content == Content.NONE
+        && !entry.isWanted) {
+      removeInBackground(entry);
+    }
+  }
+
+  /** Saves an entry as it is when its turn comes. */
+  Future<Void> save(BlobEntry entry) {
+    if (node.journal() == null) {
+      return Future.succeededFuture();
+    }
+    Future<Void> saved =
+        unsaved.computeIfAbsent(entry, same -> Promise.promise()).future();
+    saveNext();
+    return saved;
+  }
+
+  /** The same without a wait. The directory's guard retries a failure, and health shows it. */
+  void saveInBackground(BlobEntry entry) {
+    save(entry).onFailure(problem -> node.failures().report("save the entry of a file", problem));
+  }
+
+  private void saveNext() {
+    if (isSaving || unsaved.isEmpty()) {
+      return;
+    }
+    BlobEntry entry = unsaved.keySet().iterator().next();
+    Promise<Void> saved = Objects.requireNonNull(unsaved.remove(entry));
+    byte[] content = has(entry) ? entry.encode() : null;
+    isSaving = true;
+    node.inOrder(() -> {
+          if (content != null && !isClosed) {
+            snapshot(entry.fileName()).writeOrKeep(content);
+          }
+        })
+        .onComplete(end -> {
+          isSaving = false;
+          saveNext();
+          saved.handle(end);
+        });
+  }
+
+  private SnapshotFile snapshot(String name) {
+    return Objects.requireNonNull(node.journal()).guard().snapshot(name);
+  }
+
+  /** Deletes an entry's content, and fetches it no more. The entry stays while its messages do. */
+  Future<Void> evict(BlobEntry entry) {
+    countLoss(entry, "evicted");
+    setContent(entry, Content.NONE);
+    entry.isWanted = false;
+    entry.isOwed = false;
+    // The deletion comes first, because a full disk can't save the entry.
+    return node.inOrder(() -> file(entry).delete()).onSuccess(deleted -> saveInBackground(entry));
+  }
+
+  /** Deletes an entry and its content. */
+  Future<Void> remove(BlobEntry entry) {
+    boolean hasContent = entry.content != Content.NONE;
+    setContent(entry, Content.NONE);
+    if (!entries.remove(entry.id, entry)) {
+      return Future.succeededFuture();
+    }
+    return node.inOrder(() -> {
+      if (hasContent || node.journal() != null) {
+        file(entry).delete();
+      }
+      if (node.journal() != null) {
+        snapshot(entry.fileName()).delete();
+      }
+    });
+  }
+
+  /** The same without a wait. The next start deletes what a failure leaves. */
+  void removeInBackground(BlobEntry entry) {
+    remove(entry).onFailure(problem -> {
+      if (!isClosed) {
+        node.failures().report("delete a file's content", problem);
+      }
+    });
+  }
+
+  // Own files that were deleted without a copy.
+
+  /** Remembers for the next flush that this content is about to go, if it is own and has no copy. */
+  void countLoss(BlobEntry entry, String how) {
+    if (entry.isOwed
+        && entry.holders.isEmpty()
+        && entry.id.author().equals(node.self())
+        && !entry.references.isEmpty()) {
+      LOG.info(
+          "{}: {} is {}, and no other node has confirmed a copy",
+          node.settings().node(),
+          entry.id,
+          how);
+      losses.merge(entry.id.topic(), 1L, Long::sum);
+      saveLosses();
+    }
+  }
+
+  /** How many there are on a topic, or with null on all. */
+  long losses(@Nullable String topic) {
+    return topic != null
+        ? losses.getOrDefault(topic, 0L)
+        : losses.values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  void clearLosses(@Nullable String topic) {
+    if (losses.keySet().removeIf(one -> topic == null || one.equals(topic))) {
+      saveLosses();
+    }
+  }
+
+  private void saveLosses() {
+    if (node.journal() == null) {
+      return;
+    }
+    ByteWriter out = StateFileCodec.begin(FileKind.BLOB_LOSSES.magic());
+    losses.forEach((topic, count) -> {
+      TopicMessage.encode(topic, out);
+      out.u64(count);
+    });
+    byte[] content = StateFileCodec.finish(out);
+    node.inOrder(() -> snapshot(LOSSES).writeOrKeep(content))
+        .onFailure(problem -> node.failures().report("save " + LOSSES, problem));
+  }
+
+  static Map<String, Long> decodeLosses(byte[] file) throws WireException {
+    ByteReader in = StateFileCodec.open(file, FileKind.BLOB_LOSSES.magic());
+    Map<String, Long> counts = new LinkedHashMap<>();
+    while (in.remaining() > 0) {
+      counts.put(TopicMessage.decode(in), in.u64("number of files"));
+    }
+    return counts;
+  }
+
+  /** Finishes the saves, and deletes a temporary directory. */
+  Future<Void> close() {
+    return Future.join(unsaved.values().stream().map(Promise::future).toList())
+        .transform(saved -> node.inOrder(this::closeDisk));
+  }
+
+  private synchronized void closeDisk() throws IOException {
+    isClosed = true;
+    if (scratch != null) {
+      scratch.close();
+    }
+  }
+}

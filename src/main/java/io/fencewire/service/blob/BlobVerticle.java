@@ -1,0 +1,190 @@
+package io.fencewire.service.blob;
+
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.bus.DiskExecutor;
+import io.fencewire.bus.FileService;
+import io.fencewire.bus.FutureLoops;
+import io.fencewire.bus.HealthRegistry;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.message.BlobMessage;
+import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.DirectMessage;
+import io.fencewire.bus.message.RoleAnswer;
+import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.protocol.wire.BlobId;
+import io.fencewire.service.history.PeerRightsClient;
+import io.fencewire.storage.file.FailureLog;
+import io.fencewire.storage.file.StorageDirectory;
+import io.fencewire.storage.journal.DiskJournal;
+import io.fencewire.storage.journal.JournalRecord;
+import io.vertx.core.Future;
+import io.vertx.core.VerticleBase;
+import io.vertx.core.eventbus.Message;
+import java.io.Closeable;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
+
+/** The file service of one JVM of a node: it assembles the parts, and runs their periodic work. */
+public final class BlobVerticle extends VerticleBase {
+  private static final long SWEEP_MILLIS = 5_000;
+
+  /** A hub looks through its tables soon after its start, when they fill from other hubs, and then ever more rarely. */
+  private static final long DISCOVERY_MIN_MILLIS = 10_000;
+
+  private static final long DISCOVERY_MAX_MILLIS = 600_000;
+
+  /** A stalled disk must not hold the node's stop. */
+  private static final long STOP_MILLIS = 10_000;
+
+  private final BlobSettings settings;
+  private final @Nullable DiskJournal journal;
+  private final Callable<Scratch> scratchFactory;
+  private Supplier<Future<?>> shutdown = Future::succeededFuture;
+  private Future<?> sweeping = Future.succeededFuture();
+
+  /** A directory that is deleted when it is closed. */
+  public interface Scratch extends Closeable {
+    StorageDirectory disk();
+  }
+
+  /**
+   * Creates the service.
+   *
+   * @param journal null without a directory
+   * @param scratchFactory makes the directory for content in that case, when it is first needed
+   */
+  public BlobVerticle(
+      BlobSettings settings, @Nullable DiskJournal journal, Callable<Scratch> scratchFactory) {
+    this.settings = settings;
+    this.journal = journal;
+    this.scratchFactory = scratchFactory;
+  }
+
+  @Override
+  public Future<?> start() {
+    LongSupplier nanoTime = RuntimeEnvironment.of(vertx).nanoTime();
+    BlobContext node = new BlobContext(
+        context,
+        new NodeBus(vertx, settings.node()),
+        settings,
+        journal,
+        new DiskExecutor(vertx),
+        journal == null ? new FailureLog(settings.node(), nanoTime) : journal.failures(),
+        nanoTime.getAsLong());
+    BlobStore store = new BlobStore(node, scratchFactory);
+    DiskJournal disk = journal;
+    Future<List<JournalRecord>> loaded =
+        disk == null ? Future.succeededFuture(List.of()) : node.onDisk(() -> store.load(disk));
+    return loaded.compose(recent -> begin(node, store, recent));
+  }
+
+  private Future<?> begin(BlobContext node, BlobStore store, List<JournalRecord> recent) {
+    PeerNetwork peers = PeerNetwork.of(vertx, settings.node());
+    PeerRightsClient rights = new PeerRightsClient(node.bus(), peers);
+    BlobClient client = new BlobClient(node, peers, rights);
+    ReferenceTracker references = new ReferenceTracker(node, store);
+    BlobSweeper sweeper = new BlobSweeper(node, store, references);
+    BlobFetcher fetcher = new BlobFetcher(node, store, sweeper, client);
+    BlobReplicator replicator = new BlobReplicator(node, store, fetcher);
+    BlobOfferer offerer = new BlobOfferer(node, store, client);
+    BlobServer server = new BlobServer(
+        node, store, fetcher, replicator, references, client, rights, offerer::check);
+    BlobService service =
+        new BlobService(node, store, sweeper, fetcher, replicator, offerer, server);
+
+    Consumer<BlobEntry> check = entry -> {
+      replicator.check(entry);
+      offerer.check(entry);
+    };
+    references.onReference(check);
+    recent.forEach(references::recovered);
+    store.all().forEach(check);
+    if (journal != null) {
+      journal.onBatch(references::added);
+      discoverAfter(DISCOVERY_MIN_MILLIS, node, references);
+    }
+    vertx.setPeriodic(SWEEP_MILLIS, due -> {
+      if (store.size() > 0 && sweeping.isComplete()) {
+        sweeping = sweeper
+            .sweep()
+            .onFailure(problem -> node.failures().report("delete old files", problem));
+      }
+    });
+    Runnable removeHealthCheck =
+        node.bus().health().add(HealthRegistry.Subject.WRITE, service::refusals);
+    FileService.all(vertx).put(settings.node(), service);
+    shutdown = () -> {
+      FileService.all(vertx).remove(settings.node());
+      removeHealthCheck.run();
+      return service.stop().transform(stopped -> store.close());
+    };
+    peers.onEvent(rights::onEvent);
+    return Future.all(
+        peers.handle(BlobId.REQUEST_TOPIC, server::handle),
+        node.bus()
+            .listen(
+                node.bus().addresses().files(node.bus().jvm()),
+                message -> heard(message, server, service))
+            .completion());
+  }
+
+  private void discoverAfter(long millis, BlobContext node, ReferenceTracker references) {
+    vertx.setTimer(
+        millis,
+        due -> (node.isHub() ? references.discover() : Future.<Void>succeededFuture())
+            .onFailure(problem -> node.failures().report("look for files in tables", problem))
+            .onComplete(end ->
+                discoverAfter(Math.min(DISCOVERY_MAX_MILLIS, 2 * millis), node, references)));
+  }
+
+  private static void heard(Message<BusRecord> message, BlobServer server, BlobService service) {
+    Future<? extends BusRecord> reply;
+    if (message.body() instanceof BlobMessage.SiblingRequest request) {
+      reply =
+          server.handle(request).map(answer -> DirectMessage.Handled.of(BlobCodec.encode(answer)));
+    } else if (message.body() instanceof SyncMessage.AwaitCopies flush) {
+      reply = service.flush(flush);
+    } else {
+      reply = Future.succeededFuture(metrics(service.usageNow()));
+    }
+    reply.onComplete(
+        answer -> NodeBus.answer(message, answer),
+        problem -> NodeBus.fail(message, 0, BlobContext.describe(problem)));
+  }
+
+  private static RoleAnswer.RoleStats metrics(FileService.Usage usage) {
+    return new RoleAnswer.RoleStats(
+        Map.of(
+            "max_bytes",
+            usage.maxBytes(),
+            "bytes",
+            usage.usedBytes(),
+            "known",
+            usage.files(),
+            "fetching",
+            usage.fetching()),
+        Map.of(
+            "fetched_bytes",
+            usage.fetchedBytes(),
+            "served_bytes",
+            usage.servedBytes(),
+            "corrupt_chunks",
+            usage.corruptChunks()));
+  }
+
+  @Override
+  public Future<?> stop() {
+    Future<?> stopped = shutdown
+        .get()
+        .onFailure(problem -> LoggerFactory.getLogger(BlobVerticle.class)
+            .warn("{}: failed to close the file service", settings.node(), problem));
+    return FutureLoops.awaitAtMost(vertx, stopped, STOP_MILLIS);
+  }
+}

@@ -1,0 +1,327 @@
+package io.fencewire.service.blob;
+
+import io.fencewire.api.FileReference;
+import io.fencewire.bus.DeadLetterSource;
+import io.fencewire.bus.ReaderOffsets;
+import io.fencewire.bus.TableService;
+import io.fencewire.bus.message.BlobMessage;
+import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.bus.message.Letter;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
+import io.fencewire.peer.Role;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.BlobId;
+import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.EnvelopeFormat;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.service.blob.BlobEntry.Reference;
+import io.fencewire.service.blob.BlobRetentionPolicy.MessageState;
+import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.journal.DiskJournal;
+import io.fencewire.storage.journal.JournalRecord;
+import io.fencewire.storage.journal.RetentionClass;
+import io.fencewire.storage.journal.StorageRules;
+import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the references to files among the node's messages, table values and dead letters, and records them in the entries. */
+final class ReferenceTracker {
+  private static final long TIMEOUT_MILLIS = 10_000;
+
+  /** Every reference starts with this. A test of it is all that other messages cost. */
+  private static final byte[] PREFIX = "{\"fwfile\":".getBytes(StandardCharsets.US_ASCII);
+
+  private static final Batch.RangeCopier<Boolean> HAS_PREFIX = ReferenceTracker::hasPrefix;
+
+  private final BlobContext node;
+  private final BlobStore store;
+  private Consumer<BlobEntry> listener = entry -> {};
+
+  /** A reference, and where it was found. */
+  private record Found(BlobId id, String name, Reference reference, long timeMillis) {}
+
+  ReferenceTracker(BlobContext node, BlobStore store) {
+    this.node = node;
+    this.store = store;
+  }
+
+  /** Sets who is told of each entry that has gained a reference. */
+  void onReference(Consumer<BlobEntry> next) {
+    listener = next;
+  }
+
+  private static boolean hasPrefix(byte[] bytes, int from, int to) {
+    int start = to - from >= EnvelopeFormat.EMPTY_SIZE && bytes[from] == EnvelopeFormat.FIRST_BYTE
+        ? from
+            + EnvelopeFormat.EMPTY_SIZE
+            + (bytes[from + EnvelopeFormat.EMPTY_SIZE - 2] & 0xff)
+            + ((bytes[from + EnvelopeFormat.EMPTY_SIZE - 1] & 0xff) << 8)
+        : from;
+    return to - start >= PREFIX.length
+        && Arrays.equals(bytes, start, start + PREFIX.length, PREFIX, 0, PREFIX.length);
+  }
+
+  /** Null for any other body. Any node can publish any bytes. */
+  private static @Nullable Found parse(
+      String topic, byte[] body, Supplier<Reference> reference, long timeMillis) {
+    if (!hasPrefix(body, 0, body.length) || TopicMessage.isInternal(topic)) {
+      return null;
+    }
+    try {
+      FileReference file = FileReference.codec().decode(Buffer.buffer(EnvelopeFormat.strip(body)));
+      return new Found(
+          new BlobId(topic, file.author(), file.size(), Bytes.parse(file.hash())),
+          file.name(),
+          reference.get(),
+          timeMillis);
+    } catch (IllegalArgumentException malformed) {
+      return null;
+    }
+  }
+
+  private @Nullable Found parse(Batch batch, int index, long timeMillis) {
+    return !batch.message(index, HAS_PREFIX) || !batch.verdicts().isAccepted(index)
+        ? null
+        : parse(
+            batch.topic(),
+            batch.message(index),
+            () -> new Reference(
+                new MessageId(batch.log(), batch.first() + index),
+                batch.number(),
+                Bytes.wrap(batch.digest(node.settings().network())),
+                batch.issuer()),
+            timeMillis);
+  }
+
+  // Messages.
+
+  /** The journal has taken a batch. This runs on gossip's thread. */
+  void added(Batch batch, long ageMillis, RetentionClass retentionClass) {
+    for (int index = 0; index < batch.count(); index++) {
+      if (batch.message(index, HAS_PREFIX)) {
+        node.bus()
+            .run(
+                node.context(),
+                () -> recordAll(
+                    batch,
+                    node.wallMillis() - ageMillis,
+                    topic -> retentionClass != RetentionClass.OTHERS || retainsAll()));
+        return;
+      }
+    }
+  }
+
+  /** Looks through a batch that was stored before this start. */
+  void recovered(JournalRecord stored) {
+    recordAll(stored.batch(), stored.time(), this::retains);
+  }
+
+  private void recordAll(Batch batch, long timeMillis, Predicate<String> isRetained) {
+    for (int index = 0; index < batch.count(); index++) {
+      Found found = parse(batch, index, timeMillis);
+      if (found != null) {
+        record(found, isRetained.test(batch.topic()));
+      }
+    }
+  }
+
+  /** Whether a topic's files are kept here. In an open network, a full node keeps those of strangers only if they name it. */
+  boolean retains(String topic) {
+    DiskJournal journal = node.journal();
+    StorageRules rules = node.settings().storage().rules();
+    return journal != null
+        && (retainsAll()
+            || rules.retentionClass(topic) != null
+            || rules.hasTable(topic)
+            || journal.lastUses().containsKey(topic));
+  }
+
+  private boolean retainsAll() {
+    return !node.policy().isOpen() || node.isEdge();
+  }
+
+  private void record(Found found, boolean isRetained) {
+    if (store.find(found.id) == null && !isRetained) {
+      return;
+    }
+    if (store.find(found.id) == null && store.size() >= BlobStore.ENTRIES_MAX) {
+      node.failures()
+          .report(
+              "keep a file",
+              "this node knows " + BlobStore.ENTRIES_MAX + " files, which is the limit");
+      return;
+    }
+    record(store.findOrAdd(found.id), found, isRetained && node.isHub());
+  }
+
+  private void record(BlobEntry entry, Found found, boolean wantsCopy) {
+    boolean isFirst = entry.references.isEmpty();
+    if (entry.add(found.reference)) {
+      if (isFirst || found.timeMillis >= entry.timeMillis) {
+        entry.timeMillis = found.timeMillis;
+        entry.name = found.name;
+      }
+      entry.usedAt = node.now();
+      entry.isWanted |= wantsCopy;
+      store.saveInBackground(entry);
+      listener.accept(entry);
+    }
+  }
+
+  /** The entry that this message refers to; null if the node does not store such a message. */
+  Future<@Nullable BlobEntry> lookUp(DiskJournal journal, BlobId id, MessageId message) {
+    BlobEntry known = store.find(id);
+    if (known != null && known.hasReference(message)) {
+      return Future.succeededFuture(known);
+    }
+    return node.onDisk(() -> read(journal, message)).map(found -> {
+      if (found == null
+          || !found.id.equals(id)
+          || (store.find(id) == null && store.size() >= BlobStore.ENTRIES_MAX)) {
+        return null;
+      }
+      BlobEntry entry = store.findOrAdd(id);
+      record(entry, found, false);
+      return entry;
+    });
+  }
+
+  private @Nullable Found read(DiskJournal journal, MessageId message) throws IOException {
+    BatchStore.BatchMark mark = journal.find(message);
+    List<BatchStore.StoredBatch> batches = mark == null
+        ? List.of()
+        : journal.read(List.of(new LogRange(message.log(), mark.number(), mark.number())), 1);
+    if (batches.isEmpty()) {
+      return null;
+    }
+    Batch batch = batches.get(0).batch();
+    long index = message.number() - batch.first();
+    return index < 0 || index >= batch.count()
+        ? null
+        : parse(batch, (int) index, node.wallMillis() - batches.get(0).age());
+  }
+
+  /** Tells where messages are now. It asks the journal once for each log. */
+  static Function<MessageId, MessageState> states(DiskJournal journal) {
+    Map<LogId, RangeSet> stored = new HashMap<>();
+    return message -> {
+      // The floor is read first. Else a message that is added and evicted in between would be in
+      // neither.
+      boolean isPassed = journal.floorOf(message.log()).message() >= message.number();
+      if (stored.computeIfAbsent(message.log(), journal::storedMessages).has(message.number())) {
+        return MessageState.STORED;
+      }
+      return isPassed ? MessageState.REMOVED : MessageState.UNLISTED;
+    };
+  }
+
+  // Table values, dead letters and refusing rules.
+
+  /** Records the references in the open tables and the dead letters. Those may have come from another hub without their messages. */
+  Future<Void> discover() {
+    return scan(topic -> true, false).map(all -> {
+      all.forEach(found -> record(found, true));
+      return null;
+    });
+  }
+
+  /** Those of these entries that a table value or a dead letter refers to. */
+  Future<Set<BlobId>> pinned(Collection<BlobEntry> entries) {
+    Set<String> topics =
+        entries.stream().map(entry -> entry.id.topic()).collect(Collectors.toSet());
+    return scan(topics::contains, true)
+        .map(all -> all.stream().map(Found::id).collect(Collectors.toSet()));
+  }
+
+  private Future<List<Found>> scan(Predicate<String> topics, boolean readsClosed) {
+    TableService tables = TableService.all(node.vertx()).get(node.settings().node());
+    ReaderOffsets readers = ReaderOffsets.all(node.vertx()).get(node.settings().node());
+    long wall = node.wallMillis();
+    return node.onDisk(() -> {
+      List<@Nullable Found> all = new ArrayList<>();
+      if (tables != null) {
+        tables.forEachBatch(
+            topics,
+            readsClosed,
+            kept -> kept.marks().stream()
+                .filter(mark -> !mark.isRemoved() && kept.batch().message(mark.index(), HAS_PREFIX))
+                .forEach(mark -> all.add(parse(
+                    kept.batch(), mark.index(), Math.min(wall, kept.batch().time())))));
+      }
+      if (readers instanceof DeadLetterSource letters) {
+        letters.forEachLetter((letter, topic) -> {
+          if (topics.test(topic)) {
+            all.add(parse(
+                topic,
+                letter.body().unwrap(),
+                () -> referenceOf(letter),
+                Math.min(wall, letter.time())));
+          }
+        });
+      }
+      return all.stream().flatMap(Stream::ofNullable).toList();
+    });
+  }
+
+  private static Reference referenceOf(Letter letter) {
+    Letter.Proof proof = letter.proof();
+    return new Reference(
+        letter.id(),
+        0,
+        proof == null ? Bytes.EMPTY : proof.digest(),
+        proof == null ? null : proof.issuer());
+  }
+
+  /** Those of these entries that a table value, a dead letter or a refusing rule needs. */
+  Future<Set<BlobId>> needed(Collection<BlobEntry> entries) {
+    Map<Position, BlobId> underRule = new LinkedHashMap<>();
+    Set<BlobId> needed = new HashSet<>();
+    for (BlobEntry entry : entries) {
+      if (node.settings().backpressure(entry.id.topic()) != null) {
+        entry.references.forEach(one ->
+            underRule.put(new Position(one.id().log(), one.batch(), one.id().number()), entry.id));
+        if (entry.isOwed && node.settings().keepsUncopied(entry.id.topic())) {
+          needed.add(entry.id);
+        }
+      }
+    }
+    Future<List<Position>> backlog = underRule.isEmpty() || node.journal() == null
+        ? Future.succeededFuture(List.of())
+        : node.bus()
+            .askHere(
+                node.bus().addresses().role(Role.GOSSIP),
+                new BlobMessage.AskBacklog(List.copyOf(underRule.keySet())),
+                TIMEOUT_MILLIS,
+                BlobMessage.Backlog.class)
+            .map(BlobMessage.Backlog::messages);
+    // In this order, because a message leaves the backlog after it has become a dead letter.
+    return backlog.compose(messages -> {
+      messages.forEach(message -> needed.add(underRule.get(message)));
+      return pinned(entries).map(pinned -> {
+        needed.addAll(pinned);
+        return needed;
+      });
+    });
+  }
+}

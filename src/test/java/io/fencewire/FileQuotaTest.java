@@ -1,0 +1,233 @@
+package io.fencewire;
+
+import static io.fencewire.FileFixture.TOPIC;
+import static io.fencewire.FileFixture.assertFetches;
+import static io.fencewire.FileFixture.copyAt;
+import static io.fencewire.FileFixture.failure;
+import static io.fencewire.FileFixture.files;
+import static io.fencewire.FileFixture.publish;
+import static io.fencewire.FileFixture.publishing;
+import static io.fencewire.FileFixture.storedNames;
+import static io.fencewire.PrivateNetworkFixture.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fencewire.api.FilePublishOptions;
+import io.fencewire.api.FileReference;
+import io.fencewire.api.FileTransferException;
+import io.fencewire.api.FileTransferException.Reason;
+import io.fencewire.api.Key;
+import io.fencewire.api.Latest;
+import io.fencewire.api.NotReplicatedException;
+import io.fencewire.api.PublishOptions;
+import io.fencewire.api.ReaderAdmin;
+import io.fencewire.api.ReaderOptions;
+import io.fencewire.storm.Patience;
+import io.vertx.core.Future;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What the quota of files evicts and keeps, on real nodes. Three files of the tests fill it. */
+class FileQuotaTest {
+  private static final int SIZE = 340_000;
+  private static final Duration LONG = Duration.ofSeconds(30);
+
+  @TempDir
+  Path folder;
+
+  private FileFixture net;
+
+  @BeforeEach
+  void open() {
+    net = new FileFixture(folder);
+  }
+
+  @AfterEach
+  void close() {
+    net.close();
+  }
+
+  private FencewireOptions small(String name) {
+    return net.stored(name).set("files.maxBytes", "1MiB");
+  }
+
+  private static JsonArray refusing(JsonObject... readers) {
+    return JsonArray.of(JsonObject.of(
+        "topic", TOPIC, "keep", "4MiB", "whenFull", "refuse", "readers", JsonArray.of((Object[])
+            readers)));
+  }
+
+  private static void assertRefuses(Node node) {
+    FileTransferException refusal =
+        failure(publishing(node, "more", SIZE, new FilePublishOptions()));
+    assertThat(refusal.reason()).isEqualTo(Reason.QUOTA);
+    assertThat(refusal).hasMessageContainingAll("files.maxBytes is 1048576 bytes", "needed by");
+  }
+
+  private static void awaitRoom(Node node) {
+    Patience.until(
+        () -> await(publishing(node, "more", SIZE, new FilePublishOptions())
+            .future()
+            .map(true)
+            .otherwise(false)),
+        () -> "there is no room");
+  }
+
+  @Test
+  void cachedContentGoesFirstAndThenTheOldest() {
+    Node other = net.start(net.options("other"));
+    Node node = net.start(small("node").set("gossip.edge", true), other);
+    publish(node, "old", SIZE);
+    publish(node, "new", SIZE);
+    assertFetches(node, publish(other, "cached", SIZE));
+    Patience.until(() -> storedNames(node).size() == 3, () -> "not stored");
+
+    publish(node, "newer", SIZE);
+    assertThat(storedNames(node)).containsExactlyInAnyOrder("old", "new", "newer");
+    publish(node, "newest", SIZE);
+    assertThat(storedNames(node)).containsExactlyInAnyOrder("new", "newer", "newest");
+    assertThat(net.onDisk("node", ".content")).hasSize(3);
+
+    assertThat(failure(publishing(node, "huge", 1_100_000, new FilePublishOptions())))
+        .hasMessageContaining("exceeds files.maxBytes");
+    assertThat(
+            failure(files(node).fetch(publish(other, "huge", 1_100_000), folder.resolve("huge"))))
+        .hasMessageContaining("exceeds files.maxBytes");
+    assertThat(storedNames(node)).hasSize(3);
+  }
+
+  @Test
+  @Tag("slow")
+  void aTableValueStaysAlsoWhileItsTableIsClosed() {
+    Node node = net.start(small("node"));
+    Latest<FileReference> table = files(node).references().latest(file -> Key.of(file.name()));
+    List.of("a", "b", "c").forEach(name -> publish(node, name, SIZE));
+    Patience.until(() -> table.keys().size() == 3, () -> "the table lacks values");
+    assertRefuses(node);
+
+    publish(node, "b", 10);
+    Patience.until(() -> table.get("b").size() == 10, () -> "the table lacks the change");
+    await(node.close());
+    Node restarted = net.start(small("node"));
+    publish(restarted, "d", SIZE);
+
+    assertThat(storedNames(restarted)).containsExactlyInAnyOrder("a", "b", "c", "d");
+  }
+
+  @Test
+  @Tag("slow")
+  void aDeadLetterStaysUntilItIsDiscarded() {
+    Node node = net.start(small("node"));
+    await(files(node)
+        .references()
+        .read(
+            "player",
+            new ReaderOptions().setMaxAttempts(1),
+            message -> Future.failedFuture("no screen")));
+    ReaderAdmin player = files(node).references().reader("player");
+    List.of("a", "b", "c").forEach(name -> publish(node, name, SIZE));
+    Patience.until(() -> await(player.deadLetters()).size() == 3, () -> "no dead letters");
+    assertRefuses(node);
+
+    await(player.discardAll());
+
+    awaitRoom(node);
+  }
+
+  @Test
+  @Tag("slow")
+  void aFullHubKeepsWhatItsReaderHasNotHandledAndSaysSo() {
+    Node hub =
+        net.start(small("hub").set("gossip.retention", refusing(JsonObject.of("name", "archive"))));
+    Node device = net.start(net.stored("device").set("gossip.edge", true), hub);
+    List.of("a", "b", "c")
+        .forEach(name -> await(publishing(device, name, SIZE, copyAt(hub, LONG)).future()));
+
+    assertThatThrownBy(() -> await(
+            publishing(device, "d", SIZE, copyAt(hub, Duration.ofSeconds(3))).future()))
+        .isInstanceOf(NotReplicatedException.class)
+        .hasMessageContainingAll("has 0 of 1 copies", "files.maxBytes");
+    PublishOptions atHub = new PublishOptions().setReplicas(hub.identity());
+    assertThatThrownBy(() -> await(device.network().flush(atHub.setTimeout(Duration.ofSeconds(1)))))
+        .as("a flush of all topics")
+        .isInstanceOf(NotReplicatedException.class);
+    assertThat(await(hub.health()).toJson().encode()).contains("can't be stored", "files.maxBytes");
+
+    List<String> handled = new CopyOnWriteArrayList<>();
+    await(files(hub)
+        .references()
+        .read(
+            "archive",
+            new ReaderOptions().setBackoff(Duration.ofMillis(200), Duration.ofMillis(200)),
+            message -> files(hub)
+                .fetch(message.body(), folder.resolve("archived"))
+                .future()
+                .onSuccess(done -> handled.add(message.body().name()))));
+
+    await(files(device).flush(atHub.setTimeout(LONG)));
+    Patience.until(() -> handled.equals(List.of("a", "b", "c", "d")), handled::toString);
+    assertThat(storedNames(hub)).containsExactlyInAnyOrder("b", "c", "d");
+  }
+
+  @Test
+  @Tag("slow")
+  void anAuthorWithARefusingRuleKeepsItsFilesUntilAHubHasThem() {
+    FencewireOptions options =
+        small("device").set("gossip.edge", true).set("gossip.retention", refusing());
+    Node offline = net.start(options);
+    List.of("a", "b", "c").forEach(name -> publish(offline, name, SIZE));
+    assertRefuses(offline);
+    await(offline.close());
+
+    Node hub = net.start(net.stored("hub")
+        .set("gossip.retention", JsonArray.of(JsonObject.of("topic", TOPIC, "keep", "1MiB"))));
+    Node device = net.start(options, hub);
+    await(files(device).references().flush());
+
+    awaitRoom(device);
+    assertThat(storedNames(hub)).contains("a", "b", "c");
+  }
+
+  @Test
+  @Tag("slow")
+  void aFlushReportsAFileThatWasEvictedWithoutACopy() {
+    Node offline = net.start(small("device"));
+    List.of("a", "b", "c", "d").forEach(name -> publish(offline, name, SIZE));
+    await(offline.close());
+    Node hub = net.start(net.stored("hub"));
+    Node device = net.start(small("device"), hub);
+    PublishOptions atHub = new PublishOptions().setReplicas(hub.identity());
+
+    for (boolean acceptsLoss : List.of(false, true)) {
+      assertThatThrownBy(() -> await(files(device).flush(atHub.setAcceptLoss(acceptsLoss))))
+          .isInstanceOfSatisfying(
+              NotReplicatedException.class,
+              failure -> assertThat(failure.abandoned()).isEqualTo(1));
+    }
+    await(files(device).flush(atHub));
+    assertThat(storedNames(hub)).containsExactlyInAnyOrder("b", "c", "d");
+  }
+
+  @Test
+  @Tag("slow")
+  void expiryDeletesContentExceptThatOfATableValue() {
+    Node node = net.start(net.stored("node").set("storage.maxAge", "2s"));
+    Latest<FileReference> table = files(node).references().latest(file -> Key.of("current"));
+    publish(node, "old", SIZE);
+    FileReference current = publish(node, "current", SIZE);
+    Patience.until(() -> current.equals(table.get("current")), () -> "the table lacks the value");
+
+    Patience.until(() -> net.onDisk("node", ".content").size() == 1, () -> "the old content stays");
+
+    assertFetches(node, current);
+  }
+}
