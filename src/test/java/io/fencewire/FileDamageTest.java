@@ -79,10 +79,10 @@ class FileDamageTest {
         .contains(FileKind.values())
         .contains(TextFileKind.values());
 
-    // These are parts of an offset file, the prefixes of invitations and owners' keys, and that of
-    // a beacon.
-    Set<String> known =
-        new HashSet<>(Set.of("fwfinish", "fwmarker", "fwinv", "fwowner", "fwroot", "fwln"));
+    // These are parts of an offset file, the prefixes of invitations and owners' keys, that of
+    // a beacon, and the mark of a file's reference.
+    Set<String> known = new HashSet<>(
+        Set.of("fwfinish", "fwmarker", "fwinv", "fwowner", "fwroot", "fwln", "fwfile"));
     Stream.of(FileKind.values()).forEach(kind -> known.add(kind.magic()));
     try (Stream<Path> sources = Files.walk(Path.of("src/main/java"))) {
       for (Path source : sources.filter(Files::isRegularFile).toList()) {
@@ -179,6 +179,7 @@ class FileDamageTest {
     files
         .keySet()
         .removeAll(Set.of(TextFileKind.NODE_KEY, TextFileKind.OWNER_KEY, FileKind.HISTORY));
+    files.remove(FileKind.BLOB_DATA); // its transfer fails
     files.remove(FileKind.SEGMENT_LIST); // only a stop writes it, and a start does without it
     tryAll(List.copyOf(files.keySet()), (kind, copy, vertx) -> {
       WriteFault fault =
@@ -207,6 +208,7 @@ class FileDamageTest {
     PeerNetwork network = node.network();
     SampleFiles.publishAndEvict(node);
     network.publish("orders", Buffer.buffer("order 9"));
+    network.purge("manuals").compose(purged -> SampleFiles.publishFile(node, "photos", 10));
     network.replay("orders").handler(order -> {});
     network.read(
         "orders", "billing", SampleFiles.billing(), order -> Future.failedFuture("no database"));
@@ -220,7 +222,9 @@ class FileDamageTest {
   private static List<FileFault> faults() throws IOException {
     Random random = new Random(SEED);
     List<FileFault> all = new ArrayList<>();
-    for (Map.Entry<Enum<?>, String> one : sample.oneOfEachKind().entrySet()) {
+    Map<Enum<?>, String> files = sample.oneOfEachKind();
+    files.remove(FileKind.BLOB_DATA); // it is verified when it is used, as FileTransferTest shows
+    for (Map.Entry<Enum<?>, String> one : files.entrySet()) {
       all.addAll(FileFault.all(
           one.getKey(),
           one.getValue(),

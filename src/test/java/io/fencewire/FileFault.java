@@ -95,8 +95,10 @@ record FileFault(
           NODES,
           PROFILES,
           HUBS,
+          BLOB_ENTRY,
+          BLOB_LOSSES,
           HISTORY -> 12;
-      case MANIFEST, MEMBER_MARKER -> 0;
+      case BLOB_DATA, MANIFEST, MEMBER_MARKER -> 0;
     };
   }
 

@@ -24,6 +24,7 @@ import io.fencewire.api.ReaderAdmin;
 import io.fencewire.api.ReaderOptions;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -219,13 +220,18 @@ class FileQuotaTest {
 
   @Test
   @Tag("slow")
-  void expiryDeletesContentExceptThatOfATableValue() {
-    Node node = net.start(net.stored("node").set("storage.maxAge", "2s"));
+  void contentEndsWithItsMessageUnlessATableHasThat() {
+    Node node = net.start(net.stored("node")
+        .set(
+            "gossip.retention", JsonArray.of(JsonObject.of("topic", TOPIC + "*", "keep", "1MiB"))));
     Latest<FileReference> table = files(node).references().latest(file -> Key.of("current"));
     publish(node, "old", SIZE);
     FileReference current = publish(node, "current", SIZE);
     Patience.until(() -> current.equals(table.get("current")), () -> "the table lacks the value");
 
+    for (int left = 14; left > 0; left--) {
+      await(node.network().publish(TOPIC + "/thumbnails", Buffer.buffer(new byte[100_000])));
+    }
     Patience.until(() -> net.onDisk("node", ".content").size() == 1, () -> "the old content stays");
 
     assertFetches(node, current);

@@ -257,14 +257,31 @@ class FileTransferTest {
     byte[] intact = Files.readAllBytes(damaged);
     byte[] bytes = intact.clone();
     bytes[bytes.length / 2] ^= 1;
+    await(hub.close());
     Files.write(damaged, bytes);
 
     assertThat(new TreeCheck(folder.resolve("hub")).run(checked -> {}).toString())
         .contains(damaged.getFileName().toString(), TOPIC);
-    assertFetches(net.start(net.options("player").set("gossip.edge", true), hub), file);
+    Node restarted = net.start(net.stored("hub"), author);
+    assertFetches(net.start(net.options("player").set("gossip.edge", true), restarted), file);
 
-    Patience.until(() -> storedNames(hub).equals(List.of("intro")), () -> "the hub has no copy");
+    Patience.until(
+        () -> storedNames(restarted).equals(List.of("intro")), () -> "the hub has no copy");
     assertThat(damaged).hasBinaryContent(intact);
+  }
+
+  @Test
+  void theOnlyCopyOutlivesADamagedEntry() throws IOException {
+    Node author = net.start(net.stored("author"));
+    FileReference file = publish(author, "intro", 500_000);
+    for (int left = 12; left > 0; left--) { // a start looks only through the last messages
+      await(author.network().publish("news", Buffer.buffer(new byte[100_000])));
+    }
+    await(author.close());
+
+    Files.writeString(net.onDisk("author", ".blob").get(0), "garbage");
+
+    assertFetches(net.start(net.options("player"), net.start(net.stored("author"))), file);
   }
 
   @Test

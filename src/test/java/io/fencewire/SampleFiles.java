@@ -4,9 +4,11 @@ import static io.fencewire.PrivateNetworkFixture.await;
 import static io.fencewire.PrivateNetworkFixture.publish;
 import static io.fencewire.PrivateNetworkFixture.table;
 
+import io.fencewire.api.FilePublishOptions;
 import io.fencewire.api.Latest;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.PublishOptions;
+import io.fencewire.api.PublishedFile;
 import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.RoleOptions;
 import io.fencewire.app.check.TextFileKind;
@@ -73,6 +75,7 @@ record SampleFiles(Path root, PeerId hub, PolicyVersion policy, String invitatio
         .setKeyFile(root.resolve("hub.key").toString())
         .setStorageDirectory(root.resolve("hub").toString())
         .set("peers.addressBook", root.resolve("address-book.json").toString())
+        .set("files.maxBytes", "1MiB")
         .set("peers.outbound", 0)
         .set("gossip.linger", "0s")
         .set("gossip.retention", new JsonArray("""
@@ -106,12 +109,22 @@ record SampleFiles(Path root, PeerId hub, PolicyVersion policy, String invitatio
     return done;
   }
 
+  static Future<PublishedFile> publishFile(Node node, String topic, int size) {
+    return node.network()
+        .files(topic)
+        .publish(new MemoryStreams.Source(new byte[size]), new FilePublishOptions())
+        .future();
+  }
+
   private void fill(PrivateNetworkFixture shops) throws IOException {
     Files.writeString(root.resolve("address-book.json"), "{\"version\":1,\"entries\":[]}");
     Node node = shops.start(options());
     addPeer(shops.vertx, node);
     await(publishAndEvict(node));
     await(node.network().purge("weather/radar"));
+    // The second file evicts the first, which has no copy.
+    await(publishFile(node, "manuals", 1 << 20));
+    await(publishFile(node, "manuals", 10));
     publish(node, "orders", "order 1");
     var reader = await(node.network()
         .read(

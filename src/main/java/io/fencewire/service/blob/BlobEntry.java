@@ -27,6 +27,7 @@ final class BlobEntry {
   private static final int WANTED = 1;
   private static final int FOREIGN = 2;
   private static final int OWED = 4;
+  private static final int LOST_REFERENCES = 8;
 
   /** What is on disk. A part takes the quota of the whole. */
   enum Content {
@@ -75,6 +76,9 @@ final class BlobEntry {
   /** Whether this node is its author or that node's gateway, and no hub has confirmed a copy. */
   boolean isOwed;
 
+  /** Whether it replaces a damaged entry, so that stored messages may refer to it although it lists none. */
+  boolean hasLostReferences;
+
   // The rest is not saved.
   Content content = Content.NONE;
 
@@ -122,7 +126,7 @@ final class BlobEntry {
   }
 
   boolean isVoid(Reference reference, Authorizer policy) {
-    return reference.batch != 0
+    return reference.digest.size() > 0
         && policy.isVoid(
             reference.id.log().author(), reference.issuer, id.topic(), reference.digest);
   }
@@ -136,7 +140,10 @@ final class BlobEntry {
     id.encode(out);
     byte[] text = name.getBytes(StandardCharsets.UTF_8);
     out.u16(text.length).bytes(text).u64(timeMillis);
-    out.u8((isWanted ? WANTED : 0) | (isForeign ? FOREIGN : 0) | (isOwed ? OWED : 0));
+    out.u8((isWanted ? WANTED : 0)
+        | (isForeign ? FOREIGN : 0)
+        | (isOwed ? OWED : 0)
+        | (hasLostReferences ? LOST_REFERENCES : 0));
     out.u16(holders.size());
     holders.forEach(holder -> out.bytes(holder.toBytes()));
     out.u16(references.size());
@@ -161,6 +168,7 @@ final class BlobEntry {
     entry.isWanted = (flags & WANTED) != 0;
     entry.isForeign = (flags & FOREIGN) != 0;
     entry.isOwed = (flags & OWED) != 0;
+    entry.hasLostReferences = (flags & LOST_REFERENCES) != 0;
     for (int left = in.u16("number of holders"); left > 0; left--) {
       entry.holders.add(readPeer(in));
     }

@@ -20,6 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,7 @@ final class BlobFetch implements PieceScheduler.Port {
   private final List<Demand> demands = new ArrayList<>();
   private final Set<PeerId> senders = new LinkedHashSet<>();
   private final Set<Future<?>> diskTasks = new HashSet<>();
+  private final AtomicLong scannedPieces = new AtomicLong();
   private BlobSweeper.@Nullable Reservation reservation;
   private List<PeerId> replicas = List.of();
   private Future<?> listing = Future.succeededFuture();
@@ -243,7 +245,7 @@ final class BlobFetch implements PieceScheduler.Port {
         return Future.succeededFuture(new BitSet());
       }
       store.setContent(entry, Content.PARTIAL);
-      return node.onDisk(() -> store.file(entry).reopen(() -> isEnded));
+      return node.onDisk(() -> store.file(entry).reopen(this::endsScan));
     });
     diskTask(scanned.andThen(end -> {
       phase = Phase.FETCHING;
@@ -255,6 +257,12 @@ final class BlobFetch implements PieceScheduler.Port {
       }
       turn();
     }));
+  }
+
+  /** A scan calls this before each piece, on a disk thread. */
+  private boolean endsScan() {
+    scannedPieces.incrementAndGet();
+    return isEnded;
   }
 
   private void diskTask(Future<?> task) {
@@ -485,7 +493,7 @@ final class BlobFetch implements PieceScheduler.Port {
 
   /** Rises while it advances. A long verification counts, because those who wait can't tell that from a stall. */
   long progress() {
-    return scheduler.receivedBytes() + (phase == Phase.FETCHING ? verifiedAt : node.now());
+    return scheduler.receivedBytes() + scannedPieces.get();
   }
 
   private long advancedAt() {

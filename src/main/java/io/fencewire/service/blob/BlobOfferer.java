@@ -47,6 +47,8 @@ final class BlobOfferer {
   private final Map<BlobEntry, Offer> offers = new LinkedHashMap<>();
   private final Set<CopyWait> waits = new LinkedHashSet<>();
   private List<PeerId> upstream = List.of();
+  // It grows while there is nothing to do, because each tick lists all connections.
+  private long pauseMillis = TICK_MILLIS;
   private int offering;
   private boolean isStopped;
 
@@ -91,12 +93,25 @@ final class BlobOfferer {
   /** Offers this entry upstream while it is owed. */
   void check(BlobEntry entry) {
     if (isOwed(entry) && !isStopped && offers.putIfAbsent(entry, new Offer()) == null) {
-      timer.arm(1, this::tick);
+      tickSoon();
     }
+  }
+
+  private void tickSoon() {
+    pauseMillis = TICK_MILLIS;
+    timer.arm(1, this::tick);
   }
 
   private boolean isOwed(BlobEntry entry) {
     return store.has(entry) && entry.isOwed && !entry.references.isEmpty();
+  }
+
+  /** A new peer may be a hub. It takes a moment until that is known. */
+  void connected() {
+    if (!offers.isEmpty() && pauseMillis > 2 * TICK_MILLIS) {
+      pauseMillis = TICK_MILLIS;
+      timer.arm(TICK_MILLIS, this::tick);
+    }
   }
 
   private void tick() {
@@ -106,7 +121,8 @@ final class BlobOfferer {
     }
     // A failed listing is repeated with the next tick.
     client.topology().onComplete(listed -> {
-      timer.arm(TICK_MILLIS, this::tick);
+      timer.arm(pauseMillis, this::tick);
+      pauseMillis = Math.min(BACKOFF_MAX_MILLIS, 2 * pauseMillis);
       if (listed.succeeded() && !isStopped) {
         offerDue(listed.result().upstream());
       }
@@ -147,7 +163,7 @@ final class BlobOfferer {
             : end.failed() ? BlobContext.describe(end.cause()) : "";
       }
       offer.problem = offer.problem.isEmpty() ? "" : peer.brief() + ": " + offer.problem;
-      timer.arm(1, this::tick);
+      tickSoon();
     });
   }
 

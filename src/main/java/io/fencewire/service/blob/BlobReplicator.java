@@ -44,6 +44,7 @@ final class BlobReplicator {
     private long dueAt;
     private long failedAt = Long.MIN_VALUE / 2;
     private long backoffMillis = BACKOFF_MIN_MILLIS;
+    private long storedBytes;
     private String problem = "";
     private boolean isRefused;
 
@@ -152,6 +153,7 @@ final class BlobReplicator {
     job.demand = null;
     running.remove(job);
     job.problem = problem;
+    job.storedBytes = demand.fetch().storedBytes();
     job.isRefused = isRefused;
     job.failedAt = node.now();
     job.backoffMillis = demand.fetch().receivedBySource().isEmpty() || isRefused
@@ -169,10 +171,10 @@ final class BlobReplicator {
         .sum();
   }
 
-  /** Why the last attempt has failed; empty if it has not. */
+  /** Why the last attempt has failed; empty if it has not, or if the present one has got further. */
   String problem(BlobEntry entry) {
     Job job = jobs.get(entry);
-    return job == null || (job.demand != null && job.demand.fetch().storedBytes() > 0)
+    return job == null || (job.demand != null && job.demand.fetch().storedBytes() > job.storedBytes)
         ? ""
         : job.problem;
   }

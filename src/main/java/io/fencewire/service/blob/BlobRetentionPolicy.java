@@ -59,10 +59,10 @@ final class BlobRetentionPolicy {
       return false;
     }
     boolean isIdle = now - entry.usedAt >= UNREFERENCED_MILLIS;
-    if (entry.references.isEmpty()) {
-      return isIdle;
-    }
     boolean hasExpired = wallMillis - entry.timeMillis > settings.keepMillis(entry.id.topic());
+    if (entry.references.isEmpty()) {
+      return entry.hasLostReferences && entry.usedBytes() > 0 ? hasExpired : isIdle;
+    }
     if (messages == null) { // only own messages are known, and they are in memory
       return hasExpired;
     }

@@ -9,6 +9,7 @@ import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.service.blob.BlobEntry.Content;
 import io.fencewire.storage.file.FileKind;
+import io.fencewire.storage.file.Quarantine;
 import io.fencewire.storage.file.SnapshotFile;
 import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.DiskJournal;
@@ -45,6 +46,9 @@ final class BlobStore {
   private final Map<BlobEntry, Promise<Void>> unsaved = new LinkedHashMap<>();
   // For each topic, how many own files were deleted without a copy and are not accepted as lost.
   private final Map<String, Long> losses = new BoundedMap<>(LOSS_TOPICS_MAX, true);
+  // The content whose entry is set aside as damaged. It may be the only copy, so it stays as long
+  // as that file.
+  private final Set<String> orphans = new HashSet<>();
   private BlobVerticle.@Nullable Scratch scratch;
   private boolean isSaving;
   private volatile boolean isClosed;
@@ -73,6 +77,15 @@ final class BlobStore {
         setContent(entry, contentOnDisk(journal.disk(), entry, files));
       }
     }
+    for (String name : journal.disk().names()) {
+      String original = Objects.requireNonNullElse(Quarantine.originalOf(name), "");
+      String stem = original.replace(".blob", "");
+      if (FileKind.BLOB_ENTRY.matches(original)
+          && files.contains(stem + BlobFile.CONTENT)
+          && stems.add(stem)) {
+        orphans.add(stem);
+      }
+    }
     for (String name : files) {
       if (name.endsWith(BlobUpload.SUFFIX)
           || (FileKind.BLOB_DATA.matches(name)
@@ -84,7 +97,7 @@ final class BlobStore {
         ? journal.guard().snapshot(LOSSES).read(BlobStore::decodeLosses)
         : null;
     losses.putAll(Objects.requireNonNullElse(saved, Map.of()));
-    return entries.isEmpty() ? List.of() : journal.recover(SCAN_BYTES).newest();
+    return stems.isEmpty() ? List.of() : journal.recover(SCAN_BYTES).newest();
   }
 
   /** A backup may lack one of the files, or have a short one. Such content counts as a part, which is verified before use. */
@@ -133,16 +146,26 @@ final class BlobStore {
 
   @Nullable
   BlobEntry find(BlobId id) {
-    return entries.get(id);
+    return orphans.isEmpty() || !orphans.contains(new BlobEntry(id).stem)
+        ? entries.get(id)
+        : findOrAdd(id);
   }
 
   BlobEntry findOrAdd(BlobId id) {
-    return entries.computeIfAbsent(id, same -> {
-      BlobEntry entry = new BlobEntry(id);
+    BlobEntry entry = entries.get(id);
+    if (entry == null) {
+      entry = new BlobEntry(id);
       entry.timeMillis = node.wallMillis();
       entry.usedAt = node.now();
-      return entry;
-    });
+      entries.put(id, entry);
+      if (orphans.remove(entry.stem)) {
+        entry.isWanted = true;
+        entry.hasLostReferences = true;
+        setContent(entry, Content.COMPLETE);
+        saveInBackground(entry);
+      }
+    }
+    return entry;
   }
 
   /** Whether it has not been removed. */

@@ -12,6 +12,7 @@ import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.peer.PeerEvent;
 import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.service.history.PeerRightsClient;
 import io.fencewire.storage.file.FailureLog;
@@ -125,7 +126,12 @@ public final class BlobVerticle extends VerticleBase {
       removeHealthCheck.run();
       return service.stop().transform(stopped -> store.close());
     };
-    peers.onEvent(rights::onEvent);
+    peers.onEvent(event -> {
+      rights.onEvent(event);
+      if (event instanceof PeerEvent.Connected) {
+        offerer.connected();
+      }
+    });
     return Future.all(
         peers.handle(BlobId.REQUEST_TOPIC, server::handle),
         node.bus()

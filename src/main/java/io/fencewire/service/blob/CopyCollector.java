@@ -96,7 +96,9 @@ final class CopyCollector {
       confirmed(node);
       advancedAt = now;
     } else {
-      if (copy.progress() > replica.progress || copy.storedBytes() > replica.storedBytes) {
+      // The attempts of a replica that fails again and again are no progress.
+      if (copy.storedBytes() > replica.storedBytes
+          || (copy.problem().isEmpty() && copy.progress() != replica.progress)) {
         replica.advancedAt = now;
         advancedAt = now;
       }
@@ -104,7 +106,7 @@ final class CopyCollector {
       replica.isRefusing = false;
       replica.dueAt = now + PAUSE_MILLIS;
       replica.progress = copy.progress();
-      replica.storedBytes = copy.storedBytes();
+      replica.storedBytes = Math.max(replica.storedBytes, copy.storedBytes());
       replica.problem =
           copy.problem().isEmpty() ? "it has " + copy.storedBytes() + " bytes" : copy.problem();
     }

@@ -94,7 +94,7 @@ public enum FileKind {
       "[0-9a-f]{32}\\.blob",
       "fwblobid",
       Layout.SNAPSHOT,
-      "the file's content is deleted, and is fetched again when a node asks for it"),
+      "the file's content is used again when it is asked for, unless this file is deleted before"),
   /** A published file's content, whole or in part, or the hashes of its chunks. */
   BLOB_DATA(
       "[0-9a-f]{32}\\.(content|partial|hashes)",
