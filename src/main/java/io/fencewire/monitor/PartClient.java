@@ -32,7 +32,8 @@ public final class PartClient {
     return Map.of(
         "reach", bus.addresses().reach(jvm),
         "work", bus.addresses().work(jvm),
-        "history", bus.addresses().history(jvm));
+        "history", bus.addresses().history(jvm),
+        "files", bus.addresses().files(jvm));
   }
 
   /** Queries any instance of a role. A failure names the role and the node. */

@@ -218,7 +218,15 @@ class RestRoutesTest {
     JsonObject figures = http.get("/api/v1/figures").json();
     assertThat(figures.fieldNames())
         .containsExactlyInAnyOrder(
-            "servers", "gossip", "heartbeat", "history", "reach", "refresh", "work", "admin");
+            "servers",
+            "files",
+            "gossip",
+            "heartbeat",
+            "history",
+            "reach",
+            "refresh",
+            "work",
+            "admin");
     assertThat(figures.getJsonObject("servers")).hasSize(1);
   }
 
