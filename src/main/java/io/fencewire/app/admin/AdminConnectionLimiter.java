@@ -39,6 +39,7 @@ final class AdminConnectionLimiter {
     private final HttpConnection connection;
     private final String address;
     private @Nullable HttpServerRequest request;
+    private boolean isUpload;
     private long waitsSince;
     private int first;
     private long taken;
@@ -67,7 +68,9 @@ final class AdminConnectionLimiter {
 
     /** Whether the client is waiting for the server, rather than the other way round. */
     private boolean isServed() {
-      return request != null && request.isEnded() && !request.response().ended();
+      return request != null
+          && (isUpload || request.isEnded())
+          && !request.response().ended();
     }
   }
 
@@ -85,7 +88,16 @@ final class AdminConnectionLimiter {
     Client client = clients.get(request.connection());
     if (client != null) {
       client.request = request;
+      client.isUpload = false;
       client.waitsSince = now;
+    }
+  }
+
+  /** The request is an upload. Its body may take any time, and {@link FileUpload} ends it if it stalls. */
+  void onUpload(HttpServerRequest request) {
+    Client client = clients.get(request.connection());
+    if (client != null) {
+      client.isUpload = true;
     }
   }
 

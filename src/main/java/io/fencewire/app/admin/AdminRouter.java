@@ -26,6 +26,7 @@ final class AdminRouter {
   private final SseClientRegistry clients = new SseClientRegistry();
   private final SseRoutes streams;
   private final RestRoutes rest;
+  private final FileRoutes files;
   private final AdminMetrics own;
   private final HealthEndpoints health;
   private final MetricsEndpoint metrics;
@@ -49,6 +50,7 @@ final class AdminRouter {
     this.streams = new SseRoutes(views, history, clients);
     this.rest = new RestRoutes(
         views, new ConnectionHistoryReport(history), configuration, VersionInfo.json());
+    this.files = new FileRoutes(rest, connections, timeout);
     this.bus = new WebSocketBridge(vertx, nodes, connections, timeout.toNanos(), memory);
     this.own = new AdminMetrics(connections, clients, bus, rest, history, certificate);
     this.health = new HealthEndpoints(vertx, views, options.exposure());
@@ -60,7 +62,9 @@ final class AdminRouter {
     Router router = Router.router(vertx);
     router.route().failureHandler(HttpProblem::answerFailure);
     streams.route(router, rest);
+    files.routeTransfers(router);
     rest.route(router);
+    files.routeQueries(router);
     rest.routeMetrics(router, own);
     rest.routeLog(router, new LogLevels(LoggerFactory.getILoggerFactory()));
     Buffer description = Buffer.buffer(

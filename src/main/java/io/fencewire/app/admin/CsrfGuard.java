@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Blocks cross-site request forgery and DNS rebinding. The port may have no token, and any web
  * page can reach it through a local browser. So the Host header must name this node. A request that
- * changes state must be JSON, which a form can't send, and must not be cross-origin. Other origins
+ * changes state must be JSON or a file's bytes, which a form can't send, and must not be cross-origin. Other origins
  * can't read responses.
  *
  * @param names lower-case host names accepted besides IP addresses and localhost
@@ -77,15 +77,18 @@ record CsrfGuard(Set<String> names) {
     return null;
   }
 
-  /** Passes reads, writes with a JSON body, and DELETE, which no form can send. */
+  /** Passes reads, writes with a JSON body, uploads of plain bytes, and DELETE, which no form can send. */
   static void checkType(RoutingContext routing) {
     @Nullable String type = routing.request().getHeader("Content-Type");
+    String expected = routing.normalizedPath().replaceFirst("/$", "").equals(FileRoutes.PATH)
+        ? HttpResponder.BYTES
+        : HttpResponder.JSON;
     if (isRead(routing.request())
         || routing.request().method().equals(HttpMethod.DELETE)
-        || (type != null && type.split(";")[0].strip().equalsIgnoreCase(HttpResponder.JSON))) {
+        || (type != null && type.split(";")[0].strip().equalsIgnoreCase(expected))) {
       routing.next();
     } else {
-      routing.fail(HttpProblem.of(415, "Content-Type must be application/json, not " + type));
+      routing.fail(HttpProblem.of(415, "Content-Type must be " + expected + ", not " + type));
     }
   }
 

@@ -1,11 +1,13 @@
 package io.fencewire.app.admin;
 
 import io.fencewire.api.DialException;
+import io.fencewire.api.FileTransferException;
 import io.fencewire.api.JsonCommands;
 import io.fencewire.api.NotReplicatedException;
 import io.fencewire.api.PeerException;
 import io.fencewire.api.PermissionDeniedException;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.common.EnumNames;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.RoutingContext;
@@ -47,6 +49,10 @@ final class HttpProblem extends RuntimeException {
     if (cause instanceof HttpProblem problem) {
       return problem;
     }
+    if (cause instanceof FileTransferException transfer) {
+      return of(status(transfer.reason()), String.valueOf(transfer.getMessage()))
+          .with("failure", EnumNames.of(transfer.reason()));
+    }
     JsonObject said = JsonCommands.error(cause);
     String detail = said.getString("error");
     said.remove("error");
@@ -56,16 +62,20 @@ final class HttpProblem extends RuntimeException {
     return new HttpProblem(status(cause), detail, said);
   }
 
-  /** Sends this problem as the response. */
-  void answer(RoutingContext routing) {
-    JsonObject json = new JsonObject()
+  /** The body of its response. */
+  JsonObject toJson() {
+    return new JsonObject()
         .put("type", "about:blank")
         .put("title", HttpResponseStatus.valueOf(status).reasonPhrase())
         .put("status", status)
         .put("detail", getMessage())
         .mergeIn(more);
+  }
+
+  /** Sends this problem as the response. */
+  void answer(RoutingContext routing) {
     routing.response().setStatusCode(status);
-    HttpResponder.send(routing, TYPE, json.toBuffer());
+    HttpResponder.send(routing, TYPE, toJson().toBuffer());
   }
 
   /** The failure handler of every route. */
@@ -102,6 +112,17 @@ final class HttpProblem extends RuntimeException {
             + "; allowed: " + routing.response().headers().get("Allow");
       case 413 -> "the body is longer than " + CsrfGuard.BODY_MAX + " bytes";
       default -> HttpResponseStatus.valueOf(status).reasonPhrase();
+    };
+  }
+
+  private static int status(FileTransferException.Reason reason) {
+    return switch (reason) {
+      case NOT_FOUND -> 404;
+      case REVOKED -> 410;
+      case DISK -> 500;
+      case CANCELLED -> 503;
+      case TIMEOUT -> 504;
+      case QUOTA -> 507;
     };
   }
 

@@ -2,6 +2,7 @@ package io.fencewire.app.admin;
 
 import io.fencewire.api.JsonCommands;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.bus.FileService;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.Holding;
@@ -41,7 +42,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** The admin port's client for one node. It uses only the event bus. */
+/** The admin port's client for one node. It uses only the event bus, except for files. */
 final class NodeClient {
   /** The reply timeout for each part of the node. */
   static final long ANSWER_MILLIS = PartClient.ANSWER_MILLIS;
@@ -101,6 +102,14 @@ final class NodeClient {
   /** The node's metrics from this JVM. Other JVMs are not queried, because one may hang. */
   Future<SampleList> localMetrics() {
     return localMetrics.ask();
+  }
+
+  /** The quota of its files in this JVM, and how much of it is used. */
+  Future<FileService.Usage> fileUsage() {
+    FileService service = FileService.all(vertx).get(name());
+    return service == null
+        ? Future.failedFuture(new IllegalStateException("node '" + name() + "' has stopped"))
+        : service.usage();
   }
 
   /** Its identity and addresses. */
@@ -266,7 +275,7 @@ final class NodeClient {
         .transform(all -> Future.succeededFuture(new NodeMetrics(servers.result(), parts)));
   }
 
-  /** Adds the metrics of a JVM's services: reach, work and history. */
+  /** Adds the metrics of a JVM's services: reach, work, history and files. */
   private Future<?> serviceMetrics(String jvm, List<PartStats> parts) {
     return Future.join(PartClient.services(bus, jvm).entrySet().stream()
         .map(service -> counted(service.getKey(), jvm, service.getValue()).onSuccess(parts::add))

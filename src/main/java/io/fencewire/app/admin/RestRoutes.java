@@ -34,9 +34,11 @@ final class RestRoutes {
   /** Requests that wait for a peer may take an hour, so they get only half the permits. */
   static final int ASKING_MAX = IN_FLIGHT_MAX / 2;
 
+  /** The limit of uploads, downloads and replays of references, which may take hours. */
+  static final int FILE_REQUESTS_MAX = 32;
+
   private static final String ROOT = "/api/v1";
   private static final String NODE = "node";
-  private static final String LINES = "application/x-ndjson";
   private static final String TOPIC = "topic";
   private static final String MOST = "most";
   private static final int TOPICS_PAGE = 1_000;
@@ -52,6 +54,7 @@ final class RestRoutes {
   private final JsonObject version;
   private int inFlight;
   private int asking;
+  private int fileRequests;
   private long refused;
 
   /** Serves these nodes; the first is the default. */
@@ -137,9 +140,7 @@ final class RestRoutes {
   }
 
   private Future<JsonObject> presence(NodeClient node, RoutingContext routing) {
-    List<String> witnesses = routing.queryParam("witnesses").stream()
-        .flatMap(Pattern.compile(",")::splitAsStream)
-        .toList();
+    List<String> witnesses = new QueryParameters(routing).all("witnesses", text -> text);
     return ask(
         node,
         "presence",
@@ -172,14 +173,7 @@ final class RestRoutes {
 
   /** The size of a page. */
   private static int most(RoutingContext routing, int usual, int max) {
-    String text = routing.request().getParam(MOST, String.valueOf(usual));
-    int most = text.matches("[0-9]{1,9}") ? Integer.parseInt(text) : 0;
-    if (most < 1 || most > max) {
-      throw HttpProblem.of(
-              400, "most must be a whole number from 1 to " + max + ", not '" + text + "'")
-          .with("key", MOST);
-    }
-    return most;
+    return (int) new QueryParameters(routing).number(MOST, 1, max, usual);
   }
 
   /** Adds the route for the metrics of the nodes and the admin port. */
@@ -231,13 +225,26 @@ final class RestRoutes {
     routing.next();
   }
 
+  /** Holds a permit for files until the request ends, or refuses it. */
+  void takeFilePermit(RoutingContext routing) {
+    if (fileRequests >= FILE_REQUESTS_MAX) {
+      refused++;
+      routing.response().putHeader("Retry-After", "1");
+      throw HttpProblem.of(
+          503,
+          FILE_REQUESTS_MAX + " requests for files are running, which is the limit; retry later");
+    }
+    fileRequests++;
+    routing.addEndHandler(done -> fileRequests--);
+  }
+
   /** Responds with the lines that {@code fencewire replay} reads. */
   private void flight(RoutingContext routing) {
     node(routing)
         .flight()
         .onFailure(routing::fail)
-        .onSuccess(lines ->
-            HttpResponder.send(routing, LINES, Buffer.buffer(String.join("\n", lines) + "\n")));
+        .onSuccess(lines -> HttpResponder.send(
+            routing, HttpResponder.LINES, Buffer.buffer(String.join("\n", lines) + "\n")));
   }
 
   private Future<JsonObject> publish(NodeClient node, JsonObject message) {
@@ -265,8 +272,8 @@ final class RestRoutes {
         (node, routing) -> node.command(what, body(routing)).map(RestRoutes::done));
   }
 
-  private void ofNode(
-      Route route, BiFunction<NodeClient, RoutingContext, Future<JsonObject>> answer) {
+  /** Serves a route with the JSON that the requested node gives. */
+  void ofNode(Route route, BiFunction<NodeClient, RoutingContext, Future<JsonObject>> answer) {
     question(route, routing -> answer.apply(node(routing), routing));
   }
 

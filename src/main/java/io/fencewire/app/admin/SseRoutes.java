@@ -98,12 +98,7 @@ final class SseRoutes {
   }
 
   private void events(RoutingContext routing) {
-    String figures = routing.request().getParam(FIGURES, "false");
-    if (!figures.equals("true") && !figures.equals("false")) {
-      throw HttpProblem.of(400, "figures must be true or false, not '" + figures + "'")
-          .with("key", FIGURES);
-    }
-    boolean wanted = figures.equals("true");
+    boolean wanted = new QueryParameters(routing).flag(FIGURES);
     long known = lastSeen(routing);
     SseClientRegistry.Client client = streams.open(
         routing, kind -> KINDS.contains(kind) || (wanted && kind.equals(FIGURES)), () -> {});
