@@ -6,9 +6,13 @@ import io.fencewire.options.QuantityFormatter;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
+import io.vertx.core.http.HttpClientOptions;
+import io.vertx.core.http.RequestOptions;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import io.vertx.core.net.SocketAddress;
+import io.vertx.core.net.TrustOptions;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +21,7 @@ import java.io.OutputStream;
 import java.net.ConnectException;
 import java.net.HttpURLConnection;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Proxy;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
@@ -57,12 +62,14 @@ final class AdminClient {
   private static final Duration SILENCE_MAX = Duration.ofSeconds(45);
 
   private static final int DONE = 200;
+  private static final int PARTIAL = 206;
   private static final int UNAUTHORIZED = 401;
 
   /** Bad request, content too large, misdirected request: the caller's mistakes. */
   private static final Set<Integer> ASKED_WRONGLY = Set.of(400, 413, 421);
 
   private final AdminAddress address;
+  private final @Nullable Path caFile;
   private final @Nullable SSLSocketFactory sockets;
   private final DialTarget target;
   private final @Nullable String node;
@@ -78,6 +85,7 @@ final class AdminClient {
       Duration timeout) {
     this.token = token;
     this.address = address;
+    this.caFile = caFile;
     this.sockets = caFile == null ? null : AdminTrustStore.sockets(caFile);
     this.target = address.target();
     this.node = node;
@@ -95,7 +103,7 @@ final class AdminClient {
   }
 
   /**
-   * Gets all pages of a list, as one response.
+   * Gets all pages of a list, as one response. It has the first problem that a page has reported.
    *
    * @param path a path with a query
    * @param list the field that has the entries
@@ -105,6 +113,7 @@ final class AdminClient {
     JsonArray all = new JsonArray();
     Set<String> cursors = new HashSet<>();
     JsonObject page = get(path);
+    String problem = "";
     while (true) {
       JsonArray entries = page.getJsonArray(list);
       if (entries == null || !(page.getValue("isAll") instanceof Boolean isAll)) {
@@ -112,8 +121,9 @@ final class AdminClient {
             target + " runs an older version, which has no such list; upgrade the node");
       }
       all.addAll(entries);
+      problem = problem.isEmpty() ? page.getString("problem", "") : problem;
       if (isAll) {
-        return page.put(list, all);
+        return (problem.isEmpty() ? page : page.put("problem", problem)).put(list, all);
       }
       String after =
           entries.isEmpty() ? null : entries.getJsonObject(entries.size() - 1).getString(key);
@@ -133,6 +143,25 @@ final class AdminClient {
   String text(String path) throws IOException {
     Answer answer = ask(request("GET", path), null, TEXT_MAX);
     return answer.status == DONE ? answer.body : result(answer).encode();
+  }
+
+  /** Opens the content of a file of this size, from an offset on. The stream may end early. */
+  InputStream content(String path, long offset, long size) throws IOException {
+    HttpURLConnection request = request("GET", path);
+    request.setReadTimeout((int) timeout.plus(CONNECT_MAX).toMillis());
+    if (offset > 0) {
+      request.setRequestProperty("Range", "bytes=" + offset + "-");
+    }
+    int status = withTimeout(() -> send(request, null), null);
+    if (status != DONE && status != PARTIAL) {
+      result(read(request, status, ANSWER_MAX, null));
+    }
+    if (request.getContentLengthLong() != size - offset) {
+      request.disconnect();
+      throw new IOException(target + " did not announce the " + (size - offset)
+          + " bytes that were requested; a proxy must pass Range and Content-Length on");
+    }
+    return request.getInputStream();
   }
 
   /** Passes each server-sent event to the listener, until the listener returns false. */
@@ -185,10 +214,8 @@ final class AdminClient {
 
   /** Not the JDK's newer client: that sets up TLS even for HTTP, and delays the exit by 300 ms. */
   private HttpURLConnection request(String method, String path) throws IOException {
-    String which = node == null ? "" : (path.contains("?") ? "&" : "?") + "node=" + encode(node);
-    URI uri = URI.create((address.isTls() ? "https://" : "http://") + authority() + address.prefix()
-        + "/api/v1" + path + which);
-    HttpURLConnection request = (HttpURLConnection) uri.toURL().openConnection(Proxy.NO_PROXY);
+    HttpURLConnection request =
+        (HttpURLConnection) uri(path).toURL().openConnection(Proxy.NO_PROXY);
     if (sockets != null) {
       ((HttpsURLConnection) request).setSSLSocketFactory(sockets);
     }
@@ -201,6 +228,35 @@ final class AdminClient {
       request.setRequestProperty("Authorization", token.header());
     }
     return request;
+  }
+
+  private URI uri(String path) throws IOException {
+    String which = node == null ? "" : (path.contains("?") ? "&" : "?") + "node=" + encode(node);
+    return URI.create((address.isTls() ? "https://" : "http://") + authority() + address.prefix()
+        + "/api/v1" + path + which);
+  }
+
+  /** What Vert.x's client needs to trust the port. */
+  HttpClientOptions clientOptions() {
+    HttpClientOptions options = new HttpClientOptions();
+    return caFile == null
+        ? options
+        : options.setTrustOptions(TrustOptions.wrap(AdminTrustStore.trust(caFile)));
+  }
+
+  /** A request for Vert.x's client. The JDK resolves the name, as for the other requests. */
+  RequestOptions requestOptions(String path) throws IOException {
+    URI uri = uri(path);
+    RequestOptions options = new RequestOptions()
+        .setAbsoluteURI(uri.toURL())
+        .setServer(SocketAddress.inetSocketAddress(
+            new InetSocketAddress(InetAddress.getByName(uri.getHost()), uri.getPort())));
+    return token == null ? options : options.putHeader("Authorization", token.header());
+  }
+
+  /** How long a response may take. */
+  Duration timeout() {
+    return timeout;
   }
 
   /**
@@ -336,7 +392,8 @@ final class AdminClient {
             message + "; the command may or may not have been executed", cause);
   }
 
-  private JsonObject result(Answer answer) throws IOException {
+  /** The JSON of a response that is a success. For any other it throws. */
+  JsonObject result(Answer answer) throws IOException {
     JsonObject json = answer.json();
     if (json != null && answer.status == DONE) {
       return json;
@@ -363,8 +420,10 @@ final class AdminClient {
     throw new IOException(said);
   }
 
-  private record Answer(int status, String body) {
-    private @Nullable JsonObject json() {
+  /** A whole response. */
+  record Answer(int status, String body) {
+    @Nullable
+    JsonObject json() {
       try {
         return new JsonObject(body);
       } catch (DecodeException | ClassCastException noObject) {

@@ -21,6 +21,17 @@ final class AdminTrustStore {
 
   /** Makes sockets that trust only the certificates in this file. */
   static SSLSocketFactory sockets(Path file) {
+    try {
+      SSLContext context = SSLContext.getInstance("TLS");
+      context.init(null, trust(file).getTrustManagers(), null);
+      return context.getSocketFactory();
+    } catch (GeneralSecurityException problem) {
+      throw new IllegalStateException("this JDK has no TLS", problem);
+    }
+  }
+
+  /** Trusts only the certificates in this file. */
+  static TrustManagerFactory trust(Path file) {
     try (InputStream in = Files.newInputStream(file)) {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
@@ -33,9 +44,7 @@ final class AdminTrustStore {
       TrustManagerFactory trust =
           TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
       trust.init(store);
-      SSLContext context = SSLContext.getInstance("TLS");
-      context.init(null, trust.getTrustManagers(), null);
-      return context.getSocketFactory();
+      return trust;
     } catch (IOException | GeneralSecurityException problem) {
       throw new IllegalArgumentException(
           OPTION + " = " + file + " is wrong: expected PEM certificates: " + problem, problem);

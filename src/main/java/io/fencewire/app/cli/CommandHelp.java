@@ -19,6 +19,7 @@ final class CommandHelp {
         subscribe   Prints the messages of a topic
         request     Sends a request, and prints the reply
       Operate a running node:
+        file                                Publish, fetch and list files
         topics, readers, groups, tables     Stored data and its consumers
         rules                               What the refusing retention rules wait for
         peers, connect, disconnect, ban     Connections
@@ -49,6 +50,9 @@ final class CommandHelp {
       subscribe news --bootstrap 192.168.1.10
       subscribe --pattern 'orders.*' --from-start --once
       request --topic stock tea --bootstrap 192.168.1.10:4130
+      file put firmware charger-2.1.bin --copies 1
+      file get firmware charger-2.1.bin next.bin
+      file list firmware
       topics --json
       readers dead-letters orders billing
       readers retry orders billing --all

@@ -36,6 +36,8 @@ final class OutputFailureHandler {
       onFailure(GRACE_MILLIS, problem -> exit(ExitCode.OK));
     } else if (command instanceof DevnetCommand) { // 0 would say that its checks have passed
       onFailure(GRACE_MILLIS, problem -> exit(CLOSED_PIPE));
+    } else if (command instanceof FileGetCommand) { // 0 would say that the file is whole
+      onFailure(0, problem -> exit(CLOSED_PIPE));
     } else if (command instanceof ReceiveCommand) { // a script may read only the code
       onFailure(0, problem -> {
         if (!isClosedPipe(problem)) {

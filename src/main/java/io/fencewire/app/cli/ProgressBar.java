@@ -16,6 +16,7 @@ final class ProgressBar {
   private final LongSupplier nanoTime;
   private final long start;
   private long next;
+  private String label = "";
 
   /** One for a file of this size, which begins now. */
   ProgressBar(PrintWriter out, boolean onTerminal, long size, LongSupplier nanoTime) {
@@ -27,6 +28,12 @@ final class ProgressBar {
     this.next = start;
   }
 
+  /** Puts a word before the bar. */
+  ProgressBar labelled(String word) {
+    label = word + " ";
+    return this;
+  }
+
   /** So many bytes have passed. */
   void show(long bytes) {
     long now = nanoTime.getAsLong();
@@ -35,7 +42,7 @@ final class ProgressBar {
     }
     next = now + PAUSE_NANOS;
     if (size == 0) { // not known, as that of a pipe
-      out.print("\r" + TerminalFormat.bytes(bytes) + "  " + rate(bytes, now) + "\u001b[K");
+      out.print("\r" + label + TerminalFormat.bytes(bytes) + "  " + rate(bytes, now) + "\u001b[K");
       out.flush();
       return;
     }
@@ -44,7 +51,8 @@ final class ProgressBar {
     long left = bytes == 0 ? 0 : (long) ((now - start) * (size - bytes) / (double) bytes);
     out.printf(
         Locale.ROOT,
-        "\r[%s%s] %3d%%  %s of %s  %s  %s left\u001b[K",
+        "\r%s[%s%s] %3d%%  %s of %s  %s  %s left\u001b[K",
+        label,
         "#".repeat(full),
         "-".repeat(WIDTH - full),
         (int) (share * 100),

@@ -9,7 +9,6 @@ import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireLimits;
-import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,7 +16,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
-import java.util.List;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -64,31 +62,8 @@ public final class PublishCommand implements Callable<Integer> {
   @Option(names = "--file", paramLabel = "FILE", description = "Read the body from this file.")
   private @Nullable Path file;
 
-  @Option(
-      names = "--copies",
-      paramLabel = "N",
-      description = "Wait until N other nodes have fsynced it, for --timeout at most.")
-  private @Nullable Integer copies;
-
-  @Option(
-      names = "--replica",
-      paramLabel = "IDENTITY",
-      split = ",",
-      description = "A node whose copy counts; may be repeated. Implies --copies 1.")
-  private @Nullable List<String> replicas;
-
-  @Option(
-      names = "--replica-role",
-      paramLabel = "ROLE",
-      description =
-          "In a private network, the role of the nodes whose copies count. Implies --copies 1.")
-  private @Nullable String replicaRole;
-
-  @Option(
-      names = "--min-copies",
-      paramLabel = "N",
-      description = "Accept N copies while a replica is down, and say so on standard error.")
-  private @Nullable Integer minCopies;
+  @Mixin
+  private final CopiesMixin copies = new CopiesMixin();
 
   @Option(
       names = "--key",
@@ -128,19 +103,8 @@ public final class PublishCommand implements Callable<Integer> {
     if (timeToLive != null) {
       item.put("timeToLive", timeToLive);
     }
-    if (copies != null) {
-      item.put("copies", copies);
-    }
-    if (replicas != null) {
-      item.put("replicas", new JsonArray(replicas));
-    }
-    if (replicaRole != null) {
-      item.put("replicaRole", replicaRole);
-    }
-    if (minCopies != null) {
-      item.put("minCopies", minCopies);
-    }
-    boolean waits = copies != null || namesReplicas();
+    copies.addTo(item);
+    boolean waits = copies.isGiven();
     if (waits) {
       item.put("seconds", Math.max(1, admin.timeout().toSeconds()));
     }
@@ -148,18 +112,8 @@ public final class PublishCommand implements Callable<Integer> {
         ? publishFromHere(item)
         : admin.client(waits ? GRACE : Duration.ZERO).post("/publish", item);
     admin.print(result, answer -> answer.getString("id"));
-    if (copies != null && result.getInteger("copies", copies) < copies) {
-      admin
-          .line()
-          .getErr()
-          .println("note: the message has " + result.getInteger("copies") + " of " + copies
-              + " copies, because a replica is down");
-    }
+    copies.noteShortfall("message", result, admin.line().getErr());
     return 0;
-  }
-
-  private boolean namesReplicas() {
-    return replicas != null || replicaRole != null;
   }
 
   private JsonObject publishFromHere(JsonObject item) throws IOException {
@@ -175,7 +129,7 @@ public final class PublishCommand implements Callable<Integer> {
           throw problem;
         }
         String end = "replication ends with this command"
-            + (!namesReplicas()
+            + (!copies.namesReplicas()
                 ? ". If the peer has a disk, --replica " + peer + " counts it for any topic"
                 : "");
         throw UnfinishedCommandException.unconfirmed(
@@ -183,8 +137,7 @@ public final class PublishCommand implements Callable<Integer> {
       }
       MessageId id = MessageId.parse(answer.getString("id"));
       Receipt receipt = node.awaitReceipt(id, admin.timeout());
-      boolean hasCopies = copies == null ? namesReplicas() : copies > 0;
-      if (!hasCopies) {
+      if (!copies.needsAny()) {
         check(id, receipt);
       }
       return answer;

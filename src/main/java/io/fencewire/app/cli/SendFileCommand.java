@@ -1,7 +1,6 @@
 package io.fencewire.app.cli;
 
 import io.fencewire.api.DialException;
-import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.PeerId;
@@ -10,8 +9,6 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
-import java.nio.file.FileSystemException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -79,30 +76,15 @@ public final class SendFileCommand implements Callable<Integer> {
           "'" + where + "' has no code; give CODE@ADDRESS, as 'fencewire receive' prints it on the "
               + "other machine");
     }
-    if (Files.isDirectory(file)) {
-      throw new IllegalArgumentException("FILE must be a file that exists, not " + file
-          + ", a directory; use a pipe, as in --name all.tar <(tar -c " + file + ")");
-    }
-    if (!Files.exists(file)) {
-      throw new IllegalArgumentException(
-          "FILE must be a file that exists, not " + InvisibleCharacters.shown(file.toString()));
-    }
+    InputFile.check(file, "--name all.tar <(tar -c " + file + ")");
     DialTarget target = DialTarget.parse(where.substring(at + 1));
     PairingCode code = PairingCode.parse(where.substring(0, at));
-    try (InputStream in = open();
+    try (InputStream in = InputFile.open(file);
         TemporaryNode node =
             code.sender(target, dial.settings(PairingCode.configuration(), environment))) {
       out.println(send(node, connect(node, target), in, out));
     }
     return 0;
-  }
-
-  private InputStream open() throws IOException {
-    try {
-      return Files.newInputStream(file);
-    } catch (FileSystemException problem) { // its message is no more than the path
-      throw new IOException(file + " can't be read: " + problem, problem);
-    }
   }
 
   private static PeerId connect(TemporaryNode node, DialTarget target) throws IOException {
@@ -123,7 +105,7 @@ public final class SendFileCommand implements Callable<Integer> {
   /** The steps of {@link FileReceiver}; answers a line for people. */
   private String send(TemporaryNode node, PeerId receiver, InputStream in, PrintWriter out)
       throws IOException {
-    long size = Files.isRegularFile(file) ? Files.size(file) : UNKNOWN;
+    long size = InputFile.size(file);
     ProgressBar bar = new ProgressBar(out, TerminalInfo.isTerminal(), size, System::nanoTime);
     try {
       node.await(network -> network.request(receiver, FileReceiver.OFFER, offer(size)));

@@ -14,6 +14,8 @@ import java.io.PrintWriter;
 import java.io.Writer;
 import java.nio.charset.Charset;
 import java.nio.charset.CharsetEncoder;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -104,6 +106,16 @@ final class TerminalInfo {
   /** Whether output goes to a terminal that takes escape sequences. */
   static boolean isTerminal() {
     return System.getenv("TERM") != null && hasConsole();
+  }
+
+  /** The same for standard error. Only Linux tells that apart from the other two streams, which may be pipes. */
+  static boolean isErrorTerminal() {
+    try {
+      String device = Files.readSymbolicLink(Path.of("/proc/self/fd/2")).toString();
+      return System.getenv("TERM") != null && device.matches("/dev/(pts/|tty).*");
+    } catch (IOException | UnsupportedOperationException otherSystem) {
+      return isTerminal();
+    }
   }
 
   /** From JDK 22 on, a console may exist without a terminal. */

@@ -4,6 +4,8 @@ import static io.fencewire.PrivateNetworkFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fencewire.Fencewire;
+import io.fencewire.FencewireOptions;
 import io.fencewire.app.admin.AdminVerticle;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.house.TestCertificate;
@@ -80,6 +82,16 @@ class AdminTlsTest {
         NodeSettings.read(JsonObject.of("admin", keys)).admin(), List.of("node"), new JsonObject());
     await(vertx.deployVerticle(admin));
     return admin.port();
+  }
+
+  @Test
+  void anUploadTrustsTheSameCertificates() {
+    await(Fencewire.start(vertx, new FencewireOptions().setName("node").setListen("127.0.0.1", 0)));
+    String admin = "--admin=127.0.0.1:" + open("certificate", "key");
+
+    assertThat(CommandRun.of(
+            Map.of(), "file", "put", "a", path("other"), admin, "--ca-file=" + path("certificate")))
+        .matches(put -> put.code() == 0);
   }
 
   @Test
