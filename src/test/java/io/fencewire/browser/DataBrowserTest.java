@@ -8,10 +8,12 @@ import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
 import io.fencewire.api.Codec;
 import io.fencewire.api.Envelope;
+import io.fencewire.api.FileReference;
 import io.fencewire.api.Key;
 import io.fencewire.api.Reading;
 import io.fencewire.api.TopicPattern;
 import io.fencewire.app.admin.AdminVerticle;
+import io.fencewire.app.admin.FilePort;
 import io.fencewire.bus.HealthRegistry;
 import io.fencewire.options.AdminOptions;
 import io.vertx.core.Future;
@@ -358,6 +360,31 @@ class DataBrowserTest {
         + " real(url, { ...options, credentials: 'omit' }))(window.fetch))");
     BROWSER.until("!document.getElementById('denied').hidden");
     awaitText("#status", "not signed in");
+  }
+
+  @Test
+  void filesAreShownWithTheirTransfersFirst() throws IOException {
+    Node till = await(Fencewire.start(vertx, options("till")));
+    FileReference unreachable = FilePort.publish(till, "clip.mp4", new byte[3 << 20]);
+    FilePort.publish(hub, "<img src=x>\u202e.bin", new byte[2 << 20]);
+    hub.network().files(FilePort.TOPIC).fetch(unreachable, folder.resolve("clip"));
+    int port = openAdmin(AdminOptions.at(0));
+    try (Socket upload = new Socket(InetAddress.getLoopbackAddress(), port)) {
+      upload
+          .getOutputStream()
+          .write(("POST /api/v1/files?topic=backups&name=db.tar HTTP/1.1\r\nHost: localhost\r\n"
+                  + "Content-Type: application/octet-stream\r\nContent-Length: 9000000\r\n\r\n"
+                  + "x".repeat(4_000_000))
+              .getBytes(StandardCharsets.UTF_8));
+      BROWSER.open("http://127.0.0.1:" + port + "/", 1280, 1300);
+
+      awaitText("#files tbody tr", "backups\\tdb.tar\\t8.6 MiB\\tstoring");
+      awaitText("#files tbody tr:nth-child(2)", "clip.mp4\\t3.0 MiB\\tfetching\\t0 %");
+      awaitText("#files tbody tr:nth-child(3)", "<img src=x>\\\\u{202e}.bin");
+      awaitText("#files tbody tr:nth-child(3)", "100 %");
+      awaitText("#files-quota", "used, 2 files");
+      BROWSER.screenshot(Path.of("target/screenshots/files.png"));
+    }
   }
 
   private FencewireOptions options(String name) {

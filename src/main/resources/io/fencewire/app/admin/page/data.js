@@ -1,4 +1,4 @@
-// The lists of topics, rules, groups, readers, tables, members and online nodes, and the sync status.
+// The lists of topics, rules, groups, readers, tables, files, members and online nodes, and the sync status.
 import { call } from './api.js';
 import { badge, button, filter, name, row, rows, set, words } from './tables.js';
 import { visible } from './text.js';
@@ -6,6 +6,8 @@ import { visible } from './text.js';
 const find = id => document.getElementById(id);
 const TOPICS_PAGE = 50;
 const WAITS_SHOWN = 5;
+const FILES_PAGE = 500;
+const FILE_TONES = { stored: 'good', waiting: 'warn', revoked: 'warn' };
 const PRESENCE_PAGE = 3000;
 const PRESENCE_TONES = { offline: 'warn', unknown: 'plain', online: 'good' }; // in the order of the list
 const SYNC = { in_sync: ['in sync', 'good'], syncing: ['syncing', 'warn'], alone: ['alone', 'plain'] };
@@ -44,6 +46,16 @@ async function loadPresence(node) {
   return { ...page, presence: Object.keys(PRESENCE_TONES).flatMap(state => all.filter(one => one.state === state)) };
 }
 
+/** The running transfers come first. An upload is not among the node's files until it is stored. */
+async function loadFiles(node) {
+  const page = await call('files', { node, most: FILES_PAGE, activeFirst: true });
+  const storing = page.uploads.filter(upload => upload.phase === 'storing').map(({ topic, name: named, bytes, total }) =>
+    ({ topic, name: named, size: total || bytes, storedBytes: total ? bytes : undefined, state: 'storing', sources: {}, problem: '' }));
+  return { ...page, files: [...storing, ...page.files] };
+}
+
+const LOADERS = { presence: loadPresence, files: loadFiles };
+
 export class Data {
   /** The callbacks get the topic or the reader that the user opens. */
   constructor(onTopic, onReader) {
@@ -53,7 +65,7 @@ export class Data {
     this.loading = new Map();
     find('topics-next').addEventListener('click', () => this.turn(() => this.starts.push(this.last)));
     find('topics-previous').addEventListener('click', () => this.turn(() => this.starts.pop()));
-    ['rules', 'groups', 'readers', 'tables', 'members', 'presence']
+    ['rules', 'groups', 'readers', 'tables', 'files', 'members', 'presence']
       .forEach(list => find(`${list}-filter`).addEventListener('input', () => this.load(list)));
     find('presence-watch').addEventListener('click', () => { // a watcher causes traffic, so the user starts it
       find('presence-watch').hidden = true;
@@ -87,6 +99,7 @@ export class Data {
       this.load('groups');
       this.load('readers');
       this.load('tables');
+      this.load('files');
       this.load('members');
       if (find('presence-watch').hidden) {
         this.load('presence');
@@ -99,7 +112,7 @@ export class Data {
     if (this.loading.has(list)) {
       return;
     }
-    const request = list === 'presence' ? loadPresence(this.node) : call(list, { ...parameters, node: this.node });
+    const request = LOADERS[list]?.(this.node) ?? call(list, { ...parameters, node: this.node });
     this.loading.set(list, request);
     const reply = await request.catch(error => ({ error }));
     if (this.loading.get(list) !== request) {
@@ -245,6 +258,38 @@ export class Data {
       age(cells[2], one.since, this.now);
       set(cells[3], one.witness.slice(0, 12));
     }
+  }
+
+  /** Only a node with files has the section. An error leaves it as it is. */
+  files(all, { files, known, usedBytes, maxBytes, isAll }) {
+    if (files) {
+      find('stored-files').hidden = files.length === 0;
+    }
+    set(find('files-quota'), !files ? '' : `${words.bytes(usedBytes)} of ${words.bytes(maxBytes)} used, ${words.count(known, 'file')}`
+      + (isAll ? '' : `; the filter searches the first ${FILES_PAGE}`));
+    const made = rows(find('files'), all.map((file, i) => `${i}`), () => {
+      const one = row(8);
+      one.cells[4].append(document.createElement('progress'), document.createElement('span'));
+      one.cells[4].firstChild.ariaLabel = 'Stored on this node';
+      return one;
+    });
+    all.forEach((file, i) => {
+      const { cells } = made.get(`${i}`);
+      const [bar, percent] = cells[4].children;
+      const share = file.size > 0 ? file.storedBytes / file.size : Number(file.state === 'stored');
+      const sources = Object.entries(file.sources).map(([peer, bytes]) => `${peer.slice(0, 8)}: ${words.bytes(bytes)}`);
+      name(cells[0], file.topic);
+      name(cells[1], file.name || '(unnamed)');
+      cells[1].classList.toggle('faint', !file.name);
+      set(cells[2], words.bytes(file.size));
+      badge(cells[3], ...(file.isUploading ? [`${file.state}, uploading`, 'warn'] : [file.state, FILE_TONES[file.state] ?? 'plain']));
+      bar.value = share || 0;
+      set(percent, Number.isNaN(share) ? '' : `${Math.floor(100 * share)} %`); // a stream has no size yet
+      name(cells[5], sources.join(', ') || '–');
+      set(cells[6], count(file.copies));
+      set(cells[7], visible(file.problem));
+      cells[7].className = 'error';
+    });
   }
 
   /** Without a replica, a table can't know what it lacks. */
