@@ -23,7 +23,8 @@ class RelayedBrowserTest {
     String through = "through " + nodes.hub.identity().brief();
 
     browser.until("[...document.querySelectorAll('#connections tbody td:nth-child(2)')]"
-        + ".some(cell => cell.textContent === 'outbound, " + through + "')");
+        + ".some(cell => cell.textContent.startsWith('outbound, " + through + " (')"
+        + " && cell.textContent.includes('discovery.direct'))");
     browser.click("#connections tbody tr:has(td[title*=\"through\"])");
     browser.until(
         "document.getElementById('story-summary').textContent.includes('through the node')");
