@@ -27,9 +27,13 @@ import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -235,5 +239,70 @@ class FileQuotaTest {
     Patience.until(() -> net.onDisk("node", ".content").size() == 1, () -> "the old content stays");
 
     assertFetches(node, current);
+  }
+
+  @Test
+  @Tag("slow")
+  void laterFilesLeaveRoomForTheOneThatAReaderNeedsFirst() {
+    Node device = net.start(net.stored("device").set("gossip.edge", true));
+    publish(device, "first", 2 * SIZE);
+    List.of("second", "third", "fourth").forEach(name -> publish(device, name, SIZE));
+    JsonArray rules = refusing(JsonObject.of("name", "archive"));
+    rules.getJsonObject(0).put("requireCopy", false);
+    Node hub = net.start(small("hub").set("gossip.retention", rules));
+    publish(hub, "own", 2 * SIZE);
+    await(device.network().connect(hub.address()));
+    Patience.until(
+        () -> await(hub.network().files()).stream()
+                .filter(file -> file.problem().contains("no room"))
+                .count()
+            == 4,
+        () -> "the hub has " + await(hub.network().files()));
+    assertThat(storedNames(hub)).containsExactly("own");
+
+    Set<String> handled = ConcurrentHashMap.newKeySet();
+    await(files(hub)
+        .references()
+        .read(
+            "archive",
+            new ReaderOptions().setBackoff(Duration.ofMillis(200), Duration.ofMillis(200)),
+            message -> files(hub)
+                .fetch(message.body(), folder.resolve(message.body().hash()))
+                .future()
+                .onSuccess(done -> handled.add(message.body().name()))));
+
+    Patience.until(() -> handled.size() == 5, handled::toString);
+  }
+
+  @Test
+  void publishingTheSameContentAgainIsNoLoss() {
+    Node node = net.start(small("node"));
+    publish(node, "large", 2 * SIZE);
+    publish(node, "large", 2 * SIZE);
+    Node hub = net.start(net.stored("hub"), node);
+
+    await(files(node).flush(new PublishOptions().setReplicas(hub.identity())));
+
+    assertThat(storedNames(hub)).containsExactly("large");
+  }
+
+  @Test
+  @Tag("slow")
+  void aFlushSendsAgainWhatAHubHasLostButNotWhatItHasEvicted() throws IOException {
+    Node hub = net.start(small("hub"));
+    Node device = net.start(net.stored("device").set("gossip.edge", true), hub);
+    List.of("a", "b", "c", "d")
+        .forEach(name -> await(publishing(device, name, SIZE, copyAt(hub, LONG)).future()));
+    await(hub.close());
+    for (Path content : net.onDisk("hub", ".content")) {
+      Files.delete(content);
+    }
+    await(device.close());
+
+    Node restored = net.start(small("hub"));
+    Node back = net.start(net.stored("device").set("gossip.edge", true), restored);
+    await(files(back).flush(new PublishOptions().setReplicas(hub.identity())));
+
+    assertThat(storedNames(restored)).containsExactlyInAnyOrder("b", "c", "d");
   }
 }

@@ -230,6 +230,20 @@ class FileTransferTest {
   }
 
   @Test
+  void aSilentStreamEndsWithItsNode() {
+    Node author = net.start(net.stored("author"));
+    FileTransfer<PublishedFile> silent = files(author)
+        .publish(new MemoryStreams.Source(new byte[10]).withoutEnd(), new FilePublishOptions());
+    Patience.until(
+        () -> !net.onDisk("author", ".upload").isEmpty(), () -> "the publish has not begun");
+
+    await(author.close());
+
+    assertThat(failure(silent)).hasMessage("node 'author' has stopped");
+    assertThat(net.onDisk("author", ".upload")).isEmpty();
+  }
+
+  @Test
   void anUndeployedVerticleCancelsItsFetch() {
     Node author = net.start(net.options("author"));
     FileReference file = publish(author, "intro", 10);

@@ -37,6 +37,12 @@ public final class MemoryStreams {
       this.bytes = bytes;
     }
 
+    /** It stays silent after its bytes. */
+    public Source withoutEnd() {
+      hasEnded = true;
+      return this;
+    }
+
     /** It fails in place of its end. */
     public Source failingWith(Throwable problem) {
       failure = problem;

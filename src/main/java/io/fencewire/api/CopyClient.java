@@ -1,6 +1,5 @@
 package io.fencewire.api;
 
-import io.fencewire.bus.BusAddresses;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.RoleAnswer.Published;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
@@ -10,9 +9,9 @@ import io.fencewire.peer.RoleInstance;
 import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Future;
 import java.util.List;
-import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Asks gossip to wait for copies, and turns its results into failures. */
 record CopyClient(NodeBus bus, ServerDirectory servers) {
@@ -56,45 +55,40 @@ record CopyClient(NodeBus bus, ServerDirectory servers) {
         Math.min(1, result.abandoned())));
   }
 
-  /** Waits for what any JVM of the node has published: for the messages, and then for the content of files. Returns the fewest copies. */
+  /** Waits for what any JVM of the node has published: its messages, and the content of its files. Returns the fewest copies. */
   Future<Integer> flush(AwaitCopies command) {
-    BusAddresses addresses = bus.addresses();
-    return flush(
-            command, addresses::history, command.timeoutMillis() + GRACE_MILLIS, servers::absent)
-        .compose(messages -> flush(
-                command, addresses::files, CONTENT_MILLIS, () -> Future.succeededFuture(messages))
-            .map(files -> Math.min(messages, files)));
-  }
-
-  private Future<Integer> flush(
-      AwaitCopies command,
-      UnaryOperator<String> addressInJvm,
-      long timeoutMillis,
-      Supplier<Future<Integer>> ifAbsent) {
-    List<Future<List<CopyResult>>> asked = bus.members().stream()
-        .map(jvm -> bus.ask(
-                new NodeBus.RemoteListener(jvm, addressInJvm.apply(jvm)),
-                command,
-                timeoutMillis,
-                CopyResult.class)
-            .map(List::of)
-            .otherwise(problem -> NodeBus.isAbsence(problem)
-                ? List.of()
-                : List.of(failure("a JVM of the node did not answer: " + problem))))
-        .toList();
-    return Future.all(asked).compose(all -> {
+    Future<List<CopyResult>> messages =
+        askEachJvm(bus.addresses()::history, command, command.timeoutMillis() + GRACE_MILLIS);
+    Future<List<CopyResult>> files = askEachJvm(bus.addresses()::files, command, CONTENT_MILLIS);
+    return Future.all(messages, files).compose(all -> {
       List<CopyResult> results =
-          asked.stream().flatMap(one -> one.result().stream()).toList();
+          Stream.concat(messages.result().stream(), files.result().stream()).toList();
       List<CopyResult> failed =
           results.stream().filter(one -> !one.problem().isEmpty()).toList();
-      if (results.isEmpty()) {
-        return ifAbsent.get();
+      if (messages.result().isEmpty()) {
+        return servers.absent();
       }
       return failed.isEmpty()
           ? Future.succeededFuture(
               results.stream().mapToInt(CopyResult::copies).min().orElseThrow())
           : Future.failedFuture(flushFailure(command, failed));
     });
+  }
+
+  private Future<List<CopyResult>> askEachJvm(
+      UnaryOperator<String> address, AwaitCopies command, long timeoutMillis) {
+    return Future.all(bus.members().stream()
+            .map(jvm -> bus.ask(
+                    new NodeBus.RemoteListener(jvm, address.apply(jvm)),
+                    command,
+                    timeoutMillis,
+                    CopyResult.class)
+                .map(List::of)
+                .otherwise(problem -> NodeBus.isAbsence(problem)
+                    ? List.of()
+                    : List.of(failure("a JVM of the node did not answer: " + problem))))
+            .toList())
+        .map(all -> all.<List<CopyResult>>list().stream().flatMap(List::stream).toList());
   }
 
   private static NotReplicatedException flushFailure(AwaitCopies command, List<CopyResult> failed) {

@@ -51,6 +51,7 @@ final class FilePublisher {
           long size = announcedSize > 0 ? announcedSize : found;
           return FileTopic.service(network).upload(topic, size).compose(upload -> {
             transfer.onCancel(upload::close);
+            upload.aborted().onSuccess(source::interrupt);
             return store(upload, size, transfer)
                 .compose(id -> publish(upload, id, transfer))
                 .andThen(end -> upload.close());

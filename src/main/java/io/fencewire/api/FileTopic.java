@@ -158,6 +158,7 @@ public final class FileTopic {
       download.close();
       target.interrupt(FileTransfer.cancellation());
     });
+    download.aborted().onSuccess(target::interrupt);
     transfer.advance(FileProgress.Phase.FETCHING, 0, length);
     AtomicReference<Future<byte[]>> ahead = new AtomicReference<>(download.next());
     return target

@@ -37,6 +37,9 @@ public interface FileService extends Shareable {
      */
     Future<CopyResult> awaitCopies(AwaitCopies wanted, LongConsumer progress);
 
+    /** Completes with the cause if the node stops or the topic is purged. The caller may be waiting for its stream then. */
+    Future<Throwable> aborted();
+
     /** Ends all waits, and deletes the content unless it is finished. */
     void close();
   }
@@ -45,6 +48,9 @@ public interface FileService extends Shareable {
   interface Download {
     /** The next verified bytes; none at the end. Each call must wait for the one before. */
     Future<byte[]> next();
+
+    /** Like {@link Upload#aborted}. */
+    Future<Throwable> aborted();
 
     /** Ends the wait, and the fetch unless others need it. */
     void close();

@@ -17,9 +17,10 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Files go down to a site and up from it, under faults. docs/internals/testing.md states the rules, FI1 to FI9. */
+/** Files go down to a site and up from it, under faults. docs/internals/testing.md states the rules, FI1 to FI10. */
 public final class FileSchedule implements Schedule {
   @Override
   public String name() {
@@ -34,6 +35,7 @@ public final class FileSchedule implements Schedule {
         run.files::startAll,
         run::rollOut,
         run::upload,
+        run::crowd,
         run::resume,
         run::faults,
         run::probe,
@@ -124,6 +126,41 @@ public final class FileSchedule implements Schedule {
         files.awaitAll("FI2", List.of(files.fetch(files.backend, archive)));
         files.startAll();
       }
+    }
+
+    /** Many fetches at once share the link with a request whose reply is too long to overtake them. */
+    private void crowd() {
+      List<Sample> many = new ArrayList<>();
+      for (int left = 20; left > 0 && world.violation() == null; left--) {
+        many.add(files.await("FI3", "a publish", files.publish(files.backend, DOWN, 100_000)));
+      }
+      if (world.violation() != null) {
+        return;
+      }
+      ReplicaHost near = files.hubs.get(files.hubs.size() - 1);
+      ReplicaHost caller = Objects.requireNonNullElse(files.gateway, device);
+      files.await(
+          "crash",
+          "a handler",
+          files.call(
+              near,
+              peers -> peers.handle(
+                  "stock", request -> Future.succeededFuture(Buffer.buffer(new byte[5_000])))));
+      List<Fetch> fetches = many.stream().map(file -> files.fetch(device, file)).toList();
+      for (int left = 4; left > 0; left--) {
+        world.runUntil(world.now() + 300 * MILLI);
+        long sentAt = world.now();
+        files.await(
+            "FI10",
+            "a request",
+            files.call(
+                caller, peers -> peers.request(SiteNetwork.id(near), "stock", Buffer.buffer())));
+        files.require(
+            "FI10",
+            world.now() - sentAt < 600 * MILLI,
+            "a request beside downloads took " + (world.now() - sentAt) / MILLI + " ms");
+      }
+      files.awaitAll("FI2", fetches);
     }
 
     private void resume() {
@@ -252,7 +289,9 @@ public final class FileSchedule implements Schedule {
       Sample file = Objects.requireNonNull(firmware);
       files.backend.crash(false);
       files.setBackendRight(false);
-      List<Fetch> fetches = List.of(files.fetch(device, file), files.fetch(hub, file));
+      List<Fetch> fetches = Stream.concat(files.devices.stream(), Stream.of(hub))
+          .map(one -> files.fetch(one, file))
+          .toList();
       Buffer served = files.await(
           "FI7",
           "a request",

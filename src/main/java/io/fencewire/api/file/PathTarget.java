@@ -16,6 +16,8 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermission;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.Objects;
 import java.util.Optional;
@@ -99,10 +101,18 @@ public final class PathTarget implements FileTarget {
         throw new IOException("another fetch is writing it");
       }
       channel.truncate(0);
-      if (PrivateFiles.isPosix(target) && Files.exists(target)) { // a secret or a program stays one
-        Files.setPosixFilePermissions(hidden, Files.getPosixFilePermissions(target));
-      }
+      copyPermissions(Set.of(
+          PosixFilePermission.OWNER_WRITE)); // else a crash would leave a file that can't be opened
     });
+  }
+
+  /** A secret or a program that is replaced stays one. */
+  private void copyPermissions(Set<PosixFilePermission> more) throws IOException {
+    if (PrivateFiles.isPosix(target) && Files.exists(target)) {
+      Set<PosixFilePermission> permissions = new HashSet<>(Files.getPosixFilePermissions(target));
+      permissions.addAll(more);
+      Files.setPosixFilePermissions(Objects.requireNonNull(temporary), permissions);
+    }
   }
 
   @Override
@@ -125,6 +135,7 @@ public final class PathTarget implements FileTarget {
     return run(() -> {
       FileChannel out = Objects.requireNonNull(channel);
       out.force(true);
+      copyPermissions(Set.of());
       if (!PrivateFiles.isPosix(target)) {
         out.close();
       }

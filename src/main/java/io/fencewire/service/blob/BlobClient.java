@@ -15,6 +15,7 @@ import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.RoleMessage;
 import io.fencewire.bus.message.RoleQuestion;
 import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
@@ -30,6 +31,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,6 +42,7 @@ final class BlobClient {
   /** Long enough for a route through a relay. */
   static final long TIMEOUT_MILLIS = 15_000;
 
+  private static final int QUEUES_MAX = 1_024;
   private static final long LIST_TIMEOUT_MILLIS = 5_000;
   private static final long TOPOLOGY_MILLIS = 500;
   private static final long SEARCH_MILLIS = 10_000;
@@ -50,6 +53,7 @@ final class BlobClient {
   private final PeerNetwork peers;
   private final PeerRightsClient rights;
   private final ServerClient servers;
+  private final Map<PeerId, SliceQueue> queues = new BoundedMap<>(QUEUES_MAX, true);
   private @Nullable Future<SourceRanker> topology;
   private long topologyAt;
   private Set<PeerId> directPeers = Set.of();
@@ -84,6 +88,51 @@ final class BlobClient {
     } else {
       asked.onComplete(reply);
     }
+    return reply.future();
+  }
+
+  /** Sends a status request, which also measures the idle round trip. */
+  Future<BlobReply> askStatus(PeerId peer, BlobRequest.AskStatus request, long timeoutMillis) {
+    long sentAt = node.now();
+    return send(peer, request, timeoutMillis).andThen(end -> {
+      if (end.result() instanceof BlobReply.Status) {
+        queueOf(peer).measuredIdle(node.now() - sentAt);
+      }
+    });
+  }
+
+  private SliceQueue queueOf(PeerId peer) {
+    return queues.computeIfAbsent(peer, first -> new SliceQueue());
+  }
+
+  /** Requests a slice when the link to the peer has room. The timeout begins then. */
+  Future<BlobReply> read(PeerId peer, BlobRequest.Read request, long timeoutMillis) {
+    Promise<BlobReply> reply = Promise.promise();
+    SliceQueue queue = queueOf(peer);
+    queue.add(new SliceQueue.Slice() {
+      @Override
+      public int bytes() {
+        return request.length();
+      }
+
+      @Override
+      public void send() {
+        long sentAt = node.now();
+        BlobClient.this.send(peer, request, timeoutMillis).onComplete(end -> {
+          if (end.succeeded()) {
+            queue.replied(this, node.now() - sentAt);
+          } else {
+            queue.failed(this, node.now() - sentAt, end.cause());
+          }
+          reply.handle(end);
+        });
+      }
+
+      @Override
+      public void cancel(Throwable cause) {
+        reply.fail(cause);
+      }
+    });
     return reply.future();
   }
 

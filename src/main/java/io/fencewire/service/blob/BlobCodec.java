@@ -35,7 +35,10 @@ final class BlobCodec {
       out.u32(read.piece()).u32(read.offset()).u32(read.length());
     } else if (request instanceof BlobRequest.Keep keep) {
       keep.id().encode(out.u8(KEEP));
-      out.log(keep.message().log()).u64(keep.message().number()).u8(keep.isNamed() ? 1 : 0);
+      out.log(keep.message().log())
+          .u64(keep.message().number())
+          .u8(keep.isNamed() ? 1 : 0)
+          .u8(keep.isRecheck() ? 1 : 0);
     }
     return out.toArray();
   }
@@ -66,7 +69,7 @@ final class BlobCodec {
         if (message.number() < 1 || message.number() > LogRange.NUMBER_MAX) {
           throw new WireException("no message has the number " + message.number());
         }
-        yield new BlobRequest.Keep(id, message, in.flag("named"));
+        yield new BlobRequest.Keep(id, message, in.flag("named"), in.flag("recheck"));
       }
       default -> throw new WireException("unknown kind of request about a file: " + kind);
     };

@@ -14,9 +14,9 @@ import io.fencewire.storage.file.FileKind;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /** What a node knows of one blob: the messages that refer to it, and why it is kept. Its file has the format {@code fwblobid}. */
@@ -28,6 +28,8 @@ final class BlobEntry {
   private static final int FOREIGN = 2;
   private static final int OWED = 4;
   private static final int LOST_REFERENCES = 8;
+  private static final int HELD = 16;
+  private static final int EVICTED = 32;
 
   /** What is on disk. A part takes the quota of the whole. */
   enum Content {
@@ -43,7 +45,9 @@ final class BlobEntry {
     /** In an open network, a stranger has named this node as a replica of a topic that it does not use. */
     FOREIGN,
     /** It is this node's own, or a copy. */
-    KEPT
+    KEPT,
+    /** This gateway has taken it from a device, and no hub has it yet. */
+    HELD
   }
 
   /**
@@ -60,8 +64,8 @@ final class BlobEntry {
   final String stem;
   final List<Reference> references = new ArrayList<>(1);
 
-  /** The nodes that have confirmed a copy to this one. */
-  final Set<PeerId> holders = new LinkedHashSet<>();
+  /** The nodes that have confirmed a copy to this one, and when on the monotonic clock; -1 before this start. */
+  final Map<PeerId, Long> holders = new LinkedHashMap<>();
 
   String name = "";
 
@@ -76,11 +80,20 @@ final class BlobEntry {
   /** Whether this node is its author or that node's gateway, and no hub has confirmed a copy. */
   boolean isOwed;
 
+  /** Whether this node has taken it as that gateway. */
+  boolean isHeld;
+
+  /** Whether the quota has removed its content, which is no loss of a confirmed copy. */
+  boolean isEvicted;
+
   /** Whether it replaces a damaged entry, so that stored messages may refer to it although it lists none. */
   boolean hasLostReferences;
 
   // The rest is not saved.
   Content content = Content.NONE;
+
+  /** Whether its file has all changes. */
+  boolean isSaved;
 
   /** The transfers that use it. It is not deleted meanwhile. */
   int users;
@@ -96,12 +109,29 @@ final class BlobEntry {
   }
 
   Grade grade() {
-    return !isWanted ? Grade.CACHED : isForeign ? Grade.FOREIGN : Grade.KEPT;
+    if (!isWanted) {
+      return Grade.CACHED;
+    }
+    return isForeign ? Grade.FOREIGN : isHeld && isOwed ? Grade.HELD : Grade.KEPT;
   }
 
   /** The bytes of the quota that it takes. */
   long usedBytes() {
     return content == Content.NONE ? 0 : id.size();
+  }
+
+  /** Whether a reader gets this one's last message before that of another entry from the same author and topic. */
+  boolean precedes(BlobEntry other) {
+    if (references.isEmpty()
+        || other.references.isEmpty()
+        || !id.topic().equals(other.id.topic())) {
+      return false;
+    }
+    MessageId own = references.get(references.size() - 1).id;
+    MessageId theirs = other.references.get(other.references.size() - 1).id;
+    return own.log().equals(theirs.log())
+        ? own.number() < theirs.number()
+        : own.log().author().equals(theirs.log().author()) && timeMillis < other.timeMillis;
   }
 
   boolean hasReference(MessageId message) {
@@ -143,9 +173,11 @@ final class BlobEntry {
     out.u8((isWanted ? WANTED : 0)
         | (isForeign ? FOREIGN : 0)
         | (isOwed ? OWED : 0)
-        | (hasLostReferences ? LOST_REFERENCES : 0));
+        | (hasLostReferences ? LOST_REFERENCES : 0)
+        | (isHeld ? HELD : 0)
+        | (isEvicted ? EVICTED : 0));
     out.u16(holders.size());
-    holders.forEach(holder -> out.bytes(holder.toBytes()));
+    holders.keySet().forEach(holder -> out.bytes(holder.toBytes()));
     out.u16(references.size());
     for (Reference one : references) {
       out.log(one.id.log())
@@ -168,9 +200,12 @@ final class BlobEntry {
     entry.isWanted = (flags & WANTED) != 0;
     entry.isForeign = (flags & FOREIGN) != 0;
     entry.isOwed = (flags & OWED) != 0;
+    entry.isHeld = (flags & HELD) != 0;
+    entry.isEvicted = (flags & EVICTED) != 0;
+    entry.isSaved = true;
     entry.hasLostReferences = (flags & LOST_REFERENCES) != 0;
     for (int left = in.u16("number of holders"); left > 0; left--) {
-      entry.holders.add(readPeer(in));
+      entry.holders.put(readPeer(in), -1L);
     }
     for (int left = in.u16("number of references"); left > 0; left--) {
       entry.add(new Reference(

@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -308,7 +309,12 @@ final class BlobFetch implements PieceScheduler.Port {
     listAt = node.now() + LIST_MILLIS;
     listing = client.topology().andThen(listed -> {
       if (listed.succeeded()) {
-        Map<PeerId, BlobSource.Tier> tiers = listed.result().rank(entry.id, senders, replicas);
+        Map<PeerId, BlobSource.Tier> tiers = listed
+            .result()
+            .rank(
+                entry.id,
+                Stream.concat(senders.stream(), entry.holders.keySet().stream()).toList(),
+                replicas);
         if (node.bus().members().size() > 1) {
           tiers.put(node.self(), BlobSource.Tier.NEIGHBOUR);
         }
@@ -333,7 +339,7 @@ final class BlobFetch implements PieceScheduler.Port {
   @Override
   public void askStatus(BlobSource source, BlobRequest.AskStatus request) {
     client
-        .send(
+        .askStatus(
             source.peer,
             request,
             Math.max(BlobClient.TIMEOUT_MILLIS, source.window.timeoutMillis()))
@@ -351,7 +357,7 @@ final class BlobFetch implements PieceScheduler.Port {
   public void read(PieceTransfer transfer, BlobRequest.Read request) {
     long sentAt = node.now();
     client
-        .send(transfer.source.peer, request, transfer.source.window.timeoutMillis())
+        .read(transfer.source.peer, request, transfer.source.window.timeoutMillis())
         .onComplete(end -> {
           if (end.failed()) {
             scheduler.failed(transfer, BlobContext.describe(end.cause()), sentAt, node.now());

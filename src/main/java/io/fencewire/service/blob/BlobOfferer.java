@@ -7,6 +7,7 @@ import io.fencewire.bus.message.SyncMessage.CopyResult;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.HubRole;
 import io.fencewire.policy.PolicyState;
@@ -14,7 +15,9 @@ import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.service.blob.BlobReply.CopyState;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -31,11 +34,15 @@ final class BlobOfferer {
   /** The most nodes that are remembered to have one blob. */
   private static final int HOLDERS_MAX = 32;
 
+  private static final long IN_FLIGHT = Long.MAX_VALUE;
   private static final int OFFERS_MAX = 2;
   private static final int FLUSH_PARALLEL = 4;
   private static final long TURN_MILLIS = 100;
   private static final long TICK_MILLIS = 1_000;
   private static final long BACKOFF_MAX_MILLIS = 60_000;
+
+  /** A wait that has its minimum does not wait again for a replica that was down so lately. */
+  private static final long DOWN_MILLIS = 5_000;
 
   /** A node that has refused a blob is not offered it for this long. */
   private static final long REFUSED_MILLIS = 3_600_000;
@@ -46,19 +53,34 @@ final class BlobOfferer {
   private final SingleTimer timer;
   private final Map<BlobEntry, Offer> offers = new LinkedHashMap<>();
   private final Set<CopyWait> waits = new LinkedHashSet<>();
+  private final ArrayDeque<Offer> due = new ArrayDeque<>();
+  private final Map<PeerId, Contact> contacts = new BoundedMap<>(PolicyState.NODES_MAX, true);
+  // When a wait last went on without a replica.
+  private final Map<PeerId, Long> downAt = new BoundedMap<>(HOLDERS_MAX, true);
   private List<PeerId> upstream = List.of();
   // It grows while there is nothing to do, because each tick lists all connections.
   private long pauseMillis = TICK_MILLIS;
+  private long tickAt = Long.MAX_VALUE;
   private int offering;
   private boolean isStopped;
 
   /** The background offer of one blob. */
   private static final class Offer {
+    private final BlobEntry entry;
     private final Map<PeerId, Long> refusedAt = new BoundedMap<>(SourceRanker.TIER_MAX * 4, true);
     private long dueAt;
     private long backoffMillis = TICK_MILLIS;
+    // Each failure moves it to the next node upstream.
+    private int failures;
     private String problem = "";
+
+    private Offer(BlobEntry entry) {
+      this.entry = entry;
+    }
   }
+
+  /** When a node last connected or disconnected. It may have come back from a backup. */
+  private record Contact(long at, boolean isConnected) {}
 
   BlobOfferer(BlobContext node, BlobStore store, BlobClient client) {
     this.node = node;
@@ -74,96 +96,128 @@ final class BlobOfferer {
         .filter(one -> one.log().author().equals(entry.id.author()))
         .reduce((older, newer) -> newer)
         .orElse(messages.get(messages.size() - 1));
-    return client
-        .send(peer, new BlobRequest.Keep(entry.id, newest, isNamed), BlobClient.TIMEOUT_MILLIS)
-        .andThen(end -> {
-          if (end.result() instanceof BlobReply.Copy copy && copy.state() != CopyState.PENDING) {
-            boolean isNew = entry.holders.size() < HOLDERS_MAX && entry.holders.add(peer);
-            boolean isDelivered = entry.isOwed && copy.state() == CopyState.STORED;
-            entry.isOwed &= !isDelivered;
-            if (isNew || isDelivered) {
-              store.saveInBackground(entry);
-            }
-          }
-        });
+    BlobRequest request =
+        new BlobRequest.Keep(entry.id, newest, isNamed, entry.holders.containsKey(peer));
+    return client.send(peer, request, BlobClient.TIMEOUT_MILLIS).andThen(end -> {
+      if (end.result() instanceof BlobReply.Copy copy) {
+        noteCopy(entry, peer, copy.state());
+      }
+    });
+  }
+
+  private void noteCopy(BlobEntry entry, PeerId peer, CopyState state) {
+    boolean wasOwed = entry.isOwed;
+    int holders = entry.holders.size();
+    if (state == CopyState.PENDING) {
+      entry.isOwed |= entry.holders.remove(peer) != null && entry.holders.isEmpty();
+    } else if (holders < HOLDERS_MAX || entry.holders.containsKey(peer)) {
+      entry.holders.put(peer, node.now());
+    }
+    entry.isOwed &= state != CopyState.STORED;
+    if (entry.isOwed != wasOwed || entry.holders.size() != holders) {
+      store.saveInBackground(entry);
+      check(entry);
+    }
   }
 
   // In the background.
 
   /** Offers this entry upstream while it is owed. */
   void check(BlobEntry entry) {
-    if (isOwed(entry) && !isStopped && offers.putIfAbsent(entry, new Offer()) == null) {
-      tickSoon();
+    if (isOwed(entry) && !isStopped && !offers.containsKey(entry)) {
+      offers.put(entry, new Offer(entry));
+      tickWithin(offers.size() == 1 ? 1 : TICK_MILLIS);
     }
-  }
-
-  private void tickSoon() {
-    pauseMillis = TICK_MILLIS;
-    timer.arm(1, this::tick);
   }
 
   private boolean isOwed(BlobEntry entry) {
     return store.has(entry) && entry.isOwed && !entry.references.isEmpty();
   }
 
-  /** A new peer may be a hub. It takes a moment until that is known. */
-  void connected() {
-    if (!offers.isEmpty() && pauseMillis > 2 * TICK_MILLIS) {
-      pauseMillis = TICK_MILLIS;
-      timer.arm(TICK_MILLIS, this::tick);
+  private void tickWithin(long millis) {
+    pauseMillis = TICK_MILLIS;
+    if (!offers.isEmpty() && !isStopped && node.now() + millis < tickAt) {
+      tickAt = node.now() + millis;
+      timer.arm(millis, this::tick);
     }
   }
 
+  void onEvent(PeerEvent event) {
+    if (event instanceof PeerEvent.Connected up) {
+      contacts.put(up.connection().peer(), new Contact(node.now(), true));
+      tickWithin(TICK_MILLIS); // it may be a hub, and it takes a moment until that is known
+    } else if (event instanceof PeerEvent.Disconnected down) {
+      contacts.put(down.connection().peer(), new Contact(node.now(), false));
+    }
+  }
+
+  /** The policy has changed, so a node that has refused may accept now. */
+  void retryRefused() {
+    offers.values().forEach(offer -> offer.refusedAt.clear());
+    tickWithin(TICK_MILLIS);
+  }
+
+  /** Only this looks through all offers. A failed listing is repeated with the next tick. */
   private void tick() {
+    tickAt = Long.MAX_VALUE;
     offers.keySet().removeIf(entry -> !isOwed(entry));
     if (offers.isEmpty() || isStopped) {
       return;
     }
-    // A failed listing is repeated with the next tick.
-    client.topology().onComplete(listed -> {
-      timer.arm(pauseMillis, this::tick);
-      pauseMillis = Math.min(BACKOFF_MAX_MILLIS, 2 * pauseMillis);
-      if (listed.succeeded() && !isStopped) {
-        offerDue(listed.result().upstream());
-      }
+    tickAt = node.now() + pauseMillis;
+    timer.arm(pauseMillis, this::tick);
+    pauseMillis = Math.min(BACKOFF_MAX_MILLIS, 2 * pauseMillis);
+    client.topology().onSuccess(listed -> {
+      boolean hasNewPeer = !upstream.containsAll(listed.upstream());
+      upstream = listed.upstream();
+      due.clear();
+      offers.values().stream()
+          .filter(offer -> offer.dueAt != IN_FLIGHT && (hasNewPeer || node.now() >= offer.dueAt))
+          .forEach(due::add);
+      offerDue();
     });
   }
 
-  private void offerDue(List<PeerId> present) {
-    long now = node.now();
-    if (!upstream.containsAll(present)) {
-      offers.values().forEach(offer -> offer.dueAt = Math.min(offer.dueAt, now));
-    }
-    upstream = present;
-    for (Map.Entry<BlobEntry, Offer> one : List.copyOf(offers.entrySet())) {
-      Offer offer = one.getValue();
-      if (offering < OFFERS_MAX && now >= offer.dueAt && isOwed(one.getKey())) {
-        offer.refusedAt.values().removeIf(at -> now - at >= REFUSED_MILLIS);
-        present.stream()
-            .filter(peer -> !offer.refusedAt.containsKey(peer))
-            .findFirst()
-            .ifPresent(peer -> offerInBackground(one.getKey(), offer, peer));
+  private void offerDue() {
+    while (offering < OFFERS_MAX && !due.isEmpty() && !isStopped) {
+      Offer offer = due.remove();
+      offer
+          .refusedAt
+          .entrySet()
+          .removeIf(one -> node.now() - one.getValue() >= REFUSED_MILLIS
+              || changedSince(one.getKey(), one.getValue()) != null);
+      List<PeerId> willing =
+          upstream.stream().filter(peer -> !offer.refusedAt.containsKey(peer)).toList();
+      if (isOwed(offer.entry) && !willing.isEmpty()) {
+        offerInBackground(offer, willing.get(offer.failures % willing.size()));
       }
     }
   }
 
-  private void offerInBackground(BlobEntry entry, Offer offer, PeerId peer) {
+  /** How a node's connection has changed after a time; null if it has not. */
+  private @Nullable Contact changedSince(PeerId peer, long time) {
+    Contact contact = contacts.get(peer);
+    return contact != null && contact.at > time ? contact : null;
+  }
+
+  private void offerInBackground(Offer offer, PeerId peer) {
     offering++;
-    offer.dueAt = Long.MAX_VALUE;
-    offer(entry, peer, false).onComplete(end -> {
+    offer.dueAt = IN_FLIGHT;
+    offer(offer.entry, peer, false).onComplete(end -> {
       offering--;
       offer.dueAt = node.now() + offer.backoffMillis;
       offer.backoffMillis = Math.min(BACKOFF_MAX_MILLIS, 2 * offer.backoffMillis);
+      String problem = end.failed()
+          ? BlobContext.describe(end.cause())
+          : end.result() instanceof BlobReply.Copy copy ? copy.problem() : "";
       if (end.result() instanceof BlobReply.Refusal refusal) {
         offer.refusedAt.put(peer, node.now());
-        offer.problem = refusal.cause();
-      } else {
-        offer.problem = end.result() instanceof BlobReply.Copy copy
-            ? copy.problem()
-            : end.failed() ? BlobContext.describe(end.cause()) : "";
+        problem = refusal.cause();
       }
-      offer.problem = offer.problem.isEmpty() ? "" : peer.brief() + ": " + offer.problem;
-      tickSoon();
+      offer.failures += problem.isEmpty() ? 0 : 1;
+      offer.problem = problem.isEmpty() ? "" : peer.brief() + ": " + problem;
+      tickWithin(offer.dueAt - node.now());
+      offerDue();
     });
   }
 
@@ -192,21 +246,25 @@ final class BlobOfferer {
     List<BlobEntry> own = store.all().stream()
         .filter(entry -> entry.id.author().equals(node.self())
             && (wanted.topic() == null || entry.id.topic().equals(wanted.topic()))
-            && entry.content != BlobEntry.Content.NONE
-            && entry.isWanted
+            && isFlushed(entry)
             && !entry.references.isEmpty())
         .toList();
     List<CopyResult> results = new ArrayList<>();
     return FutureLoops.forEach(
             own,
             FLUSH_PARALLEL,
-            entry -> results.stream().anyMatch(one -> !one.problem().isEmpty())
-                    || entry.content == BlobEntry.Content.NONE
+            entry -> results.stream().anyMatch(one -> !one.problem().isEmpty()) || !isFlushed(entry)
                 ? Future.succeededFuture()
                 : await(entry, wanted, bytes -> {})
                     .result()
                     .map(result -> result.copies() < wanted.copies() && results.add(result)))
         .map(waited -> summary(wanted, own, results));
+  }
+
+  /** Evicted content still counts while a gateway has yet to pass it on. */
+  private boolean isFlushed(BlobEntry entry) {
+    return store.has(entry)
+        && (entry.isOwed || (entry.isWanted && entry.content != BlobEntry.Content.NONE));
   }
 
   private CopyResult summary(AwaitCopies wanted, List<BlobEntry> own, List<CopyResult> lacking) {
@@ -233,18 +291,30 @@ final class BlobOfferer {
     return new CopyResult(String.join("; ", problems), copies, missing + lost, lost, List.of());
   }
 
+  /** A confirmation from before a node's last connection is checked again. While the node is offline, it counts if losses are accepted. */
+  private boolean isCurrent(PeerId holder, long confirmedAt, AwaitCopies wanted) {
+    Contact later = changedSince(holder, confirmedAt);
+    return later == null
+        ? confirmedAt >= 0 || wanted.acceptsLoss()
+        : !later.isConnected && wanted.acceptsLoss();
+  }
+
   /** The nodes that have confirmed a copy, and count for this wait. */
   private Stream<PeerId> holders(BlobEntry entry, AwaitCopies wanted) {
     PolicyState state = node.bus().policy();
-    return entry.holders.stream().filter(peer -> {
-      if (state == null) {
-        return wanted.replicas().isEmpty() || wanted.replicas().contains(peer);
-      }
-      return wanted.role().isEmpty()
-          ? (wanted.replicas().isEmpty() || wanted.replicas().contains(peer))
-              && state.current().member(peer, state.issuerOf(peer)).state() != MemberState.REMOVED
-          : new HubRole(wanted.role()).includes(state, peer);
-    });
+    return entry.holders.entrySet().stream()
+        .filter(one -> isCurrent(one.getKey(), one.getValue(), wanted))
+        .map(Map.Entry::getKey)
+        .filter(peer -> {
+          if (state == null) {
+            return wanted.replicas().isEmpty() || wanted.replicas().contains(peer);
+          }
+          return wanted.role().isEmpty()
+              ? (wanted.replicas().isEmpty() || wanted.replicas().contains(peer))
+                  && state.current().member(peer, state.issuerOf(peer)).state()
+                      != MemberState.REMOVED
+              : new HubRole(wanted.role()).includes(state, peer);
+        });
   }
 
   /** Fails the waits for some blobs. */
@@ -292,6 +362,9 @@ final class BlobOfferer {
       long now = node.now();
       progress.accept(collector.storedBytes(entry.id.size()));
       if (collector.count() >= wanted.copies() || (hasAsked && collector.hasSucceeded(now))) {
+        if (collector.count() < wanted.copies()) {
+          collector.lagging().forEach(peer -> downAt.put(peer, now));
+        }
         end(
             new CopyResult("", Math.min(wanted.copies(), collector.count()), 0, 0, List.of()),
             null);
@@ -310,7 +383,13 @@ final class BlobOfferer {
       if (!waits.contains(this)) {
         return;
       }
-      for (PeerId peer : collector.due(candidates(topology), node.now())) {
+      List<PeerId> candidates = new ArrayList<>(candidates(topology));
+      if (collector.count() >= wanted.minimum()) {
+        downAt.values().removeIf(at -> node.now() - at >= DOWN_MILLIS);
+        candidates.removeAll(downAt.keySet());
+        downAt.keySet().forEach(collector::forget);
+      }
+      for (PeerId peer : collector.due(candidates, node.now())) {
         offer(entry, peer, wanted.namesReplicas()).onComplete(end -> {
           if (end.succeeded()) {
             collector.replied(peer, end.result(), node.now());
@@ -321,6 +400,10 @@ final class BlobOfferer {
         });
       }
       hasAsked = true;
+      if (collector.hasSucceeded(node.now())) {
+        turn();
+        return;
+      }
       if (!wanted.namesReplicas() && collector.lacksCandidate(node.now()) && search.isComplete()) {
         search = client.searchReplicas().map(found::addAll); // a failed search is repeated too
       }
@@ -331,7 +414,10 @@ final class BlobOfferer {
       PolicyState state = node.bus().policy();
       List<PeerId> near = topology.replicas(entry.id.topic());
       List<PeerId> all = !wanted.namesReplicas()
-          ? Stream.concat(near.stream(), found.stream()).distinct().toList()
+          ? Stream.of(entry.holders.keySet(), near, found)
+              .flatMap(Collection::stream)
+              .distinct()
+              .toList()
           : wanted.role().isEmpty() || state == null
               ? wanted.replicas()
               : new HubRole(wanted.role()).hubs(state);

@@ -3,8 +3,8 @@ package io.fencewire.service.blob;
 import io.fencewire.api.FileTransferException;
 import io.fencewire.bus.SingleTimer;
 import io.fencewire.peer.PeerId;
-import io.fencewire.policy.Authorizer;
 import io.fencewire.service.blob.BlobRetentionPolicy.Claim;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -34,6 +34,9 @@ final class BlobReplicator {
   private final SingleTimer timer;
   private final Map<BlobEntry, Job> jobs = new LinkedHashMap<>();
   private final List<Job> running = new ArrayList<>();
+  // The jobs that wait for their turn, by author.
+  private final Map<PeerId, ArrayDeque<Job>> due = new LinkedHashMap<>();
+  private boolean isStarting;
   private boolean isStopped;
 
   /** One missing copy. */
@@ -62,13 +65,23 @@ final class BlobReplicator {
 
   /** Fetches this entry if it is wanted and incomplete. */
   void check(BlobEntry entry) {
-    if (isMissing(entry) && !isStopped && jobs.putIfAbsent(entry, new Job(entry)) == null) {
-      timer.arm(1, this::tick);
+    if (isMissing(entry) && !isStopped && !jobs.containsKey(entry)) {
+      if (jobs.isEmpty()) {
+        timer.arm(TICK_MILLIS, this::tick);
+      }
+      Job job = new Job(entry);
+      jobs.put(entry, job);
+      queueOf(job).addLast(job);
+      startSoon();
     }
   }
 
   private boolean isMissing(BlobEntry entry) {
     return store.has(entry) && entry.isWanted && entry.content != BlobEntry.Content.COMPLETE;
+  }
+
+  private ArrayDeque<Job> queueOf(Job job) {
+    return due.computeIfAbsent(job.entry.id.author(), author -> new ArrayDeque<>());
   }
 
   /** A node that has the content waits for this copy. */
@@ -83,17 +96,23 @@ final class BlobReplicator {
     }
     if (job.demand != null) {
       job.demand.fetch().addSender(sender);
-    } else {
+    }
+    hurry(entry);
+  }
+
+  /** Another node waits for this entry, so its backoff ends. */
+  void hurry(BlobEntry entry) {
+    Job job = jobs.get(entry);
+    if (job != null && job.demand == null) {
       job.dueAt = Math.min(job.dueAt, job.failedAt + BACKOFF_MIN_MILLIS);
-      tick();
+      queueOf(job).addFirst(job);
+      startDue();
     }
   }
 
+  /** Only this looks through all jobs. */
   private void tick() {
-    if (isStopped) {
-      return;
-    }
-    // Nobody waits for a job without a sender, so it makes way for the others at once.
+    // A job without a source makes way for the others.
     for (Job job : List.copyOf(running)) {
       BlobFetch fetch = Objects.requireNonNull(job.demand).fetch();
       if (fetch.lacksSource() || job.entry.isRevoked(node.policy())) {
@@ -101,28 +120,52 @@ final class BlobReplicator {
       }
     }
     jobs.values().removeIf(job -> job.demand == null && !isMissing(job.entry));
-    for (Job job : due()) {
-      if (running.size() < RUNNING_MAX
-          && job.demand == null
-          && ofAuthor(job.entry.id.author()).count() < RUNNING_PER_AUTHOR_MAX) {
-        start(job);
-      }
-    }
+    long now = node.now();
+    due.clear();
+    jobs.values().stream()
+        .filter(job -> now >= job.dueAt)
+        .sorted(Comparator.<Job, Boolean>comparing(job -> !isAwaited(job))
+            .thenComparingLong(
+                job -> isAwaited(job) ? job.entry.timeMillis : -job.entry.timeMillis))
+        .forEach(job -> queueOf(job).addLast(job));
+    startDue();
     if (!jobs.isEmpty()) {
       timer.arm(TICK_MILLIS, this::tick);
     }
   }
 
-  /** Those that a node waits for come first, and then the newest. */
-  private List<Job> due() {
-    long now = node.now();
-    Authorizer policy = node.policy();
-    return jobs.values().stream()
-        .filter(job -> job.demand == null && now >= job.dueAt && !job.entry.isRevoked(policy))
-        .sorted(Comparator.<Job, Boolean>comparing(job -> job.senders.isEmpty())
-            .thenComparingLong(
-                job -> job.senders.isEmpty() ? -job.entry.timeMillis : job.entry.timeMillis))
-        .toList();
+  /** What an author or a rule's reader waits for is fetched in order. Of the rest, the newest comes first. */
+  private boolean isAwaited(Job job) {
+    return !job.senders.isEmpty() || node.settings().backpressure(job.entry.id.topic()) != null;
+  }
+
+  private void startSoon() {
+    if (!isStarting) {
+      isStarting = true;
+      node.context().runOnContext(turn -> {
+        isStarting = false;
+        startDue();
+      });
+    }
+  }
+
+  private void startDue() {
+    for (PeerId author : List.copyOf(due.keySet())) {
+      ArrayDeque<Job> queue = due.getOrDefault(author, new ArrayDeque<>());
+      while (!isStopped
+          && !queue.isEmpty()
+          && running.size() < RUNNING_MAX
+          && ofAuthor(author).count() < RUNNING_PER_AUTHOR_MAX) {
+        Job job = queue.remove();
+        if (job.demand == null
+            && node.now() >= job.dueAt
+            && isMissing(job.entry)
+            && !job.entry.isRevoked(node.policy())) {
+          start(job);
+        }
+      }
+    }
+    due.values().removeIf(ArrayDeque::isEmpty);
   }
 
   private Stream<Job> ofAuthor(PeerId author) {
@@ -161,7 +204,12 @@ final class BlobReplicator {
         : BACKOFF_MIN_MILLIS;
     job.dueAt = job.failedAt + job.backoffMillis;
     demand.release();
-    timer.arm(1, this::tick);
+    if (!isMissing(job.entry)) {
+      jobs.remove(job.entry);
+    } else if (isRefused) { // the next ones would be refused too
+      due.remove(job.entry.id.author());
+    }
+    startSoon();
   }
 
   /** Changes while any fetch from this author advances. */

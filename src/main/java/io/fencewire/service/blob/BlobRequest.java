@@ -38,6 +38,8 @@ sealed interface BlobRequest {
    *
    * @param message the reference, which that node must store
    * @param isNamed whether the author has named that node as a replica
+   * @param isRecheck whether that node has confirmed the copy before. One that it has evicted since then counts
    */
-  record Keep(BlobId id, MessageId message, boolean isNamed) implements BlobRequest {}
+  record Keep(BlobId id, MessageId message, boolean isNamed, boolean isRecheck)
+      implements BlobRequest {}
 }

@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 final class BlobRetentionPolicy {
   /** Content that no stored message refers to stays this long after its last use, for a retry and for neighbours. */
   static final long UNREFERENCED_MILLIS = 600_000;
+
+  /** An eviction may take one part in so many of the files, and of their bytes, beyond what it needs. */
+  private static final int SLACK_SHARE = 100;
 
   private static final Comparator<BlobEntry> EVICTION_ORDER =
       Comparator.comparing(BlobEntry::grade).thenComparingLong(entry -> entry.timeMillis);
@@ -39,7 +41,9 @@ final class BlobRetentionPolicy {
     BACKGROUND,
     /** A node waits for this copy. */
     COPY,
-    /** An application of this node, or a gateway's device, waits for it. */
+    /** A device has asked this gateway for it. It displaces no upload that is still on its way to a hub. */
+    DEVICE,
+    /** An application of this node waits for it. */
     APPLICATION
   }
 
@@ -83,25 +87,38 @@ final class BlobRetentionPolicy {
     return true;
   }
 
-  /** Whether a claim may evict this content, if nothing else needs it. */
-  static boolean mayEvict(BlobEntry victim, @Nullable BlobEntry candidate, Claim claim) {
+  /** Whether a claim may evict this content, if nothing else needs it. A time in the future is from a wrong clock. */
+  static boolean mayEvict(
+      BlobEntry victim, @Nullable BlobEntry candidate, Claim claim, long wallMillis) {
     int order = candidate == null ? -1 : victim.grade().compareTo(candidate.grade());
+    boolean isNewer = candidate != null
+        && victim.timeMillis > candidate.timeMillis
+        && victim.timeMillis <= wallMillis;
     return switch (claim) {
       case CACHE -> victim.grade() == Grade.CACHED;
-      case BACKGROUND ->
-        order < 0
-            || (order == 0 && victim.timeMillis <= Objects.requireNonNull(candidate).timeMillis);
+      case BACKGROUND -> order < 0 || (order == 0 && !isNewer);
       case COPY -> order <= 0;
+      case DEVICE -> victim.grade() != Grade.HELD;
       case APPLICATION -> true;
     };
   }
 
-  /** The first of these entries that free so many bytes: cached content first, then the oldest. Null if all are too few. */
+  /**
+   * The first of these entries that free so many bytes: cached content first, then the oldest. Null if all are too few.
+   * Among many small ones it takes a few more, so that a full store need not look through all for each new file.
+   */
   static @Nullable List<BlobEntry> victims(Collection<BlobEntry> evictable, long bytes) {
     List<BlobEntry> victims = new ArrayList<>();
+    long slack = evictable.stream().mapToLong(BlobEntry::usedBytes).sum() / SLACK_SHARE;
     long left = bytes;
     for (BlobEntry entry : inEvictionOrder(evictable)) {
-      if (left > 0 && entry.usedBytes() > 0) {
+      boolean isSpare = victims.size() < evictable.size() / SLACK_SHARE
+          && entry.usedBytes() - left <= slack
+          && entry.grade() != Grade.HELD;
+      if (left <= 0 && !isSpare) {
+        break;
+      }
+      if (entry.usedBytes() > 0) {
         victims.add(entry);
         left -= entry.usedBytes();
       }

@@ -18,15 +18,18 @@ import io.fencewire.storage.journal.DiskJournal;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
+import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Answers other nodes' requests about blobs. It checks the read right before it looks for the blob, for every request. */
 final class BlobServer {
   private static final BlobReply ABSENT = new BlobReply.Refusal("it does not have the file");
+
+  /** The copy has ended in due course, so the caller need not send it again. */
+  private static final BlobReply ENDED = new BlobReply.Copy(CopyState.STORED, 0, 0, "");
 
   /** A fetch for an edge node goes on for this long after its last request. */
   private static final long FORWARD_MILLIS = 15_000;
@@ -147,7 +150,7 @@ final class BlobServer {
     boolean isForwarding = ask.purpose() == Purpose.FORWARD && mayForward && forward(peer, ask);
     BlobFetch fetch = fetcher.find(ask.id());
     if (fetch == null) {
-      return ABSENT;
+      return entry == null ? ABSENT : statusOfIdle(entry);
     }
     if (ask.purpose() == Purpose.SHARE) {
       fetch.offeredToShare(peer);
@@ -155,6 +158,21 @@ final class BlobServer {
     return fetch.status(
         ask.from(),
         isForwarding || (entry != null && entry.isOwed && node.settings().isGateway()));
+  }
+
+  /** A refusal would let the caller conclude that no node has the file. */
+  private BlobReply statusOfIdle(BlobEntry entry) {
+    String problem = "";
+    if (entry.isWanted && entry.content == Content.PARTIAL) {
+      replicator.hurry(entry); // its intact pieces are known only while it fetches
+      problem = "it has only a part";
+    } else if (!entry.holders.isEmpty()) {
+      problem = "it has evicted the file, of which "
+          + entry.holders.keySet().iterator().next().brief() + " has confirmed a copy";
+    }
+    return problem.isEmpty()
+        ? ABSENT
+        : new BlobReply.Status(BlobReply.Activity.PARTIAL, 0, new BitSet(), problem);
   }
 
   /** Only edge nodes ask for this, and only gateways and hubs do it. So such requests can't form a cycle. */
@@ -170,21 +188,28 @@ final class BlobServer {
           || (store.find(ask.id()) == null && store.size() >= BlobStore.ENTRIES_MAX)) {
         return false;
       }
-      Claim claim = node.settings().isGateway() ? Claim.APPLICATION : Claim.CACHE;
+      Claim claim = node.settings().isGateway() ? Claim.DEVICE : Claim.CACHE;
       forward = new Forward(
           peer,
           fetcher.demand(store.findOrAdd(ask.id()), ask.from(), ask.to(), claim, Long.MAX_VALUE),
           new SingleTimer(node.vertx()));
       forwards.put(ask.id(), forward);
+      // A failure stays until the lease ends, so that the next status names it.
+      forward.demand.awaitWhole().onSuccess(stored -> endForward(ask.id()));
     } else if (forward.demand.fetch().failure() != null) {
       return false; // the next attempt follows the end of the lease
     }
     forward.demand.include(ask.from(), ask.to());
-    forward.lease.arm(
-        FORWARD_MILLIS,
-        () -> Optional.ofNullable(forwards.remove(ask.id()))
-            .ifPresent(ended -> ended.demand.release()));
+    forward.lease.arm(FORWARD_MILLIS, () -> endForward(ask.id()));
     return true;
+  }
+
+  private void endForward(BlobId id) {
+    Forward ended = forwards.remove(id);
+    if (ended != null) {
+      ended.lease.disarm();
+      ended.demand.release();
+    }
   }
 
   private Future<BlobReply> read(BlobEntry entry, BlobRequest.Read read) {
@@ -243,6 +268,11 @@ final class BlobServer {
     if (journal == null) {
       return Future.succeededFuture(new BlobReply.Refusal("it has no storage.directory"));
     }
+    if (keep.id().size() > node.settings().storage().fileBytes()) {
+      return Future.succeededFuture(
+          new BlobReply.Refusal("the file exceeds its files.maxBytes, which is "
+              + node.settings().storage().fileBytes() + " bytes"));
+    }
     BlobEntry known = store.find(keep.id());
     boolean isRetained = references.retains(keep.id().topic())
         || (known != null && known.grade() == BlobEntry.Grade.KEPT);
@@ -254,11 +284,17 @@ final class BlobServer {
       if (entry == null) {
         return Future.succeededFuture(withoutReference(journal, keep));
       }
+      if (keep.isRecheck()
+          && entry.isEvicted
+          && !entry.isWanted
+          && (!entry.isHeld || !entry.holders.isEmpty())) {
+        return Future.succeededFuture(ENDED);
+      }
       if (!entry.isWanted) {
         entry.isWanted = true;
         entry.isForeign = !isRetained;
-        entry.isOwed =
-            node.settings().isGateway() && entry.holders.isEmpty() && isAuthor(peer, keep);
+        entry.isHeld = node.settings().isGateway() && isAuthor(peer, keep);
+        entry.isOwed = entry.isHeld && entry.holders.isEmpty();
         store.saveInBackground(entry);
         onOwed.accept(entry);
       }
@@ -275,8 +311,8 @@ final class BlobServer {
     // As for the message: a refusing rule frees only what its readers have handled, so no copy is
     // needed.
     Backpressure rule = node.settings().backpressure(keep.id().topic());
-    return rule != null && !rule.readers().isEmpty()
-        ? new BlobReply.Copy(CopyState.STORED, 0, 0, "")
+    return keep.isRecheck() || (rule != null && !rule.readers().isEmpty())
+        ? ENDED
         : new BlobReply.Refusal("its retention has removed the file's message");
   }
 
@@ -293,8 +329,7 @@ final class BlobServer {
   private Future<BlobReply> copy(BlobEntry entry) {
     if (entry.content == Content.COMPLETE) {
       // A restart would delete content whose entry is not saved.
-      return store
-          .save(entry)
+      return (entry.isSaved ? Future.<Void>succeededFuture() : store.save(entry))
           .map(saved -> new BlobReply.Copy(
               entry.isOwed ? CopyState.HELD : CopyState.STORED, entry.id.size(), 0, ""));
     }

@@ -12,11 +12,9 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -35,8 +33,9 @@ final class BlobService implements FileService {
   private final BlobReplicator replicator;
   private final BlobOfferer offerer;
   private final BlobServer server;
-  private final Set<BlobUpload> uploads = new LinkedHashSet<>();
-  private final Set<BlobDownload> downloads = new HashSet<>();
+  // Each has the promise that tells its caller of an abort.
+  private final Map<BlobUpload, Promise<Throwable>> uploads = new LinkedHashMap<>();
+  private final Map<BlobDownload, Promise<Throwable>> downloads = new LinkedHashMap<>();
   private boolean isStopped;
 
   BlobService(
@@ -86,11 +85,12 @@ final class BlobService implements FileService {
       checkLimits(true);
       BlobId.checkSize(size);
       BlobUpload upload = new BlobUpload(node, store, sweeper, offerer, topic);
-      uploads.add(upload);
+      Promise<Throwable> abort = Promise.promise();
+      uploads.put(upload, abort);
       return upload
           .begin(size)
           .onFailure(problem -> close(upload, problem))
-          .map(new UploadHandle(upload));
+          .map(new UploadHandle(upload, abort.future()));
     });
   }
 
@@ -107,9 +107,16 @@ final class BlobService implements FileService {
 
   private final class UploadHandle implements Upload {
     private final BlobUpload upload;
+    private final Future<Throwable> abort;
 
-    private UploadHandle(BlobUpload upload) {
+    private UploadHandle(BlobUpload upload, Future<Throwable> abort) {
       this.upload = upload;
+      this.abort = abort;
+    }
+
+    @Override
+    public Future<Throwable> aborted() {
+      return node.bus().toCaller(abort);
     }
 
     @Override
@@ -153,21 +160,29 @@ final class BlobService implements FileService {
       entry.name = entry.name.isEmpty() ? name : entry.name;
       BlobDownload download =
           new BlobDownload(node, store, fetcher, entry, offset, length, timeoutMillis);
-      downloads.add(download);
-      return Future.succeededFuture(new DownloadHandle(download));
+      Promise<Throwable> abort = Promise.promise();
+      downloads.put(download, abort);
+      return Future.succeededFuture(new DownloadHandle(download, abort.future()));
     });
   }
 
   private final class DownloadHandle implements Download {
     private final BlobDownload download;
+    private final Future<Throwable> abort;
 
-    private DownloadHandle(BlobDownload download) {
+    private DownloadHandle(BlobDownload download, Future<Throwable> abort) {
       this.download = download;
+      this.abort = abort;
+    }
+
+    @Override
+    public Future<Throwable> aborted() {
+      return node.bus().toCaller(abort);
     }
 
     @Override
     public Future<byte[]> next() {
-      return call(() -> downloads.contains(download)
+      return call(() -> downloads.containsKey(download)
           ? download.next()
           : Future.failedFuture(new FileTransferException(
               FileTransferException.Reason.CANCELLED, "the fetch was cancelled")));
@@ -275,9 +290,17 @@ final class BlobService implements FileService {
 
   private Future<?> endTransfers(Predicate<String> topics, Throwable cause) {
     List<Future<Void>> ends = new ArrayList<>();
-    List.copyOf(uploads).stream()
-        .filter(one -> topics.test(one.topic()))
-        .forEach(one -> ends.add(close(one, cause)));
+    new LinkedHashMap<>(uploads).forEach((upload, abort) -> {
+      if (topics.test(upload.topic())) {
+        ends.add(close(upload, cause));
+        abort.tryComplete(cause);
+      }
+    });
+    downloads.forEach((download, abort) -> {
+      if (topics.test(download.entry().id.topic())) {
+        abort.tryComplete(cause);
+      }
+    });
     ends.add(fetcher.endAll(id -> topics.test(id.topic()), cause));
     return Future.join(ends);
   }

@@ -36,8 +36,8 @@ final class BlobSource {
     GATEWAY("the gateway"),
     /** A peer that carries every topic, or a hub of the gateway. */
     HUB("the peer"),
-    /** A node that has offered a copy. */
-    SENDER("the sender"),
+    /** A node that has offered or confirmed a copy. */
+    SENDER("the node"),
     AUTHOR("the author"),
     /** Any other node with a directory. */
     REPLICA("the replica");

@@ -46,6 +46,7 @@ final class BlobStore {
   private final Map<BlobEntry, Promise<Void>> unsaved = new LinkedHashMap<>();
   // For each topic, how many own files were deleted without a copy and are not accepted as lost.
   private final Map<String, Long> losses = new BoundedMap<>(LOSS_TOPICS_MAX, true);
+  private final Map<BlobId, String> recentLosses = new BoundedMap<>(LOSS_TOPICS_MAX, true);
   // The content whose entry is set aside as damaged. It may be the only copy, so it stays as long
   // as that file.
   private final Set<String> orphans = new HashSet<>();
@@ -214,6 +215,7 @@ final class BlobStore {
     if (node.journal() == null) {
       return Future.succeededFuture();
     }
+    entry.isSaved = false;
     Future<Void> saved =
         unsaved.computeIfAbsent(entry, same -> Promise.promise()).future();
     saveNext();
@@ -240,6 +242,7 @@ final class BlobStore {
         })
         .onComplete(end -> {
           isSaving = false;
+          entry.isSaved = end.succeeded() && !unsaved.containsKey(entry);
           saveNext();
           saved.handle(end);
         });
@@ -251,10 +254,13 @@ final class BlobStore {
 
   /** Deletes an entry's content, and fetches it no more. The entry stays while its messages do. */
   Future<Void> evict(BlobEntry entry) {
-    countLoss(entry, "evicted");
+    if (entry.holders.isEmpty()) { // else a gateway still passes it on
+      countLoss(entry, "evicted");
+      entry.isOwed = false;
+    }
     setContent(entry, Content.NONE);
     entry.isWanted = false;
-    entry.isOwed = false;
+    entry.isEvicted = true;
     // The deletion comes first, because a full disk can't save the entry.
     return node.inOrder(() -> file(entry).delete()).onSuccess(deleted -> saveInBackground(entry));
   }
@@ -287,18 +293,42 @@ final class BlobStore {
 
   // Own files that were deleted without a copy.
 
-  /** Remembers for the next flush that this content is about to go, if it is own and has no copy. */
+  /** Content is about to go. If no hub has it, that is logged, and the author's next flush reports it. */
   void countLoss(BlobEntry entry, String how) {
-    if (entry.isOwed
-        && entry.holders.isEmpty()
-        && entry.id.author().equals(node.self())
-        && !entry.references.isEmpty()) {
+    if (!entry.isOwed || entry.references.isEmpty()) {
+      return;
+    }
+    if (entry.id.author().equals(node.self())) {
       LOG.info(
-          "{}: {} is {}, and no other node has confirmed a copy",
-          node.settings().node(),
-          entry.id,
-          how);
+          "{}: {} is {}, and no hub has confirmed a copy", node.settings().node(), entry.id, how);
       losses.merge(entry.id.topic(), 1L, Long::sum);
+      recentLosses.put(entry.id, entry.id.topic());
+      saveLosses();
+    } else {
+      node.failures()
+          .report(
+              "pass a device's file to a hub", entry.id + " is " + how + " before a hub had it");
+    }
+  }
+
+  /** Counts the own content that a restored backup lacks. */
+  void countMissing() {
+    for (BlobEntry entry : all()) {
+      if (entry.isOwed
+          && entry.content == Content.NONE
+          && entry.holders.isEmpty()
+          && entry.id.author().equals(node.self())) {
+        countLoss(entry, "missing from storage.directory");
+        entry.isOwed = false;
+        saveInBackground(entry);
+      }
+    }
+  }
+
+  /** A blob is published again. It may have evicted its own earlier copy. */
+  void undoLoss(BlobId id) {
+    if (recentLosses.remove(id) != null) {
+      losses.computeIfPresent(id.topic(), (topic, count) -> count > 1 ? count - 1 : null);
       saveLosses();
     }
   }
@@ -311,6 +341,7 @@ final class BlobStore {
   }
 
   void clearLosses(@Nullable String topic) {
+    recentLosses.values().removeIf(one -> topic == null || one.equals(topic));
     if (losses.keySet().removeIf(one -> topic == null || one.equals(topic))) {
       saveLosses();
     }
@@ -341,6 +372,15 @@ final class BlobStore {
 
   /** Finishes the saves, and deletes a temporary directory. */
   Future<Void> close() {
+    long uncopied = entries.values().stream()
+        .filter(one -> one.isOwed && one.holders.isEmpty() && !one.references.isEmpty())
+        .count();
+    if (node.journal() == null && uncopied > 0) {
+      LOG.warn(
+          "{}: deleting {} published files of which no node has confirmed a copy; call flush before the close, or set storage.directory",
+          node.settings().node(),
+          uncopied);
+    }
     return Future.join(unsaved.values().stream().map(Promise::future).toList())
         .transform(saved -> node.inOrder(this::closeDisk));
   }

@@ -1,7 +1,9 @@
 package io.fencewire.service.blob;
 
 import io.fencewire.api.FileTransferException;
+import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.service.blob.BlobRetentionPolicy.Claim;
 import io.fencewire.storage.journal.DiskJournal;
@@ -10,8 +12,10 @@ import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Deletes the content that has ended, and makes room for new content. {@link BlobRetentionPolicy} has the rules. */
@@ -86,28 +90,13 @@ final class BlobSweeper {
       if (reservation.unlistedBytes + bytes > quota()) {
         return Future.failedFuture(tooLarge(reservation.unlistedBytes + bytes));
       }
-      return node.onDisk(() -> store.disk().freeBytes()).compose(free -> {
-        long overQuota = excess(bytes);
-        long overVolume =
-            reservations.stream().mapToLong(one -> one.unwrittenBytes).sum()
-                + bytes
-                + node.settings().reserveBytes()
-                - free;
-        String limit = overQuota >= overVolume
-            ? "files.maxBytes is " + quota() + " bytes"
-            : "the disk has " + free + " free bytes, of which "
-                + node.settings().reserveBytes() + " are kept for messages";
-        return evict(
-                bytes == 0 ? 0 : Math.max(overQuota, overVolume),
-                entry,
-                claim,
-                "no room for " + bytes + " bytes: " + limit)
-            .map(freed -> {
-              reservation.unlistedBytes += bytes;
-              reservation.unwrittenBytes += bytes;
-              return null;
-            });
-      });
+      return node.onDisk(() -> store.disk().freeBytes())
+          .compose(free -> makeRoom(bytes, free, entry, claim))
+          .map(freed -> {
+            reservation.unlistedBytes += bytes;
+            reservation.unwrittenBytes += bytes;
+            return null;
+          });
     });
   }
 
@@ -118,39 +107,89 @@ final class BlobSweeper {
         - quota();
   }
 
-  private Future<Void> evict(long bytes, @Nullable BlobEntry entry, Claim claim, String refusal) {
-    if (bytes <= 0) {
+  private Future<Void> makeRoom(long bytes, long free, @Nullable BlobEntry entry, Claim claim) {
+    long reserve = node.settings().reserveBytes();
+    long overQuota = excess(bytes);
+    long overVolume =
+        reservations.stream().mapToLong(one -> one.unwrittenBytes).sum() + bytes + reserve - free;
+    long shortage = Math.max(overQuota, overVolume);
+    List<BlobEntry> earlier = earlierMissing(entry);
+    if (bytes == 0 || shortage + sizeOf(earlier.stream()) <= 0) {
       return Future.succeededFuture();
     }
-    List<BlobEntry> stored = store.all().stream()
-        .filter(one -> one.usedBytes() > 0 || one.equals(entry))
-        .toList();
-    return references.needed(stored).compose(needed -> {
-      // Content that is needed here may displace any that is not.
-      Claim right = entry != null && needed.contains(entry.id) ? Claim.APPLICATION : claim;
-      List<BlobEntry> unneeded = unneeded(stored, needed);
-      List<BlobEntry> victims = BlobRetentionPolicy.victims(
-          unneeded.stream()
-              .filter(one -> BlobRetentionPolicy.mayEvict(one, entry, right))
-              .toList(),
-          bytes);
-      if (victims != null) {
-        return Future.all(victims.stream().map(store::evict).toList()).mapEmpty();
-      }
-      boolean isOutranked = BlobRetentionPolicy.victims(unneeded, bytes) != null;
-      if (isOutranked && claim == Claim.BACKGROUND && entry != null) {
-        entry.isWanted = false;
-        store.saveInBackground(entry);
-      }
+    String refusal = "no room for " + bytes + " bytes: "
+        + (overQuota >= overVolume
+            ? "files.maxBytes is " + quota() + " bytes"
+            : "the disk has " + free + " free bytes, of which " + reserve
+                + " are kept for messages");
+    List<BlobEntry> stored =
+        store.all().stream().filter(one -> one.usedBytes() > 0).toList();
+    return references
+        .needed(Stream.of(stored.stream(), earlier.stream(), Stream.ofNullable(entry))
+            .flatMap(some -> some)
+            .toList())
+        .compose(needed -> {
+          // Content that is needed here may displace any that is not.
+          Claim right = entry != null && needed.contains(entry.id) ? Claim.APPLICATION : claim;
+          long promised = claim == Claim.APPLICATION
+              ? 0
+              : sizeOf(earlier.stream().filter(one -> needed.contains(one.id)));
+          return evict(unneeded(stored, needed), shortage + promised, entry, right, refusal);
+        });
+  }
+
+  /**
+   * The copies that a refusing rule's readers get before this one, and that have no room yet. If later files took that room,
+   * the readers could never pass them, and nothing would be freed.
+   */
+  private List<BlobEntry> earlierMissing(@Nullable BlobEntry entry) {
+    return entry == null || node.settings().backpressure(entry.id.topic()) == null
+        ? List.of()
+        : store.all().stream()
+            .filter(one -> one.isWanted
+                && one.content == BlobEntry.Content.NONE
+                && one.id.size() <= quota()
+                && one.precedes(entry))
+            .toList();
+  }
+
+  private static long sizeOf(Stream<BlobEntry> entries) {
+    return entries.mapToLong(one -> one.id.size()).sum();
+  }
+
+  private Future<Void> evict(
+      List<BlobEntry> unneeded,
+      long bytes,
+      @Nullable BlobEntry entry,
+      Claim claim,
+      String refusal) {
+    long wall = node.wallMillis();
+    List<BlobEntry> victims = bytes <= 0
+        ? List.of()
+        : BlobRetentionPolicy.victims(
+            unneeded.stream()
+                .filter(one -> BlobRetentionPolicy.mayEvict(one, entry, claim, wall))
+                .toList(),
+            bytes);
+    if (victims != null) {
+      return Future.all(victims.stream().map(store::evict).toList()).mapEmpty();
+    }
+    if (sizeOf(unneeded.stream()) < bytes) {
+      boolean isNothingNeeded =
+          store.usedBytes() == sizeOf(unneeded.stream()) && reservations.size() <= 1;
       return Future.failedFuture(
           refusal(
               refusal
-                  + (isOutranked
-                      ? ", and the stored files come first"
-                      : store.usedBytes() == 0 && reservations.size() <= 1
-                          ? ""
-                          : ", and the other files are needed by transfers, tables, dead letters or refusing rules")));
-    });
+                  + (isNothingNeeded
+                      ? ""
+                      : ", and the other files are needed by transfers, tables, dead letters or refusing rules")));
+    }
+    if (claim == Claim.BACKGROUND && entry != null) { // it would be the next to go
+      entry.isWanted = false;
+      entry.isEvicted = true;
+      store.saveInBackground(entry);
+    }
+    return Future.failedFuture(refusal(refusal + ", and the stored files come first"));
   }
 
   private List<BlobEntry> unneeded(List<BlobEntry> entries, Set<BlobId> needed) {
@@ -161,6 +200,20 @@ final class BlobSweeper {
 
   private static FileTransferException refusal(String text) {
     return new FileTransferException(FileTransferException.Reason.QUOTA, text);
+  }
+
+  /** The policy has changed. Without its message, cached content can't be judged, so a doubtful one is fetched anew. */
+  void dropDoubtful() {
+    PolicyState state = Objects.requireNonNull(node.bus().policy());
+    for (BlobEntry entry : store.all()) {
+      PeerId author = entry.id.author();
+      if (entry.references.isEmpty()
+          && !entry.isWanted
+          && entry.users == 0
+          && !state.current().permits(author, state.issuerOf(author), entry.id.topic())) {
+        store.removeInBackground(entry);
+      }
+    }
   }
 
   /** Deletes what has ended, and what exceeds a limit that was lowered. */

@@ -143,6 +143,8 @@ final class BlobUpload {
             own.timeMillis = node.wallMillis();
             own.isWanted = true;
             own.isOwed = true;
+            own.isEvicted = false;
+            store.undoLoss(own.id);
             own.holders.clear(); // they may have evicted an earlier copy
             return store.save(own).map(own.id);
           });

@@ -12,7 +12,6 @@ import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.SyncMessage;
-import io.fencewire.peer.PeerEvent;
 import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.service.history.PeerRightsClient;
 import io.fencewire.storage.file.FailureLog;
@@ -106,6 +105,7 @@ public final class BlobVerticle extends VerticleBase {
     };
     references.onReference(check);
     recent.forEach(references::recovered);
+    store.countMissing();
     store.all().forEach(check);
     if (journal != null) {
       journal.onBatch(references::added);
@@ -120,6 +120,10 @@ public final class BlobVerticle extends VerticleBase {
     });
     Runnable removeHealthCheck =
         node.bus().health().add(HealthRegistry.Subject.WRITE, service::refusals);
+    node.bus().onPolicyChange(() -> {
+      sweeper.dropDoubtful();
+      offerer.retryRefused();
+    });
     FileService.all(vertx).put(settings.node(), service);
     shutdown = () -> {
       FileService.all(vertx).remove(settings.node());
@@ -128,9 +132,7 @@ public final class BlobVerticle extends VerticleBase {
     };
     peers.onEvent(event -> {
       rights.onEvent(event);
-      if (event instanceof PeerEvent.Connected) {
-        offerer.connected();
-      }
+      offerer.onEvent(event);
     });
     return Future.all(
         peers.handle(BlobId.REQUEST_TOPIC, server::handle),

@@ -8,7 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -84,7 +83,7 @@ final class CopyCollector {
   }
 
   void replied(PeerId node, BlobReply reply, long now) {
-    Replica replica = Objects.requireNonNull(replicas.get(node));
+    Replica replica = replicas.getOrDefault(node, new Replica());
     if (!(reply instanceof BlobReply.Copy copy)) {
       failed(
           node,
@@ -113,11 +112,21 @@ final class CopyCollector {
   }
 
   void failed(PeerId node, String cause, long now) {
-    Replica replica = Objects.requireNonNull(replicas.get(node));
+    Replica replica = replicas.getOrDefault(node, new Replica());
     replica.isAsking = false;
     replica.isRefusing = true;
     replica.dueAt = now + RETRY_MILLIS;
     replica.problem = cause;
+  }
+
+  /** Stops waiting for a node. */
+  void forget(PeerId node) {
+    replicas.remove(node);
+  }
+
+  /** The nodes that were asked, and have no copy. */
+  Set<PeerId> lagging() {
+    return replicas.keySet();
   }
 
   int count() {

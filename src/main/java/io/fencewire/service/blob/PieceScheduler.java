@@ -387,7 +387,9 @@ final class PieceScheduler {
 
   /** Whether each known source has said that it lacks the blob. */
   boolean isRefusedByAll() {
-    return isListed && open.isEmpty() && sources.values().stream().allMatch(BlobSource::hasRefused);
+    return !sources.isEmpty()
+        && open.isEmpty()
+        && sources.values().stream().allMatch(BlobSource::hasRefused);
   }
 
   /** What each source has said. */

@@ -183,7 +183,14 @@ final class ReferenceTracker {
         entry.name = found.name;
       }
       entry.usedAt = node.now();
-      entry.isWanted |= wantsCopy;
+      if (wantsCopy && entry.id.size() > node.settings().storage().fileBytes()) {
+        node.failures()
+            .report(
+                "keep a file",
+                entry.id + " has " + entry.id.size() + " bytes, which exceeds files.maxBytes");
+      } else {
+        entry.isWanted |= wantsCopy;
+      }
       store.saveInBackground(entry);
       listener.accept(entry);
     }

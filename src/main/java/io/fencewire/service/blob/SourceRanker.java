@@ -52,7 +52,7 @@ record SourceRanker(
   /**
    * The sources of a blob.
    *
-   * @param senders the nodes that have offered it
+   * @param senders the nodes that have offered it, or have confirmed a copy
    * @param replicas those that a search has found
    */
   Map<PeerId, Tier> rank(BlobId id, Collection<PeerId> senders, Collection<PeerId> replicas) {

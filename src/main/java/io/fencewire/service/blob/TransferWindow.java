@@ -61,9 +61,11 @@ final class TransferWindow {
     if (rttMillis < idleRttMillis()) {
       measuredIdle(rttMillis); // the first status request may have waited for a handshake
     }
+    double growthMax = inFlight >= window / 4 ? 1.5 : 0; // an unused window has proved nothing
     double ratio = (2.0 * idleRttMillis() + QUEUE_MILLIS) / Math.max(1, rttMillis);
     window = Math.max(
-        MIN, Math.min(MAX, window + (long) (bytes * Math.max(-0.5, Math.min(1.5, ratio - 1)))));
+        MIN,
+        Math.min(MAX, window + (long) (bytes * Math.max(-0.5, Math.min(growthMax, ratio - 1)))));
     inFlight -= bytes;
     sliceMillis = (3 * sliceMillis + rttMillis) / 4;
   }

@@ -67,7 +67,7 @@ class BlobCodecFuzzTest {
     return Stream.of(
             BlobCodec.encode(new BlobRequest.AskStatus(ID, BlobRequest.Purpose.SHARE, 0, 9, 3)),
             BlobCodec.encode(new BlobRequest.Read(ID, 4, 8, 1_024)),
-            BlobCodec.encode(new BlobRequest.Keep(ID, message, true)),
+            BlobCodec.encode(new BlobRequest.Keep(ID, message, true, false)),
             BlobCodec.encode(new BlobReply.Status(
                 BlobReply.Activity.SHARING, 7, BitSet.valueOf(new byte[] {5}), "slow")),
             BlobCodec.encode(new BlobReply.Copy(BlobReply.CopyState.HELD, 1, 2, "")),

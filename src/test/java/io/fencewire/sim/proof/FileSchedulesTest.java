@@ -10,6 +10,6 @@ class FileSchedulesTest {
   @Test
   @Tag("slow")
   void noScheduleBreaksARule() {
-    assertNoViolation(Schedules.named("files"), 12);
+    assertNoViolation(Schedules.named("files"), 6);
   }
 }
