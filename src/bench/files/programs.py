@@ -14,7 +14,7 @@ from datetime import datetime
 from pathlib import Path
 from xml.etree import ElementTree
 
-from network import until
+from network import BENCH, until
 
 TIMEOUT_SECONDS = 600
 PORT = 4130
@@ -64,7 +64,8 @@ class Jvm:
         self.lock = threading.Lock()
         self.process = subprocess.Popen(
             [*host.enter, "java", f"-Xmx{heap}", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-XX:+ExitOnOutOfMemoryError",
-             *os.environ.get("JAVA_OPTS", "").split(), "-cp", class_path, "io.fencewire.bench.files.FileAgent"],
+             f"-Dlogback.configurationFile={BENCH}/files/logback.xml", *os.environ.get("JAVA_OPTS", "").split(),
+             "-cp", class_path, "io.fencewire.bench.files.FileAgent"],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, bufsize=1)
         threading.Thread(target=self.read, daemon=True).start()
 
@@ -77,7 +78,7 @@ class Jvm:
                     reply.set_exception(RuntimeError(answer["error"]))
                 else:
                     reply.set_result(answer["result"])
-            elif os.environ.get("LOG") or re.search(r"ERROR|WARN (?!.*(this node is open|no peer yet))|Exception|Error", line):
+            elif not re.search("this node is open|no peer yet", line):
                 print(f"  {self.host.addresses[0]}| {line[:300].rstrip()}", flush=True)
         for reply in list(self.replies.values()):
             reply.set_exception(RuntimeError(f"the JVM at {self.host.addresses[0]} has ended"))
