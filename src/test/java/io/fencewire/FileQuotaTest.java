@@ -305,4 +305,38 @@ class FileQuotaTest {
 
     assertThat(storedNames(restored)).containsExactlyInAnyOrder("b", "c", "d");
   }
+
+  @Test
+  @Tag("slow")
+  void filesThatExistNowhereKeepNoRoomAtAHub() {
+    Node device = net.start(small("device").set("gossip.edge", true));
+    List.of("a", "b", "c", "d", "e", "f", "g").forEach(name -> publish(device, name, SIZE));
+
+    Node hub = net.start(
+        small("hub").set("gossip.retention", refusing(JsonObject.of("name", "archive"))), device);
+
+    Patience.until(
+        () -> storedNames(hub).size() == 3,
+        () -> "the hub has " + await(hub.network().files()));
+    assertThat(storedNames(hub)).containsExactlyInAnyOrder("e", "f", "g");
+  }
+
+  @Test
+  @Tag("slow")
+  void aFlushReportsOnceThatAGatewayHasLostTheLastCopy() {
+    Node gateway = net.start(net.stored("gateway").set("gossip.gateway", true));
+    Node device = net.start(small("device").set("gossip.edge", true), gateway);
+    await(publishing(device, "first", 2 * SIZE, copyAt(gateway, LONG)).future());
+    await(gateway.close());
+    publish(device, "second", 2 * SIZE);
+    Node hub = net.start(net.stored("hub"), device);
+    PublishOptions atHub =
+        new PublishOptions().setReplicas(hub.identity()).setTimeout(Duration.ofSeconds(5));
+
+    assertThatThrownBy(() -> await(device.network().flush(atHub)))
+        .hasMessageContaining("the content of 1 files was deleted");
+
+    await(device.network().flush(atHub));
+    assertThat(storedNames(hub)).containsExactly("second");
+  }
 }

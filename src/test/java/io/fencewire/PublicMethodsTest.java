@@ -13,6 +13,10 @@ import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.EventBusBridge;
 import io.fencewire.api.EventBusBridgeOptions;
+import io.fencewire.api.FileFetchOptions;
+import io.fencewire.api.FilePublishOptions;
+import io.fencewire.api.FileTransfer;
+import io.fencewire.api.FileTransferException;
 import io.fencewire.api.From;
 import io.fencewire.api.GroupHub;
 import io.fencewire.api.JsonCommands;
@@ -25,6 +29,7 @@ import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.PeerQuestion;
 import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.api.PublishOptions;
+import io.fencewire.api.PublishedFile;
 import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.Reading;
 import io.fencewire.api.RoleOptions;
@@ -98,6 +103,10 @@ class PublicMethodsTest {
     await(peer.network().onStream("files", stream -> {}));
     await(network.connect(peer.address()));
     ConnectionToken token = new ConnectionToken(new ServerId(1, 2), 3);
+    PublishedFile file = await(network
+        .files("videos")
+        .publish(new MemoryStreams.Source(new byte[1]), new FilePublishOptions())
+        .future());
     Stream.of(
             node,
             network,
@@ -126,6 +135,13 @@ class PublicMethodsTest {
             new ConsumerOptions().setHubs(peer.identity()),
             new Reading(),
             new PublishOptions(),
+            network.files("videos"),
+            file.reference(),
+            file,
+            await(network.files()).get(0),
+            new FilePublishOptions(),
+            new FileFetchOptions(),
+            FileTransferException.Reason.DISK,
             new PeerId[] {peer.identity()},
             network.reader("news", "audit"),
             Instant.EPOCH,
@@ -281,7 +297,9 @@ class PublicMethodsTest {
   }
 
   private Object sample(Class<?> type) {
-    Object sample = type == List.class ? List.of() : samples.get(type);
+    Object sample = type == List.class
+        ? List.of()
+        : type == Path.class ? folder.resolve("none/file") : samples.get(type);
     return sample != null
         ? sample
         : Proxy.newProxyInstance(
@@ -308,6 +326,7 @@ class PublicMethodsTest {
     } catch (ReflectiveOperationException problem) {
       throw new LinkageError(problem.getMessage(), problem);
     }
+    result = result instanceof FileTransfer<?> transfer ? transfer.future() : result;
     return result instanceof Future<?> future
         ? await(future.transform(end -> Future.succeededFuture(end.cause())))
         : null;

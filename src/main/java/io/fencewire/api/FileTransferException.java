@@ -1,5 +1,6 @@
 package io.fencewire.api;
 
+import io.fencewire.api.client.ArgumentCheck;
 import io.vertx.core.VertxException;
 
 /** A file could not be published or fetched. The message names the cause. */
@@ -26,8 +27,8 @@ public final class FileTransferException extends VertxException {
 
   /** Creates one. An application needs this only for its tests. */
   public FileTransferException(Reason reason, String message) {
-    super(message, true);
-    this.reason = reason;
+    super(ArgumentCheck.given(message, "message"), true);
+    this.reason = ArgumentCheck.given(reason, "reason");
   }
 
   /** The kind of failure. */

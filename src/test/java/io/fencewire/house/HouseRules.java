@@ -275,7 +275,7 @@ final class HouseRules {
           "api",
           "AnycastClient ApiAccessProvider Asking AssignmentGuard Blocks Codec ConsumerOptions"
               + " CopyClient DeadLetter DialClient Discovery Envelope EventBusBridge"
-              + " FilePublishOptions FilePublisher FileReference FileStatus FileTopic FileTransfer FileTransferException"
+              + " PublishedFile FilePublishOptions FilePublisher FileReference FileStatus FileTopic FileTransfer FileTransferException"
               + " EventBusBridgeOptions GroupStatus HandlerRegistration HeldBackReport HeldBatch"
               + " JobCaller JsonCommands JsonGateway Key Latest LenientJsonDecoder Membership"
               + " MessageStream NetworkAdapter OwnerOptions PathLister PeerDirectory PeerException PeerNetwork"

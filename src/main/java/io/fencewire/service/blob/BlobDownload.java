@@ -3,6 +3,7 @@ package io.fencewire.service.blob;
 import io.fencewire.api.FileTransferException;
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.util.stream.IntStream;
 
 /** Reads a range of one blob for an application, in order. Each chunk is verified as it leaves the disk. */
 final class BlobDownload {
@@ -70,7 +71,9 @@ final class BlobDownload {
       }
       long from = position;
       long to = Math.min(end, layout.offset(last) + layout.length(last));
-      return node.onDisk(() -> read(from, to))
+      int[] checksums =
+          IntStream.rangeClosed(first, last).map(demand.fetch()::checksumOf).toArray();
+      return node.onDisk(() -> read(from, to, checksums))
           .compose(
               bytes -> {
                 position = to;
@@ -81,12 +84,17 @@ final class BlobDownload {
     });
   }
 
-  private byte[] read(long from, long to) throws IOException {
+  private byte[] read(long from, long to, int[] checksums) throws IOException {
     BlobFile file = store.file(entry);
     byte[] bytes = new byte[(int) (to - from)];
     for (long at = from; at < to; ) {
       int piece = layout.pieceAt(at);
-      byte[] chunk = file.readVerified(piece);
+      int checksum = checksums[piece - layout.pieceAt(from)];
+      byte[] chunk =
+          checksum == 0 ? file.readVerified(piece) : file.read(piece, 0, layout.length(piece));
+      if (checksum != 0 && BlobFetch.checksum(chunk) != checksum) {
+        throw new DamagedBlobException(entry.id);
+      }
       int skipped = (int) (at - layout.offset(piece));
       int count = (int) Math.min(chunk.length - skipped, to - at);
       System.arraycopy(chunk, skipped, bytes, (int) (at - from), count);

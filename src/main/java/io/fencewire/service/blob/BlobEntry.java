@@ -92,6 +92,9 @@ final class BlobEntry {
   // The rest is not saved.
   Content content = Content.NONE;
 
+  /** Whether the last attempt to fetch it has found no source. */
+  boolean lacksSource;
+
   /** Whether its file has all changes. */
   boolean isSaved;
 

@@ -4,12 +4,14 @@ import io.fencewire.api.FileTransferException;
 import io.fencewire.api.FileTransferException.Reason;
 import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.SingleTimer;
+import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerId;
 import io.fencewire.service.blob.BlobEntry.Content;
 import io.fencewire.service.blob.BlobRetentionPolicy.Claim;
 import io.fencewire.service.blob.PieceScheduler.PieceTransfer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -22,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +35,7 @@ final class BlobFetch implements PieceScheduler.Port {
   /** Unwritten pages in the system's cache would delay the fsync of messages. */
   static final long FSYNC_BYTES = 16L << 20;
 
+  private static final int CHECKSUMS_MAX = 2_048;
   private static final long TICK_MILLIS = 50;
   private static final long IDLE_TICK_MILLIS = 250;
   private static final long LIST_MILLIS = 1_000;
@@ -52,6 +56,7 @@ final class BlobFetch implements PieceScheduler.Port {
   private final List<Demand> demands = new ArrayList<>();
   private final Set<PeerId> senders = new LinkedHashSet<>();
   private final Set<Future<?>> diskTasks = new HashSet<>();
+  private final Map<Integer, Integer> checksums = new BoundedMap<>(CHECKSUMS_MAX, false);
   private final AtomicLong scannedPieces = new AtomicLong();
   private BlobSweeper.@Nullable Reservation reservation;
   private List<PeerId> replicas = List.of();
@@ -378,8 +383,7 @@ final class BlobFetch implements PieceScheduler.Port {
     Future<Boolean> written = isFirst && !layout.root(transfer.bytes).equals(entry.id.root())
         ? Future.succeededFuture(false)
         : (isFirst ? create() : Future.<Void>succeededFuture())
-            .compose(created ->
-                node.onDisk(() -> store.file(entry).write(transfer.piece, transfer.bytes)));
+            .compose(created -> node.onDisk(() -> verifyAndWrite(transfer)));
     diskTask(written.andThen(end -> {
       if (end.failed()) {
         scheduler.dropped(transfer);
@@ -394,6 +398,23 @@ final class BlobFetch implements PieceScheduler.Port {
     }));
   }
 
+  private boolean verifyAndWrite(PieceTransfer transfer) throws IOException {
+    transfer.checksum = checksum(transfer.bytes);
+    return store.file(entry).write(transfer.piece, transfer.bytes);
+  }
+
+  /** Never 0. */
+  static int checksum(byte[] bytes) {
+    CRC32C sum = new CRC32C();
+    sum.update(bytes);
+    return (int) sum.getValue() | 1;
+  }
+
+  /** The checksum of a piece that this fetch has lately verified, which spares a reader the second hash; else 0. */
+  int checksumOf(int piece) {
+    return checksums.getOrDefault(piece, 0);
+  }
+
   private Future<Void> create() {
     BlobSweeper.Reservation room = Objects.requireNonNullElseGet(reservation, sweeper::reservation);
     reservation = room;
@@ -405,14 +426,14 @@ final class BlobFetch implements PieceScheduler.Port {
         return Future.failedFuture(cancelled());
       }
       store.setContent(entry, Content.PARTIAL);
-      return store
-          .save(entry)
+      return (entry.isSaved ? Future.<Void>succeededFuture() : store.save(entry))
           .compose(saved -> node.inOrder(() -> store.file(entry).create()));
     });
   }
 
   private void written(PieceTransfer transfer) {
     scheduler.written(transfer);
+    checksums.put(transfer.piece, transfer.checksum);
     fetcher.countFetched(transfer.bytes.length);
     if (reservation != null) {
       reservation.unwrittenBytes = Math.max(0, reservation.unwrittenBytes - transfer.bytes.length);

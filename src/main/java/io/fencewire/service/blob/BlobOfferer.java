@@ -36,7 +36,7 @@ final class BlobOfferer {
 
   private static final long IN_FLIGHT = Long.MAX_VALUE;
   private static final int OFFERS_MAX = 2;
-  private static final int FLUSH_PARALLEL = 4;
+  private static final int FLUSH_PARALLEL = 8;
   private static final long TURN_MILLIS = 100;
   private static final long TICK_MILLIS = 1_000;
   private static final long BACKOFF_MAX_MILLIS = 60_000;
@@ -257,8 +257,20 @@ final class BlobOfferer {
                 ? Future.succeededFuture()
                 : await(entry, wanted, bytes -> {})
                     .result()
-                    .map(result -> result.copies() < wanted.copies() && results.add(result)))
+                    .map(result -> flushed(entry, result, wanted, results)))
         .map(waited -> summary(wanted, own, results));
+  }
+
+  private boolean flushed(
+      BlobEntry entry, CopyResult result, AwaitCopies wanted, List<CopyResult> lacking) {
+    if (!result.problem().isEmpty() && entry.content == BlobEntry.Content.NONE && entry.isOwed) {
+      // This node can't send it again, so a later flush must be able to accept that.
+      store.countLoss(entry, "evicted");
+      entry.isOwed = false;
+      store.saveInBackground(entry);
+      return false;
+    }
+    return result.copies() < wanted.copies() && lacking.add(result);
   }
 
   /** Evicted content still counts while a gateway has yet to pass it on. */
@@ -284,7 +296,8 @@ final class BlobOfferer {
             .filter(entry -> holders(entry, wanted).count() < wanted.minimum())
             .count();
     if (lost > 0) {
-      problems.add("the content of " + lost + " files was deleted before another node had a copy");
+      problems.add(
+          "the content of " + lost + " files was deleted before a hub had confirmed a copy");
     }
     int copies =
         lost > 0 ? 0 : lacking.stream().mapToInt(CopyResult::copies).min().orElse(wanted.copies());

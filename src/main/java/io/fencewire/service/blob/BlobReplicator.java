@@ -20,8 +20,12 @@ import org.jspecify.annotations.Nullable;
 final class BlobReplicator {
   private static final int RUNNING_MAX = 64;
 
-  /** More fetches from one author would only divide its uplink. */
-  private static final int RUNNING_PER_AUTHOR_MAX = 2;
+  private static final int RUNNING_PER_AUTHOR_MAX = 8;
+
+  /** Small files mostly wait for round trips and fsyncs. More than two large ones would only divide their author's uplink. */
+  private static final int LARGE_PER_AUTHOR_MAX = 2;
+
+  private static final long LARGE_BYTES = 1 << 20;
 
   private static final long TIMEOUT_MILLIS = 60_000;
   private static final long BACKOFF_MIN_MILLIS = 2_000;
@@ -152,10 +156,7 @@ final class BlobReplicator {
   private void startDue() {
     for (PeerId author : List.copyOf(due.keySet())) {
       ArrayDeque<Job> queue = due.getOrDefault(author, new ArrayDeque<>());
-      while (!isStopped
-          && !queue.isEmpty()
-          && running.size() < RUNNING_MAX
-          && ofAuthor(author).count() < RUNNING_PER_AUTHOR_MAX) {
+      while (!isStopped && !queue.isEmpty() && running.size() < RUNNING_MAX && hasRoomFor(author)) {
         Job job = queue.remove();
         if (job.demand == null
             && node.now() >= job.dueAt
@@ -166,6 +167,12 @@ final class BlobReplicator {
       }
     }
     due.values().removeIf(ArrayDeque::isEmpty);
+  }
+
+  private boolean hasRoomFor(PeerId author) {
+    return ofAuthor(author).count() < RUNNING_PER_AUTHOR_MAX
+        && ofAuthor(author).filter(job -> job.entry.id.size() >= LARGE_BYTES).count()
+            < LARGE_PER_AUTHOR_MAX;
   }
 
   private Stream<Job> ofAuthor(PeerId author) {
@@ -198,6 +205,7 @@ final class BlobReplicator {
     job.problem = problem;
     job.storedBytes = demand.fetch().storedBytes();
     job.isRefused = isRefused;
+    job.entry.lacksSource = !isRefused && !problem.isEmpty();
     job.failedAt = node.now();
     job.backoffMillis = demand.fetch().receivedBySource().isEmpty() || isRefused
         ? Math.min(BACKOFF_MAX_MILLIS, 2 * job.backoffMillis)

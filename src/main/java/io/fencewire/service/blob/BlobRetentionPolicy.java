@@ -114,7 +114,7 @@ final class BlobRetentionPolicy {
     for (BlobEntry entry : inEvictionOrder(evictable)) {
       boolean isSpare = victims.size() < evictable.size() / SLACK_SHARE
           && entry.usedBytes() - left <= slack
-          && entry.grade() != Grade.HELD;
+          && !entry.isOwed;
       if (left <= 0 && !isSpare) {
         break;
       }

@@ -19,6 +19,7 @@ import io.vertx.core.Promise;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -44,6 +45,7 @@ final class BlobStore {
   private final Map<BlobId, BlobEntry> entries = new LinkedHashMap<>();
   // The saves that have not begun. A change until then needs no further one.
   private final Map<BlobEntry, Promise<Void>> unsaved = new LinkedHashMap<>();
+  private final Set<BlobEntry> awaited = new LinkedHashSet<>();
   // For each topic, how many own files were deleted without a copy and are not accepted as lost.
   private final Map<String, Long> losses = new BoundedMap<>(LOSS_TOPICS_MAX, true);
   private final Map<BlobId, String> recentLosses = new BoundedMap<>(LOSS_TOPICS_MAX, true);
@@ -210,11 +212,24 @@ final class BlobStore {
     }
   }
 
-  /** Saves an entry as it is when its turn comes. */
+  /** Saves an entry for a transfer that waits. That comes before a burst of new references, each of which needs an fsync. */
   Future<Void> save(BlobEntry entry) {
     if (node.journal() == null) {
       return Future.succeededFuture();
     }
+    awaited.add(entry);
+    return enqueue(entry);
+  }
+
+  /** Saves an entry as it is when its turn comes. The directory's guard retries a failure, and health shows it. */
+  void saveInBackground(BlobEntry entry) {
+    if (node.journal() != null) {
+      enqueue(entry)
+          .onFailure(problem -> node.failures().report("save the entry of a file", problem));
+    }
+  }
+
+  private Future<Void> enqueue(BlobEntry entry) {
     entry.isSaved = false;
     Future<Void> saved =
         unsaved.computeIfAbsent(entry, same -> Promise.promise()).future();
@@ -222,16 +237,13 @@ final class BlobStore {
     return saved;
   }
 
-  /** The same without a wait. The directory's guard retries a failure, and health shows it. */
-  void saveInBackground(BlobEntry entry) {
-    save(entry).onFailure(problem -> node.failures().report("save the entry of a file", problem));
-  }
-
   private void saveNext() {
     if (isSaving || unsaved.isEmpty()) {
       return;
     }
-    BlobEntry entry = unsaved.keySet().iterator().next();
+    BlobEntry entry =
+        (awaited.isEmpty() ? unsaved.keySet() : awaited).iterator().next();
+    awaited.remove(entry);
     Promise<Void> saved = Objects.requireNonNull(unsaved.remove(entry));
     byte[] content = has(entry) ? entry.encode() : null;
     isSaving = true;

@@ -147,6 +147,7 @@ final class BlobSweeper {
         ? List.of()
         : store.all().stream()
             .filter(one -> one.isWanted
+                && !one.lacksSource
                 && one.content == BlobEntry.Content.NONE
                 && one.id.size() <= quota()
                 && one.precedes(entry))

@@ -94,6 +94,9 @@ final class CopyCollector {
     } else if (copy.state() != CopyState.PENDING) {
       confirmed(node);
       advancedAt = now;
+      if (count() == minimum) { // the time of the further replicas begins now
+        replicas.values().forEach(other -> other.advancedAt = now);
+      }
     } else {
       // The attempts of a replica that fails again and again are no progress.
       if (copy.storedBytes() > replica.storedBytes

@@ -62,6 +62,7 @@ final class PieceScheduler {
     final BlobSource source;
     final int piece;
     final byte[] bytes;
+    int checksum;
     private int requested;
     private int received;
     private boolean isReceived;
