@@ -70,8 +70,7 @@ class RolloutTest {
     fleet.hub().close().await();
     trial.outcome().complete();
 
-    assertEquals(
-        Set.copyOf(others), Set.of(next(firmware).device(), next(firmware).device()));
+    assertOthersInstall(firmware);
   }
 
   @Test
@@ -83,7 +82,7 @@ class RolloutTest {
     assertEquals(first, trial.device());
     trial.outcome().complete();
 
-    assertEquals(Set.copyOf(others), Set.of(next(fixed).device(), next(fixed).device()));
+    assertOthersInstall(fixed);
     others.forEach(device -> assertEquals(List.of("charger-2.2"), fetchedNames(device)));
   }
 
@@ -107,6 +106,12 @@ class RolloutTest {
     assertNotNull(next, "no device installs");
     assertArrayEquals(firmware, Files.readAllBytes(next.file()), next.device().name());
     return next;
+  }
+
+  private void assertOthersInstall(byte[] firmware) throws Exception {
+    Node one = next(firmware).device();
+    Node other = next(firmware).device();
+    assertEquals(Set.copyOf(others), Set.of(one, other));
   }
 
   private static List<String> fetchedNames(Node device) {
