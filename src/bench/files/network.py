@@ -57,6 +57,7 @@ class Host:
 
     def __init__(self, bridge, addresses, router):
         self.addresses = addresses
+        self.router = router
         self.holder = subprocess.Popen(["unshare", "-n", "sh", "-c", "echo; exec cat"],
                                        stdin=subprocess.PIPE, stdout=subprocess.PIPE)
         self.holder.stdout.readline()  # the namespace exists
@@ -65,6 +66,10 @@ class Host:
         # Saved metrics would let one connection start with what another has learnt.
         shell(f"ip link set lo up; ip route add default via {router} congctl cubic;"
               " sysctl -qw net.ipv4.tcp_no_metrics_save=1", self.enter)
+
+    def reach_from(self, source, target):
+        """A node lets the system choose the address that it dials from."""
+        shell(f"ip route add {target} via {self.router} src {source} congctl cubic", self.enter)
 
     def plug(self, interface, bridge, addresses):
         port = f"port{next(ports)}"

@@ -62,8 +62,10 @@ class Jvm:
         self.replies = {}
         self.ids = itertools.count()
         self.lock = threading.Lock()
+        # Without the dead ratio of 0, a full collection leaves garbage that would count as live heap.
         self.process = subprocess.Popen(
-            [*host.enter, "java", f"-Xmx{heap}", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-XX:+ExitOnOutOfMemoryError",
+            [*host.enter, "java", f"-Xmx{heap}", "-XX:+UseSerialGC", "-XX:MarkSweepDeadRatio=0",
+             "-XX:-UsePerfData", "-XX:+ExitOnOutOfMemoryError",
              f"-Dlogback.configurationFile={BENCH}/files/logback.xml", *os.environ.get("JAVA_OPTS", "").split(),
              "-cp", class_path, "io.fencewire.bench.files.FileAgent"],
             stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, bufsize=1)

@@ -265,6 +265,7 @@ def links(arguments):
     for (name, case), (link, plain), ip in zip(cases.items(), pairs, hubs.host.addresses):
         hub = Node(hubs, f"hub-{name}", ip)
         hub.started.get()
+        homes.host.reach_from(link.address, ip)
         device = Node(homes, f"device-{name}", link.address, gossip=EDGE, peers={"bootstrap": [hub.address]})
         size = int(Profile.named(case.profile).usable_bytes_per_second(case.direction) * arguments.link_seconds)
         runs.append(link_case(case, hub, device, link, (ip, plain.address), Sample(size)))
@@ -274,12 +275,12 @@ def links(arguments):
 
 
 def warm_up(hubs, homes, arguments):
-    """A cold JVM loads its classes on the event loops, which would show as latency."""
+    """A cold JVM loads classes and encrypts slowly, which would show as latency."""
     for jvm in (hubs, homes):
         first = Node(jvm, f"warm1-{jvm.process.pid}", "127.0.0.1")
         first.started.get()
         second = Node(jvm, f"warm2-{jvm.process.pid}", "127.0.0.2", gossip=EDGE, peers={"bootstrap": [first.address]})
-        copy(first, second, Sample(min(arguments.warm_size, 20_000_000)))
+        copy(first, second, Sample(arguments.warm_size))
 
 
 def collect(figures):

@@ -6,6 +6,7 @@ import io.fencewire.api.FileTopic;
 import io.fencewire.api.FileTransfer;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PublishOptions;
+import io.fencewire.peer.PathKind;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -41,11 +42,14 @@ final class FileNode {
     return probe.listen();
   }
 
-  /** The identities of the connected nodes. */
+  /** The identities of the directly connected nodes. A replay also reaches a hub through a gateway. */
   Future<List<String>> peers() {
     return network
-        .peers()
-        .map(all -> all.stream().map(one -> one.connection().peer().toString()).toList());
+        .paths()
+        .map(all -> all.stream()
+            .filter(one -> one.kind() != PathKind.RELAYED)
+            .map(one -> one.connection().peer().toString())
+            .toList());
   }
 
   /** Completes when the file with this name is announced. */
