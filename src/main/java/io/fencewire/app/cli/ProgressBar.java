@@ -48,7 +48,7 @@ final class ProgressBar {
     }
     double share = Math.min(1, (double) bytes / size);
     int full = (int) (share * WIDTH);
-    long left = bytes == 0 ? 0 : (long) ((now - start) * (size - bytes) / (double) bytes);
+    long left = bytes == 0 ? 0 : (long) ((now - start) * ((size - bytes) / (double) bytes));
     out.printf(
         Locale.ROOT,
         "\r%s[%s%s] %3d%%  %s of %s  %s  %s left\u001b[K",

@@ -30,6 +30,17 @@ class ProgressBarTest {
   }
 
   @Test
+  void theTimeLeftOfALargeFileDoesNotOverflow() {
+    ProgressBar bar = new ProgressBar(
+            new PrintWriter(shown), true, 4096 * MIB, () -> TimeUnit.SECONDS.toNanos(seconds))
+        .labelled("copying");
+    seconds = 60;
+    bar.show(1024 * MIB);
+
+    assertThat(shown.toString()).startsWith("\rcopying [").contains(" 3m0s left");
+  }
+
+  @Test
   void itIsNotDrawnForEveryPiece() {
     ProgressBar bar = bar(true);
     bar.show(1);
