@@ -150,11 +150,12 @@ final class AdminUpload implements AutoCloseable {
     heardAt = System.nanoTime();
     var result = step.toCompletionStage().toCompletableFuture();
     long timeoutNanos = admin.timeout().toNanos();
-    for (long left = timeoutNanos; left > 0; left = heardAt + timeoutNanos - System.nanoTime()) {
+    long left = timeoutNanos;
+    while (left > 0) {
       try {
         return result.get(left, TimeUnit.NANOSECONDS);
       } catch (TimeoutException silent) {
-        continue;
+        left = heardAt + timeoutNanos - System.nanoTime();
       } catch (ExecutionException failed) {
         throw new IOException(
             "the upload has broken off: "
