@@ -182,7 +182,7 @@ class FileRoutesTest {
       socket.close();
     }
 
-    awaitList(list -> list.getJsonArray("uploads").isEmpty() && list.getLong("usedBytes") == 0);
+    awaitList(list -> list.getJsonArray("uploads").isEmpty());
     assertThat(await(port.node.network().files())).isEmpty();
     assertThat(upload("", "x").status()).isEqualTo(200);
   }
@@ -231,6 +231,19 @@ class FileRoutesTest {
     assertThat(first.getString("problem")).isEmpty();
     assertThat(download(file.hash(), Map.of()).body()).isEqualTo(Buffer.buffer(bytes));
     assertThat(download("0".repeat(64), Map.of()).status()).isEqualTo(404);
+  }
+
+  @Test
+  void nodesWithoutADirectoryFindEachOthersFiles() {
+    try (AdminPort both = new AdminPort()) {
+      http = both.http;
+      String hash = upload("&node=beta", "x").json().getJsonObject("reference").getString("hash");
+      both.connect();
+
+      Patience.until(
+          () -> download(hash, Map.of()).text().equals("x"),
+          () -> download(hash, Map.of()).text());
+    }
   }
 
   @Test

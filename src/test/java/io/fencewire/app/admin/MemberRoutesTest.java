@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.Node;
 import io.fencewire.NodeMeterBinder;
 import io.fencewire.PrivateNetworkFixture;
+import io.fencewire.api.RoleOptions;
 import io.fencewire.options.AdminOptions;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +60,29 @@ class MemberRoutesTest {
           http.post("/api/v1/publish?node=anna", JsonObject.of("topic", "prices", "text", "1"));
       assertThat(denied.status()).isEqualTo(403);
       assertThat(denied.text()).contains("may not publish on 'prices'");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aRoleWithoutRightsCanNeitherUploadNorListNorDownloadFiles() {
+    try (PrivateNetworkFixture network = new PrivateNetworkFixture(folder)) {
+      await(network.owner.upgrade());
+      await(network.owner.setRole(new RoleOptions("guest").addRead("news")));
+      Node anna = network.join(network.options("anna"), "guest");
+      network.until(
+          () -> anna.network().membership().status().role(), "guest", "anna has the policy");
+      Http http = open(network, "anna");
+      String files = "/api/v1/files?topic=a";
+      String content = "/api/v1/files/content?topic=a&hash=" + "0".repeat(64);
+
+      assertThat(List.of(
+              http.ask(HttpMethod.POST, files, Map.of("Content-Type", HttpResponder.BYTES), "x"),
+              http.get(files),
+              http.get(content),
+              http.get(content + "&size=1&author=" + anna.identity())))
+          .extracting(Http.Answer::status)
+          .containsOnly(403);
     }
   }
 
