@@ -56,6 +56,7 @@ final class BlobStore {
   private boolean isSaving;
   private volatile boolean isClosed;
   private long usedBytes;
+  private long knownBytes;
 
   BlobStore(BlobContext node, Callable<BlobVerticle.Scratch> scratchFactory) {
     this.node = node;
@@ -76,7 +77,7 @@ final class BlobStore {
           : null;
       if (entry != null) {
         stems.add(entry.stem);
-        entries.put(entry.id, entry);
+        add(entry);
         setContent(entry, contentOnDisk(journal.disk(), entry, files));
       }
     }
@@ -160,7 +161,7 @@ final class BlobStore {
       entry = new BlobEntry(id);
       entry.timeMillis = node.wallMillis();
       entry.usedAt = node.now();
-      entries.put(id, entry);
+      add(entry);
       if (orphans.remove(entry.stem)) {
         entry.isWanted = true;
         entry.hasLostReferences = true;
@@ -169,6 +170,11 @@ final class BlobStore {
       }
     }
     return entry;
+  }
+
+  private void add(BlobEntry entry) {
+    entries.put(entry.id, entry);
+    knownBytes += entry.id.size();
   }
 
   /** Whether it has not been removed. */
@@ -187,6 +193,11 @@ final class BlobStore {
 
   long usedBytes() {
     return usedBytes;
+  }
+
+  /** The size of the files that have an entry and no room yet. */
+  long missingBytes() {
+    return knownBytes - usedBytes;
   }
 
   void setContent(BlobEntry entry, Content content) {
@@ -284,6 +295,7 @@ final class BlobStore {
     if (!entries.remove(entry.id, entry)) {
       return Future.succeededFuture();
     }
+    knownBytes -= entry.id.size();
     return node.inOrder(() -> {
       if (hasContent || node.journal() != null) {
         file(entry).delete();

@@ -113,7 +113,8 @@ final class BlobSweeper {
     long overVolume =
         reservations.stream().mapToLong(one -> one.unwrittenBytes).sum() + bytes + reserve - free;
     long shortage = Math.max(overQuota, overVolume);
-    List<BlobEntry> earlier = earlierMissing(entry);
+    List<BlobEntry> earlier =
+        shortage + store.missingBytes() <= 0 ? List.of() : earlierMissing(entry);
     if (bytes == 0 || shortage + sizeOf(earlier.stream()) <= 0) {
       return Future.succeededFuture();
     }
