@@ -12,6 +12,8 @@ MIB = 1 << 20
 DEVICES_PER_JVM = 3
 SMALL_HEAP = "128m"
 EDGE = {"edge": True}
+# A site's cold JVMs share this machine's cores, and the nodes of each queue for its one handshake thread.
+PATIENT = {"handshake": "15s", "connectTimeout": "10s"}
 
 
 class Figure(NamedTuple):
@@ -77,7 +79,7 @@ def site_network(arguments):
 
 
 def fetch_at_site(arguments, internet, uplink, lan, limit, kills=False, has_gateway=False):
-    hub = Node(Jvm(internet.public_host(), arguments.class_path), "hub")
+    hub = Node(Jvm(internet.public_host(), arguments.class_path), "hub", server=PATIENT)
     # The first device is the one to kill.
     counts = [1] + [min(DEVICES_PER_JVM, left) for left in range(arguments.devices - 1, 0, -DEVICES_PER_JVM)]
     jvms = [Jvm(lan.host(count), arguments.class_path) for count in counts]
@@ -85,13 +87,12 @@ def fetch_at_site(arguments, internet, uplink, lan, limit, kills=False, has_gate
     hub.started.get()
     upstream, peers = hub, {"bootstrap": [hub.address]}
     if has_gateway:
-        upstream = Node(Jvm(lan.host(), arguments.class_path), "gateway", gossip={"gateway": True}, peers=peers)
+        upstream = Node(Jvm(lan.host(), arguments.class_path), "gateway", server=PATIENT, gossip={"gateway": True}, peers=peers)
         upstream.await_peer(hub)
         options = {"peers": {**peers, "preferGateway": True, "trusted": [upstream.address]}}
     else:
         options = {"peers": {**peers, "outbound": 1}, "gossip": EDGE, "discovery": {"lan": True}}
-    patient = {"handshake": "15s", "connectTimeout": "10s"}  # the nodes of a JVM queue for its one handshake thread
-    devices = [Node(jvm, f"device{ip.split('.')[3]}", ip, server=patient, **options) for jvm in jvms for ip in jvm.host.addresses]
+    devices = [Node(jvm, f"device{ip.split('.')[3]}", ip, server=PATIENT, **options) for jvm in jvms for ip in jvm.host.addresses]
     for device in devices:
         device.await_peer(upstream)
     if has_gateway:
