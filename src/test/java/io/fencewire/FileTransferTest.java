@@ -22,6 +22,7 @@ import io.fencewire.api.FileTransferException;
 import io.fencewire.api.FileTransferException.Reason;
 import io.fencewire.api.PublishedFile;
 import io.fencewire.app.check.TreeCheck;
+import io.fencewire.bus.FileService;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -35,6 +36,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -233,9 +235,12 @@ class FileTransferTest {
   void aSilentStreamEndsWithItsNode() {
     Node author = net.start(net.stored("author"));
     FileTransfer<PublishedFile> silent = files(author)
-        .publish(new MemoryStreams.Source(new byte[10]).withoutEnd(), new FilePublishOptions());
+        .publish(
+            new MemoryStreams.Source(new byte[3_000_000]).withoutEnd(), new FilePublishOptions());
     Patience.until(
         () -> !net.onDisk("author", ".upload").isEmpty(), () -> "the publish has not begun");
+    FileService service = Objects.requireNonNull(FileService.all(net.vertx).get("author"));
+    Patience.until(() -> await(service.usage()).usedBytes() > 0, () -> "its room does not count");
 
     await(author.close());
 

@@ -259,7 +259,7 @@ final class BlobService implements FileService {
   Usage usageNow() {
     return new Usage(
         node.settings().storage().fileBytes(),
-        store.usedBytes(),
+        sweeper.usedBytes(),
         store.size(),
         fetcher.all().stream()
             .filter(fetch -> fetch.entry.content != Content.COMPLETE)

@@ -100,11 +100,14 @@ final class BlobSweeper {
     });
   }
 
-  private long excess(long bytes) {
+  /** The use of the quota, with the room of running publishes. */
+  long usedBytes() {
     return store.usedBytes()
-        + reservations.stream().mapToLong(one -> one.unlistedBytes).sum()
-        + bytes
-        - quota();
+        + reservations.stream().mapToLong(one -> one.unlistedBytes).sum();
+  }
+
+  private long excess(long bytes) {
+    return usedBytes() + bytes - quota();
   }
 
   private Future<Void> makeRoom(long bytes, long free, @Nullable BlobEntry entry, Claim claim) {
