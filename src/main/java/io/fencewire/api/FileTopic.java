@@ -20,6 +20,7 @@ import io.vertx.core.streams.ReadStream;
 import io.vertx.core.streams.WriteStream;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -163,18 +164,21 @@ public final class FileTopic {
     AtomicReference<Future<byte[]>> ahead = new AtomicReference<>(download.next());
     return target
         .open()
-        .compose(opened -> FutureLoops.repeat(() -> ahead.get().compose(bytes -> {
-          transfer.checkNotCancelled();
-          if (bytes.length == 0) {
-            return Future.succeededFuture(false);
-          }
-          ahead.set(download.next());
-          return target.write(bytes).map(written -> {
-            transfer.advance(
-                FileProgress.Phase.FETCHING, transfer.progress().bytes() + bytes.length, length);
-            return true;
-          });
-        })))
+        .compose(opened ->
+            FutureLoops.repeat(() -> Objects.requireNonNull(ahead.get()).compose(bytes -> {
+              transfer.checkNotCancelled();
+              if (bytes.length == 0) {
+                return Future.succeededFuture(false);
+              }
+              ahead.set(download.next());
+              return target.write(bytes).map(written -> {
+                transfer.advance(
+                    FileProgress.Phase.FETCHING,
+                    transfer.progress().bytes() + bytes.length,
+                    length);
+                return true;
+              });
+            })))
         .andThen(end -> download.close())
         .compose(copied -> target.commit())
         .recover(problem -> target.discard().transform(discarded -> {

@@ -104,9 +104,10 @@ final class BlobFile {
   private byte[] read(String suffix, long position, int length) throws IOException {
     try (StorageDirectory.Input in = disk.open(stem + suffix)) {
       ByteBuffer bytes = in.readAt(position, length);
-      return bytes.remaining() == length
+      int start = bytes.arrayOffset() + bytes.position();
+      return bytes.remaining() == bytes.array().length
           ? bytes.array()
-          : Arrays.copyOf(bytes.array(), bytes.remaining());
+          : Arrays.copyOfRange(bytes.array(), start, start + bytes.remaining());
     } catch (NoSuchFileException missing) {
       return new byte[0];
     }

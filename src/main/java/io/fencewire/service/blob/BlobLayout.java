@@ -82,7 +82,7 @@ record BlobLayout(long size) {
 
   /** The bytes of content in these pieces. */
   long contentBytes(BitSet pieces) {
-    long chunks = pieces.cardinality() - pieces.get(0, firstChunk()).cardinality();
+    long chunks = (long) pieces.cardinality() - pieces.get(0, firstChunk()).cardinality();
     int last = pieces() - 1;
     return chunks * PIECE_BYTES
         - (isChunk(last) && pieces.get(last) ? PIECE_BYTES - length(last) : 0);

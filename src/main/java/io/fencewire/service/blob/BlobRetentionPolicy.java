@@ -65,7 +65,7 @@ final class BlobRetentionPolicy {
     boolean isIdle = now - entry.usedAt >= UNREFERENCED_MILLIS;
     boolean hasExpired = wallMillis - entry.timeMillis > settings.keepMillis(entry.id.topic());
     if (entry.references.isEmpty()) {
-      return entry.hasLostReferences && entry.usedBytes() > 0 ? hasExpired : isIdle;
+      return (entry.hasLostReferences && entry.usedBytes() > 0) ? hasExpired : isIdle;
     }
     if (messages == null) { // only own messages are known, and they are in memory
       return hasExpired;
