@@ -71,6 +71,10 @@ class FileQuotaTest {
             readers)));
   }
 
+  private static JsonArray retaining() {
+    return JsonArray.of(JsonObject.of("topic", TOPIC, "keep", "1MiB"));
+  }
+
   private static void assertRefuses(Node node) {
     FileTransferException refusal =
         failure(publishing(node, "more", SIZE, new FilePublishOptions()));
@@ -193,8 +197,7 @@ class FileQuotaTest {
     assertRefuses(offline);
     await(offline.close());
 
-    Node hub = net.start(net.stored("hub")
-        .set("gossip.retention", JsonArray.of(JsonObject.of("topic", TOPIC, "keep", "1MiB"))));
+    Node hub = net.start(net.stored("hub").set("gossip.retention", retaining()));
     Node device = net.start(options, hub);
     await(files(device).references().flush());
 
@@ -252,12 +255,7 @@ class FileQuotaTest {
     Node hub = net.start(small("hub").set("gossip.retention", rules));
     publish(hub, "own", 2 * SIZE);
     await(device.network().connect(hub.address()));
-    Patience.until(
-        () -> await(hub.network().files()).stream()
-                .filter(file -> file.problem().contains("no room"))
-                .count()
-            == 4,
-        () -> "the hub has " + await(hub.network().files()));
+    awaitProblems(hub, "no room", 4);
     assertThat(storedNames(hub)).containsExactly("own");
 
     Set<String> handled = ConcurrentHashMap.newKeySet();
@@ -338,5 +336,86 @@ class FileQuotaTest {
 
     await(device.network().flush(atHub));
     assertThat(storedNames(hub)).containsExactly("second");
+  }
+
+  @Test
+  @Tag("slow")
+  void aFileKeepsItsRoomWhileItsAuthorIsOffline() {
+    JsonArray rules = refusing(JsonObject.of("name", "archive"));
+    rules.getJsonObject(0).put("requireCopy", false);
+    Node hub =
+        net.start(net.stored("hub").set("files.maxBytes", "2MiB").set("gossip.retention", rules));
+    publish(hub, "own", 4 * SIZE);
+    FencewireOptions smaller = small("other").set("gossip.retention", retaining());
+    Node other = net.start(smaller, hub);
+    Node device = net.start(net.stored("device").set("gossip.edge", true), hub);
+    publish(device, "first", 4 * SIZE);
+    await(publishing(device, "later", SIZE, copyAt(other, LONG)).future());
+    await(other.close());
+    await(device.close());
+    awaitProblems(hub, "the author", 2);
+
+    net.start(smaller, hub);
+
+    awaitProblems(hub, "no room", 1);
+    assertThat(storedNames(hub)).containsExactly("own");
+  }
+
+  private static void awaitProblems(Node node, String text, int count) {
+    Patience.until(
+        () -> await(node.network().files()).stream()
+                .filter(file -> file.problem().contains(text))
+                .count()
+            == count,
+        () -> "it has " + await(node.network().files()));
+  }
+
+  @Test
+  @Tag("slow")
+  void aFlushThatTimesOutCountsNothingAsLostThatAGatewayHolds() {
+    Node hub = net.start(net.stored("hub"));
+    PublishOptions atHub =
+        new PublishOptions().setReplicas(hub.identity()).setTimeout(Duration.ofSeconds(1));
+    await(hub.close());
+    Node gateway = net.start(net.stored("gateway").set("gossip.gateway", true));
+    Node device = net.start(small("device").set("gossip.edge", true), gateway);
+    List.of("a", "b")
+        .forEach(name ->
+            await(publishing(device, name, 2 * SIZE, copyAt(gateway, LONG)).future()));
+
+    assertThatThrownBy(() -> await(files(device).flush(atHub)))
+        .isInstanceOfSatisfying(
+            NotReplicatedException.class,
+            failure -> assertThat(failure.abandoned()).isZero());
+  }
+
+  @Test
+  @Tag("slow")
+  void aFlushDoesNotMakeAHubFetchWhatItHasEvicted() {
+    Node hub = net.start(small("hub").set("gossip.retention", retaining()));
+    Node gateway = net.start(net.stored("gateway").set("gossip.gateway", true), hub);
+    Node device = net.start(net.stored("device").set("gossip.edge", true), gateway);
+    for (String name : List.of("a", "b", "c", "d")) {
+      publish(device, name, SIZE);
+      Patience.until(() -> storedNames(hub).contains(name), () -> "the hub lacks " + name);
+    }
+
+    await(files(device).flush(new PublishOptions().setReplicas(hub.identity())));
+
+    assertThat(storedNames(hub)).containsExactlyInAnyOrder("b", "c", "d");
+  }
+
+  @Test
+  @Tag("slow")
+  void aLoweredQuotaEvictsFirstWhatCanNeverFit() {
+    Node node = net.start(net.stored("node"));
+    publish(node, "small", SIZE);
+    publish(node, "large", 4 * SIZE);
+    await(node.close());
+
+    Node restarted = net.start(small("node"));
+
+    Patience.until(() -> !storedNames(restarted).contains("large"), () -> "the large file stays");
+    assertThat(storedNames(restarted)).containsExactly("small");
   }
 }

@@ -92,8 +92,8 @@ final class BlobEntry {
   // The rest is not saved.
   Content content = Content.NONE;
 
-  /** Whether the last attempt to fetch it has found no source. */
-  boolean lacksSource;
+  /** Whether all its sources have denied it, and none has turned up since. An offline one has not denied it. */
+  boolean isNotFound;
 
   /** Whether its file has all changes. */
   boolean isSaved;

@@ -527,7 +527,8 @@ final class BlobFetch implements PieceScheduler.Port {
     return Math.max(verifiedAt, scheduler.advancedAt());
   }
 
-  private boolean isHopeless() {
+  /** Whether each node that could have it has said that it does not. */
+  boolean isHopeless() {
     return phase == Phase.FETCHING
         && search == Search.DONE
         && scheduler.hasMissing()

@@ -263,14 +263,22 @@ final class BlobOfferer {
 
   private boolean flushed(
       BlobEntry entry, CopyResult result, AwaitCopies wanted, List<CopyResult> lacking) {
-    if (!result.problem().isEmpty() && entry.content == BlobEntry.Content.NONE && entry.isOwed) {
-      // This node can't send it again, so a later flush must be able to accept that.
+    if (!result.problem().isEmpty() && isLost(entry)) {
+      // A later flush must be able to accept that.
       store.countLoss(entry, "evicted");
       entry.isOwed = false;
       store.saveInBackground(entry);
       return false;
     }
     return result.copies() < wanted.copies() && lacking.add(result);
+  }
+
+  /** Whether this node can't send it again, and is back in the network without the gateway that held it. */
+  private boolean isLost(BlobEntry entry) {
+    return entry.content == BlobEntry.Content.NONE
+        && entry.isOwed
+        && (entry.holders.isEmpty()
+            || (!upstream.isEmpty() && upstream.stream().noneMatch(entry.holders::containsKey)));
   }
 
   /** Evicted content still counts while a gateway has yet to pass it on. */

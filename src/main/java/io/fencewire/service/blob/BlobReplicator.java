@@ -205,7 +205,8 @@ final class BlobReplicator {
     job.problem = problem;
     job.storedBytes = demand.fetch().storedBytes();
     job.isRefused = isRefused;
-    job.entry.lacksSource = !isRefused && !problem.isEmpty();
+    job.entry.isNotFound =
+        demand.fetch().isHopeless() || (job.entry.isNotFound && demand.fetch().lacksSource());
     job.failedAt = node.now();
     job.backoffMillis = demand.fetch().receivedBySource().isEmpty() || isRefused
         ? Math.min(BACKOFF_MAX_MILLIS, 2 * job.backoffMillis)

@@ -284,7 +284,7 @@ final class BlobServer {
       if (entry == null) {
         return Future.succeededFuture(withoutReference(journal, keep));
       }
-      if (keep.isRecheck()
+      if ((keep.isRecheck() || (isRetained && node.isHub()))
           && entry.isEvicted
           && !entry.isWanted
           && (!entry.isHeld || !entry.holders.isEmpty())) {

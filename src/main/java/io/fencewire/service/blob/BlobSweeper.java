@@ -10,6 +10,7 @@ import io.fencewire.storage.journal.DiskJournal;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -129,16 +130,16 @@ final class BlobSweeper {
     List<BlobEntry> stored =
         store.all().stream().filter(one -> one.usedBytes() > 0).toList();
     return references
-        .needed(Stream.of(stored.stream(), earlier.stream(), Stream.ofNullable(entry))
+        .needs(Stream.of(stored.stream(), earlier.stream(), Stream.ofNullable(entry))
             .flatMap(some -> some)
             .toList())
-        .compose(needed -> {
+        .compose(needs -> {
           // Content that is needed here may displace any that is not.
-          Claim right = entry != null && needed.contains(entry.id) ? Claim.APPLICATION : claim;
+          Claim right = entry != null && needs.all().contains(entry.id) ? Claim.APPLICATION : claim;
           long promised = claim == Claim.APPLICATION
               ? 0
-              : sizeOf(earlier.stream().filter(one -> needed.contains(one.id)));
-          return evict(unneeded(stored, needed), shortage + promised, entry, right, refusal);
+              : sizeOf(earlier.stream().filter(one -> needs.backlog().contains(one.id)));
+          return evict(unneeded(stored, needs.all()), shortage + promised, entry, right, refusal);
         });
   }
 
@@ -151,7 +152,7 @@ final class BlobSweeper {
         ? List.of()
         : store.all().stream()
             .filter(one -> one.isWanted
-                && !one.lacksSource
+                && !one.isNotFound
                 && one.content == BlobEntry.Content.NONE
                 && one.id.size() <= quota()
                 && one.precedes(entry))
@@ -191,7 +192,6 @@ final class BlobSweeper {
     }
     if (claim == Claim.BACKGROUND && entry != null) { // it would be the next to go
       entry.isWanted = false;
-      entry.isEvicted = true;
       store.saveInBackground(entry);
     }
     return Future.failedFuture(refusal(refusal + ", and the stored files come first"));
@@ -266,9 +266,13 @@ final class BlobSweeper {
       return Future.succeededFuture();
     }
     List<BlobEntry> all = store.all();
-    return references.needed(all).compose(needed -> {
+    return references.needs(all).compose(needs -> {
       List<Future<Void>> deletions = new ArrayList<>();
-      for (BlobEntry entry : BlobRetentionPolicy.inEvictionOrder(unneeded(all, needed))) {
+      List<BlobEntry> order =
+          new ArrayList<>(BlobRetentionPolicy.inEvictionOrder(unneeded(all, needs.all())));
+      order.sort(Comparator.comparing(
+          entry -> entry.usedBytes() <= quota())); // what can never fit goes first
+      for (BlobEntry entry : order) {
         if (store.size() > target) {
           store.countLoss(entry, "evicted");
           deletions.add(store.remove(entry));

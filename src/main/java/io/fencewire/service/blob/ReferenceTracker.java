@@ -300,8 +300,16 @@ final class ReferenceTracker {
         proof == null ? null : proof.issuer());
   }
 
-  /** Those of these entries that a table value, a dead letter or a refusing rule needs. */
-  Future<Set<BlobId>> needed(Collection<BlobEntry> entries) {
+  /**
+   * The content that must stay.
+   *
+   * @param all what a table value, a dead letter or a refusing rule needs
+   * @param backlog the part whose messages a rule has not freed yet
+   */
+  record Needs(Set<BlobId> all, Set<BlobId> backlog) {}
+
+  /** Which of these entries are needed. */
+  Future<Needs> needs(Collection<BlobEntry> entries) {
     Map<Position, BlobId> underRule = new LinkedHashMap<>();
     Set<BlobId> needed = new HashSet<>();
     for (BlobEntry entry : entries) {
@@ -324,10 +332,12 @@ final class ReferenceTracker {
             .map(BlobMessage.Backlog::messages);
     // In this order, because a message leaves the backlog after it has become a dead letter.
     return backlog.compose(messages -> {
-      messages.forEach(message -> needed.add(underRule.get(message)));
+      Set<BlobId> unhandled = new HashSet<>();
+      messages.forEach(message -> unhandled.add(underRule.get(message)));
+      needed.addAll(unhandled);
       return pinned(entries).map(pinned -> {
         needed.addAll(pinned);
-        return needed;
+        return new Needs(needed, unhandled);
       });
     });
   }
