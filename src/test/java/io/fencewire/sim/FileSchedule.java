@@ -37,9 +37,9 @@ public final class FileSchedule implements Schedule {
         run::upload,
         run::crowd,
         run::resume,
-        run::faults,
         run::probe,
         run::revoke,
+        run::faults, // a full disk may evict the firmware, which the steps before need
         run::expire)) {
       if (world.violation() == null) {
         step.run();
@@ -317,12 +317,17 @@ public final class FileSchedule implements Schedule {
     }
 
     private void expire() {
-      Sample file = Objects.requireNonNull(firmware);
+      Sample file = files.await("FI3", "a publish", files.publish(files.backend, DOWN, 200_000));
+      if (file == null) {
+        return;
+      }
+      long half = FileNetwork.KEEP_FOR.toSeconds() / 2;
+      files.run(half);
       files.require(
           "FI8",
           files.contentFile(hub, file) != null,
           "the hub has deleted content whose message it stores");
-      files.run(FileNetwork.KEEP_FOR.toSeconds() + 200);
+      files.run(half + 200);
       for (ReplicaHost host : files.network.hosts) {
         files.require(
             "FI9",

@@ -58,7 +58,7 @@ class BlobRetentionPolicyTest {
   @Test
   void aHundredthOfManySmallFilesGoesAtOnceButNoLargeOne() {
     List<BlobEntry> all = new ArrayList<>(
-        IntStream.range(0, 1_000).mapToObj(time -> copy(2 * time, 10)).toList());
+        IntStream.range(0, 1_000).mapToObj(time -> copy(2L * time, 10)).toList());
     assertThat(BlobRetentionPolicy.victims(all, 1)).isEqualTo(all.subList(0, 10));
 
     all.add(copy(3, 1_000));
