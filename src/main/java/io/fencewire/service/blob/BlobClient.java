@@ -94,9 +94,12 @@ final class BlobClient {
   /** Sends a status request, which also measures the idle round trip. */
   Future<BlobReply> askStatus(PeerId peer, BlobRequest.AskStatus request, long timeoutMillis) {
     long sentAt = node.now();
+    SliceQueue queue = queueOf(peer);
+    boolean isAlone = queue.statusSent();
     return send(peer, request, timeoutMillis).andThen(end -> {
-      if (end.result() instanceof BlobReply.Status) {
-        queueOf(peer).measuredIdle(node.now() - sentAt);
+      queue.statusEnded();
+      if (isAlone && end.result() instanceof BlobReply.Status) {
+        queue.measuredIdle(node.now() - sentAt);
       }
     });
   }

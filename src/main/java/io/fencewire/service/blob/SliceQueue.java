@@ -10,6 +10,7 @@ import java.util.List;
 final class SliceQueue {
   private final TransferWindow window = new TransferWindow();
   private final ArrayDeque<Slice> waiting = new ArrayDeque<>();
+  private int statuses;
 
   /** One request. */
   interface Slice {
@@ -20,6 +21,19 @@ final class SliceQueue {
 
     /** It is not sent, because the peer has failed. */
     void cancel(Throwable cause);
+  }
+
+  /** Returns whether nothing else is in flight. Only then does the status request measure the link, and not a queue. */
+  boolean statusSent() {
+    boolean isAlone = statuses++ == 0 && window.isIdle();
+    if (isAlone) {
+      window.restart();
+    }
+    return isAlone;
+  }
+
+  void statusEnded() {
+    statuses--;
   }
 
   void measuredIdle(long rttMillis) {

@@ -70,6 +70,11 @@ final class TransferWindow {
     sliceMillis = (3 * sliceMillis + rttMillis) / 4;
   }
 
+  /** Starts small again after a pause, as TCP does. Otherwise many new fetches would fill an old window at once. */
+  void restart() {
+    window = Math.min(window, INITIAL);
+  }
+
   /** All requests in flight are given up after so long. A very slow link then gets more time. */
   void reset(long waitedMillis) {
     window = MIN;
