@@ -281,7 +281,7 @@ final class BlobService implements FileService {
       store.clearLosses(topic);
       offerer.endWaits(isOnTopic, cause);
       return endTransfers(topic::equals, cause).compose(ended -> {
-        // A fetch that has begun since then would go on with an entry that is gone.
+        // A fetch that has begun since then would use a deleted entry. Its caller gets the cause.
         var unused = fetcher.endAll(isOnTopic, cause);
         return Future.all(purged.stream().map(store::remove).toList()).mapEmpty();
       });

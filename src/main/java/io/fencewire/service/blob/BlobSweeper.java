@@ -207,8 +207,11 @@ final class BlobSweeper {
     return new FileTransferException(FileTransferException.Reason.QUOTA, text);
   }
 
-  /** The policy has changed. Without its message, cached content can't be judged, so a doubtful one is fetched anew. */
-  void dropDoubtful() {
+  /**
+   * Deletes cached content whose author may no longer publish its topic. This node lacks the file's message, so it can't tell
+   * whether the new policy has revoked that. The next fetch asks a node that can.
+   */
+  void deleteCacheOfFormerAuthors() {
     PolicyState state = Objects.requireNonNull(node.bus().policy());
     for (BlobEntry entry : store.all()) {
       PeerId author = entry.id.author();

@@ -121,7 +121,7 @@ public final class BlobVerticle extends VerticleBase {
     Runnable removeHealthCheck =
         node.bus().health().add(HealthRegistry.Subject.WRITE, service::refusals);
     node.bus().onPolicyChange(() -> {
-      sweeper.dropDoubtful();
+      sweeper.deleteCacheOfFormerAuthors();
       offerer.retryRefused();
     });
     FileService.all(vertx).put(settings.node(), service);
