@@ -147,7 +147,8 @@ class AbuseTest {
     Node relay = await(Fencewire.start(vertx));
     Node alice = await(Fencewire.start(
         vertx, new FencewireOptions().set("peers.inbound", 0).setDirectConnections(true)));
-    Outlaw liar = Outlaw.start(vertx, 1);
+    // Otherwise Alice dials it where the relay sees it, which may end her attempt before her offer.
+    Outlaw liar = Outlaw.startUndialable(vertx, 1);
     await(alice.network().connect(relay.address()));
     await(liar.network().connect(relay.address()));
     AtomicInteger calls = new AtomicInteger();

@@ -17,10 +17,20 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /** A node that says to others what a test wants, where an honest one finds ways. */
 record Outlaw(PeerNetwork network, PeerId identity, String address, PeerServerVerticle relayed) {
   static Outlaw start(Vertx vertx, int key) {
+    return start(vertx, key, options -> options);
+  }
+
+  /** One that accepts no direct connection. */
+  static Outlaw startUndialable(Vertx vertx, int key) {
+    return start(vertx, key, options -> options.withInbound(0));
+  }
+
+  private static Outlaw start(Vertx vertx, int key, UnaryOperator<ServerOptions> listener) {
     byte[] seed = new byte[32];
     seed[0] = (byte) key;
     Ed25519Identity identity = Ed25519Identity.fromSeed(seed);
@@ -28,7 +38,7 @@ record Outlaw(PeerNetwork network, PeerId identity, String address, PeerServerVe
     ServerOptions options =
         ServerOptions.at(new ListenAddress("127.0.0.1", 0)).withTransport(Transport.TLS);
     GossipOptions gossip = GossipOptions.of(options.profile().genesis().slice(0, 32));
-    PeerServerVerticle server = new PeerServerVerticle(name, options, identity);
+    PeerServerVerticle server = new PeerServerVerticle(name, listener.apply(options), identity);
     await(vertx.deployVerticle(new GossipVerticle(name, gossip, identity, 1)));
     await(vertx.deployVerticle(server));
     return new Outlaw(
