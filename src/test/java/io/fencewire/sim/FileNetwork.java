@@ -262,7 +262,10 @@ final class FileNetwork {
     onDisk(host, disk -> {
       byte[] bytes = disk.readAll(name);
       bytes[world.choices().pick(bytes.length)] ^= 4;
+      long free = disk.freeBytes();
+      host.folder.resize(Long.MAX_VALUE); // damage needs no free space
       disk.replace(name, bytes);
+      host.folder.resize(Long.MAX_VALUE - disk.freeBytes() + free);
       return name;
     });
   }
