@@ -313,7 +313,7 @@ final class ExchangeRouter {
   }
 
   private boolean isWritten(ServerConnection connection, Reply reply) {
-    return sender.data(connection, Frame.encode(reply)) == Outcome.WRITTEN;
+    return sender.reply(connection, reply) == Outcome.WRITTEN;
   }
 
   /** An application accepts a stream that a peer has opened; null if there is no handler. */

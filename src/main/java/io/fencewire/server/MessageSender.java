@@ -6,10 +6,13 @@ import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.Outcome;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.NoncePing;
 import io.fencewire.protocol.wire.NoncePong;
+import io.fencewire.protocol.wire.Reply;
+import io.fencewire.protocol.wire.Request;
 import io.fencewire.protocol.wire.StreamData;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.WireMessage;
@@ -144,8 +147,25 @@ final class MessageSender {
 
   /** Queues a request or a reply. A small one overtakes bulk data. */
   Outcome data(ServerConnection connection, byte[] frame) {
-    Lane lane = frame.length <= SendQueue.SMALL_BYTES ? Lane.URGENT : Lane.EXCHANGE;
-    return queued(connection, connection.queue().offer(lane, frame));
+    return queued(connection, connection.queue().offer(laneOf(frame.length), frame));
+  }
+
+  /** The same for a reply. One that waits is offered after each write, so it is encoded only when it fits. */
+  Outcome reply(ServerConnection connection, Reply reply) {
+    int length = Frame.length(reply);
+    Request request = connection.requests().handled(reply.id());
+    boolean isSlice = length > SendQueue.SMALL_BYTES
+        && request != null
+        && request.topic().equals(BlobId.REQUEST_TOPIC);
+    Lane lane = isSlice ? Lane.FILES : laneOf(length);
+    SendQueue queue = connection.queue();
+    return queued(
+        connection,
+        queue.fits(lane, length) ? queue.offer(lane, Frame.encode(reply)) : Outcome.FULL);
+  }
+
+  private static Lane laneOf(int length) {
+    return length <= SendQueue.SMALL_BYTES ? Lane.URGENT : Lane.EXCHANGE;
   }
 
   /** Queues a frame behind all requests. */

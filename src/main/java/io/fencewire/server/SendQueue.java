@@ -27,6 +27,8 @@ final class SendQueue {
     URGENT,
     /** Long requests and replies. */
     EXCHANGE,
+    /** Slices of files. They take turns with the lane before, so a reply does not wait for all that a fetch has requested. */
+    FILES,
     /** Batches, what must not overtake them, and all that peers without extensions are sent. */
     GOSSIP
   }
@@ -36,6 +38,7 @@ final class SendQueue {
   private final FrameLane control = new FrameLane();
   private final FrameLane urgent = new FrameLane();
   private final FrameLane exchange = new FrameLane();
+  private final FrameLane files = new FrameLane();
   private final FrameLane gossip = new FrameLane();
   private byte @Nullable [] last;
   // The last policy, and the bytes of policies in the control lane. Its bound does not count them.
@@ -49,6 +52,7 @@ final class SendQueue {
   // The bytes by which the first of two competitors is ahead of the second.
   private long gossipLead;
   private long framesLead;
+  private long filesLead;
 
   SendQueue(ServerOptions.Queues limits, ByteBudget total) {
     this.limits = limits;
@@ -71,6 +75,11 @@ final class SendQueue {
 
     private boolean isEmpty() {
       return frames.isEmpty();
+    }
+
+    /** Whether it is this lane's turn, if it is ahead by so many bytes. A frame in fragments is finished first. */
+    private boolean precedes(FrameLane other, long lead) {
+      return offset > 0 || other.isEmpty() || (other.offset == 0 && !isEmpty() && lead <= 0);
     }
 
     /** The first frame, or its next fragment if it is much longer than {@code max}. */
@@ -121,24 +130,36 @@ final class SendQueue {
 
   /** Accepts a frame, or says FULL. One that is longer than the bound goes alone. */
   Outcome offer(Lane lane, byte[] frame) {
-    int limit = limits.outboundBytes();
-    boolean fits = dataBytes() == 0
-        || (dataBytes() + frame.length <= limit && (lane != Lane.EXCHANGE || leavesRoom(frame)))
-        || (lane == Lane.URGENT && urgent.bytes + frame.length <= limit / URGENT_SHARE);
-    if (!fits || !total.take(frame.length)) {
+    if (!fits(lane, frame.length) || !total.take(frame.length)) {
       return Outcome.FULL;
     }
-    (lane == Lane.URGENT ? urgent : lane == Lane.EXCHANGE ? exchange : gossip).add(frame);
+    FrameLane frames = switch (lane) {
+      case URGENT -> urgent;
+      case EXCHANGE -> exchange;
+      case FILES -> files;
+      case GOSSIP -> gossip;
+    };
+    frames.add(frame);
     return Outcome.WRITTEN;
   }
 
+  /** Whether this connection's bound allows a frame of this length. */
+  boolean fits(Lane lane, int length) {
+    int limit = limits.outboundBytes();
+    return dataBytes() == 0
+        || (dataBytes() + length <= limit
+            && (lane == Lane.URGENT || lane == Lane.GOSSIP || leavesRoom(length)))
+        || (lane == Lane.URGENT && urgent.bytes + length <= limit / URGENT_SHARE);
+  }
+
   /** Waiting replies refill the queue at once, so they must leave a part of it to gossip. */
-  private boolean leavesRoom(byte[] frame) {
-    return exchange.bytes == 0 || exchange.bytes + frame.length <= limits.outboundBytes() / 4 * 3;
+  private boolean leavesRoom(int length) {
+    int queued = exchange.bytes + files.bytes;
+    return queued == 0 || queued + length <= limits.outboundBytes() / 4 * 3;
   }
 
   private int dataBytes() {
-    return urgent.bytes + exchange.bytes + gossip.bytes;
+    return urgent.bytes + exchange.bytes + files.bytes + gossip.bytes;
   }
 
   /** The last frame was one of which gossip wants to know when it has left. */
@@ -209,7 +230,7 @@ final class SendQueue {
   }
 
   boolean hasBulk() {
-    return !exchange.isEmpty() || !gossip.isEmpty();
+    return !exchange.isEmpty() || !files.isEmpty() || !gossip.isEmpty();
   }
 
   /** Whether a write is in flight. */
@@ -250,14 +271,15 @@ final class SendQueue {
     return taken;
   }
 
-  /** A frame in fragments is finished first. */
   private byte[] nextBulk(int max) {
-    boolean isGossip = gossip.offset > 0
-        || exchange.isEmpty()
-        || (exchange.offset == 0 && !gossip.isEmpty() && gossipLead <= 0);
-    boolean competes = !(isGossip ? exchange : gossip).isEmpty();
-    byte[] piece = (isGossip ? gossip : exchange).next(max);
+    boolean isFile = files.precedes(exchange, filesLead);
+    FrameLane other = isFile ? files : exchange;
+    boolean isGossip = gossip.precedes(other, gossipLead);
+    boolean competes = !gossip.isEmpty() && !other.isEmpty();
+    boolean filesCompete = !isGossip && !files.isEmpty() && !exchange.isEmpty();
+    byte[] piece = (isGossip ? gossip : other).next(max);
     gossipLead += !competes ? 0 : isGossip ? piece.length : -piece.length;
+    filesLead += !filesCompete ? 0 : isFile ? piece.length : -piece.length;
     return piece;
   }
 
@@ -286,7 +308,7 @@ final class SendQueue {
     control.written();
     policy = control.frames.contains(policy) ? policy : null;
     policyBytes = policy == null ? 0 : policy.length;
-    total.give(urgent.written() + exchange.written() + gossip.written());
+    total.give(urgent.written() + exchange.written() + files.written() + gossip.written());
     batchesWritten = Math.max(batchesWritten, batches - gossip.bytes);
     inFlight = false;
   }
@@ -299,7 +321,7 @@ final class SendQueue {
   /** Drops those frames. Only for a connection that is closing. */
   void dropData() {
     total.give(dataBytes());
-    List.of(urgent, exchange, gossip).forEach(FrameLane::clear);
+    List.of(urgent, exchange, files, gossip).forEach(FrameLane::clear);
   }
 
   /** Drops everything. */

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** A send queue and the receive buffer at its other end. */
 class SendQueueTest {
+  private static final int LANES = Lane.values().length;
   private static final ServerOptions OPTIONS = ServerOptions.at(new ListenAddress("127.0.0.1", 1));
 
   private final ByteBudget total = new ByteBudget(Long.MAX_VALUE);
@@ -43,6 +44,19 @@ class SendQueueTest {
   }
 
   @Test
+  void longRepliesTakeTurnsWithTheSlicesOfFiles() throws WireException {
+    for (int id = 0; id < 6; id++) {
+      offer(id < 3 ? Lane.FILES : Lane.EXCHANGE, reply(id, 8_000));
+    }
+
+    while (queue.bytes() > 0) {
+      write(8_000);
+    }
+
+    assertThat(received).extracting(Reply::id).containsExactly(0L, 3L, 1L, 4L, 2L, 5L);
+  }
+
+  @Test
   void aWriteOfSeveralFramesKeepsToItsChunk() {
     offer(Lane.EXCHANGE, reply(1, 7_000));
     offer(Lane.EXCHANGE, reply(2, 100_000));
@@ -57,8 +71,9 @@ class SendQueueTest {
       List<Reply> sent = new ArrayList<>();
       received.clear();
       for (int i = 0; i < 60; i++) {
-        Lane lane = Lane.values()[random.nextInt(3)];
-        Reply reply = reply(3L * i + lane.ordinal(), random.nextInt(1 << random.nextInt(17)));
+        Lane lane = Lane.values()[random.nextInt(LANES)];
+        Reply reply =
+            reply((long) LANES * i + lane.ordinal(), random.nextInt(1 << random.nextInt(17)));
         if (offer(lane, reply) == Outcome.WRITTEN) {
           sent.add(reply);
         }
@@ -141,7 +156,7 @@ class SendQueueTest {
   }
 
   private static List<Reply> inLane(List<Reply> all, Lane lane) {
-    return all.stream().filter(reply -> reply.id() % 3 == lane.ordinal()).toList();
+    return all.stream().filter(reply -> reply.id() % LANES == lane.ordinal()).toList();
   }
 
   private static Reply reply(long id, int size) {

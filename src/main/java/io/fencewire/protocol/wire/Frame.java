@@ -9,18 +9,24 @@ public final class Frame {
 
   /** How long the frame of a message is. */
   public static int length(WireMessage message) {
-    return message instanceof Batch batch ? HEADER + batch.size() : encode(message).length;
+    int known = knownLength(message);
+    return known > 0 ? known : encode(message).length;
+  }
+
+  /** The length for the types that carry much data, or else 0. */
+  private static int knownLength(WireMessage message) {
+    if (message instanceof Batch batch) {
+      return HEADER + batch.size();
+    } else if (message instanceof StreamData data) {
+      return HEADER + StreamData.HEADER + data.body().size();
+    }
+    return message instanceof Reply reply ? HEADER + Reply.HEADER + reply.body().size() : 0;
   }
 
   /** Length, id and body of the message. */
   public static byte[] encode(WireMessage message) {
-    // what carries much is written into an array of just its size, and not copied again
-    ByteWriter out = new ByteWriter(
-        message instanceof Batch batch
-            ? HEADER + batch.size()
-            : message instanceof StreamData data
-                ? HEADER + StreamData.HEADER + data.body().size()
-                : 64);
+    int known = knownLength(message); // an array of the exact size is not copied again
+    ByteWriter out = new ByteWriter(known > 0 ? known : 64);
     encode(message, out);
     return out.toArray();
   }

@@ -11,6 +11,9 @@ import org.jspecify.annotations.Nullable;
  * @param body the reply, or an error message
  */
 public record Reply(long id, @Nullable Failure failure, Bytes body) implements WireMessage {
+  /** The bytes before the body. */
+  static final int HEADER = 2 * Integer.BYTES + 1;
+
   /** Checks that it can travel. */
   public Reply {
     FieldRangeCheck.u32(id, "the id of a request");
