@@ -9,6 +9,7 @@ import io.fencewire.api.client.PermissionCheck;
 import io.fencewire.api.client.UndeliveredRequestException;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.DirectMessage.Asked;
 import io.fencewire.bus.message.DirectMessage.Handled;
@@ -170,7 +171,7 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
         .compose(replied -> {
           Failure failure = replied.failure();
           if (failure == null) {
-            return Future.succeededFuture(Buffer.buffer(replied.body().toArray()));
+            return Future.succeededFuture(VertxInternals.adopt(replied.body().unwrap()));
           }
           boolean again = failure == Failure.NOT_SENT
               && tries < TRIES_MAX
@@ -280,7 +281,7 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
   }
 
   private Future<Handled> answer(Asked asked, Function<PeerRequest, Future<Buffer>> handler) {
-    Buffer body = Buffer.buffer(asked.body().toArray());
+    Buffer body = VertxInternals.adopt(asked.body().toArray());
     PeerRequest request = new PeerRequest(asked.peer(), asked.topic(), asked.call(), body);
     return MessageTracer.process(
         vertx.getOrCreateContext(),
@@ -302,9 +303,13 @@ record RequestClient(Vertx vertx, NodeBus bus, PeerDirectory peers, LongSupplier
       return Future.failedFuture(problem);
     }
     return answer.compose(bytes -> Future.succeededFuture(bytes)
+        .map(
+            given -> ArgumentCheck.given(given, "the reply (use Buffer.buffer() for an empty one)"))
+        // An application may reuse its buffer.
         .map(given -> Handled.of(
-            ArgumentCheck.given(given, "the reply (use Buffer.buffer() for an empty one)")
-                .getBytes()))
+            TopicMessage.isInternal(request.topic())
+                ? VertxInternals.takeBytes(given)
+                : given.getBytes()))
         .onFailure(reporter));
   }
 }

@@ -1,6 +1,8 @@
 package io.fencewire.bus;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.buffer.UnpooledHeapByteBuf;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.util.concurrent.EventExecutor;
@@ -287,6 +289,12 @@ public final class VertxInternals {
   /** Wraps bytes without copying them. */
   public static Buffer buffer(ByteBuf bytes) {
     return BufferInternal.buffer(bytes);
+  }
+
+  /** Takes an array over without copying it. The buffer can grow like any other. */
+  public static Buffer adopt(byte[] bytes) {
+    return buffer(
+        new UnpooledHeapByteBuf(UnpooledByteBufAllocator.DEFAULT, bytes, Integer.MAX_VALUE) {});
   }
 
   /** The bytes of a buffer that nobody will change. Its own array, if that holds nothing else. */

@@ -6,6 +6,7 @@ import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.ServerClient;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.BlobMessage;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.Holding;
@@ -152,7 +153,8 @@ final class BlobClient {
             Buffer.buffer(BlobCodec.encode(request)),
             Duration.ofMillis(timeoutMillis))
         .compose(
-            body -> FutureLoops.decode(() -> BlobCodec.decodeReply(Bytes.wrap(body.getBytes()))),
+            body -> FutureLoops.decode(
+                () -> BlobCodec.decodeReply(Bytes.wrap(VertxInternals.takeBytes(body)))),
             problem -> problem instanceof PeerException refused
                     && (refused.failure() == Failure.NO_HANDLER
                         || refused.failure() == Failure.UNSUPPORTED)

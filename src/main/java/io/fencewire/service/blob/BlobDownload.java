@@ -3,6 +3,8 @@ package io.fencewire.service.blob;
 import io.fencewire.api.FileTransferException;
 import io.vertx.core.Future;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.stream.IntStream;
 
 /** Reads a range of one blob for an application, in order. Each chunk is verified as it leaves the disk. */
@@ -86,21 +88,21 @@ final class BlobDownload {
 
   private byte[] read(long from, long to, int[] checksums) throws IOException {
     BlobFile file = store.file(entry);
-    byte[] bytes = new byte[(int) (to - from)];
-    for (long at = from; at < to; ) {
-      int piece = layout.pieceAt(at);
-      int checksum = checksums[piece - layout.pieceAt(from)];
-      byte[] chunk =
-          checksum == 0 ? file.readVerified(piece) : file.read(piece, 0, layout.length(piece));
-      if (checksum != 0 && BlobFetch.checksum(chunk) != checksum) {
+    int first = layout.pieceAt(from);
+    int last = first + checksums.length - 1;
+    long start = layout.offset(first);
+    byte[] chunks = file.read(first, 0, (int) (layout.offset(last) - start) + layout.length(last));
+    for (int piece = first; piece <= last; piece++) {
+      ByteBuffer chunk =
+          ByteBuffer.wrap(chunks, (int) (layout.offset(piece) - start), layout.length(piece));
+      int checksum = checksums[piece - first];
+      if (checksum == 0 ? !file.hasHash(piece, chunk) : BlobFetch.checksum(chunk) != checksum) {
         throw new DamagedBlobException(entry.id);
       }
-      int skipped = (int) (at - layout.offset(piece));
-      int count = (int) Math.min(chunk.length - skipped, to - at);
-      System.arraycopy(chunk, skipped, bytes, (int) (at - from), count);
-      at += count;
     }
-    return bytes;
+    return to - from == chunks.length
+        ? chunks
+        : Arrays.copyOfRange(chunks, (int) (from - start), (int) (to - start));
   }
 
   private Future<byte[]> recover(Throwable problem) {

@@ -12,6 +12,7 @@ import io.fencewire.service.blob.PieceScheduler.PieceTransfer;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -63,6 +64,7 @@ final class BlobFetch implements PieceScheduler.Port {
   private Future<?> listing = Future.succeededFuture();
   private long listAt;
   private Search search = Search.NOT_BEGUN;
+  private @Nullable Throwable searchFailure;
   private Phase phase = Phase.FETCHING;
   private @Nullable Throwable failure;
   private volatile boolean isEnded;
@@ -338,7 +340,10 @@ final class BlobFetch implements PieceScheduler.Port {
           listSources();
           return listing;
         })
-        .onComplete(end -> search = end.succeeded() ? Search.DONE : Search.NOT_BEGUN);
+        .onComplete(end -> {
+          search = end.succeeded() ? Search.DONE : Search.NOT_BEGUN;
+          searchFailure = end.cause();
+        });
   }
 
   @Override
@@ -399,12 +404,12 @@ final class BlobFetch implements PieceScheduler.Port {
   }
 
   private boolean verifyAndWrite(PieceTransfer transfer) throws IOException {
-    transfer.checksum = checksum(transfer.bytes);
+    transfer.checksum = checksum(ByteBuffer.wrap(transfer.bytes));
     return store.file(entry).write(transfer.piece, transfer.bytes);
   }
 
   /** Never 0. */
-  static int checksum(byte[] bytes) {
+  static int checksum(ByteBuffer bytes) {
     CRC32C sum = new CRC32C();
     sum.update(bytes);
     return (int) sum.getValue() | 1;
@@ -552,7 +557,11 @@ final class BlobFetch implements PieceScheduler.Port {
   private String explain() {
     return listing.failed()
         ? "this node can't list its peers: " + BlobContext.describe(listing.cause())
-        : scheduler.explain();
+        : scheduler.explain()
+            + (searchFailure == null
+                ? ""
+                : "; the search for other replicas has failed: "
+                    + BlobContext.describe(searchFailure));
   }
 
   /** Why it does not advance; empty if it does. */

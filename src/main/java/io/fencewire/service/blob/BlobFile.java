@@ -7,6 +7,7 @@ import io.fencewire.storage.file.StorageDirectory;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
+import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
@@ -26,11 +27,14 @@ final class BlobFile {
   private final BlobId id;
   private final String stem;
   private final BlobLayout layout;
+  /** Only a hint for the name to try first, because a missing file costs an exception. */
+  private final boolean isLikelyComplete;
 
   BlobFile(StorageDirectory disk, BlobEntry entry) {
     this.disk = disk;
     this.id = entry.id;
     this.stem = entry.stem;
+    this.isLikelyComplete = entry.content != BlobEntry.Content.PARTIAL;
     this.layout = new BlobLayout(id.size());
   }
 
@@ -68,11 +72,18 @@ final class BlobFile {
     }
     return piece == 0
         ? layout.root(bytes).equals(id.root())
-        : Arrays.equals(
-            Sha256.of(bytes), read(HASHES, BlobLayout.hashOffset(piece), BlobId.HASH_SIZE));
+        : hasHash(piece, ByteBuffer.wrap(bytes));
   }
 
-  /** Reads a slice without verifying it. The node that gets it does that. */
+  /** Whether these bytes have the stored hash of a piece other than the index. */
+  boolean hasHash(int piece, ByteBuffer bytes) throws IOException {
+    MessageDigest digest = Sha256.begin();
+    digest.update(bytes);
+    return Arrays.equals(
+        digest.digest(), read(HASHES, BlobLayout.hashOffset(piece), BlobId.HASH_SIZE));
+  }
+
+  /** Reads a slice without verifying it. It may reach into the next chunks. */
   byte[] read(int piece, int offset, int length) throws IOException {
     byte[] bytes = readUpTo(piece, offset, length);
     if (bytes.length < length) {
@@ -95,8 +106,9 @@ final class BlobFile {
     if (!layout.isChunk(piece)) {
       return read(HASHES, position, length);
     }
-    // In this order, because a part may become complete at any moment.
-    byte[] bytes = disk.has(stem + PARTIAL) ? read(PARTIAL, position, length) : new byte[0];
+    // A part may become complete at any moment, so the content is tried after it in any case.
+    byte[] bytes = isLikelyComplete ? read(CONTENT, position, length) : new byte[0];
+    bytes = bytes.length > 0 ? bytes : read(PARTIAL, position, length);
     return bytes.length > 0 ? bytes : read(CONTENT, position, length);
   }
 

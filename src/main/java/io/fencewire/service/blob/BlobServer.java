@@ -3,6 +3,7 @@ package io.fencewire.service.blob;
 import io.fencewire.api.PeerRequest;
 import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.SingleTimer;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.BlobMessage;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.BlobId;
@@ -92,7 +93,7 @@ final class BlobServer {
                   ? answer(peer, request, true)
                   : Future.succeededFuture(reply));
         }))
-        .map(reply -> Buffer.buffer(BlobCodec.encode(reply)));
+        .map(reply -> VertxInternals.adopt(BlobCodec.encode(reply)));
   }
 
   /** Answers another JVM of this node. */

@@ -2,6 +2,7 @@ package io.fencewire.service.blob;
 
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.BlobId;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.service.blob.BlobRequest.Purpose;
 import io.fencewire.service.blob.BlobSource.Tier;
 import java.nio.ByteBuffer;
@@ -61,7 +62,8 @@ final class PieceScheduler {
   static final class PieceTransfer {
     final BlobSource source;
     final int piece;
-    final byte[] bytes;
+    final int length;
+    byte[] bytes = {};
     int checksum;
     private int requested;
     private int received;
@@ -70,7 +72,19 @@ final class PieceScheduler {
     private PieceTransfer(BlobSource source, int piece, int length) {
       this.source = source;
       this.piece = piece;
-      this.bytes = new byte[length];
+      this.length = length;
+    }
+
+    /** On a fast link one slice is the whole piece, which needs no copy. */
+    private void add(Bytes slice, int offset) {
+      if (slice.size() == length) {
+        bytes = slice.unwrap();
+      } else {
+        bytes = received == 0 ? new byte[length] : bytes;
+        slice.copyTo(bytes, offset);
+      }
+      received += slice.size();
+      isReceived = received == length;
     }
   }
 
@@ -131,11 +145,9 @@ final class PieceScheduler {
       failed(transfer, causeOf(reply), sentAt, now);
       return false;
     }
-    slice.bytes().copyTo(transfer.bytes, request.offset());
+    transfer.add(slice.bytes(), request.offset());
     transfer.source.window.received(request.length(), now - sentAt);
     transfer.source.receivedBytes += request.length();
-    transfer.received += request.length();
-    transfer.isReceived = transfer.received == transfer.bytes.length;
     receivedBytes += request.length();
     receivedAt = now;
     return transfer.isReceived;
@@ -314,14 +326,14 @@ final class PieceScheduler {
   }
 
   private void requestSlices(PieceTransfer transfer, Port port) {
-    while (transfer.requested < transfer.bytes.length && transfer.source.window.hasRoom()) {
+    while (transfer.requested < transfer.length && transfer.source.window.hasRoom()) {
       requestSlice(transfer, port);
     }
   }
 
   private void requestSlice(PieceTransfer transfer, Port port) {
     int length =
-        Math.min(transfer.source.window.sliceBytes(), transfer.bytes.length - transfer.requested);
+        Math.min(transfer.source.window.sliceBytes(), transfer.length - transfer.requested);
     BlobRequest.Read request = new BlobRequest.Read(id, transfer.piece, transfer.requested, length);
     transfer.requested += length;
     transfer.source.window.sent(length);

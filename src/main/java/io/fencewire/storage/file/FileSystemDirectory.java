@@ -211,10 +211,12 @@ final class FileSystemDirectory implements StorageDirectory {
 
     @Override
     public void write(ByteBuffer bytes, long position) throws IOException {
-      byte[] content = new byte[bytes.remaining()];
-      bytes.get(content);
+      ByteBuffer onHeap = bytes.hasArray()
+          ? bytes
+          : ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
       file.seek(position);
-      file.write(content);
+      file.write(onHeap.array(), onHeap.arrayOffset() + onHeap.position(), onHeap.remaining());
+      bytes.position(bytes.limit());
     }
 
     @Override
