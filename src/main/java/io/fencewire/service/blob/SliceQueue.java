@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Orders the slices that all fetches request from one peer. Each fetch has a window of its own, but many small windows together
- * would fill the link's queue. So they share one more, and wait for it here, where they delay no message.
+ * would take the connection's request slots, and time out on a slow link. So they share one more, and wait for it here.
  */
 final class SliceQueue {
   private final TransferWindow window = new TransferWindow();

@@ -3,9 +3,8 @@ package io.fencewire.service.blob;
 import java.util.ArrayDeque;
 
 /**
- * Limits the bytes that are requested from one source. Replies wait in one queue with the other requests and the messages of
- * that connection. So the window holds only what the link delivers in two round trips and a short delay, and a slow link
- * gets short slices.
+ * Limits the bytes that are requested from one source. The window holds what the link delivers in two round trips and a
+ * short delay. A slow link gets short slices, because messages and other replies wait for a slice that has begun.
  */
 final class TransferWindow {
   private static final int SLICE_MIN = 4 * 1024;
