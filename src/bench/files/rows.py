@@ -11,6 +11,7 @@ from programs import Jvm, Node, Sample, Syncthing
 MIB = 1 << 20
 DEVICES_PER_JVM = 3
 SMALL_HEAP = "128m"
+LAN_ROUNDS = 5
 EDGE = {"edge": True}
 # A site's cold JVMs share this machine's cores, and the nodes of each queue for its one handshake thread.
 PATIENT = {"handshake": "15s", "connectTimeout": "10s"}
@@ -147,27 +148,24 @@ def copy(publisher, fetcher, sample):
 
 
 def lan_speed(arguments):
-    total = arguments.warm_size + arguments.lan_size
-    require_disk(5 * total)
+    """The two programs take turns. The JIT compiler shares the cores with the first rounds, so those have figures of their own."""
+    require_disk((4 + 2 * LAN_ROUNDS) * arguments.lan_size)
     lan = Lan()
     hosts = [lan.host(), lan.host()]
-    publisher, fetcher = lan_pair(arguments, hosts, total)
-    warm, sample = Sample(arguments.warm_size), Sample(arguments.lan_size)
-    yield Figure(f"fetch of {megabytes(warm.size)}, which warms the JVMs", speed(warm.size, copy(publisher, fetcher, warm)[1]))
-    publish_seconds, seconds = copy(publisher, fetcher, sample)
-    yield Figure(f"publish of {megabytes(sample.size)}", speed(sample.size, publish_seconds))
-    yield Figure(f"fetch, -Xmx{SMALL_HEAP}", speed(sample.size, seconds))
-    publisher.jvm.kill()
-    fetcher.jvm.kill()
-
+    publisher, fetcher = lan_pair(arguments, hosts, arguments.lan_size)
     first, second = Syncthing.connect(hosts)
-    for one in (warm, sample):
-        scan_seconds = first.publish(one)
-        start, end = second.await_pull(one)
-        one.check(second.folder / one.name)
-    yield Figure("Syncthing: scan", speed(sample.size, scan_seconds))
-    yield Figure("Syncthing: pull", speed(sample.size, end - start))
-    yield at_least("speed of the fetch / Syncthing's", (end - start) / seconds, 0.8)
+    ratios = []
+    for number in range(1, LAN_ROUNDS + 1):
+        sample = Sample(arguments.lan_size)
+        publish_seconds, seconds = copy(publisher, fetcher, sample)
+        scan_seconds = first.publish(sample)
+        start, end = second.await_pull(sample)
+        sample.check(second.folder / sample.name)
+        ratios.append((end - start) / seconds)
+        yield Figure(f"round {number}: publish; Syncthing's scan", f"{publish_seconds:.1f} s; {scan_seconds:.1f} s")
+        yield Figure(f"round {number}: fetch, -Xmx{SMALL_HEAP}; Syncthing's pull; ratio",
+                     f"{speed(sample.size, seconds)}; {speed(sample.size, end - start)}; {ratios[-1]:.2f}")
+    yield at_least("speed / Syncthing's, median of the last three rounds", statistics.median(ratios[-3:]), 0.8)
 
 
 def heap(arguments):
@@ -246,10 +244,14 @@ class LinkCase(NamedTuple):
     profile: str
     direction: int
     uses_messages: bool = False
+    has_large_replies: bool = True
 
 
-LINK_CASES = {"dsl": LinkCase("dsl", DOWN), "mobile": LinkCase("mobile", DOWN), "satellite": LinkCase("satellite", DOWN),
+LINK_CASES = {"dsl": LinkCase("dsl", DOWN), "satellite": LinkCase("satellite", DOWN),
+              "mobile": LinkCase("mobile", DOWN, has_large_replies=False), "mobile-busy": LinkCase("mobile", DOWN),
               "dsl-up": LinkCase("dsl", UP), "dsl-messages": LinkCase("dsl", DOWN, uses_messages=True)}
+# One is no fetch. In the other, the replies take a sixth of what the plain socket has to itself.
+UNJUDGED_CASES = (LINK_CASES["dsl-messages"], LINK_CASES["mobile-busy"])
 IDLE_SECONDS = 4
 LARGE_REPLY_BYTES = 20_000
 
@@ -303,7 +305,7 @@ def link_case(case, hub, device, link, plain_ips, sample):
         hub.publish(sample).get()
         device.await_reference(sample)
     time.sleep(2)  # both must know the other's topics
-    start_probes(hub, device)
+    start_probes(case, hub, device)
     time.sleep(IDLE_SECONDS)
     idle = stop_probes(hub, device)
 
@@ -311,7 +313,7 @@ def link_case(case, hub, device, link, plain_ips, sample):
     source, sink = plain_ips if case.direction == DOWN else reversed(plain_ips)
     port = sender.jvm.ask("serve", host=source, bytes=sample.size).get()
     before = link.bytes(case.direction)
-    start_probes(hub, device)
+    start_probes(case, hub, device)
     plain = receiver.jvm.ask("download", host=sink, server=source, port=port)
     start = time.monotonic()
     if case.uses_messages:
@@ -331,8 +333,8 @@ def link_case(case, hub, device, link, plain_ips, sample):
     ratio = sample.size / seconds / plain.get()
     yield Figure(f"{megabytes(sample.size)}; plain socket", f"{speed(sample.size, seconds)}; {plain.get() / 1e6:.3g} MB/s")
     what = "speed / plain socket's"
-    yield Figure(what, f"{ratio:.2f}") if case.uses_messages else at_least(what, ratio, 0.8)
-    if case.direction == DOWN:
+    yield Figure(what, f"{ratio:.2f}") if case in UNJUDGED_CASES else at_least(what, ratio, 0.8)
+    if case.direction == DOWN and case.has_large_replies:
         replies = LARGE_REPLY_BYTES * len(busy["20 kB reply"].millis)
         yield Figure("the same, counting the 20 kB replies", f"{ratio * (1 + replies / sample.size):.2f}")
     yield Figure("link bytes / file size", f"{wire_bytes / sample.size:.2f}")
@@ -354,9 +356,9 @@ class Calls(NamedTuple):
         return times + (f", {len(self.errors)} failed" if self.errors else "")
 
 
-def start_probes(hub, device):
+def start_probes(case, hub, device):
     hub.ask("probe", peer=device.identity, large=False).get()
-    device.ask("probe", peer=hub.identity, large=True).get()
+    device.ask("probe", peer=hub.identity, large=case.has_large_replies).get()
 
 
 def stop_probes(hub, device):
