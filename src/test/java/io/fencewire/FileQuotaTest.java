@@ -12,8 +12,10 @@ import static io.fencewire.PrivateNetworkFixture.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fencewire.api.FileFetchOptions;
 import io.fencewire.api.FilePublishOptions;
 import io.fencewire.api.FileReference;
+import io.fencewire.api.FileTopic;
 import io.fencewire.api.FileTransferException;
 import io.fencewire.api.FileTransferException.Reason;
 import io.fencewire.api.Key;
@@ -417,5 +419,76 @@ class FileQuotaTest {
 
     Patience.until(() -> !storedNames(restarted).contains("large"), () -> "the large file stays");
     assertThat(storedNames(restarted)).containsExactly("small");
+  }
+
+  @Test
+  @Tag("slow")
+  void aPurgeConfirmsNoCopyThatTheHubNeverHad() {
+    Node hub =
+        net.start(small("hub").set("gossip.retention", refusing(JsonObject.of("name", "archive"))));
+    Node device = net.start(net.stored("device").set("gossip.edge", true), hub);
+    await(publishing(device, "a", 3 * SIZE, copyAt(hub, LONG)).future());
+    Future<?> deferred =
+        publishing(device, "b", SIZE, copyAt(hub, Duration.ofSeconds(8))).future();
+    awaitProblems(hub, "no room", 1);
+
+    await(hub.network().purge(TOPIC));
+
+    assertThatThrownBy(() -> await(deferred)).isInstanceOf(NotReplicatedException.class);
+  }
+
+  @Test
+  @Tag("slow")
+  void aFileThatAllHaveEvictedIsNotFoundUnlessAHolderIsOffline() {
+    Node hub = net.start(small("hub"));
+    Node author = net.start(small("author"), hub);
+    FileReference old =
+        await(publishing(author, "old", 2 * SIZE, copyAt(hub, LONG)).future()).reference();
+    await(publishing(author, "new", 2 * SIZE, copyAt(hub, LONG)).future());
+    FileTopic player = files(net.start(net.options("player"), author));
+    Path target = folder.resolve("target");
+
+    assertThat(failure(player.fetch(old, target, new FileFetchOptions().setTimeout(LONG)))
+            .reason())
+        .isEqualTo(Reason.NOT_FOUND);
+
+    await(hub.close());
+    assertThat(failure(
+                player.fetch(old, target, new FileFetchOptions().setTimeout(Duration.ofSeconds(4))))
+            .reason())
+        .isEqualTo(Reason.TIMEOUT);
+  }
+
+  @Test
+  @Tag("slow")
+  void aNewTableBringsAnEvictedFileBack() {
+    Node hub = net.start(small("hub").set("gossip.retention", retaining()));
+    Node device = net.start(net.stored("device").set("gossip.edge", true), hub);
+    FileReference old =
+        await(publishing(device, "old", 2 * SIZE, copyAt(hub, LONG)).future()).reference();
+    await(publishing(device, "new", 2 * SIZE, copyAt(hub, LONG)).future());
+    files(hub).references().latest(file -> file.equals(old) ? Key.of("old") : Key.removed("new"));
+
+    Patience.until(
+        () -> storedNames(hub).equals(List.of("old")), () -> "the hub lacks its table's file");
+  }
+
+  @Test
+  @Tag("slow")
+  void theFileOfADamagedTableStays() throws IOException {
+    Node node = net.start(small("node"));
+    Latest<FileReference> table = files(node).references().latest(file -> Key.of("current"));
+    FileReference current = publish(node, "current", 3 * SIZE);
+    Patience.until(() -> current.equals(table.get("current")), () -> "the table lacks the value");
+    assertRefuses(node);
+    await(node.close());
+
+    for (String suffix : List.of(".table", ".changes")) {
+      for (Path file : net.onDisk("node", suffix)) {
+        Files.writeString(file, "garbage");
+      }
+    }
+
+    assertRefuses(net.start(small("node").setName("restarted")));
   }
 }

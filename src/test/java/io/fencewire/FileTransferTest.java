@@ -322,4 +322,59 @@ class FileTransferTest {
         .as("the files of a node that does not use the topic")
         .isEmpty();
   }
+
+  @Test
+  @Tag("slow")
+  void aHubRepairsItsCopyBeforeItConfirmsItAgain() throws IOException {
+    Node hub = net.start(net.stored("hub"));
+    Node author = net.start(net.stored("author").set("gossip.edge", true), hub);
+    await(publishing(author, "intro", 500_000, copyAt(hub, LONG)).future());
+    Path content = net.onDisk("hub", ".content").get(0);
+    byte[] intact = Files.readAllBytes(content);
+    Files.write(content, new byte[intact.length]);
+
+    await(publishing(author, "intro", 500_000, copyAt(hub, LONG)).future());
+
+    assertThat(content).hasBinaryContent(intact);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @Tag("slow")
+  void theCheckAndHealthShowContentThatIsLost(boolean isDeleted) throws IOException {
+    Node author = net.start(net.stored("author"));
+    publish(author, "intro", 500_000);
+    await(author.close());
+    Path content = net.onDisk("author", ".content").get(0);
+    Files.write(content, new byte[500_000]);
+    if (isDeleted) {
+      Files.delete(content);
+    }
+
+    assertThat(new TreeCheck(folder.resolve("author")).run(checked -> {}).toString())
+        .contains(content.getFileName().toString());
+    Node restarted = net.start(net.stored("author"), net.start(net.options("player")));
+    Patience.until(
+        () -> await(restarted.health()).toJson().encode().contains("can't be repaired"),
+        () -> "health shows no damage");
+  }
+
+  @Test
+  @Tag("slow")
+  void aStartRebuildsALostEntryAndDeletesContentWithoutAReference() throws IOException {
+    Node author = net.start(net.stored("author"));
+    publish(author, "intro", 500_000);
+    for (int left = 12; left > 0; left--) {
+      await(author.network().publish(TOPIC, Buffer.buffer(new byte[100_000])));
+    }
+    await(author.close());
+    Files.delete(net.onDisk("author", ".blob").get(0));
+    Path stray = Files.writeString(
+        folder.resolve("author").resolve("0".repeat(32) + ".content"), "unpublished");
+
+    Node restarted = net.start(net.stored("author"));
+
+    Patience.until(() -> !Files.exists(stray), () -> "the stray content stays");
+    assertThat(storedNames(restarted)).containsExactly("intro");
+  }
 }

@@ -7,4 +7,7 @@ import java.util.function.BiConsumer;
 public interface DeadLetterSource {
   /** Visits all dead letters, also void ones, each with its topic. Not for an event loop. */
   void forEachLetter(BiConsumer<Letter, String> visitor);
+
+  /** The dead letters of all readers, whether they run or not. */
+  long deadLetters();
 }

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -166,6 +167,9 @@ public interface TableService extends Shareable {
    */
   void forEachBatch(Predicate<String> topics, boolean readsClosed, Consumer<Kept> visitor)
       throws IOException;
+
+  /** The topics of the open tables that were loaded, or have saved changes, since the last call. */
+  Set<String> takeChangedTopics();
 
   /** The key field of the configured table of this name; null if there is none. */
   @Nullable

@@ -118,6 +118,12 @@ final class GossipBusHandler {
         (ask, message, now) -> NodeBus.answer(
             message,
             new BlobMessage.Backlog(gossip.replication().backlogs().needed(ask.messages()))));
+    on(
+        BlobMessage.AskHandled.class,
+        (ask, message, now) -> NodeBus.answer(
+            message,
+            new BlobMessage.HandledState(
+                gossip.replication().backlogs().isHandled(ask.topic(), ask.message()))));
     onQuery(RoleQuestion.AskLinger.class, () -> new RoleAnswer.LingerAnswer(linger.awaitPeer()));
 
     // From applications.

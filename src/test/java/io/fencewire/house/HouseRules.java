@@ -291,7 +291,7 @@ final class HouseRules {
       room(
           "service.blob",
           "BlobClient BlobContext BlobDownload BlobFetch BlobFetcher BlobOfferer BlobReplicator BlobServer"
-              + " BlobService BlobSweeper BlobUpload DamagedBlobException ReferenceTracker"),
+              + " BlobService BlobSweeper BlobUpload BlobVerifier DamagedBlobException ReferenceTracker"),
       room(
           "api.subscription",
           "BodySlice DeliverySequencer ExpiryReporter MessageSubscription QueuedMessage"

@@ -118,6 +118,7 @@ final class DirectoryCheck implements DamageHandler {
       case STORE_STATE -> journal::checkState;
       case LOG_ENDS -> journal::checkEnds;
       case BLOB_ENTRY -> () -> affects(name, BlobCheck.run(disk, guard, name));
+      case BLOB_DATA -> () -> BlobCheck.checkEntry(disk, guard, name);
       case BLOB_LOSSES, COPIES, BACKLOG, REVOKED, RESUME, NODES, PROFILES, HUBS, HISTORY ->
         guard.snapshot(name)::readBytes;
       case TABLE -> () -> checkTable(name, guard);
@@ -125,8 +126,7 @@ final class DirectoryCheck implements DamageHandler {
         () -> MembershipReader.check(
             guard, Ed25519Identity.KEY_FORM.create(new SecureRandom())::verify);
       // These are read with the file that they belong to, or have no content.
-      case BLOB_DATA, OFFSETS, CURSOR, LETTERS, TABLE_CHANGES, MANIFEST, VERSION, MEMBER_MARKER ->
-        () -> {};
+      case OFFSETS, CURSOR, LETTERS, TABLE_CHANGES, MANIFEST, VERSION, MEMBER_MARKER -> () -> {};
     };
     step.run();
   }

@@ -1,6 +1,7 @@
 package io.fencewire.bus.message;
 
 import io.fencewire.bus.message.Delivery.Position;
+import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import java.util.List;
@@ -10,6 +11,12 @@ import org.jspecify.annotations.Nullable;
 public sealed interface BlobMessage extends BusRecord {
   /** To gossip: which of these messages does a refusing rule still need? Answered with {@link Backlog}. */
   record AskBacklog(List<Position> messages) implements BlobMessage {}
+
+  /** To gossip: have all readers of a refusing rule handled this removed message? Answered with {@link HandledState}. */
+  record AskHandled(String topic, MessageId message) implements BlobMessage {}
+
+  /** False also while a reader has not reported. */
+  record HandledState(boolean isHandled) implements BlobMessage {}
 
   /** The messages that are needed. */
   record Backlog(List<Position> messages) implements BlobMessage {}

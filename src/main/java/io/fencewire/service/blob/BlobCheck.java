@@ -37,7 +37,20 @@ public final class BlobCheck {
                 (layout.pieces() - intact.cardinality()) + " of the " + layout.chunks()
                     + " chunks of " + entry.id + " are wrong");
       }
+    } else if (BlobFile.wasWhole(entry.stem, disk::has) && !disk.has(content)) {
+      guard.damage().damaged(content, "the content of " + entry.id + " is missing");
     }
     return entry.id.topic();
+  }
+
+  /** Reports content that has no entry. */
+  public static void checkEntry(StorageDirectory disk, DirectoryGuard guard, String name) {
+    if (name.endsWith(BlobFile.CONTENT) && !disk.has(name.replace(BlobFile.CONTENT, ".blob"))) {
+      guard
+          .damage()
+          .outdated(
+              name,
+              "its .blob file is missing; the next start rebuilds that from the file's message");
+    }
   }
 }

@@ -1,6 +1,7 @@
 package io.fencewire.service.blob;
 
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
@@ -11,7 +12,9 @@ import io.fencewire.service.blob.BlobReply.Activity;
 import io.fencewire.service.blob.BlobReply.CopyState;
 import io.fencewire.service.blob.BlobRequest.Purpose;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.List;
 
 /** Encodes the requests about blobs, and their replies. */
 final class BlobCodec {
@@ -104,7 +107,9 @@ final class BlobCodec {
       out.u8(KEEP).constant(copy.state()).u64(copy.storedBytes()).u64(copy.progress());
       writeText(copy.problem(), out);
     } else if (reply instanceof BlobReply.Refusal refusal) {
-      writeText(refusal.cause(), out.u8(REFUSAL));
+      out.u8(REFUSAL).u8(refusal.holders().size());
+      refusal.holders().forEach(holder -> out.bytes(holder.toBytes()));
+      writeText(refusal.cause(), out);
     }
     return out.toArray();
   }
@@ -113,7 +118,13 @@ final class BlobCodec {
     ByteReader in = ByteReader.of(body);
     int kind = in.u8("kind of the reply");
     return switch (kind) {
-      case REFUSAL -> new BlobReply.Refusal(readText(in));
+      case REFUSAL -> {
+        List<PeerId> holders = new ArrayList<>();
+        for (int left = in.u8("number of holders"); left > 0; left--) {
+          holders.add(PeerId.of(in.array(PeerId.SIZE, "holder")));
+        }
+        yield new BlobReply.Refusal(readText(in), holders);
+      }
       case STATUS ->
         new BlobReply.Status(
             in.constant(Activity.values(), "activity"),

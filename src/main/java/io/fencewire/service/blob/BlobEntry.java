@@ -30,12 +30,22 @@ final class BlobEntry {
   private static final int LOST_REFERENCES = 8;
   private static final int HELD = 16;
   private static final int EVICTED = 32;
+  private static final int PINNED = 64;
 
   /** What is on disk. A part takes the quota of the whole. */
   enum Content {
     NONE,
     PARTIAL,
     COMPLETE
+  }
+
+  /** What is known of content that has been whole. */
+  enum Integrity {
+    /** It has not been hashed since the node's start, or since it was published again. */
+    UNCHECKED,
+    INTACT,
+    /** It has lost pieces, and is not repaired yet. */
+    DAMAGED
   }
 
   /** In which order content is evicted. */
@@ -89,8 +99,12 @@ final class BlobEntry {
   /** Whether it replaces a damaged entry, so that stored messages may refer to it although it lists none. */
   boolean hasLostReferences;
 
+  /** Whether a table value or a dead letter has referred to it. */
+  boolean wasPinned;
+
   // The rest is not saved.
   Content content = Content.NONE;
+  Integrity integrity = Integrity.UNCHECKED;
 
   /** Whether all its sources have denied it, and none has turned up since. An offline one has not denied it. */
   boolean isNotFound;
@@ -178,7 +192,8 @@ final class BlobEntry {
         | (isOwed ? OWED : 0)
         | (hasLostReferences ? LOST_REFERENCES : 0)
         | (isHeld ? HELD : 0)
-        | (isEvicted ? EVICTED : 0));
+        | (isEvicted ? EVICTED : 0)
+        | (wasPinned ? PINNED : 0));
     out.u16(holders.size());
     holders.keySet().forEach(holder -> out.bytes(holder.toBytes()));
     out.u16(references.size());
@@ -205,6 +220,7 @@ final class BlobEntry {
     entry.isOwed = (flags & OWED) != 0;
     entry.isHeld = (flags & HELD) != 0;
     entry.isEvicted = (flags & EVICTED) != 0;
+    entry.wasPinned = (flags & PINNED) != 0;
     entry.isSaved = true;
     entry.hasLostReferences = (flags & LOST_REFERENCES) != 0;
     for (int left = in.u16("number of holders"); left > 0; left--) {

@@ -320,7 +320,10 @@ final class BlobFetch implements PieceScheduler.Port {
             .result()
             .rank(
                 entry.id,
-                Stream.concat(senders.stream(), entry.holders.keySet().stream()).toList(),
+                Stream.of(
+                        senders.stream(), entry.holders.keySet().stream(), scheduler.namedHolders())
+                    .flatMap(some -> some)
+                    .toList(),
                 replicas);
         if (node.bus().members().size() > 1) {
           tiers.put(node.self(), BlobSource.Tier.NEIGHBOUR);
@@ -480,7 +483,7 @@ final class BlobFetch implements PieceScheduler.Port {
     diskTask(finished.andThen(end -> {
       phase = Phase.FETCHING;
       if (end.succeeded()) {
-        store.setContent(entry, Content.COMPLETE);
+        store.setVerified(entry);
       } else {
         fail(node.diskFailure("write a file's content", end.cause()));
       }

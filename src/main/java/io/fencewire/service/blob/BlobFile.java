@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 
 /**
  * The files of one blob: its hashes, and its content as it was published. The content is named {@code .partial} until all of
@@ -41,8 +42,8 @@ final class BlobFile {
   /** Creates an empty part, over whatever is there. */
   void create() throws IOException {
     disk.delete(stem + CONTENT);
-    disk.write(stem + HASHES, new byte[0]);
     disk.write(stem + PARTIAL, new byte[0]);
+    disk.write(stem + HASHES, new byte[0]);
   }
 
   /**
@@ -196,8 +197,18 @@ final class BlobFile {
     disk.fsyncDirectory();
   }
 
+  /** Whether these files show that the content was whole. A fetch creates the hashes last, and a deletion removes them first. */
+  static boolean wasWhole(String stem, Predicate<String> exists) {
+    return exists.test(stem + CONTENT)
+        || (exists.test(stem + HASHES) && !exists.test(stem + PARTIAL));
+  }
+
   void delete() throws IOException {
-    for (String suffix : List.of(CONTENT, PARTIAL, HASHES)) {
+    delete(disk, stem);
+  }
+
+  static void delete(StorageDirectory disk, String stem) throws IOException {
+    for (String suffix : List.of(HASHES, CONTENT, PARTIAL)) {
       disk.delete(stem + suffix);
     }
   }

@@ -236,12 +236,15 @@ final class BlobReplicator {
         : job.problem;
   }
 
-  /** A sentence for each copy that the quota or the disk refuses. */
+  /** A sentence for each copy that the quota or the disk refuses, or whose repair has failed. */
   List<String> refusals() {
     return jobs.values().stream()
-        .filter(
-            job -> job.isRefused && isMissing(job.entry) && !problem(job.entry).isEmpty())
-        .map(job -> job.entry.id + " can't be stored: " + job.problem)
+        .filter(job -> (job.isRefused || job.entry.integrity == BlobEntry.Integrity.DAMAGED)
+            && isMissing(job.entry)
+            && !problem(job.entry).isEmpty())
+        .map(job -> job.entry.id
+            + (job.isRefused ? " can't be stored: " : " is damaged, and can't be repaired: ")
+            + job.problem)
         .toList();
   }
 

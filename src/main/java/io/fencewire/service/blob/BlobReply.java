@@ -1,12 +1,22 @@
 package io.fencewire.service.blob;
 
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import java.util.BitSet;
+import java.util.List;
 
 /** The reply to a {@link BlobRequest}. */
 sealed interface BlobReply {
-  /** The node does not have what was asked for, or will not give or take it. */
-  record Refusal(String cause) implements BlobReply {}
+  /**
+   * The node does not have what was asked for, or will not give or take it.
+   *
+   * @param holders the nodes that have confirmed a copy to it. A fetch asks them before it concludes that no node has the file
+   */
+  record Refusal(String cause, List<PeerId> holders) implements BlobReply {
+    Refusal(String cause) {
+      this(cause, List.of());
+    }
+  }
 
   /** What a node does about a blob. The order gives the codes on the wire. */
   enum Activity {

@@ -19,8 +19,8 @@ final class BlobRetentionPolicy {
   /** An eviction may take one part in so many of the files, and of their bytes, beyond what it needs. */
   private static final int SLACK_SHARE = 100;
 
-  private static final Comparator<BlobEntry> EVICTION_ORDER =
-      Comparator.comparing(BlobEntry::grade).thenComparingLong(entry -> entry.timeMillis);
+  /** A smaller correction of the clock must not turn the newest files into the oldest. */
+  private static final long CLOCK_STEP_MILLIS = 3_600_000;
 
   private BlobRetentionPolicy() {}
 
@@ -107,11 +107,12 @@ final class BlobRetentionPolicy {
    * The first of these entries that free so many bytes: cached content first, then the oldest. Null if all are too few.
    * Among many small ones it takes a few more, so that a full store need not look through all for each new file.
    */
-  static @Nullable List<BlobEntry> victims(Collection<BlobEntry> evictable, long bytes) {
+  static @Nullable List<BlobEntry> victims(
+      Collection<BlobEntry> evictable, long bytes, long wallMillis) {
     List<BlobEntry> victims = new ArrayList<>();
     long slack = evictable.stream().mapToLong(BlobEntry::usedBytes).sum() / SLACK_SHARE;
     long left = bytes;
-    for (BlobEntry entry : inEvictionOrder(evictable)) {
+    for (BlobEntry entry : inEvictionOrder(evictable, wallMillis)) {
       boolean isSpare = victims.size() < evictable.size() / SLACK_SHARE
           && entry.usedBytes() - left <= slack
           && !entry.isOwed;
@@ -126,7 +127,12 @@ final class BlobRetentionPolicy {
     return left > 0 ? null : victims;
   }
 
-  static List<BlobEntry> inEvictionOrder(Collection<BlobEntry> entries) {
-    return entries.stream().sorted(EVICTION_ORDER).toList();
+  /** Content with a time far in the future was stored before the clock was set back, so it is the oldest. */
+  static List<BlobEntry> inEvictionOrder(Collection<BlobEntry> entries, long wallMillis) {
+    return entries.stream()
+        .sorted(Comparator.comparing(BlobEntry::grade)
+            .thenComparing(entry -> entry.timeMillis <= wallMillis + CLOCK_STEP_MILLIS)
+            .thenComparingLong(entry -> entry.timeMillis))
+        .toList();
   }
 }

@@ -21,6 +21,7 @@ import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -45,6 +46,7 @@ final class BlobServer {
   private final BlobStore store;
   private final BlobFetcher fetcher;
   private final BlobReplicator replicator;
+  private final BlobVerifier verifier;
   private final ReferenceTracker references;
   private final BlobClient client;
   private final PeerRightsClient rights;
@@ -61,6 +63,7 @@ final class BlobServer {
       BlobStore store,
       BlobFetcher fetcher,
       BlobReplicator replicator,
+      BlobVerifier verifier,
       ReferenceTracker references,
       BlobClient client,
       PeerRightsClient rights,
@@ -69,6 +72,7 @@ final class BlobServer {
     this.store = store;
     this.fetcher = fetcher;
     this.replicator = replicator;
+    this.verifier = verifier;
     this.references = references;
     this.client = client;
     this.rights = rights;
@@ -161,19 +165,20 @@ final class BlobServer {
         isForwarding || (entry != null && entry.isOwed && node.settings().isGateway()));
   }
 
-  /** A refusal would let the caller conclude that no node has the file. */
   private BlobReply statusOfIdle(BlobEntry entry) {
-    String problem = "";
     if (entry.isWanted && entry.content == Content.PARTIAL) {
       replicator.hurry(entry); // its intact pieces are known only while it fetches
-      problem = "it has only a part";
-    } else if (!entry.holders.isEmpty()) {
-      problem = "it has evicted the file, of which "
-          + entry.holders.keySet().iterator().next().brief() + " has confirmed a copy";
+      return new BlobReply.Status(
+          BlobReply.Activity.PARTIAL,
+          0,
+          new BitSet(),
+          entry.integrity == BlobEntry.Integrity.DAMAGED
+              ? "its copy is damaged"
+              : "it has only a part");
     }
-    return problem.isEmpty()
+    return entry.holders.isEmpty()
         ? ABSENT
-        : new BlobReply.Status(BlobReply.Activity.PARTIAL, 0, new BitSet(), problem);
+        : new BlobReply.Refusal("it has evicted the file", List.copyOf(entry.holders.keySet()));
   }
 
   /** Only edge nodes ask for this, and only gateways and hubs do it. So such requests can't form a cycle. */
@@ -239,23 +244,10 @@ final class BlobServer {
           if (!(problem instanceof DamagedBlobException)) {
             return Future.failedFuture(node.diskFailure("read a file's content", problem));
           }
-          repair(entry, problem);
+          verifier.repair(entry, problem);
           return Future.succeededFuture();
         })
         .andThen(end -> store.release(entry));
-  }
-
-  private void repair(BlobEntry entry, Throwable damage) {
-    BlobFetch fetch = fetcher.find(entry.id);
-    if (fetch != null) {
-      fetch.damaged(damage);
-    } else if (entry.content == Content.COMPLETE) {
-      node.failures().report("use a stored chunk", damage.getMessage() + ", and is fetched again");
-    }
-    if (entry.content == Content.COMPLETE) {
-      store.setContent(entry, Content.PARTIAL);
-    }
-    replicator.check(entry);
   }
 
   long servedBytes() {
@@ -283,7 +275,7 @@ final class BlobServer {
     }
     return references.lookUp(journal, keep.id(), keep.message()).compose(entry -> {
       if (entry == null) {
-        return Future.succeededFuture(withoutReference(journal, keep));
+        return withoutReference(journal, keep);
       }
       if ((keep.isRecheck() || (isRetained && node.isHub()))
           && entry.isEvicted
@@ -304,22 +296,40 @@ final class BlobServer {
     });
   }
 
-  private BlobReply withoutReference(DiskJournal journal, BlobRequest.Keep keep) {
+  private Future<BlobReply> withoutReference(DiskJournal journal, BlobRequest.Keep keep) {
     if (ReferenceTracker.states(journal).apply(keep.message())
         != BlobRetentionPolicy.MessageState.REMOVED) {
-      return new BlobReply.Copy(CopyState.PENDING, 0, 0, "it does not store the file's message");
+      return Future.succeededFuture(
+          new BlobReply.Copy(CopyState.PENDING, 0, 0, "it does not store the file's message"));
     }
-    // As for the message: a refusing rule frees only what its readers have handled, so no copy is
-    // needed.
+    if (keep.isRecheck()) {
+      return Future.succeededFuture(ENDED);
+    }
     Backpressure rule = node.settings().backpressure(keep.id().topic());
-    return keep.isRecheck() || (rule != null && !rule.readers().isEmpty())
-        ? ENDED
-        : new BlobReply.Refusal("its retention has removed the file's message");
+    if (rule == null || rule.readers().isEmpty()) {
+      return Future.succeededFuture(
+          new BlobReply.Refusal("its retention has removed the file's message"));
+    }
+    // As for the message, what the rule's readers have handled needs no copy. They may report that
+    // later.
+    return references
+        .isHandled(keep.id().topic(), keep.message())
+        .map(
+            isHandled -> isHandled
+                ? ENDED
+                : new BlobReply.Copy(
+                    CopyState.PENDING,
+                    0,
+                    0,
+                    "it has removed the file's message, and its readers have not reported that as handled"));
   }
 
   private Future<Void> awaitContent(BlobEntry entry) {
     BlobFetch fetch = fetcher.find(entry.id);
-    if (entry.content == Content.COMPLETE || fetch == null || fetch.failure() != null) {
+    if (entry.content == Content.COMPLETE) {
+      return FutureLoops.awaitAtMost(node.vertx(), verifier.verify(entry), HOLD_MILLIS);
+    }
+    if (fetch == null || fetch.failure() != null) {
       return Future.succeededFuture();
     }
     BlobFetch.Demand demand = fetcher.demandAll(entry, Claim.COPY, Long.MAX_VALUE);
@@ -328,8 +338,12 @@ final class BlobServer {
   }
 
   private Future<BlobReply> copy(BlobEntry entry) {
+    if (entry.content == Content.COMPLETE && entry.integrity != BlobEntry.Integrity.INTACT) {
+      return Future.succeededFuture(
+          new BlobReply.Copy(CopyState.PENDING, 0, verifier.progress(), ""));
+    }
     if (entry.content == Content.COMPLETE) {
-      // A restart would delete content whose entry is not saved.
+      // Only the entry says that this node keeps it, and whether it owes it to a hub.
       return (entry.isSaved ? Future.<Void>succeededFuture() : store.save(entry))
           .map(saved -> new BlobReply.Copy(
               entry.isOwed ? CopyState.HELD : CopyState.STORED, entry.id.size(), 0, ""));

@@ -3,6 +3,7 @@ package io.fencewire.service.blob;
 import io.fencewire.peer.PeerId;
 import io.fencewire.service.blob.BlobReply.Activity;
 import io.fencewire.service.blob.BlobReply.Status;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What one fetch knows of a node that may have pieces, and when it asks that node again. */
@@ -28,6 +29,9 @@ final class BlobSource {
   private static final int SLOWER_MAX = 4;
 
   private static final long SLOW_MARGIN_BYTES = 1 << 20;
+  /** A neighbour that sends less than this, half a megabit a second, is no better than an uplink. */
+  private static final long NEIGHBOUR_BYTES_PER_MILLI = 64;
+
   private static final long NEVER = Long.MIN_VALUE / 2;
 
   /** How near a source is, the nearest first. */
@@ -53,6 +57,11 @@ final class BlobSource {
   final TransferWindow window = new TransferWindow();
   Tier tier;
   long receivedBytes;
+  /** Those that its last refusal has named. */
+  List<PeerId> holders = List.of();
+
+  private long busyMillis;
+  private long receivedAt = NEVER;
 
   private @Nullable Status status;
   private int statusFrom;
@@ -169,7 +178,22 @@ final class BlobSource {
     }
   }
 
+  /** A slice has arrived. */
+  void received(int bytes, long sentAt, long now) {
+    window.received(bytes, now - sentAt);
+    receivedBytes += bytes;
+    busyMillis += now - Math.max(sentAt, receivedAt);
+    receivedAt = now;
+  }
+
   // What it has and does.
+
+  /** Whether farther nodes should send pieces beside it. */
+  boolean isSlowNeighbour() {
+    return tier == Tier.NEIGHBOUR
+        && busyMillis >= STALL_MILLIS
+        && receivedBytes < NEIGHBOUR_BYTES_PER_MILLI * busyMillis;
+  }
 
   boolean has(int piece) {
     return status != null
@@ -244,7 +268,9 @@ final class BlobSource {
         ? problem
         : status == null
             ? "it has not replied"
-            : isComplete() ? "it has the file, and sends nothing" : "it has only a part";
+            : isComplete()
+                ? "it has the file, and sends nothing"
+                : "it lacks the missing chunks too";
     return tier.label + " " + peer.brief() + ": " + cause;
   }
 }

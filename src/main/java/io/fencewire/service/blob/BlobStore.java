@@ -8,8 +8,8 @@ import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.service.blob.BlobEntry.Content;
+import io.fencewire.service.blob.BlobEntry.Integrity;
 import io.fencewire.storage.file.FileKind;
-import io.fencewire.storage.file.Quarantine;
 import io.fencewire.storage.file.SnapshotFile;
 import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.DiskJournal;
@@ -49,8 +49,7 @@ final class BlobStore {
   // For each topic, how many own files were deleted without a copy and are not accepted as lost.
   private final Map<String, Long> losses = new BoundedMap<>(LOSS_TOPICS_MAX, true);
   private final Map<BlobId, String> recentLosses = new BoundedMap<>(LOSS_TOPICS_MAX, true);
-  // The content whose entry is set aside as damaged. It may be the only copy, so it stays as long
-  // as that file.
+  // The content whose entry is missing or damaged. It may be the only copy.
   private final Set<String> orphans = new HashSet<>();
   private BlobVerticle.@Nullable Scratch scratch;
   private boolean isSaving;
@@ -64,7 +63,7 @@ final class BlobStore {
   }
 
   /**
-   * Reads the entries, and deletes what a crash has left without one. Blocks, and runs before any other method.
+   * Reads the entries, and deletes the parts that a crash has left without one. Blocks, and runs before any other method.
    *
    * @return the last stored batches, whose entries a crash may have lost
    */
@@ -79,14 +78,14 @@ final class BlobStore {
         stems.add(entry.stem);
         add(entry);
         setContent(entry, contentOnDisk(journal.disk(), entry, files));
+        if (entry.content != Content.COMPLETE && BlobFile.wasWhole(entry.stem, files::contains)) {
+          entry.integrity = Integrity.DAMAGED;
+        }
       }
     }
-    for (String name : journal.disk().names()) {
-      String original = Objects.requireNonNullElse(Quarantine.originalOf(name), "");
-      String stem = original.replace(".blob", "");
-      if (FileKind.BLOB_ENTRY.matches(original)
-          && files.contains(stem + BlobFile.CONTENT)
-          && stems.add(stem)) {
+    for (String name : files) {
+      String stem = name.replace(BlobFile.CONTENT, "");
+      if (FileKind.BLOB_DATA.matches(name) && name.endsWith(BlobFile.CONTENT) && stems.add(stem)) {
         orphans.add(stem);
       }
     }
@@ -146,6 +145,28 @@ final class BlobStore {
     return new BlobFile(disk(), entry);
   }
 
+  /** Whether some content has no entry. It gets one when its id is looked up. */
+  boolean hasOrphans() {
+    return !orphans.isEmpty();
+  }
+
+  /** Deletes such content after a search has found no reference, as after a crash during a publish. Damage may have hidden one. */
+  Future<Void> deleteOrphans(DiskJournal journal) {
+    List<String> stems =
+        journal.guard().damagedFiles().isEmpty() ? List.copyOf(orphans) : List.of();
+    stems.forEach(orphans::remove);
+    return node.inOrder(() -> {
+      for (String stem : stems) {
+        LOG.info(
+            "{}: deleting {}{}, to which nothing refers",
+            node.settings().node(),
+            stem,
+            BlobFile.CONTENT);
+        BlobFile.delete(disk(), stem);
+      }
+    });
+  }
+
   // Entries.
 
   @Nullable
@@ -202,10 +223,23 @@ final class BlobStore {
 
   void setContent(BlobEntry entry, Content content) {
     if (has(entry)) {
+      if (entry.content == Content.COMPLETE) {
+        entry.integrity = content == Content.PARTIAL ? Integrity.DAMAGED : Integrity.UNCHECKED;
+      }
       usedBytes -= entry.usedBytes();
       entry.content = content;
       usedBytes += entry.usedBytes();
     }
+  }
+
+  /** All its pieces have just been hashed and fsynced. */
+  void setVerified(BlobEntry entry) {
+    setContent(entry, Content.COMPLETE);
+    entry.integrity = Integrity.INTACT;
+  }
+
+  boolean isClosed() {
+    return isClosed;
   }
 
   /** Keeps an entry and its content until {@link #release}. */

@@ -176,7 +176,8 @@ final class BlobSweeper {
             unneeded.stream()
                 .filter(one -> BlobRetentionPolicy.mayEvict(one, entry, claim, wall))
                 .toList(),
-            bytes);
+            bytes,
+            wall);
     if (victims != null) {
       return Future.all(victims.stream().map(store::evict).toList()).mapEmpty();
     }
@@ -271,8 +272,8 @@ final class BlobSweeper {
     List<BlobEntry> all = store.all();
     return references.needs(all).compose(needs -> {
       List<Future<Void>> deletions = new ArrayList<>();
-      List<BlobEntry> order =
-          new ArrayList<>(BlobRetentionPolicy.inEvictionOrder(unneeded(all, needs.all())));
+      List<BlobEntry> order = new ArrayList<>(
+          BlobRetentionPolicy.inEvictionOrder(unneeded(all, needs.all()), node.wallMillis()));
       order.sort(Comparator.comparing(
           entry -> entry.usedBytes() <= quota())); // what can never fit goes first
       for (BlobEntry entry : order) {

@@ -138,7 +138,7 @@ final class BlobUpload {
           .compose(synced -> node.inOrder(() -> store.file(own).adopt(file, hashes)))
           .compose(adopted -> {
             reservation.release();
-            store.setContent(own, BlobEntry.Content.COMPLETE);
+            store.setVerified(own);
             own.name = name;
             own.timeMillis = node.wallMillis();
             own.isWanted = true;

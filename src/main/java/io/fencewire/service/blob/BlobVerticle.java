@@ -35,11 +35,6 @@ import org.slf4j.LoggerFactory;
 public final class BlobVerticle extends VerticleBase {
   private static final long SWEEP_MILLIS = 5_000;
 
-  /** A hub looks through its tables soon after its start, when they fill from other hubs, and then ever more rarely. */
-  private static final long DISCOVERY_MIN_MILLIS = 10_000;
-
-  private static final long DISCOVERY_MAX_MILLIS = 600_000;
-
   /** A stalled disk must not hold the node's stop. */
   private static final long STOP_MILLIS = 10_000;
 
@@ -94,8 +89,9 @@ public final class BlobVerticle extends VerticleBase {
     BlobFetcher fetcher = new BlobFetcher(node, store, sweeper, client);
     BlobReplicator replicator = new BlobReplicator(node, store, fetcher);
     BlobOfferer offerer = new BlobOfferer(node, store, client);
+    BlobVerifier verifier = new BlobVerifier(node, store, fetcher, replicator);
     BlobServer server = new BlobServer(
-        node, store, fetcher, replicator, references, client, rights, offerer::check);
+        node, store, fetcher, replicator, verifier, references, client, rights, offerer::check);
     BlobService service =
         new BlobService(node, store, sweeper, fetcher, replicator, offerer, server);
 
@@ -107,15 +103,16 @@ public final class BlobVerticle extends VerticleBase {
     recent.forEach(references::recovered);
     store.countMissing();
     store.all().forEach(check);
-    if (journal != null) {
-      journal.onBatch(references::added);
-      discoverAfter(DISCOVERY_MIN_MILLIS, node, references);
+    DiskJournal disk = journal;
+    if (disk != null) {
+      disk.onBatch(references::added);
+      vertx.setTimer(SWEEP_MILLIS, due -> checkStore(node, store, disk, references, verifier));
     }
     vertx.setPeriodic(SWEEP_MILLIS, due -> {
-      if (store.size() > 0 && sweeping.isComplete()) {
-        sweeping = sweeper
-            .sweep()
-            .onFailure(problem -> node.failures().report("delete old files", problem));
+      if (sweeping.isComplete()) {
+        sweeping = (node.isHub() ? references.discover() : Future.<Void>succeededFuture())
+            .compose(discovered -> store.size() > 0 ? sweeper.sweep() : Future.succeededFuture())
+            .onFailure(problem -> node.failures().report("look for new and ended files", problem));
       }
     });
     Runnable removeHealthCheck =
@@ -143,13 +140,18 @@ public final class BlobVerticle extends VerticleBase {
             .completion());
   }
 
-  private void discoverAfter(long millis, BlobContext node, ReferenceTracker references) {
-    vertx.setTimer(
-        millis,
-        due -> (node.isHub() ? references.discover() : Future.<Void>succeededFuture())
-            .onFailure(problem -> node.failures().report("look for files in tables", problem))
-            .onComplete(end ->
-                discoverAfter(Math.min(DISCOVERY_MAX_MILLIS, 2 * millis), node, references)));
+  /** Runs once, when the tables and the readers have started too. */
+  private static void checkStore(
+      BlobContext node,
+      BlobStore store,
+      DiskJournal journal,
+      ReferenceTracker references,
+      BlobVerifier verifier) {
+    references.recoverEntries(journal).eventually(verifier::verifyCopies).onFailure(problem -> {
+      if (!store.isClosed()) {
+        node.failures().report("check the stored files", problem);
+      }
+    });
   }
 
   private static void heard(Message<BusRecord> message, BlobServer server, BlobService service) {

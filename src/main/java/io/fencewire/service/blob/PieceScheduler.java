@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <ol>
  *   <li>A piece comes from the nearest tier that has it.
- *   <li>A farther tier is not asked while a nearer node has all, or fetches it for this node.
+ *   <li>A farther tier is not asked while a nearer node has all, or fetches it for this node. A very slow neighbour does not count.
  *   <li>Nodes that fetch at the same time divide the pieces by rendezvous hashing. Only a piece's owner takes it from a
  *       farther tier. For each piece that is a total order of the nodes, so different views can't form a cycle.
  * </ol>
@@ -131,6 +132,7 @@ final class PieceScheduler {
           Math.max(POLL_MILLIS, POLL_MILLIS_PER_SOURCE * sources.size()),
           now);
     } else {
+      source.holders = reply instanceof BlobReply.Refusal refusal ? refusal.holders() : List.of();
       source.unanswered(causeOf(reply), true, now);
     }
   }
@@ -146,8 +148,7 @@ final class PieceScheduler {
       return false;
     }
     transfer.add(slice.bytes(), request.offset());
-    transfer.source.window.received(request.length(), now - sentAt);
-    transfer.source.receivedBytes += request.length();
+    transfer.source.received(request.length(), sentAt, now);
     receivedBytes += request.length();
     receivedAt = now;
     return transfer.isReceived;
@@ -244,6 +245,7 @@ final class PieceScheduler {
     Tier last = Tier.REPLICA;
     for (BlobSource source : sources.values()) {
       if (source.tier.compareTo(last) < 0
+          && !source.isSlowNeighbour()
           && (source.isComplete() || source.isForwarding(now) || source.isAwaited(now))) {
         last = source.tier;
       }
@@ -292,7 +294,9 @@ final class PieceScheduler {
   private static @Nullable BlobSource nearestHolder(List<BlobSource> usable, int piece) {
     BlobSource nearest = null;
     for (BlobSource source : usable) {
-      if (nearest != null && (source.tier != nearest.tier || nearest.window.hasRoom())) {
+      if (nearest != null
+          && ((source.tier != nearest.tier && !nearest.isSlowNeighbour())
+              || nearest.window.hasRoom())) {
         break;
       }
       nearest = source.has(piece) ? source : nearest;
@@ -402,7 +406,15 @@ final class PieceScheduler {
   boolean isRefusedByAll() {
     return !sources.isEmpty()
         && open.isEmpty()
-        && sources.values().stream().allMatch(BlobSource::hasRefused);
+        && sources.values().stream().allMatch(BlobSource::hasRefused)
+        && namedHolders().allMatch(sources::containsKey);
+  }
+
+  /** The nodes to which the sources have referred this one. */
+  Stream<PeerId> namedHolders() {
+    return sources.values().stream()
+        .flatMap(source -> source.holders.stream())
+        .filter(holder -> !holder.equals(self));
   }
 
   /** What each source has said. */

@@ -2,6 +2,7 @@ package io.fencewire.service.blob;
 
 import io.fencewire.api.FileReference;
 import io.fencewire.bus.DeadLetterSource;
+import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.TableService;
 import io.fencewire.bus.message.BlobMessage;
@@ -19,6 +20,7 @@ import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.service.blob.BlobEntry.Reference;
 import io.fencewire.service.blob.BlobRetentionPolicy.MessageState;
+import io.fencewire.storage.file.FileKind;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.JournalRecord;
@@ -48,6 +50,7 @@ import org.jspecify.annotations.Nullable;
 /** Finds the references to files among the node's messages, table values and dead letters, and records them in the entries. */
 final class ReferenceTracker {
   private static final long TIMEOUT_MILLIS = 10_000;
+  private static final int SEARCH_BYTES = 1 << 20;
 
   /** Every reference starts with this. A test of it is all that other messages cost. */
   private static final byte[] PREFIX = "{\"fwfile\":".getBytes(StandardCharsets.US_ASCII);
@@ -137,6 +140,38 @@ final class ReferenceTracker {
     recordAll(stored.batch(), stored.time(), this::retains);
   }
 
+  /** Searches all messages, tables and dead letters for the references of content whose entry is lost. */
+  Future<Void> recoverEntries(DiskJournal journal) {
+    if (!store.hasOrphans()) {
+      return Future.succeededFuture();
+    }
+    return FutureLoops.forEach(journal.logs(), 1, log -> search(journal, log))
+        .compose(searched -> scan(topic -> true, true))
+        .compose(all -> {
+          all.forEach(found -> record(found, false));
+          return store.deleteOrphans(journal);
+        });
+  }
+
+  private Future<Void> search(DiskJournal journal, LogId log) {
+    RangeSet unread = journal.storedBatches(log);
+    return FutureLoops.repeat(() -> {
+      long from = unread.next(1);
+      if (from == RangeSet.NONE || store.isClosed()) {
+        return Future.succeededFuture(false);
+      }
+      LogRange range = new LogRange(log, from, unread.last());
+      return node.onDisk(() -> journal.read(List.of(range), SEARCH_BYTES)).map(batches -> {
+        batches.forEach(
+            one -> recordAll(one.batch(), node.wallMillis() - one.age(), topic -> false));
+        unread.remove(
+            from,
+            batches.isEmpty() ? from : batches.get(batches.size() - 1).batch().number());
+        return true;
+      });
+    });
+  }
+
   private void recordAll(Batch batch, long timeMillis, Predicate<String> isRetained) {
     for (int index = 0; index < batch.count(); index++) {
       Found found = parse(batch, index, timeMillis);
@@ -183,6 +218,10 @@ final class ReferenceTracker {
         entry.name = found.name;
       }
       entry.usedAt = node.now();
+      if (!isFirst
+          && entry.content == BlobEntry.Content.COMPLETE) { // its author relies on this copy again
+        entry.integrity = BlobEntry.Integrity.UNCHECKED;
+      }
       if (wantsCopy && entry.id.size() > node.settings().storage().fileBytes()) {
         node.failures()
             .report(
@@ -245,22 +284,66 @@ final class ReferenceTracker {
 
   // Table values, dead letters and refusing rules.
 
-  /** Records the references in the open tables and the dead letters. Those may have come from another hub without their messages. */
+  /** Records the references in the changed tables and the dead letters. Those may have come from another hub without their messages. */
   Future<Void> discover() {
-    return scan(topic -> true, false).map(all -> {
-      all.forEach(found -> record(found, true));
+    TableService tables = TableService.all(node.vertx()).get(node.settings().node());
+    Set<String> changed = tables == null ? Set.of() : tables.takeChangedTopics();
+    boolean hasLetters = ReaderOffsets.all(node.vertx()).get(node.settings().node())
+            instanceof DeadLetterSource letters
+        && letters.deadLetters() > 0;
+    if (changed.isEmpty() && !hasLetters) {
+      return Future.succeededFuture();
+    }
+    return scan(changed::contains, false).map(all -> {
+      all.forEach(this::keep);
       return null;
     });
   }
 
-  /** Those of these entries that a table value or a dead letter refers to. */
+  /** The quota may have evicted it before a table or a dead letter needed it. */
+  private void keep(Found found) {
+    record(found, true);
+    BlobEntry entry = store.find(found.id);
+    if (entry != null) {
+      markPinned(entry);
+      if (!entry.isWanted && entry.id.size() <= node.settings().storage().fileBytes()) {
+        entry.isWanted = true;
+        store.saveInBackground(entry);
+        listener.accept(entry);
+      }
+    }
+  }
+
+  private void markPinned(BlobEntry entry) {
+    if (!entry.wasPinned) {
+      entry.wasPinned = true;
+      store.saveInBackground(entry);
+    }
+  }
+
+  /** Those of these entries that a table value or a dead letter refers to, or may have referred to before its file was damaged. */
   Future<Set<BlobId>> pinned(Collection<BlobEntry> entries) {
     Set<String> topics =
         entries.stream().map(entry -> entry.id.topic()).collect(Collectors.toSet());
-    return scan(topics::contains, true)
-        .map(all -> all.stream().map(Found::id).collect(Collectors.toSet()));
+    return scan(topics::contains, true).map(all -> {
+      Set<BlobId> pinned =
+          all.stream().map(Found::id).collect(Collectors.toCollection(HashSet::new));
+      DiskJournal journal = node.journal();
+      boolean hasDamage = journal != null
+          && Stream.of(FileKind.TABLE, FileKind.TABLE_CHANGES, FileKind.LETTERS)
+              .anyMatch(journal.guard().quarantine()::has);
+      for (BlobEntry entry : entries) {
+        if (pinned.contains(entry.id)) {
+          markPinned(entry);
+        } else if (hasDamage && entry.wasPinned) {
+          pinned.add(entry.id);
+        }
+      }
+      return pinned;
+    });
   }
 
+  /** The references in the tables of some topics, and in all dead letters. */
   private Future<List<Found>> scan(Predicate<String> topics, boolean readsClosed) {
     TableService tables = TableService.all(node.vertx()).get(node.settings().node());
     ReaderOffsets readers = ReaderOffsets.all(node.vertx()).get(node.settings().node());
@@ -277,15 +360,11 @@ final class ReferenceTracker {
                     kept.batch(), mark.index(), Math.min(wall, kept.batch().time())))));
       }
       if (readers instanceof DeadLetterSource letters) {
-        letters.forEachLetter((letter, topic) -> {
-          if (topics.test(topic)) {
-            all.add(parse(
-                topic,
-                letter.body().unwrap(),
-                () -> referenceOf(letter),
-                Math.min(wall, letter.time())));
-          }
-        });
+        letters.forEachLetter((letter, topic) -> all.add(parse(
+            topic,
+            letter.body().unwrap(),
+            () -> referenceOf(letter),
+            Math.min(wall, letter.time()))));
       }
       return all.stream().flatMap(Stream::ofNullable).toList();
     });
@@ -307,6 +386,17 @@ final class ReferenceTracker {
    * @param backlog the part whose messages a rule has not freed yet
    */
   record Needs(Set<BlobId> all, Set<BlobId> backlog) {}
+
+  /** Whether the readers of a refusing rule have handled a message that is removed. */
+  Future<Boolean> isHandled(String topic, MessageId message) {
+    return node.bus()
+        .askHere(
+            node.bus().addresses().role(Role.GOSSIP),
+            new BlobMessage.AskHandled(topic, message),
+            TIMEOUT_MILLIS,
+            BlobMessage.HandledState.class)
+        .map(BlobMessage.HandledState::isHandled);
+  }
 
   /** Which of these entries are needed. */
   Future<Needs> needs(Collection<BlobEntry> entries) {

@@ -527,7 +527,7 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
     return (long) running.size() + remoteUntil.size();
   }
 
-  /** The dead letters of all readers, whether they run or not. */
+  @Override
   public long deadLetters() {
     return all.values().stream().mapToLong(ReaderStore::letterCount).sum();
   }

@@ -26,9 +26,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Registers the open tables of this JVM, saves them, and reads them for other nodes. */
@@ -51,6 +53,7 @@ public final class TableRegistry implements TableService {
   // Only the one running background save uses these two.
   private final Map<Key, JournalTime> pausedUntil = new LinkedHashMap<>();
   private final Set<Key> failedSaves = new LinkedHashSet<>();
+  private final Set<Key> unchanged = ConcurrentHashMap.newKeySet(); // since takeChangedTopics
   private long seconds;
   private boolean isSaving;
   private boolean hasEnded;
@@ -245,6 +248,13 @@ public final class TableRegistry implements TableService {
     }
   }
 
+  @Override
+  public Set<String> takeChangedTopics() {
+    Set<Key> open = loadedHolders().keySet();
+    unchanged.retainAll(open);
+    return open.stream().filter(unchanged::add).map(Key::topic).collect(Collectors.toSet());
+  }
+
   private boolean isOpen(String topic) {
     return keys.values().stream().anyMatch(key -> key.topic.equals(topic));
   }
@@ -332,6 +342,7 @@ public final class TableRegistry implements TableService {
       if (holder != null
           && holder.isLoaded()
           && (failedSaves.remove(key) || holder.takeChanged())) {
+        unchanged.remove(key);
         long bytes = 0;
         try {
           bytes = files.saveChanges(key.topic, key.name, holder::save);

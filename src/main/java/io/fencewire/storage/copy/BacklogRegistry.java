@@ -11,6 +11,7 @@ import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
@@ -279,6 +280,13 @@ public final class BacklogRegistry implements BatchAdmission {
             .filter(backlog -> backlog.has(one))
             .isPresent())
         .toList();
+  }
+
+  /** Whether all readers of a rule are known to have handled a message that it has freed. */
+  public boolean isHandled(String topic, MessageId message) {
+    RuleBacklog rule = of(topic);
+    RangeSet handled = rule == null ? null : rule.handled(topic, message.log());
+    return handled != null && handled.has(message.number());
   }
 
   private Optional<LogBacklog> backlogOf(LogId id) {

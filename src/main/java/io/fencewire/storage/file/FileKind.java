@@ -91,10 +91,7 @@ public enum FileKind {
       "the table reads its latest changes again from logs and other nodes"),
   /** What the node knows of a published file. */
   BLOB_ENTRY(
-      "[0-9a-f]{32}\\.blob",
-      "fwblobid",
-      Layout.SNAPSHOT,
-      "the file's content is used again when it is asked for, unless this file is deleted before"),
+      "[0-9a-f]{32}\\.blob", "fwblobid", Layout.SNAPSHOT, "it is rebuilt from the file's message"),
   /** A published file's content, whole or in part, or the hashes of its chunks. */
   BLOB_DATA(
       "[0-9a-f]{32}\\.(content|partial|hashes)",

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sets damaged files aside as {@code NAME.TIME.damaged}. Health names each until an operator deletes it.
- * Without space for its content, an empty file records the damage. Thread-safe; only {@link #findings} does not block.
+ * Without space for its content, an empty file records the damage. Thread-safe; only {@link #findings} and {@link #has} do not block.
  */
 public final class Quarantine implements DamageHandler {
   /** The size of all such files in a directory. The oldest are emptied first. */
@@ -208,6 +208,11 @@ public final class Quarantine implements DamageHandler {
     } catch (IOException failure) {
       failures.report("record a damaged file", failure);
     }
+  }
+
+  /** Whether a file of this kind is set aside. */
+  public boolean has(FileKind kind) {
+    return entries.stream().anyMatch(entry -> kind.matches(entry.original));
   }
 
   boolean isEmpty() {

@@ -433,6 +433,11 @@ public final class DiskJournal implements BatchStore, Closeable {
     return sweeper.sweep(mayVoid);
   }
 
+  /** The logs that have batches here. */
+  public List<LogId> logs() {
+    return index.logs().stream().map(log -> log.id).toList();
+  }
+
   @Override
   public RangeSet storedBatches(LogId log) {
     return index.batches(log);

@@ -31,7 +31,7 @@ class BlobRetentionPolicyTest {
     held.isOwed = true;
     BlobEntry newer = copy(2, 10);
 
-    assertThat(BlobRetentionPolicy.victims(List.of(held, newer), 10)).containsExactly(newer);
+    assertThat(BlobRetentionPolicy.victims(List.of(held, newer), 10, NOW)).containsExactly(newer);
     assertThat(BlobRetentionPolicy.mayEvict(held, newer, Claim.DEVICE, NOW)).isFalse();
     assertThat(BlobRetentionPolicy.mayEvict(newer, held, Claim.DEVICE, NOW)).isTrue();
   }
@@ -59,10 +59,20 @@ class BlobRetentionPolicyTest {
   void aHundredthOfManySmallFilesGoesAtOnceButNoLargeOne() {
     List<BlobEntry> all = new ArrayList<>(
         IntStream.range(0, 1_000).mapToObj(time -> copy(2L * time, 10)).toList());
-    assertThat(BlobRetentionPolicy.victims(all, 1)).isEqualTo(all.subList(0, 10));
+    assertThat(BlobRetentionPolicy.victims(all, 1, NOW)).isEqualTo(all.subList(0, 10));
 
     all.add(copy(3, 1_000));
-    assertThat(BlobRetentionPolicy.victims(all, 1)).isEqualTo(all.subList(0, 2));
-    assertThat(BlobRetentionPolicy.victims(all, 11_001)).isNull();
+    assertThat(BlobRetentionPolicy.victims(all, 1, NOW)).isEqualTo(all.subList(0, 2));
+    assertThat(BlobRetentionPolicy.victims(all, 11_001, NOW)).isNull();
+  }
+
+  @Test
+  void whatWasStoredWhileTheClockWasAheadGoesFirst() {
+    BlobEntry ahead = copy(NOW + 86_400_000, 10);
+    BlobEntry old = copy(1, 10);
+    BlobEntry justNow = copy(NOW + 2_000, 10);
+
+    assertThat(BlobRetentionPolicy.inEvictionOrder(List.of(justNow, old, ahead), NOW))
+        .containsExactly(ahead, old, justNow);
   }
 }

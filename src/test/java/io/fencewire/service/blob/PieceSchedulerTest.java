@@ -36,6 +36,8 @@ class PieceSchedulerTest implements PieceScheduler.Port {
   private final List<BlobRequest.AskStatus> askedOfNeighbour = new ArrayList<>();
   private Supplier<BlobReply> neighbour = () -> new BlobReply.Refusal("no");
   private long bytesPerMilli = 100_000;
+  private long neighbourBytesPerMilli;
+  private long lanFreeAt;
   private long linkFreeAt;
   private long longestQueueMillis;
   private long sent;
@@ -62,20 +64,25 @@ class PieceSchedulerTest implements PieceScheduler.Port {
             now)));
   }
 
-  /** All that the neighbour sends is corrupt. */
+  /** All that the neighbour sends is corrupt, unless it has a rate of its own. */
   @Override
   public void read(PieceTransfer transfer, BlobRequest.Read request) {
     long sentAt = now;
     longestQueueMillis = Math.max(longestQueueMillis, linkFreeAt - now);
-    linkFreeAt = Math.max(now, linkFreeAt) + request.length() / bytesPerMilli;
-    events.add(new Event(linkFreeAt + 30, sent++, () -> {
+    boolean isOnLan = neighbourBytesPerMilli > 0 && transfer.source.peer.equals(NEIGHBOUR);
+    if (isOnLan) {
+      lanFreeAt = Math.max(now, lanFreeAt) + request.length() / neighbourBytesPerMilli;
+    } else {
+      linkFreeAt = Math.max(now, linkFreeAt) + request.length() / bytesPerMilli;
+    }
+    events.add(new Event((isOnLan ? lanFreeAt : linkFreeAt) + 30, sent++, () -> {
       if (scheduler.received(
           transfer,
           request,
           new BlobReply.Slice(Bytes.wrap(new byte[request.length()])),
           sentAt,
           now)) {
-        if (transfer.source.peer.equals(HUB)) {
+        if (isOnLan || transfer.source.peer.equals(HUB)) {
           scheduler.written(transfer);
         } else {
           scheduler.corrupt(transfer, now);
@@ -141,5 +148,23 @@ class PieceSchedulerTest implements PieceScheduler.Port {
     assertThat(run()).isLessThan(ID.size() / bytesPerMilli * 105 / 100);
     // The first window is fixed.
     assertThat(longestQueueMillis).isLessThan(Math.max(500, 32 * 1024 / bytesPerMilli));
+  }
+
+  @Test
+  void theHubSendsBesideACrawlingNeighbourThatHasAll() {
+    neighbour = BlobReply.Status::complete;
+    neighbourBytesPerMilli = 16;
+
+    assertThat(run()).isLessThan(25_000);
+  }
+
+  @Test
+  void aNeighbourWithOneMegabitStillSparesTheUplink() {
+    neighbour = BlobReply.Status::complete;
+    neighbourBytesPerMilli = 125;
+
+    run();
+
+    assertThat(scheduler.receivedBySource()).containsOnlyKeys(NEIGHBOUR);
   }
 }
