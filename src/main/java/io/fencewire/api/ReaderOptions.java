@@ -28,6 +28,7 @@ public sealed class ReaderOptions permits Reading {
   private int concurrency;
   private int maxBatchSize = 500;
   private long maxBatchWaitMillis;
+  private long commitMillis;
   private @Nullable BiConsumer<String, Gap> gaps;
   private @Nullable Handler<Message<Envelope<Buffer>>> expiredHandler;
   private Consumer<BooleanSupplier> voidDelegate = check -> {};
@@ -146,8 +147,24 @@ public sealed class ReaderOptions permits Reading {
     return this;
   }
 
+  /**
+   * Writes the offsets at this interval, 1 ms to 1 s, and goes on meanwhile. That is faster, but a crash of the process repeats what was
+   * handled since the last write: at most 10,000 messages and the running calls. With the default, zero, each offset is written before the next call.
+   */
+  public ReaderOptions setCommitInterval(Duration interval) {
+    long millis =
+        Duration.ZERO.equals(interval) ? 0 : ArgumentCheck.millis(interval, "commit interval");
+    if (millis > 1_000) {
+      throw new IllegalArgumentException(
+          "the commit interval must be at most 1 s, at which offsets are fsynced, not " + interval);
+    }
+    commitMillis = millis;
+    return this;
+  }
+
   DispatchPolicy dispatchPolicy(boolean isBatched) {
-    return DispatchPolicy.of(isBatched, concurrency, maxBatchSize, maxBatchWaitMillis);
+    return DispatchPolicy.of(isBatched, concurrency, maxBatchSize, maxBatchWaitMillis)
+        .withCommitMillis(commitMillis);
   }
 
   ReaderSettings toSettings() {

@@ -84,4 +84,10 @@ public final class Reading extends ReaderOptions {
     super.setExceptionHandler(handler);
     return this;
   }
+
+  @Override
+  public Reading setCommitInterval(Duration interval) {
+    super.setCommitInterval(interval);
+    return this;
+  }
 }

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +44,10 @@ public final class EventLoopRegistry implements Shareable {
   private final List<EventLoop> pool; // empty in the simulator
   private final Map<EventLoop, User> users = new ConcurrentHashMap<>();
   private final Map<Integer, EventLoop> privateLoops = new ConcurrentHashMap<>();
+  // The loops that have had a request handler, a stream handler, a validator, or the state of an
+  // API.
+  private final Set<EventLoop> responsive = ConcurrentHashMap.newKeySet();
+  private volatile boolean isAllResponsive;
   private final Map<String, Placement> nodes = new HashMap<>();
 
   private EventLoopRegistry(Vertx vertx) {
@@ -116,9 +121,41 @@ public final class EventLoopRegistry implements Shareable {
   public synchronized Context clientContext(String node) {
     Context caller = vertx.getOrCreateContext();
     Placement place = nodes.get(node);
-    return place == null || caller.deploymentID() != null
-        ? caller
-        : VertxInternals.detached(vertx, place.loop);
+    if (place != null && caller.deploymentID() == null) {
+      return VertxInternals.detached(vertx, place.loop);
+    }
+    keepResponsive(caller);
+    return caller;
+  }
+
+  /** From now on, no reader waits for the disk on this context's loop. */
+  public void keepResponsive(Context context) {
+    if (!pool.isEmpty()) {
+      responsive.add(VertxInternals.eventLoop(context));
+    }
+  }
+
+  /** The same for every loop. */
+  void keepAllResponsive() {
+    isAllResponsive = true;
+  }
+
+  /**
+   * Whether a handler on this context may wait for the disk, because that would stop neither a node nor its request handlers. A
+   * verticle's loop must not block, nodes need the worker threads, and a cluster needs the loops of the pool.
+   */
+  public boolean mayBlock(Context context) {
+    if (pool.isEmpty()
+        || isAllResponsive
+        || vertx.isClustered()
+        || !context.isEventLoopContext()
+        || context.deploymentID() != null) {
+      return false;
+    }
+    EventLoop loop = VertxInternals.eventLoop(context);
+    return !responsive.contains(loop)
+        && (loop.equals(privateLoops.get(SPARE))
+            || (users.get(loop) == User.APPLICATION && pool.contains(loop)));
   }
 
   /** The context for the calling code's handlers. */

@@ -40,12 +40,18 @@ public interface ReaderOffsets extends Shareable {
      */
     void skip(Gap gap, @Nullable LogRange batches);
 
+    /** Saves an offset within a second. It stays in memory until earlier gaps and dead letters of its log are fsynced. */
+    void put(Position offset);
+
     /**
-     * Saves an offset. It stays in memory until earlier gaps and dead letters of its log are fsynced.
+     * Writes the offsets now, so that they survive a crash of the process.
      *
+     * @param mayBlock whether the calling thread may do the write
      * @return completes, on any thread, when the reader may go on
      */
-    Future<?> put(Position offset);
+    default Future<?> write(boolean mayBlock) {
+      return Future.succeededFuture();
+    }
 
     /** These messages are finished, though earlier ones may not be. That is kept only in memory, for a group's other hubs. */
     default void finish(List<MessageId> ids) {}

@@ -113,10 +113,9 @@ final class RemoteReaderLease implements ReaderOffsets.Bookmark {
   }
 
   @Override
-  public synchronized Future<?> put(Position offset) {
+  public synchronized void put(Position offset) {
     offsets.put(offset.log(), offset);
     queueCommit();
-    return Future.succeededFuture();
   }
 
   @Override

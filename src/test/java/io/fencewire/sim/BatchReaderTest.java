@@ -218,4 +218,45 @@ class BatchReaderTest {
         peers ->
             new HealthRegistry(app(hub).vertx(), "hub").findings(HealthRegistry.Subject.READER));
   }
+
+  /** Reads single messages, and kills the node a moment after the handler has got this one. */
+  private void readAndCrashAt(int fatal, long afterMillis) {
+    net.get(
+        hub,
+        peers -> peers.topic("jobs", serials).read("db", options, job -> {
+          booked.add(job.body());
+          if (job.body() == fatal) {
+            net.world.after(afterMillis * 1_000_000, () -> hub.crash(false));
+          }
+          return hangIf(job.body() == fatal);
+        }));
+    net.run(30);
+    hub.start();
+    net.run(5);
+  }
+
+  @Test
+  void aCrashRepeatsNothingFromBeforeTheLastCommitInterval() {
+    publish(0, 600);
+    options.setCommitInterval(Duration.ofMillis(10));
+
+    readAndCrashAt(377, 100);
+    booked.clear();
+    readAndCrashAt(-1, 0);
+
+    assertThat(booked).isEqualTo(range(377, 600));
+  }
+
+  @Test
+  void aMessageThatCrashesAReaderWithACommitIntervalBecomesADeadLetter() {
+    publish(0, 2_000);
+    options.setMaxAttempts(2).setCommitInterval(Duration.ofSeconds(1));
+
+    for (int starts = 0; starts < 5; starts++) {
+      readAndCrashAt(1_777, 0);
+    }
+
+    assertThat(letters()).singleElement().asString().startsWith("1777 ");
+    assertThat(Set.copyOf(booked)).hasSize(2_000);
+  }
 }

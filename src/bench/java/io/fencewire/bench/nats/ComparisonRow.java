@@ -14,6 +14,7 @@ enum ComparisonRow {
   DURABLE64,
   DURABLE1,
   READER,
+  INTERVAL,
   COMMIT,
   BATCHES,
   SCALE,
@@ -45,7 +46,11 @@ enum ComparisonRow {
 
   boolean has(ContenderKind kind) {
     if (kind == ContenderKind.RELEASE) {
-      return this != KEYS && this != SCALE && !isBatched() && compareTo(START) < 0;
+      return this != INTERVAL
+          && this != KEYS
+          && this != SCALE
+          && !isBatched()
+          && compareTo(START) < 0;
     }
     return switch (this) {
       case REQUEST64, REQUEST1, SINGLE, FLOOD, TOPICS, START, IDLE -> true;

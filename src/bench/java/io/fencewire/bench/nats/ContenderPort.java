@@ -50,7 +50,8 @@ interface ContenderPort {
   }
 
   /** Reads from the start under a durable name, and acknowledges what it has handled. */
-  default AutoCloseable read(String topic, String name, Consumer<byte[]> handler) throws Exception {
+  default AutoCloseable read(String topic, String name, int commitMillis, Consumer<byte[]> handler)
+      throws Exception {
     throw new UnsupportedOperationException();
   }
 

@@ -8,6 +8,7 @@ import io.fencewire.api.Key;
 import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.ReaderOptions;
+import io.fencewire.api.Reading;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -15,6 +16,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -165,10 +167,13 @@ final class FencewireContender implements ContenderPort {
   }
 
   @Override
-  public AutoCloseable read(String topic, String name, Consumer<byte[]> handler) {
+  public AutoCloseable read(String topic, String name, int commitMillis, Consumer<byte[]> handler) {
+    Reading options = commitMillis == 0
+        ? new Reading()
+        : new Reading().setCommitInterval(Duration.ofMillis(commitMillis));
     var reader = call(
         context,
-        () -> network.read(topic, name, message -> {
+        () -> network.read(topic, name, options, message -> {
           handler.accept(message.body().getBytes());
           return Future.succeededFuture();
         }));

@@ -23,8 +23,8 @@ final class HistoryLoad {
   }
 
   /** A named reader has no "caught up": it ends with the last message. */
-  String read(String topic) throws Exception {
-    return finish(contender.read(topic, "r" + start, body -> {
+  String read(String topic, int commitMillis) throws Exception {
+    return finish(contender.read(topic, "r" + start, commitMillis, body -> {
       if (take(body, true)) {
         caughtUp();
       }

@@ -26,15 +26,16 @@ final class HistoryRows {
     b = side.b();
   }
 
-  RowRound reader() throws IOException {
+  /** With the command "interval", Fencewire writes its offsets every 10 ms. */
+  RowRound reader(String command, String title) throws IOException {
     int count = 200_000;
     b.tell("open", a.tell("open -", folder), folder + "-b");
     write(a, "store", WRITERS, count);
     return () -> {
       double before = side.cpu().workMicros();
-      double nanos = b.ask("read", CallLoad.TOPIC, count)[CAUGHT_UP];
+      double nanos = b.ask(command, CallLoad.TOPIC, count)[CAUGHT_UP];
       return List.of(
-          new RowFigure("named reader, backlog of 200,000", "/s", count / nanos * 1e9),
+          new RowFigure(title, "/s", count / nanos * 1e9),
           new RowFigure(" CPU each", "us", (side.cpu().workMicros() - before) / count));
     };
   }

@@ -68,7 +68,7 @@ public final class LoadAgent {
         yield group.obey(words);
       }
       case "latency" -> latencies.drain();
-      case "read", "replay", "watch" -> history(words[0], words[1], parseInt(words[2]));
+      case "read", "interval", "replay", "watch" -> history(words[0], words[1], parseInt(words[2]));
       case "batches" -> batches(parseInt(words[1]), parseInt(words[2]), parseInt(words[3]));
       default -> {
         arrange(words);
@@ -103,7 +103,8 @@ public final class LoadAgent {
     HistoryLoad load = new HistoryLoad(contender, count);
     long openNanos = System.nanoTime() - openedAt;
     String figures = switch (kind) {
-      case "read" -> load.read(topic);
+      case "read" -> load.read(topic, 0);
+      case "interval" -> load.read(topic, 10);
       case "replay" -> load.replay(topic);
       default -> load.watch();
     };

@@ -138,7 +138,8 @@ final class NatsContender implements ContenderPort {
   }
 
   @Override
-  public AutoCloseable read(String topic, String name, Consumer<byte[]> handler) throws Exception {
+  public AutoCloseable read(String topic, String name, int commitMillis, Consumer<byte[]> handler)
+      throws Exception {
     AtomicLong handled = new AtomicLong();
     // A backlog is a multiple of MESSAGES_PER_ACK, so its last message is acknowledged.
     return consume(topic, name, message -> {

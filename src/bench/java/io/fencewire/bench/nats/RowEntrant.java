@@ -31,7 +31,8 @@ final class RowEntrant {
       case KEYS -> traffic.keys();
       case DURABLE64 -> traffic.durable(side.folder(row), 64);
       case DURABLE1 -> traffic.durable(side.folder(row), 1);
-      case READER -> history.reader();
+      case READER -> history.reader("read", "named reader, backlog of 200,000");
+      case INTERVAL -> history.reader("interval", "the same with a commit interval");
       case COMMIT -> batches.commit();
       case BATCHES -> batches.batches();
       case SCALE -> batches.scale();

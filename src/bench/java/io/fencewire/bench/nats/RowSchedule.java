@@ -12,6 +12,6 @@ record RowSchedule(ComparisonRow row, ComparisonSettings settings) {
     }
     return row.isTraffic()
         ? settings.warmSeconds()
-        : Math.min(settings.warmSeconds(), row.isBatched() ? 15 : 2);
+        : Math.min(settings.warmSeconds(), row.compareTo(ComparisonRow.EMPTY) < 0 ? 15 : 2);
   }
 }

@@ -10,7 +10,6 @@ import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.message.AuthorKey;
-import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderMessage.Done;
 import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
@@ -34,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Under a pattern, an author counts as a separate one in each topic.
  *
- * <p>No handler call begins while an offset is being written, so a crash repeats only what follows each author's oldest
+ * <p>By default no handler call begins while an offset is being written, so a crash repeats only what follows each author's oldest
  * unfinished message.
  */
 final class DurableReader<T> {
@@ -62,8 +61,8 @@ final class DurableReader<T> {
   // The calls that the runner has refused, and may admit now.
   private final ArrayDeque<List<ReaderItem<BodySlice>>> woken = new ArrayDeque<>();
   private final ReaderHealthCheck health;
+  private final OffsetCommitter offsets;
   private int calls;
-  private int writes;
   private boolean isDispatchQueued;
   private boolean isRewindScheduled;
   private volatile boolean isStopped;
@@ -87,6 +86,13 @@ final class DurableReader<T> {
     this.policy = handler.dispatch();
     this.limitTimer = new SingleTimer(context.owner());
     this.batchTimer = new SingleTimer(context.owner());
+    this.offsets = new OffsetCommitter(
+        context,
+        bus.loops(),
+        bookmark,
+        policy.commitMillis(),
+        position.attempts(),
+        this::offsetWritten);
     this.runner = new AttemptRunner(
         context, bookmark, position.attempts(), handler, stream.expiry(), hasClaim);
     this.retrier =
@@ -133,7 +139,7 @@ final class DurableReader<T> {
   }
 
   private void dispatch() {
-    while (!isStopped && writes == 0 && hasWork()) {
+    while (!isStopped && !offsets.isWaiting() && hasWork()) {
       if (EventLoopBudget.isSpent(context)) {
         dispatchLater();
         break;
@@ -446,13 +452,7 @@ final class DurableReader<T> {
         late.refreshSoon();
       }
     }
-    for (Position offset : queue.finish(call)) {
-      Future<?> written = bookmark.put(offset);
-      if (!written.succeeded()) {
-        writes++;
-        written.onComplete(end -> context.runOnContext(turn -> offsetWritten(end)));
-      }
-    }
+    offsets.commit(queue.finish(call), call.size());
     List<MessageId> ids = ids(call);
     if (first.gap == null && policy.target().hasStandbys()) {
       bookmark.finish(ids);
@@ -462,7 +462,6 @@ final class DurableReader<T> {
   }
 
   private void offsetWritten(AsyncResult<?> write) {
-    writes--;
     if (write.failed()) {
       handler.reportFailure(context, write.cause());
     }
@@ -477,7 +476,7 @@ final class DurableReader<T> {
       return false;
     }
     return retrier.hasTurn(calls)
-        || (breaker.isOpen() ? queue.peek() == null : !policy.isLimited() || writes == 0);
+        || (breaker.isOpen() ? queue.peek() == null : !policy.isLimited() || !offsets.isWaiting());
   }
 
   private final class RetryScheduler implements DeadLetterRetrier.RetryPort {
@@ -581,6 +580,7 @@ final class DurableReader<T> {
       queue.clear();
       batchTimer.disarm();
       limitTimer.disarm();
+      offsets.close();
       policy.target().detach(wake);
     });
     return Future.join(source.cancel(), late.cancel()).mapEmpty();

@@ -78,10 +78,22 @@ final class ReaderLease implements Bookmark, Shareable {
   }
 
   @Override
-  public synchronized Future<?> put(Position offset) {
+  public synchronized void put(Position offset) {
     store.put(generation, offset);
-    written = readers.writeOffsets(store);
-    return written;
+  }
+
+  /** A reader with few messages would gain nothing by a write on its own thread, so it does not risk that. */
+  @Override
+  public Future<?> write(boolean mayBlock) {
+    ReaderStore current = store;
+    if (mayBlock && current.isBusy()) {
+      current.writeOffsets(); // without this lease's lock, which the node needs
+      return Future.succeededFuture();
+    }
+    synchronized (this) {
+      written = readers.writeOffsets(store);
+      return written;
+    }
   }
 
   @Override
@@ -149,7 +161,8 @@ final class ReaderLease implements Bookmark, Shareable {
     Future<?> stopped = readers.attempts().change(store, generation, this::stopped);
     readers.removeLease(key, this);
     lock.release();
-    return Future.join(written, stopped).mapEmpty();
+    return Future.join(store.hasQueuedOffsets() ? write(false) : written, stopped)
+        .mapEmpty();
   }
 
   /** A reader that has saved nothing leaves the record of an earlier crash. */

@@ -296,6 +296,15 @@ final class ReaderStore {
     }
   }
 
+  /** Whether it has written many offsets in this second. */
+  synchronized boolean isBusy() {
+    return file != null && file.isBusy();
+  }
+
+  synchronized boolean hasQueuedOffsets() {
+    return file != null && file.hasQueued();
+  }
+
   /** Writes the offsets that wait for nothing else. The next save retries a failure. Blocks. */
   void writeOffsets() {
     OffsetFile current;

@@ -197,13 +197,21 @@ final class FileSystemDirectory implements StorageDirectory {
     }
   }
 
-  /**
-   * A file that is written in place. Unlike a FileChannel, it survives an interrupt.
-   *
-   * @param fullSync the same file on macOS, where only a channel's fsync also flushes the drive's cache
-   */
-  private record Updated(RandomAccessFile file, @Nullable AsynchronousFileChannel fullSync)
-      implements Output {
+  /** A file that one thread at a time writes in place. Unlike a FileChannel, it survives an interrupt. */
+  private static final class Updated implements Output {
+    private static final long UNKNOWN = -1;
+
+    private final RandomAccessFile file;
+    // The same file on macOS, where only a channel's fsync also flushes the drive's cache.
+    private final @Nullable AsynchronousFileChannel fullSync;
+    // A seek costs nearly as much as a small write.
+    private long pointer;
+
+    private Updated(RandomAccessFile file, @Nullable AsynchronousFileChannel fullSync) {
+      this.file = file;
+      this.fullSync = fullSync;
+    }
+
     @Override
     public int block() {
       return 1;
@@ -214,13 +222,18 @@ final class FileSystemDirectory implements StorageDirectory {
       ByteBuffer onHeap = bytes.hasArray()
           ? bytes
           : ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
-      file.seek(position);
+      if (pointer != position) {
+        file.seek(position);
+      }
+      pointer = UNKNOWN;
       file.write(onHeap.array(), onHeap.arrayOffset() + onHeap.position(), onHeap.remaining());
+      pointer = position + onHeap.remaining();
       bytes.position(bytes.limit());
     }
 
     @Override
     public void truncate(long size) throws IOException {
+      pointer = UNKNOWN;
       file.setLength(size);
     }
 

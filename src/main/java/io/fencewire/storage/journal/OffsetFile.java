@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -80,7 +81,7 @@ public final class OffsetFile implements Closeable {
   private final BitSet usedPairs = new BitSet();
   private volatile boolean isFsynced = true;
   private StorageDirectory.@Nullable Output file;
-  private int writes;
+  private final AtomicInteger writes = new AtomicInteger();
   private int archiveBytes;
   private volatile int archivedRuns;
   private int slotsMax = OffsetArchive.RUNS_MIN;
@@ -359,6 +360,18 @@ public final class OffsetFile implements Closeable {
     }
   }
 
+  /** It does not block. */
+  public boolean hasQueued() {
+    synchronized (queued) {
+      return !queued.isEmpty();
+    }
+  }
+
+  /** Whether there were many writes since the last fsync. It does not block. */
+  public boolean isBusy() {
+    return writes.get() >= BUSY_WRITES;
+  }
+
   /** Saves the queued offsets. If that fails, {@link #fsync} retries it. */
   public synchronized void writeQueued() throws IOException {
     List<Integer> changed = new ArrayList<>(1);
@@ -384,7 +397,8 @@ public final class OffsetFile implements Closeable {
       hasFailed = true;
       throw problem;
     } finally {
-      if (++writes < BUSY_WRITES || isClosed) { // a handler may finish after its node has closed
+      if (writes.incrementAndGet() < BUSY_WRITES
+          || isClosed) { // a handler may finish after its node has closed
         closeDescriptor();
       }
     }
@@ -465,7 +479,7 @@ public final class OffsetFile implements Closeable {
     hasFailed = false;
     isFsynced = true;
     file = null;
-    writes = 0;
+    writes.set(0);
     return written;
   }
 

@@ -1,0 +1,93 @@
+package io.fencewire.api.reader;
+
+import io.fencewire.bus.EventLoopRegistry;
+import io.fencewire.bus.ReaderOffsets.Bookmark;
+import io.fencewire.bus.SingleTimer;
+import io.fencewire.bus.message.Attempts;
+import io.fencewire.bus.message.Delivery.Position;
+import io.vertx.core.AsyncResult;
+import io.vertx.core.Context;
+import io.vertx.core.Future;
+import java.util.Collection;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Decides when a reader's offsets are written, and whether the reader waits for that. Use it from the reader's context. */
+final class OffsetCommitter {
+  /** With a commit interval, the reader waits when so many finished messages are not written. */
+  static final int UNWRITTEN_MAX = 10_000;
+
+  private final Context context;
+  private final EventLoopRegistry loops;
+  private final Bookmark bookmark;
+  private final long intervalMillis;
+  private final Consumer<AsyncResult<?>> onWritten;
+  private final SingleTimer timer;
+  // A crash counts as an attempt only for a message near the saved offset. So after one, the
+  // interval begins only when the
+  // messages that it may have cost are passed.
+  private long strictMessages;
+  // The finished messages for which no write has begun, and those whose write runs.
+  private int queued;
+  private int writing;
+
+  /** {@code onWritten} gets the result of each write that has not ended immediately. */
+  OffsetCommitter(
+      Context context,
+      EventLoopRegistry loops,
+      Bookmark bookmark,
+      long intervalMillis,
+      @Nullable Attempts saved,
+      Consumer<AsyncResult<?>> onWritten) {
+    this.context = context;
+    this.loops = loops;
+    this.bookmark = bookmark;
+    this.intervalMillis = intervalMillis;
+    this.onWritten = onWritten;
+    this.timer = new SingleTimer(context.owner());
+    this.strictMessages = intervalMillis == 0
+        ? Long.MAX_VALUE
+        : saved != null && saved.isOpen() ? 2 * UNWRITTEN_MAX : 0;
+  }
+
+  /** A call has finished so many messages, and has moved these offsets. */
+  void commit(Collection<Position> offsets, int messages) {
+    if (offsets.isEmpty() && strictMessages > 0) {
+      return;
+    }
+    offsets.forEach(bookmark::put);
+    queued += messages;
+    if (strictMessages > 0) {
+      strictMessages -= messages;
+      write(loops.mayBlock(context));
+    } else if (queued >= UNWRITTEN_MAX / 2) {
+      timer.disarm();
+      write(false);
+    } else if (queued == messages) {
+      timer.arm(intervalMillis, () -> context.runOnContext(turn -> write(false)));
+    }
+  }
+
+  private void write(boolean mayBlock) {
+    int messages = queued;
+    queued = 0;
+    Future<?> written = bookmark.write(mayBlock);
+    if (!written.succeeded()) {
+      writing += messages;
+      written.onComplete(end -> context.runOnContext(turn -> {
+        writing -= messages;
+        onWritten.accept(end);
+      }));
+    }
+  }
+
+  /** Whether no call may begin until a write has ended. */
+  boolean isWaiting() {
+    return writing > 0 && (strictMessages > 0 || queued + writing >= UNWRITTEN_MAX);
+  }
+
+  /** The release of the bookmark writes what is left. */
+  void close() {
+    timer.disarm();
+  }
+}
