@@ -72,6 +72,9 @@ public final class TopicMessage {
     if (topic == null) {
       throw new IllegalArgumentException("topic must not be null");
     }
+    if (isAscii(topic) && !topic.isEmpty() && topic.length() <= TOPIC_MAX) {
+      return; // each request and batch is checked several times
+    }
     if (!StandardCharsets.UTF_8.newEncoder().canEncode(topic)) {
       throw new IllegalArgumentException(
           "a topic must be well-formed Unicode; this one contains half of a surrogate pair");
@@ -81,6 +84,15 @@ public final class TopicMessage {
       throw new IllegalArgumentException(
           "a topic must have 1 to " + TOPIC_MAX + " bytes of UTF-8, not " + length);
     }
+  }
+
+  private static boolean isAscii(String text) {
+    for (int at = 0; at < text.length(); at++) {
+      if (text.charAt(at) > 0x7f) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** Its length in one byte, and its UTF-8. */
