@@ -10,6 +10,7 @@ import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.Topic;
 import io.fencewire.bus.BusAddresses;
 import io.fencewire.bus.EventLoopBudget;
+import io.fencewire.bus.LocalCall;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.ApplicationQuestion.Judge;
 import io.fencewire.bus.message.RoleQuestion;
@@ -68,8 +69,8 @@ class EventLoopTest {
     Set<Thread> threads = ConcurrentHashMap.newKeySet();
     Node node = inVerticle(() -> Fencewire.start(vertx, options.setName(name)));
     vertx.eventBus().addInboundInterceptor(delivery -> {
-      boolean isProbe = delivery.body() instanceof RoleQuestion.AskStats
-          || delivery.body() instanceof ServerCommand.AskStats;
+      boolean isProbe = LocalCall.recordOf(delivery) instanceof RoleQuestion.AskStats
+          || LocalCall.recordOf(delivery) instanceof ServerCommand.AskStats;
       if (isProbe && delivery.message().address().contains(name)) {
         threads.add(Thread.currentThread());
       }
@@ -103,7 +104,7 @@ class EventLoopTest {
     Node node = await(Fencewire.start(vertx));
     List<String> asked = new CopyOnWriteArrayList<>();
     vertx.eventBus().addOutboundInterceptor(delivery -> {
-      if (delivery.body() instanceof Judge question) {
+      if (LocalCall.recordOf(delivery) instanceof Judge question) {
         asked.add(question.topic());
       }
       delivery.next();

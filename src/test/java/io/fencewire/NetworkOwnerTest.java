@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.fencewire.api.OwnerOptions;
+import io.fencewire.bus.LocalCall;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleQuestion.AskStats;
@@ -344,9 +345,10 @@ class NetworkOwnerTest {
     Node office = net.join(net.options("office"), "member");
     net.join(net.options("till"), "member");
     net.vertx.eventBus().addInboundInterceptor(delivery -> {
-      if (delivery.body() instanceof SyncMessage.ServeRequest
+      if (LocalCall.recordOf(delivery) instanceof SyncMessage.ServeRequest
           && delivery.message().address().contains("office")) {
-        delivery.message().fail(0, "it is too slow");
+        (delivery.body() instanceof LocalCall call ? call : delivery.message())
+            .fail(0, "it is too slow");
       } else {
         delivery.next();
       }

@@ -5,9 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.Codec;
 import io.fencewire.api.Key;
+import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PublishOptions;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.Reading;
+import io.fencewire.bus.EventLoopRegistry;
+import io.fencewire.peer.Failure;
 import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Context;
@@ -22,20 +26,26 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import jdk.jfr.Recording;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Neither an event loop nor the application's workers wait for the disk. */
+/** Neither a node, its request handlers nor the application's workers wait for the disk. */
 @Tag("slow")
 class StalledDiskTest {
   private static final Buffer BODY = Buffer.buffer("milk");
@@ -206,5 +216,65 @@ class StalledDiskTest {
     await(network.deleteReader("prices", "brief"));
     await(network.forget("prices"));
     await(shop.close());
+  }
+
+  /** Reads a backlog from this thread, and stalls the disk at the message with this number. */
+  private AtomicLong readUntilStall(
+      PeerNetwork network, ReaderOptions options, int backlog, int stallsAt) {
+    await(Future.all(IntStream.range(0, backlog)
+        .mapToObj(number -> network.publish("orders", BODY))
+        .toList()));
+    AtomicLong handled = new AtomicLong();
+    await(network.read("orders", "billing", options, order -> {
+      if (order.number() == stallsAt) {
+        stall = new CompletableFuture<>();
+      }
+      handled.set(order.number());
+      return Future.succeededFuture();
+    }));
+    Patience.until(() -> handled.get() >= stallsAt, () -> handled + " are handled");
+    return handled;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aBusyReaderWritesOnItsThreadUnlessARequestHandlerSharesThat(boolean hasHandler) {
+    AtomicBoolean hasWrittenOnLoop = new AtomicBoolean();
+    Node shop = startShop(operation -> {
+      hasWrittenOnLoop.compareAndSet(false, Context.isOnEventLoopThread());
+      stall.join();
+    });
+    PeerNetwork till = startTill(shop);
+    if (hasHandler) {
+      await(shop.network().handle("ping", request -> Future.succeededFuture(request.body())));
+    }
+    Context elsewhere = EventLoopRegistry.of(vertx).newInternalContext();
+
+    AtomicLong handled = readUntilStall(shop.network(), new ReaderOptions(), 2_000, 1_500);
+
+    assertThat(hasWrittenOnLoop.get()).isEqualTo(!hasHandler);
+    Future<Object> reply = Future.future(done -> elsewhere.runOnContext(now -> shop.network()
+        .readers()
+        .compose(listed -> till.request(shop.identity(), "ping", BODY))
+        .onComplete(
+            done::complete, problem -> done.complete(((PeerException) problem).failure()))));
+    assertThat(await(reply)).isEqualTo(hasHandler ? BODY : Failure.NO_HANDLER);
+    assertThat(handled).as("what a crash would repeat is one message").hasValue(1_500);
+    stall.complete(true);
+    Patience.until(() -> handled.get() == 2_000, () -> handled + " are handled");
+  }
+
+  @Test
+  void aReaderWithACommitIntervalGoesOnUpToItsLimit() {
+    PeerNetwork network = startShop(operation -> stall.join()).network();
+
+    AtomicLong handled = readUntilStall(
+        network, new ReaderOptions().setCommitInterval(Duration.ofMillis(5)), 12_000, 1);
+
+    Patience.until(() -> handled.get() >= 10_000, () -> handled + " are handled");
+    assertThat(await(network.readers())).hasSize(1);
+    assertThat(handled).hasValue(10_000);
+    stall.complete(true);
+    Patience.until(() -> handled.get() == 12_000, () -> handled + " are handled");
   }
 }

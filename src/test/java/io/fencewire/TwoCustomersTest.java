@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.RoleOptions;
 import io.fencewire.api.TopicPattern;
+import io.fencewire.bus.LocalCall;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.RoleMessage;
 import io.fencewire.bus.message.ServerAnswer;
@@ -19,6 +20,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -76,16 +78,23 @@ class TwoCustomersTest {
   private static Queue<String> tap(Vertx machine) {
     Queue<String> input = new ConcurrentLinkedQueue<>();
     machine.eventBus().addOutboundInterceptor(delivery -> {
-      if (delivery.body() instanceof RoleMessage.Arrivals gossip) {
-        gossip.all().forEach(one -> input.add(text(Frame.encode(one.message()))));
-      } else if (delivery.body() instanceof DirectMessage.Asked request) {
-        input.add(text(request.body().toArray()));
-      } else if (delivery.body() instanceof ServerAnswer.Replied reply) {
-        input.add(text(reply.body().toArray()));
+      noteInput(LocalCall.recordOf(delivery), input);
+      if (delivery.body() instanceof LocalCall call) {
+        call.result().onSuccess(reply -> noteInput(reply, input));
       }
       delivery.next();
     });
     return input;
+  }
+
+  private static void noteInput(Object record, Collection<String> input) {
+    if (record instanceof RoleMessage.Arrivals gossip) {
+      gossip.all().forEach(one -> input.add(text(Frame.encode(one.message()))));
+    } else if (record instanceof DirectMessage.Asked request) {
+      input.add(text(request.body().toArray()));
+    } else if (record instanceof ServerAnswer.Replied reply) {
+      input.add(text(reply.body().toArray()));
+    }
   }
 
   private static String readFiles(Path directory) throws IOException {

@@ -22,6 +22,7 @@ public final class BusCodec implements MessageCodec<BusRecord, BusRecord> {
   /** Registers the codecs with this Vert.x. Idempotent. */
   public static void register(Vertx vertx) {
     register(vertx, new BusCodec());
+    register(vertx, new LocalCall.ReferenceCodec());
     JsonCodec json = new JsonCodec();
     if (register(vertx, json)) {
       json.speakPlainly();

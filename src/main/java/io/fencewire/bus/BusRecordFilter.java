@@ -6,6 +6,7 @@ import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.eventbus.ReplyFailure;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +29,7 @@ final class BusRecordFilter {
 
   /** Whether the message carries such a record; if it doesn't, it has been refused. */
   boolean admits(Message<?> message, Class<? extends BusRecord> expected) {
-    String fault = fault(message, expected);
+    String fault = fault(message::body, expected);
     if (fault == null) {
       return true;
     }
@@ -42,13 +43,13 @@ final class BusRecordFilter {
    *
    * @throws ReplyException if it carries none of this type
    */
-  <T extends BusRecord> T open(Message<?> answer, String asked, Class<T> expected) {
+  <T extends BusRecord> T open(Supplier<?> answer, String asked, Class<T> expected) {
     String fault = fault(answer, expected);
     if (fault != null) {
       refuse(asked, fault);
       throw new ReplyException(ReplyFailure.ERROR, BAD_REQUEST, fault);
     }
-    return expected.cast(answer.body());
+    return expected.cast(answer.get());
   }
 
   /** How many messages were refused. */
@@ -56,10 +57,10 @@ final class BusRecordFilter {
     return refused.get();
   }
 
-  private static @Nullable String fault(Message<?> message, Class<?> expected) {
+  private static @Nullable String fault(Supplier<?> decoder, Class<?> expected) {
     Object body;
     try {
-      body = message.body();
+      body = decoder.get();
     } catch (RuntimeException problem) {
       // of a serialised object whose class is not allowed, for example
       return readable("failed to decode the body: " + problem.getMessage());

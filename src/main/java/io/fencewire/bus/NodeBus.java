@@ -51,6 +51,12 @@ import org.jspecify.annotations.Nullable;
 public final class NodeBus {
   private static final DeliveryOptions REPLY = untraced().setCodecName(BusCodec.NAME);
 
+  private static final DeliveryOptions CALL =
+      untraced().setCodecName(LocalCall.ReferenceCodec.NAME).setLocalOnly(true);
+
+  /** How Vert.x begins the text for a request that an unregistered consumer has not seen. */
+  static final String DISCARDED = "Discarded the request";
+
   /** The failure code of a handler at its concurrency limit. */
   public static final int BUSY = 503;
 
@@ -70,6 +76,7 @@ public final class NodeBus {
   private final Vertx vertx;
   private final EventLoopRegistry loops;
   private final BusAddresses addresses;
+  private final LocalCallRegistry localCalls;
   private final PendingRemoteCalls remoteCalls;
   private final DeliveryOptions here;
   private final DeliveryOptions records;
@@ -82,6 +89,7 @@ public final class NodeBus {
     this.vertx = vertx;
     this.loops = EventLoopRegistry.of(vertx);
     this.addresses = new BusAddresses(node);
+    this.localCalls = LocalCallRegistry.of(vertx);
     this.remoteCalls = new PendingRemoteCalls(vertx, this::members);
     boolean alone = !vertx.isClustered();
     this.here = untraced().setCodecName(BusCodec.NAME).setLocalOnly(true);
@@ -261,6 +269,11 @@ public final class NodeBus {
     return vertx
         .eventBus()
         .request(address, question, JsonBus.withTimeoutHeader(options))
+        .andThen(answered -> {
+          if (!isAbsence(answered.cause())) {
+            loops.keepAllResponsive(); // the consumer may be on any loop
+          }
+        })
         .map(answer -> reader.apply(answer.body()))
         .onFailure(problem -> {
           if (problem instanceof IllegalArgumentException
@@ -395,8 +408,7 @@ public final class NodeBus {
    * it. Vert.x reports this as a timeout, which differs from a real one only in its message.
    */
   public static boolean isDiscarded(Throwable problem) {
-    return isTimeout(problem)
-        && String.valueOf(problem.getMessage()).startsWith("Discarded the request");
+    return isTimeout(problem) && String.valueOf(problem.getMessage()).startsWith(DISCARDED);
   }
 
   /** Whether a request timed out. */
@@ -466,12 +478,20 @@ public final class NodeBus {
 
   private <T extends BusRecord> Future<T> ask(
       String address, BusRecord record, DeliveryOptions options, Class<T> answer) {
+    boolean isPeerRequest =
+        record instanceof ServerCommand.Ask || record instanceof DirectMessage.Asked;
+    // The other commands of a server are rare, and the demo's interceptor reads their replies.
+    LocalCall call = record instanceof ServerCommand && !isPeerRequest
+        ? null
+        : localCalls.open(address, record, options.getSendTimeout(), !isPeerRequest);
+    if (call != null) {
+      vertx.eventBus().send(address, call, CALL);
+      return call.result().map(reply -> filter.open(() -> reply, address, answer));
+    }
     Supplier<Future<T>> request = () -> vertx
         .eventBus()
         .request(address, record, options)
-        .map(reply -> filter.open(reply, address, answer));
-    boolean isPeerRequest =
-        record instanceof ServerCommand.Ask || record instanceof DirectMessage.Asked;
+        .map(reply -> filter.open(reply::body, address, answer));
     return isPeerRequest ? loops.withoutCloseHooks(request) : request.get();
   }
 
@@ -481,6 +501,22 @@ public final class NodeBus {
    */
   public MessageConsumer<BusRecord> listen(String address, Handler<Message<BusRecord>> handler) {
     return listen(address, BusRecord.class, handler);
+  }
+
+  /** The same for an address that gets many requests. They come as {@link LocalCall}s, so set no end handler on the consumer. */
+  public MessageConsumer<BusRecord> serve(String address, Handler<Message<BusRecord>> handler) {
+    MessageConsumer<BusRecord> consumer = consume(address, received -> {
+      // In a cluster only the filter may read the body, because decoding can fail.
+      if (!vertx.isClustered() && ((Message<?>) received).body() instanceof LocalCall call) {
+        if (call.take()) {
+          handler.handle(call);
+        }
+      } else if (filter.admits(received, BusRecord.class)) {
+        handler.handle(received);
+      }
+    });
+    localCalls.add(consumer, () -> {});
+    return consumer;
   }
 
   /** Listens at an address for records of one type; anything else is refused. */
@@ -515,13 +551,14 @@ public final class NodeBus {
   @SuppressWarnings("unchecked")
   private <T extends BusRecord> Future<MessageConsumer<BusRecord>> listenToKnocks(
       String address, Class<T> type, Handler<Message<T>> handler) {
-    MessageConsumer<BusRecord> consumer = listen(address, message -> {
+    MessageConsumer<BusRecord> consumer = serve(address, message -> {
       if (message.body() instanceof Knock knock) {
         answer(message, knock);
       } else if (filter.admits(message, type)) {
         handler.handle((Message<T>) (Message<?>) message);
       }
     });
+    loops.keepResponsive(vertx.getOrCreateContext());
     if (VertxInternals.isUndeployed(vertx.getOrCreateContext())) { // it has missed the close hooks
       return stop(consumer)
           .compose(stopped -> Future.failedFuture(

@@ -66,8 +66,8 @@ public final class RoleAnnouncer {
   /** Registers, and then announces the instance. It may be called again after {@link #end}. */
   public Future<?> begin() {
     ended = false;
-    own = bus.listen(bus.addresses().instance(instance), this::heard);
-    shared = bus.listen(bus.addresses().role(instance.role()), this::heard);
+    own = bus.serve(bus.addresses().instance(instance), this::heard);
+    shared = bus.serve(bus.addresses().role(instance.role()), this::heard);
     return Future.join(own.completion(), shared.completion()).onSuccess(registered -> beat());
   }
 

@@ -13,21 +13,23 @@ import org.jspecify.annotations.Nullable;
 /** The services of a node without a cluster. An edge node tells them to its hubs. */
 public final class ServiceRegistry {
   private final NodeBus bus;
+  private final LocalCallRegistry calls;
   private final LocalMap<String, Entry> entries;
 
   private record Entry(Service service, Object owner) implements Shareable {}
 
   ServiceRegistry(Vertx vertx, NodeBus bus) {
     this.bus = bus;
+    this.calls = LocalCallRegistry.of(vertx);
     this.entries = vertx.sharedData().getLocalMap("fencewire.services");
   }
 
-  /** Lists a service until its consumer is unregistered. */
+  /** Lists a service until its consumer, one of {@link NodeBus#serve}, is unregistered. */
   public <T> MessageConsumer<T> add(Service service, MessageConsumer<T> consumer) {
     if (!bus.isClustered() && !TopicMessage.isInternal(service.topic())) {
       Entry entry = new Entry(service, consumer);
       entries.put(key(consumer.address()), entry);
-      consumer.endHandler(end -> {
+      calls.add(consumer, () -> {
         entries.remove(key(consumer.address()), entry);
         changed();
       });

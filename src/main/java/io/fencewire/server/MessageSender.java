@@ -153,10 +153,9 @@ final class MessageSender {
   /** The same for a reply. One that waits is offered after each write, so it is encoded only when it fits. */
   Outcome reply(ServerConnection connection, Reply reply) {
     int length = Frame.length(reply);
-    Request request = connection.requests().handled(reply.id());
-    boolean isSlice = length > SendQueue.SMALL_BYTES
-        && request != null
-        && request.topic().equals(BlobId.REQUEST_TOPIC);
+    Request request =
+        length > SendQueue.SMALL_BYTES ? connection.requests().handled(reply.id()) : null;
+    boolean isSlice = request != null && request.topic().equals(BlobId.REQUEST_TOPIC);
     Lane lane = isSlice ? Lane.FILES : laneOf(length);
     SendQueue queue = connection.queue();
     return queued(

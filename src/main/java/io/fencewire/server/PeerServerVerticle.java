@@ -320,7 +320,7 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
     }
     return readList(made)
         .compose(read -> {
-          consumer = nodeBus.listen(nodeBus.addresses().server(serverId), this::command);
+          consumer = nodeBus.serve(nodeBus.addresses().server(serverId), this::command);
           return consumer.completion();
         })
         .compose(heard -> membership.begin())

@@ -8,6 +8,7 @@ import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
 import io.fencewire.TwoNodes;
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.bus.LocalCall;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.ApplicationQuestion.PeerAsks;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
@@ -163,7 +164,7 @@ class RegistrationLifecycleTest {
       throws InterruptedException {
     Promise<Runnable> held = Promise.promise();
     nodes.vertx.eventBus().addOutboundInterceptor(delivery -> {
-      if (!(delivery.body() instanceof Subscribe asked
+      if (!(LocalCall.recordOf(delivery) instanceof Subscribe asked
           && asked.topic().equals(TOPIC)
           && held.tryComplete(delivery::next))) {
         delivery.next();

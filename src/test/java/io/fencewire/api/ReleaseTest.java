@@ -9,6 +9,7 @@ import io.fencewire.Lent;
 import io.fencewire.OneContext;
 import io.fencewire.TwoNodes;
 import io.fencewire.api.PeerNetwork.Subscription;
+import io.fencewire.bus.LocalCall;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.DirectMessage.Asked;
 import io.fencewire.peer.ConnectionToken;
@@ -188,7 +189,7 @@ class ReleaseTest {
     ConnectionToken token = connect();
     Promise<Void> asked = Promise.promise();
     nodes.vertx.eventBus().addInboundInterceptor(delivery -> {
-      if (delivery.message().body() instanceof Asked request) {
+      if (LocalCall.recordOf(delivery) instanceof Asked request) {
         lent.watch(request.body());
       }
       delivery.next();

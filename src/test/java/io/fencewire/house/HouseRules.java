@@ -112,6 +112,7 @@ final class HouseRules {
       "io.fencewire.service.reader.DeadLetterFile",
       "io.fencewire.bus.EventLoopBudget",
       "io.fencewire.bus.BurstSplitter",
+      "io.fencewire.bus.PendingCallQueue",
       "io.fencewire.bus.RemoteReaderLease",
       "io.fencewire.storage.journal.OffsetFile",
       "io.fencewire.service.table.TableFile",
@@ -298,7 +299,7 @@ final class HouseRules {
               + " ResumeRecorder SubscriptionClient SubscriptionFactory"),
       room(
           "api.reader",
-          "AttemptRunner DeadLetterDecoder DeadLetterRetrier DurableReader GroupReaderRegistry"
+          "AttemptRunner DeadLetterDecoder DeadLetterRetrier DurableReader GroupReaderRegistry OffsetCommitter"
               + " LateMessageWatcher ReaderClaimExchange ReaderClient ReaderHandler ReaderHealthCheck"
               + " ReaderRegistration ReaderSettings ReaderSource ReaderStallProbe"),
       room(
@@ -328,7 +329,7 @@ final class HouseRules {
               + " BusCodec EventLoopRegistry JobRegistry JsonBus JsonCodec JsonMapper NodeBus PendingRemoteCalls"
               + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets"
               + " RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"
-              + " DialWaiter LanJoinWaiter EventBusInternals HealthRegistry"
+              + " DialWaiter LanJoinWaiter EventBusInternals HealthRegistry LocalCall LocalCallRegistry"
               + " PolicyFollower PolicyRegistry ServiceRegistry SingleTimer TimerSet VertxInternals WorkerSelector"),
       room(
           "service.history",

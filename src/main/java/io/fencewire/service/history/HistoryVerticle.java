@@ -197,7 +197,7 @@ public final class HistoryVerticle extends VerticleBase {
             tables.everySecond(journal == null ? 0 : journal.addedBytes());
             server.expire();
           });
-          return bus.listen(bus.addresses().history(bus.jvm()), this::heard)
+          return bus.serve(bus.addresses().history(bus.jvm()), this::heard)
               .completion()
               .compose(listening -> known.start());
         })
