@@ -108,7 +108,7 @@ record Balance(
     return lines;
   }
 
-  /** Tests that ran before in this JVM may close their last files meanwhile. A timer of the warm-up may fire. */
+  /** Tests that ran before in this JVM may close their last files meanwhile. */
   private boolean isNoMoreThan(Balance before) {
     return count(files) <= count(before.files)
         && timersBeyond(before).isEmpty()

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import javax.crypto.Cipher;
 import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
@@ -45,7 +46,12 @@ public final class HandshakeWarmUp {
   private static final int RECORDS = 16_000;
 
   private static final int RECORD_BYTES = 16 * 1024;
-  private static final AtomicBoolean RECORDS_DONE = new AtomicBoolean();
+
+  /** Smaller pieces don't count as bulk traffic: so many of them warm up the code by themselves. */
+  private static final int BULK_PIECE_BYTES = 1024;
+
+  /** How much more bulk traffic starts the warm-up of records. */
+  private static final AtomicLong BULK_BYTES_LEFT = new AtomicLong(256 * 1024);
 
   private static final AtomicBoolean IS_BEGUN = new AtomicBoolean();
 
@@ -58,10 +64,30 @@ public final class HandshakeWarmUp {
   /** Begins the JVM's first handshake on another thread, while the caller prepares a node. */
   public static void begin() {
     if (!IS_BEGUN.getAndSet(true)) {
-      Thread thread = new Thread(FIRST, "fencewire-warm-up");
-      thread.setDaemon(true);
-      thread.start();
+      inBackground(FIRST);
     }
+  }
+
+  /** Counts a write or a received record. When bulk traffic begins, it warms up record encryption. */
+  static void onTraffic(int bytes) {
+    if (beginsBulk(BULK_BYTES_LEFT, bytes)) {
+      inBackground(HandshakeWarmUp::ofRecords);
+    }
+  }
+
+  /** True for the one piece that uses up what is left. */
+  static boolean beginsBulk(AtomicLong left, int bytes) {
+    if (bytes < BULK_PIECE_BYTES || left.get() <= 0) {
+      return false;
+    }
+    long before = left.getAndAdd(-bytes);
+    return before > 0 && before <= bytes;
+  }
+
+  private static void inBackground(Runnable task) {
+    Thread thread = new Thread(task, "fencewire-warm-up");
+    thread.setDaemon(true);
+    thread.start();
   }
 
   /** Returns when this JVM has done a handshake. If the first failed, this identity tries again. */
@@ -86,10 +112,9 @@ public final class HandshakeWarmUp {
   }
 
   /** Warms up record encryption. Runs once per JVM, for a tenth of a second. */
-  public static void ofRecords() {
+  private static void ofRecords() {
     // Only the C2 compiler has the fast code, and an "emulated client" runs without it.
-    if (RECORDS_DONE.getAndSet(true)
-        || System.getProperty("java.vm.info", "").contains("emulated-client")) {
+    if (System.getProperty("java.vm.info", "").contains("emulated-client")) {
       return;
     }
     try {

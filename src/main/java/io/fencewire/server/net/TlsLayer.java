@@ -11,6 +11,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelPipeline;
+import io.netty.channel.ChannelPromise;
 import io.netty.handler.codec.DecoderException;
 import io.netty.handler.ssl.NotSslRecordException;
 import io.netty.handler.ssl.SslHandler;
@@ -42,9 +43,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class TlsLayer {
   private static final Logger LOG = LoggerFactory.getLogger(TlsLayer.class);
-
-  /** The warm-up of record encryption waits so long, to leave the processors to the start. */
-  private static final long RECORDS_DELAY_MILLIS = 1_000;
 
   private final SslHandler handler;
   private @Nullable PeerId peer;
@@ -117,6 +115,15 @@ public final class TlsLayer {
       };
     }
 
+    @Override
+    public void write(ChannelHandlerContext context, Object message, ChannelPromise promise)
+        throws Exception {
+      if (message instanceof ByteBuf bytes) {
+        HandshakeWarmUp.onTraffic(bytes.readableBytes());
+      }
+      super.write(context, message, promise);
+    }
+
     /** Decodes at most one record. */
     @Override
     protected void decode(ChannelHandlerContext context, ByteBuf in, List<Object> out)
@@ -130,6 +137,7 @@ public final class TlsLayer {
       super.decode(context, in, out);
       if (handshakeFuture().isDone() && in.readableBytes() < before) {
         records++;
+        HandshakeWarmUp.onTraffic(before - in.readableBytes());
         empty += hadPlaintext ? 0 : 1;
         if (empty > EMPTY_MAX + records / RECORDS_PER_EMPTY) {
           over = true;
@@ -241,23 +249,12 @@ public final class TlsLayer {
           new IllegalArgumentException("listen.transport = tls needs an Ed25519 key"));
     }
     HandshakeWorkers workers = new HandshakeWorkers(context);
-    return workers
-        .call(() -> {
-          TlsIdentity tls = TlsIdentity.of(key, InstantSource.system());
-          HandshakeWarmUp.of(identity);
-          HandshakeWarmUp.finish(tls);
-          return new Factory(workers, tls, flush);
-        })
-        .onSuccess(ready -> context.owner().setTimer(RECORDS_DELAY_MILLIS, due -> {
-          context
-              .executeBlocking(
-                  () -> {
-                    HandshakeWarmUp.ofRecords();
-                    return ready;
-                  },
-                  false)
-              .onFailure(problem -> LOG.debug("the TLS warm-up failed", problem));
-        }));
+    return workers.call(() -> {
+      TlsIdentity tls = TlsIdentity.of(key, InstantSource.system());
+      HandshakeWarmUp.of(identity);
+      HandshakeWarmUp.finish(tls);
+      return new Factory(workers, tls, flush);
+    });
   }
 
   /** The peer's authenticated identity. No plaintext is delivered before it is known. */
