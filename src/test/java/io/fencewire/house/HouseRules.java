@@ -134,7 +134,8 @@ final class HouseRules {
       "io.fencewire.protocol.identity.MemberMarker",
       "io.fencewire.MembershipCheck",
       "io.fencewire.protocol.identity.StartCounter",
-      "io.fencewire.protocol.identity.TlsIdentity");
+      "io.fencewire.protocol.identity.TlsIdentity",
+      "io.fencewire.protocol.identity.TlsSignatureProvider");
 
   /** Every room may know it. */
   private static final String BASICS = "common";

@@ -4,6 +4,7 @@ import io.fencewire.NodeVerticle;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
 import io.fencewire.app.launcher.OutputBuffer;
 import io.fencewire.options.InvitationMasker;
+import io.fencewire.protocol.identity.TlsSignatureProvider;
 import io.vertx.launcher.application.impl.Utils;
 import java.util.HashMap;
 import java.util.Map;
@@ -41,6 +42,7 @@ public final class ProgramRunner {
       // Netty's resolver needs a native library there, and warns without it.
       System.getProperties().putIfAbsent("vertx.disableDnsResolver", "true");
     }
+    System.getProperties().putIfAbsent(TlsSignatureProvider.PROPERTY, "true");
     OutputBuffer log = OutputBuffer.ofErrors();
     OutputBuffer output = OutputBuffer.ofOutput();
     Surroundings around = new Surroundings(System.getenv(), properties(), mainVerticle(mainClass));

@@ -2,16 +2,23 @@ package io.fencewire.protocol.identity;
 
 import io.fencewire.peer.PeerId;
 import java.net.Socket;
+import java.security.AlgorithmConstraints;
+import java.security.AlgorithmParameters;
+import java.security.CryptoPrimitive;
 import java.security.GeneralSecurityException;
+import java.security.Key;
 import java.security.KeyFactory;
 import java.security.Principal;
 import java.security.PrivateKey;
+import java.security.Security;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.spec.EdECPrivateKeySpec;
 import java.security.spec.NamedParameterSpec;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Locale;
+import java.util.Set;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
@@ -34,6 +41,13 @@ import org.jspecify.annotations.Nullable;
 public final class TlsIdentity {
   private static final String[] PROTOCOLS = {"TLSv1.3"};
 
+  /** A JVM whose groups for key agreement were chosen by its user offers all of those. */
+  private static final boolean HAS_DEFAULT_GROUPS =
+      System.getProperty("jdk.tls.namedGroups") == null
+          && !String.valueOf(Security.getProperty("jdk.tls.disabledAlgorithms"))
+              .toLowerCase(Locale.ROOT)
+              .matches(".*(x25519|xdh).*");
+
   private final SSLContext context;
 
   private TlsIdentity(SSLContext context) {
@@ -43,6 +57,7 @@ public final class TlsIdentity {
   /** The TLS side of an identity; takes a moment, the first time in a JVM. */
   public static TlsIdentity of(Ed25519Identity identity, InstantSource clock) {
     try {
+      TlsSignatureProvider.installIfAllowed();
       SSLContext context = SSLContext.getInstance(PROTOCOLS[0]);
       context.init(
           new KeyManager[] {new OwnKey(identity)},
@@ -67,11 +82,14 @@ public final class TlsIdentity {
     SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(true);
     engine.setEnabledProtocols(PROTOCOLS);
+    SSLParameters parameters = engine.getSSLParameters();
     if (serverName != null && !serverName.contains("_")) {
-      SSLParameters parameters = engine.getSSLParameters();
       parameters.setServerNames(List.of(new SNIHostName(serverName.replaceFirst("\\.$", ""))));
-      engine.setSSLParameters(parameters);
     }
+    if (HAS_DEFAULT_GROUPS) {
+      parameters.setAlgorithmConstraints(new OneKeyShare());
+    }
+    engine.setSSLParameters(parameters);
     engine.beginHandshake();
     return engine;
   }
@@ -99,6 +117,29 @@ public final class TlsIdentity {
   }
 
   /**
+   * Keeps a dialer from offering the NIST curves and finite fields. The JDK would compute a second key
+   * share for them, although every node chooses X25519. Java 17 can't set the groups of one engine.
+   */
+  private static final class OneKeyShare implements AlgorithmConstraints {
+    @Override
+    public boolean permits(
+        Set<CryptoPrimitive> uses, String name, @Nullable AlgorithmParameters parameters) {
+      return !name.startsWith("secp") && !name.startsWith("ffdhe");
+    }
+
+    @Override
+    public boolean permits(Set<CryptoPrimitive> uses, Key key) {
+      return true;
+    }
+
+    @Override
+    public boolean permits(
+        Set<CryptoPrimitive> uses, String name, Key key, @Nullable AlgorithmParameters parameters) {
+      return true;
+    }
+  }
+
+  /**
    * Offers our one certificate to each peer that can use an Ed25519 key. The JDK's own key manager
    * would offer none to a peer that names the authorities it trusts.
    */
@@ -106,10 +147,12 @@ public final class TlsIdentity {
     private static final String ALIAS = "identity";
     private static final String KEY_TYPE = "EdDSA";
 
+    private final Ed25519Identity identity;
     private final X509Certificate certificate;
     private final PrivateKey key;
 
     private OwnKey(Ed25519Identity identity) throws GeneralSecurityException {
+      this.identity = identity;
       certificate = KeyCertificate.make(identity);
       key = KeyFactory.getInstance("Ed25519")
           .generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, identity.seed()));
@@ -161,6 +204,7 @@ public final class TlsIdentity {
 
     @Override
     public PrivateKey getPrivateKey(String alias) {
+      TlsSignatureProvider.addOwnKey(key, identity);
       return key;
     }
   }
@@ -219,7 +263,8 @@ public final class TlsIdentity {
     }
 
     private void check(X509Certificate[] chain) throws CertificateException {
-      KeyCertificate.check(chain, clock.instant(), verifier);
+      PeerId peer = KeyCertificate.check(chain, clock.instant(), verifier);
+      TlsSignatureProvider.addPeerKey(chain[0].getPublicKey(), peer);
     }
   }
 }

@@ -6,19 +6,28 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fencewire.peer.PeerId;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
+import java.security.KeyPair;
+import java.security.KeyPairGenerator;
+import java.security.PublicKey;
+import java.security.Security;
+import java.security.Signature;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
 import java.security.cert.X509Certificate;
+import java.security.spec.EdDSAParameterSpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Arrays;
+import java.util.HexFormat;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.TrustManager;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /** What a node presents in TLS, and what it takes from others. */
@@ -26,6 +35,12 @@ class TlsIdentityTest {
   private static final Ed25519Identity ALICE = identity(1);
   private static final Ed25519Identity BOB = identity(2);
   private static final Instant NOW = Instant.parse("2026-11-22T12:00:00Z");
+
+  @AfterEach
+  void removeProvider() {
+    System.clearProperty(TlsSignatureProvider.PROPERTY);
+    Security.removeProvider(TlsSignatureProvider.NAME);
+  }
 
   @Test
   void bothEndsOfATlsSessionLearnTheOthersIdentity() throws SSLException {
@@ -127,6 +142,75 @@ class TlsIdentityTest {
     assertThatThrownBy(() -> shakeHands(tls(ALICE).initiator(), late.responder()))
         .isInstanceOf(SSLHandshakeException.class)
         .hasMessageContaining("NotAfter");
+  }
+
+  @Test
+  void onlyTheDialerOfANodeLeavesOutTheSecondKeyShare() throws Exception {
+    String x25519 = "001d0020";
+    String p256 = "0017004104";
+
+    assertThat(hello(tls(ALICE).initiator())).contains(x25519).doesNotContain(p256);
+    assertThat(hello(stranger("TLSv1.3"))).contains(x25519, p256);
+  }
+
+  @Test
+  void noProviderIsInstalledUnasked() throws SSLException {
+    shakeHands(tls(ALICE).initiator(), tls(BOB).responder());
+
+    assertThat(Security.getProvider(TlsSignatureProvider.NAME)).isNull();
+  }
+
+  @Test
+  void theProviderAcceptsOnlyThePeersSignatureOfTheMessage() throws Exception {
+    byte[] message = {1, 2};
+    byte[] genuine = BOB.sign(message).toArray();
+    PublicKey bob = meetBobWithProvider();
+    Signature check = Signature.getInstance("Ed25519");
+    check.initVerify(bob);
+
+    assertThat(check.getProvider().getName()).isEqualTo(TlsSignatureProvider.NAME);
+    for (byte[] signature : new byte[][] {
+      ALICE.sign(message).toArray(),
+      BOB.sign(new byte[2]).toArray(),
+      Arrays.copyOf(genuine, 63),
+      Arrays.copyOf(genuine, 65),
+      new byte[64]
+    }) {
+      check.update(message);
+      assertThat(check.verify(signature)).isFalse();
+    }
+    check.update(message);
+    assertThat(check.verify(genuine)).isTrue();
+  }
+
+  @Test
+  void theProviderLeavesOtherKeysToTheJdk() throws Exception {
+    meetBobWithProvider();
+    KeyPair keys = KeyPairGenerator.getInstance("Ed25519").generateKeyPair();
+    Signature signer = Signature.getInstance("Ed25519");
+    signer.setParameter(new EdDSAParameterSpec(true)); // chooses the first provider
+    signer.initSign(keys.getPrivate());
+    signer.update((byte) 1);
+    Signature check = Signature.getInstance("Ed25519");
+    check.initVerify(keys.getPublic());
+    check.setParameter(new EdDSAParameterSpec(true));
+    check.update((byte) 1);
+
+    assertThat(check.getProvider().getName()).isEqualTo("SunEC");
+    assertThat(check.verify(signer.sign())).isTrue();
+  }
+
+  private static PublicKey meetBobWithProvider() throws SSLException {
+    System.setProperty(TlsSignatureProvider.PROPERTY, "true");
+    SSLEngine alice = tls(ALICE).initiator();
+    shakeHands(alice, tls(BOB).responder());
+    return alice.getSession().getPeerCertificates()[0].getPublicKey();
+  }
+
+  private static String hello(SSLEngine dialer) throws SSLException {
+    ByteBuffer out = ByteBuffer.allocate(1 << 17);
+    dialer.wrap(ByteBuffer.allocate(0), out);
+    return HexFormat.of().formatHex(out.array(), 0, out.position());
   }
 
   private static SSLEngine stranger(String protocol) throws GeneralSecurityException {
