@@ -24,6 +24,7 @@ enum ComparisonRow {
   TABLE,
   EMPTY,
   START,
+  APPCDS,
   IDLE,
   CLI;
 
@@ -46,14 +47,10 @@ enum ComparisonRow {
 
   boolean has(ContenderKind kind) {
     if (kind == ContenderKind.RELEASE) {
-      return this != INTERVAL
-          && this != KEYS
-          && this != SCALE
-          && !isBatched()
-          && compareTo(START) < 0;
+      return this != INTERVAL && compareTo(IDLE) < 0;
     }
     return switch (this) {
-      case REQUEST64, REQUEST1, SINGLE, FLOOD, TOPICS, START, IDLE -> true;
+      case REQUEST64, REQUEST1, SINGLE, FLOOD, TOPICS, START, APPCDS, IDLE -> true;
       default -> kind != ContenderKind.SOCKET;
     };
   }

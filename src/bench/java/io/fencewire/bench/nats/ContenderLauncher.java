@@ -19,23 +19,25 @@ record ContenderLauncher(ContenderKind kind, ComparisonSettings settings) {
         .redirectError(ProcessBuilder.Redirect.appendTo(new File(kind.label() + ".log")));
   }
 
-  /** Starts an agent. That of NATS gets jnats and nothing else; the others get the jar. */
+  /** That of NATS has jnats and nothing else; the others have the jar. */
+  String classPath(Path jar) {
+    String patch = kind == ContenderKind.FENCEWIRE && !settings.patch().isEmpty()
+        ? settings.patch() + ":"
+        : "";
+    return "agent.jar:" + (kind == ContenderKind.NATS ? settings.natsJars() + "/*" : patch + jar);
+  }
+
+  /** The runnable jar of this contender. */
+  Path programJar() {
+    return kind == ContenderKind.RELEASE ? Path.of(settings.release()) : settings.jar();
+  }
+
   AgentProcess agent(Path jar, String flags) throws IOException {
-    boolean isFencewire = kind == ContenderKind.FENCEWIRE;
-    String patch = isFencewire && !settings.patch().isEmpty() ? settings.patch() + ":" : "";
-    String libraries = kind == ContenderKind.NATS
-        ? settings.natsJars() + "/*"
-        : kind == ContenderKind.RELEASE ? settings.release() : patch + jar;
-    String own = isFencewire || kind == ContenderKind.RELEASE
+    String own = kind == ContenderKind.FENCEWIRE || kind == ContenderKind.RELEASE
         ? settings.flags()
         : "-Djavax.net.ssl.trustStore=trust.jks";
     ProcessBuilder java = program(
-        JAVA,
-        "-cp",
-        "classes:" + libraries,
-        "-Xmx512m",
-        "-XX:+UseSerialGC",
-        "-Dfencewire.log=WARN");
+        JAVA, "-cp", classPath(jar), "-Xmx512m", "-XX:+UseSerialGC", "-Dfencewire.log=WARN");
     java.command().addAll(List.of((flags + " " + own).trim().split(" +", -1)));
     java.command().addAll(List.of(LoadAgent.class.getName(), kind.className()));
     return new AgentProcess(java.start());

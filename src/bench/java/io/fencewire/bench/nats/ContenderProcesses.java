@@ -51,7 +51,7 @@ final class ContenderProcesses {
   /** Starts what the row needs and is not running. */
   void start(ComparisonRow row) throws IOException, InterruptedException {
     while (agents.size() < 2) {
-      agents.add(launcher.agent(launcher.settings().jar(), FLAGS));
+      agents.add(launcher.agent(launcher.programJar(), FLAGS));
     }
     if (kind() == ContenderKind.NATS) {
       servers.add(launcher.natsServer(folder(row), row.isDurable()));

@@ -21,8 +21,8 @@ final class LibraryExtractor {
     return extract(program, Path.of("vertx.jar"), VERTX);
   }
 
-  static Path fencewire(Path program) throws IOException {
-    return extract(program, Path.of("library.jar"), VERTX + "|io/fencewire/|org/slf4j/");
+  static Path fencewire(Path program, ContenderKind kind) throws IOException {
+    return extract(program, Path.of(kind.label() + ".jar"), VERTX + "|io/fencewire/|org/slf4j/");
   }
 
   private static Path extract(Path program, Path library, String folders) throws IOException {

@@ -24,13 +24,44 @@ final class ProgramRows {
   }
 
   RowRound start() throws IOException {
-    return newJvm((jvm, startMillis) -> List.of(
-        new RowFigure("JVM start to first answer", "ms", startMillis),
-        new RowFigure(" CPU, with JIT", "ms", ProcessProbe.cpuMicros(jvm) / 1e3)));
+    return timedStart(openEcho(), "", "JVM start to first answer");
+  }
+
+  /** A first start lists its classes. The archive is made from that list, as the launchers do it. */
+  RowRound startWithArchive() throws IOException, InterruptedException {
+    String address = openEcho();
+    String list = side.kind().label() + ".classes";
+    String archive = "-XX:SharedArchiveFile=" + side.kind().label() + ".jsa";
+    runJvm(address, "-XX:DumpLoadedClassList=" + list, (jvm, startMillis) -> List.of());
+    Process dump = side.launcher()
+        .program(
+            ContenderLauncher.JAVA,
+            "-Xshare:dump",
+            "-Xmx512m",
+            "-XX:SharedClassListFile=" + list,
+            archive,
+            "-cp",
+            side.launcher().classPath(library()))
+        .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+        .start();
+    if (dump.waitFor() != 0) {
+      throw new IOException("can't create the class archive; BENCH_PATCH may name only jars");
+    }
+    return timedStart(address, "-Xshare:on " + archive, "JVM start to first answer, with AppCDS");
+  }
+
+  private RowRound timedStart(String address, String flags, String title) {
+    return () -> runJvm(
+        address,
+        flags,
+        (jvm, startMillis) -> List.of(
+            new RowFigure(title, "ms", startMillis),
+            new RowFigure(" CPU, with JIT", "ms", ProcessProbe.cpuMicros(jvm) / 1e3)));
   }
 
   RowRound idle() throws IOException {
-    return newJvm((jvm, startMillis) -> {
+    String address = openEcho();
+    return () -> runJvm(address, "", (jvm, startMillis) -> {
       Thread.sleep(3000);
       return footprint(jvm);
     });
@@ -66,22 +97,26 @@ final class ProgramRows {
     };
   }
 
-  private RowRound newJvm(JvmMeasure measure) throws IOException {
+  /** Returns the address that answers new JVMs. */
+  private String openEcho() throws IOException {
     side.a().tell("open - -");
     String address = side.b().tell("open - -");
-    Path library = library();
     side.b().tell("echo");
-    return () -> {
-      long begun = System.nanoTime();
-      AgentProcess fresh = side.launcher().agent(library, "-Xms16m");
-      try {
-        fresh.tell("open", address, "-");
-        fresh.tell("call request 1 90000 1");
-        return measure.of(fresh.process(), (System.nanoTime() - begun) / 1e6);
-      } finally {
-        ContenderLauncher.end(fresh.process());
-      }
-    };
+    return address;
+  }
+
+  private List<RowFigure> runJvm(String address, String flags, JvmMeasure measure)
+      throws IOException, InterruptedException {
+    Path library = library();
+    long begun = System.nanoTime();
+    AgentProcess fresh = side.launcher().agent(library, "-Xms16m " + flags);
+    try {
+      fresh.tell("open", address, "-");
+      fresh.tell("call request 1 90000 1");
+      return measure.of(fresh.process(), (System.nanoTime() - begun) / 1e6);
+    } finally {
+      ContenderLauncher.end(fresh.process());
+    }
   }
 
   private List<RowFigure> footprint(Process jvm) throws IOException {
@@ -111,7 +146,8 @@ final class ProgramRows {
   /** What an application of this contender needs: a jar, or a folder of jars. */
   private Path library() throws IOException {
     return switch (side.kind()) {
-      case FENCEWIRE, RELEASE -> LibraryExtractor.fencewire(settings.jar());
+      case FENCEWIRE, RELEASE ->
+        LibraryExtractor.fencewire(side.launcher().programJar(), side.kind());
       case NATS -> settings.natsJars();
       case SOCKET -> LibraryExtractor.vertx(settings.jar());
     };

@@ -14,7 +14,7 @@ final class RowEntrant {
   private final RowRound round;
 
   /** Prepares the row on processes that were started for it. */
-  RowEntrant(ComparisonRow row, ContenderProcesses side) throws IOException {
+  RowEntrant(ComparisonRow row, ContenderProcesses side) throws IOException, InterruptedException {
     this.row = row;
     this.side = side;
     traffic = new TrafficRows(side);
@@ -42,6 +42,7 @@ final class RowEntrant {
       case TABLE -> history.table();
       case EMPTY -> history.empty();
       case START -> programs.start();
+      case APPCDS -> programs.startWithArchive();
       case IDLE -> programs.idle();
       case CLI -> programs.cli();
     };
