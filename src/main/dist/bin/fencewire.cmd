@@ -20,6 +20,14 @@ rem These end before the optimising compiler would pay.
 set "FW_SHORT="
 for %%C in (publish request topics readers groups tables peers connect disconnect ban log record network member role config keygen help generate-completion -h --help -V --version) do if "%~1"=="%%C" set "FW_SHORT=-XX:TieredStopAtLevel=1"
 
+rem The heap of a node starts small, unless the user has options, which may choose a collector or a size.
+set "FW_HEAP=-XX:+UseSerialGC -Xms24m"
+if defined FW_SHORT set "FW_HEAP="
+if defined JAVA_OPTS set "FW_HEAP="
+if defined JDK_JAVA_OPTIONS set "FW_HEAP="
+if defined JAVA_TOOL_OPTIONS set "FW_HEAP="
+if defined _JAVA_OPTIONS set "FW_HEAP="
+
 rem A class archive (AppCDS) shortens the start. The JVM runs what is in it, so it is in the user's profile.
 set "FW_SHARE="
 if not defined LOCALAPPDATA goto run
@@ -40,5 +48,5 @@ echo fencewire: creating a class archive, so that later commands start faster 1>
 if exist "%FW_ARCHIVE%" set FW_SHARE="-XX:SharedArchiveFile=%FW_ARCHIVE%" -XX:+VerifySharedSpaces
 
 :run
-"%FW_JAVA%" -Xlog:all=off:stdout "-Xlog:all=warning,cds*=off:stderr" %FW_SHORT% %FW_SHARE% %JAVA_OPTS% -jar "%FW_JAR%" %*
+"%FW_JAVA%" -Xlog:all=off:stdout "-Xlog:all=warning,cds*=off:stderr" %FW_SHORT% %FW_HEAP% %FW_SHARE% %JAVA_OPTS% -jar "%FW_JAR%" %*
 exit /b %ERRORLEVEL%

@@ -67,6 +67,7 @@ class ContainersTest {
             "WORKDIR",
             "VOLUME",
             "EXPOSE",
+            "ENV",
             "STOPSIGNAL",
             "ENTRYPOINT");
     assertThat(instructions.get("COPY")).startsWith("target/fencewire.jar ");

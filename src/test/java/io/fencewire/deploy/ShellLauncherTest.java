@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -31,6 +32,8 @@ class ShellLauncherTest {
       [ "$1" != -Xshare:dump ] || : >"${3#*=}"
       printf '%s\\n' "$@"
       """;
+
+  private final Map<String, String> environment = new HashMap<>();
 
   @TempDir
   private Path home;
@@ -58,6 +61,7 @@ class ShellLauncherTest {
     launcher.command().addAll(List.of(arguments));
     launcher.environment().keySet().retainAll(Set.of("PATH"));
     launcher.environment().putAll(Map.of("HOME", home.toString(), "JAVA_HOME", home + "/my jdk"));
+    launcher.environment().putAll(environment);
     try (InputStream output = launcher.start().getInputStream()) {
       return new String(output.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException problem) {
@@ -91,6 +95,26 @@ class ShellLauncherTest {
     Files.setPosixFilePermissions(home.resolve(directory), PosixFilePermissions.fromString(mode));
 
     assertThat(launch("peers")).doesNotContain(ARCHIVE).endsWith("peers\n");
+  }
+
+  @Test
+  void aNodeStartsWithASmallHeap() {
+    environment.put("JAVA_OPTS", "-Dfencewire.log=WARN");
+    assertThat(launch("run")).contains("-XX:+UseSerialGC\n-Xms24m\n");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "JAVA_OPTS, -XX:+UseZGC",
+    "JAVA_OPTS, -Xmx16m",
+    "JAVA_OPTS, @options",
+    "JDK_JAVA_OPTIONS, -XX:MaxRAMPercentage=1",
+    "JAVA_TOOL_OPTIONS, -XX:+UseG1GC",
+    "_JAVA_OPTIONS, -XX:MaxHeapSize=16m"
+  })
+  void theUsersCollectorOrHeapSizeWins(String variable, String option) {
+    environment.put(variable, option);
+    assertThat(launch("run")).doesNotContain("Serial", "-Xms").endsWith("run\n");
   }
 
   @Test
