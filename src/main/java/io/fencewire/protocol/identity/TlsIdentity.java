@@ -2,23 +2,16 @@ package io.fencewire.protocol.identity;
 
 import io.fencewire.peer.PeerId;
 import java.net.Socket;
-import java.security.AlgorithmConstraints;
-import java.security.AlgorithmParameters;
-import java.security.CryptoPrimitive;
 import java.security.GeneralSecurityException;
-import java.security.Key;
 import java.security.KeyFactory;
 import java.security.Principal;
 import java.security.PrivateKey;
-import java.security.Security;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.spec.EdECPrivateKeySpec;
 import java.security.spec.NamedParameterSpec;
 import java.time.InstantSource;
 import java.util.List;
-import java.util.Locale;
-import java.util.Set;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
@@ -40,13 +33,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TlsIdentity {
   private static final String[] PROTOCOLS = {"TLSv1.3"};
-
-  /** A JVM whose groups for key agreement were chosen by its user offers all of those. */
-  private static final boolean HAS_DEFAULT_GROUPS =
-      System.getProperty("jdk.tls.namedGroups") == null
-          && !String.valueOf(Security.getProperty("jdk.tls.disabledAlgorithms"))
-              .toLowerCase(Locale.ROOT)
-              .matches(".*(x25519|xdh).*");
 
   private final SSLContext context;
 
@@ -82,14 +68,11 @@ public final class TlsIdentity {
     SSLEngine engine = context.createSSLEngine();
     engine.setUseClientMode(true);
     engine.setEnabledProtocols(PROTOCOLS);
-    SSLParameters parameters = engine.getSSLParameters();
     if (serverName != null && !serverName.contains("_")) {
+      SSLParameters parameters = engine.getSSLParameters();
       parameters.setServerNames(List.of(new SNIHostName(serverName.replaceFirst("\\.$", ""))));
+      engine.setSSLParameters(parameters);
     }
-    if (HAS_DEFAULT_GROUPS) {
-      parameters.setAlgorithmConstraints(new OneKeyShare());
-    }
-    engine.setSSLParameters(parameters);
     engine.beginHandshake();
     return engine;
   }
@@ -113,29 +96,6 @@ public final class TlsIdentity {
       return KeyCertificate.keyOf(session.getPeerCertificates()[0].getPublicKey());
     } catch (CertificateException e) {
       throw new SSLPeerUnverifiedException(e.getMessage());
-    }
-  }
-
-  /**
-   * Keeps a dialer from offering the NIST curves and finite fields. The JDK would compute a second key
-   * share for them, although every node chooses X25519. Java 17 can't set the groups of one engine.
-   */
-  private static final class OneKeyShare implements AlgorithmConstraints {
-    @Override
-    public boolean permits(
-        Set<CryptoPrimitive> uses, String name, @Nullable AlgorithmParameters parameters) {
-      return !name.startsWith("secp") && !name.startsWith("ffdhe");
-    }
-
-    @Override
-    public boolean permits(Set<CryptoPrimitive> uses, Key key) {
-      return true;
-    }
-
-    @Override
-    public boolean permits(
-        Set<CryptoPrimitive> uses, String name, Key key, @Nullable AlgorithmParameters parameters) {
-      return true;
     }
   }
 

@@ -145,12 +145,11 @@ class TlsIdentityTest {
   }
 
   @Test
-  void onlyTheDialerOfANodeLeavesOutTheSecondKeyShare() throws Exception {
+  void aDialerAlsoOffersTheCurveOfAListenerWithoutX25519() throws Exception {
     String x25519 = "001d0020";
     String p256 = "0017004104";
 
-    assertThat(hello(tls(ALICE).initiator())).contains(x25519).doesNotContain(p256);
-    assertThat(hello(stranger("TLSv1.3"))).contains(x25519, p256);
+    assertThat(hello(tls(ALICE).initiator())).contains(x25519, p256);
   }
 
   @Test
