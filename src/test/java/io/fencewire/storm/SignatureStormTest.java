@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 class SignatureStormTest {
   private static final int THREADS = 2;
 
-  /** Of one signer after the other: thousands of them share 128 tables. */
+  /** Of one signer after the other. */
   private static final int OF_ONE_SIGNER = 500;
 
   private static final BigInteger ORDER = new BigInteger(

@@ -117,11 +117,30 @@ final class Ed25519Point {
     finish();
   }
 
+  /** Doubles this one. */
+  void twice() {
+    a.setProduct(x, x);
+    b.setProduct(y, y);
+    c.setProduct(z, z);
+    e.setProduct(x, y);
+    e.setSum(e, e);
+    d.setDifference(b, a);
+    b.setSum(b, a);
+    a.setSum(c, c);
+    a.setDifference(a, d);
+    setCoordinates();
+  }
+
   private void finish() {
     e.setDifference(b, a);
     b.setSum(b, a);
     a.setDifference(d, c);
     d.setSum(d, c);
+    setCoordinates();
+  }
+
+  /** Sets x to e / d, and y to b / a. */
+  private void setCoordinates() {
     x.setProduct(e, a);
     y.setProduct(d, b);
     t.setProduct(e, b);

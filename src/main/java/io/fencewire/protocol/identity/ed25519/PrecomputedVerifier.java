@@ -4,29 +4,33 @@ import java.math.BigInteger;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
-import org.bouncycastle.util.BigIntegers;
 
-/** Confirms signatures of one public key; 61 KB large. Several threads may use it at once. */
+/** Confirms signatures of one public key. Several threads may use it at once. */
 final class PrecomputedVerifier {
   private static final int HALF = 32;
 
-  /** The order of the group that the base point generates. */
-  private static final BigInteger ORDER =
-      BigInteger.ONE.shiftLeft(252).add(new BigInteger("27742317777372353535851937790883648493"));
-
-  private static final PointMultiples BASE = new PointMultiples(Ed25519Point.decode(base()), 8);
+  private static final PointMultiples BASE = new PointMultiples(Ed25519Point.decode(base()), 12);
 
   private final byte[] key;
   private final PointMultiples minusKey;
 
   /**
-   * Takes half a millisecond; the first one in a JVM takes some more.
+   * Has 8 KB, and takes half a millisecond; the first one in a JVM takes some more.
    *
    * @param key one that Bouncy Castle finds valid: canonical, and in the group of the base point
    */
   PrecomputedVerifier(byte[] key) {
+    this(key, 6);
+  }
+
+  private PrecomputedVerifier(byte[] key, int teeth) {
     this.key = key.clone();
-    this.minusKey = new PointMultiples(Ed25519Point.decode(key).negated(), 4);
+    this.minusKey = new PointMultiples(Ed25519Point.decode(key).negated(), teeth);
+  }
+
+  /** One with the same results, which has 246 KB and saves a third of the additions. */
+  PrecomputedVerifier widened() {
+    return new PrecomputedVerifier(key, 12);
   }
 
   /**
@@ -37,23 +41,21 @@ final class PrecomputedVerifier {
    * @param signature 64 bytes
    */
   boolean confirms(byte[] message, byte[] signature) {
-    byte[] s = Arrays.copyOfRange(signature, HALF, 2 * HALF);
-    if (number(s).compareTo(ORDER) >= 0) {
+    BigInteger s = number(Arrays.copyOfRange(signature, HALF, 2 * HALF));
+    if (s.compareTo(PointMultiples.ORDER) >= 0) {
       return false;
     }
-    Ed25519Point r = new Ed25519Point();
-    BASE.addTo(r, s);
-    minusKey.addTo(r, hash(message, signature));
+    Ed25519Point r = PointMultiples.sum(s, BASE, hash(message, signature), minusKey);
     return Arrays.equals(r.encode(), 0, HALF, signature, 0, HALF);
   }
 
-  private byte[] hash(byte[] message, byte[] signature) {
+  private BigInteger hash(byte[] message, byte[] signature) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-512");
       digest.update(signature, 0, HALF);
       digest.update(key);
       digest.update(message);
-      return bytes(number(digest.digest()).mod(ORDER));
+      return number(digest.digest()).mod(PointMultiples.ORDER);
     } catch (NoSuchAlgorithmException e) {
       throw new IllegalStateException("this Java platform has no SHA-512", e);
     }
@@ -61,10 +63,6 @@ final class PrecomputedVerifier {
 
   private static BigInteger number(byte[] lowestFirst) {
     return new BigInteger(1, org.bouncycastle.util.Arrays.reverse(lowestFirst));
-  }
-
-  private static byte[] bytes(BigInteger number) {
-    return org.bouncycastle.util.Arrays.reverse(BigIntegers.asUnsignedByteArray(HALF, number));
   }
 
   /** As RFC 8032 writes it: y is 4/5, and x is even. */

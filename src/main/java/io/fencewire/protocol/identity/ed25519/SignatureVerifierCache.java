@@ -9,18 +9,24 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Confirms signatures of those that sign often, in a quarter of the time that Bouncy Castle takes.
- * For that it keeps a table of 61 KB for each of them, 8 MB at the most. Several threads may use it
- * at once: none waits while another one makes a table.
+ * For that it keeps a table of 8 KB for each of them, and a wider one for the busiest: 17 MB at the most.
+ * Several threads may use it at once: none waits while another one makes a table.
  */
 public final class SignatureVerifierCache {
-  private static final int TABLES_MAX = 128;
+  private static final int TABLES_MAX = 2_048;
 
-  /** A table costs as much as the check of five signatures saves. */
+  /** A table pays off after a few checks, so a peer that only shakes hands gets none. */
   static final int GENUINE_MIN = 8;
 
   /** Signers without a table whose signatures are counted. */
-  private static final int NEWCOMERS_MAX = 1_024;
+  private static final int NEWCOMERS_MAX = 2 * TABLES_MAX;
 
+  /** A signer gets a wide table if so many of its checks in a row were a quarter of all, or more. */
+  static final int BUSY_CHECKS = 2_048;
+
+  static final int WIDE_TABLES_MAX = 4;
+
+  private final Map<PeerId, PrecomputedVerifier> wide = new BoundedMap<>(WIDE_TABLES_MAX, true);
   private final int tablesMax;
   private final Map<PeerId, Known> known = new LinkedHashMap<>(16, 0.75f, true);
   private final Map<PeerId, Newcomer> newcomers = new BoundedMap<>(NEWCOMERS_MAX, true);
@@ -46,12 +52,36 @@ public final class SignatureVerifierCache {
    */
   public boolean confirms(PeerId signer, byte[] message, byte[] signature) {
     PrecomputedVerifier check = check(signer);
-    return check != null && check.confirms(message, signature);
+    if (check == null || !check.confirms(message, signature)) {
+      return false;
+    }
+    if (hasBecomeBusy(signer)) {
+      PrecomputedVerifier widened = check.widened();
+      synchronized (this) {
+        wide.put(signer, widened);
+      }
+    }
+    return true;
+  }
+
+  private synchronized boolean hasBecomeBusy(PeerId signer) {
+    Known found = known.get(signer);
+    if (found == null || ++found.confirmed < BUSY_CHECKS) {
+      return false;
+    }
+    long all = turn - found.countedSince;
+    found.confirmed = 0;
+    found.countedSince = turn;
+    return all <= WIDE_TABLES_MAX * BUSY_CHECKS && !hasWideTable(signer);
+  }
+
+  synchronized boolean hasWideTable(PeerId signer) {
+    return wide.containsKey(signer);
   }
 
   /**
-   * Notes that Bouncy Castle has found a signature of this signer genuine, and its key valid. Now
-   * and then that takes half a millisecond, for its table.
+   * Notes that a signature of this signer is genuine, and that Bouncy Castle finds its key valid. Now
+   * and then that builds its table.
    */
   public void noteGenuine(PeerId signer) {
     if (!isDue(signer)) {
@@ -72,7 +102,7 @@ public final class SignatureVerifierCache {
       return null;
     }
     found.lastAsked = turn;
-    return found.check;
+    return wide.getOrDefault(signer, found.check);
   }
 
   /**
@@ -112,10 +142,13 @@ public final class SignatureVerifierCache {
   private static final class Known {
     private final PrecomputedVerifier check;
     private long lastAsked;
+    private long countedSince;
+    private int confirmed;
 
     private Known(PrecomputedVerifier check, long lastAsked) {
       this.check = check;
       this.lastAsked = lastAsked;
+      this.countedSince = lastAsked;
     }
   }
 

@@ -18,23 +18,26 @@ class PointMultiplesTest {
   private final Random random = new Random(8);
 
   @ParameterizedTest
-  @ValueSource(ints = {4, 8})
-  void aMultipleIsThatOfDoublingAndAdding(int width) {
+  @ValueSource(ints = {6, 12})
+  void aMultipleIsThatOfDoublingAndAdding(int teeth) {
     Ed25519Point point = OddSigner.times(OddSigner.base(), new BigInteger(252, random));
-    PointMultiples multiples = new PointMultiples(point, width);
+    PointMultiples multiples = new PointMultiples(point, teeth);
+    PointMultiples base = new PointMultiples(OddSigner.base(), 6);
     for (BigInteger factor : factors()) {
-      Ed25519Point product = new Ed25519Point();
-      multiples.addTo(product, OddSigner.bytes(factor));
+      BigInteger other = new BigInteger(253, random);
+      Ed25519Point product = PointMultiples.sum(factor, multiples, other, base);
       assertThat(product.encode())
           .as("times %s", factor.toString(16))
-          .isEqualTo(OddSigner.times(point, factor).encode());
+          .isEqualTo(OddSigner.times(point, factor)
+              .plus(OddSigner.times(OddSigner.base(), other))
+              .encode());
     }
   }
 
   @Test
   void theOrderTimesTheBasePointIsNeutral() {
-    Ed25519Point product = new Ed25519Point();
-    new PointMultiples(OddSigner.base(), 4).addTo(product, OddSigner.bytes(OddSigner.ORDER));
+    PointMultiples base = new PointMultiples(OddSigner.base(), 6);
+    Ed25519Point product = PointMultiples.sum(OddSigner.ORDER, base, BigInteger.ZERO, base);
     assertThat(product.encode()).isEqualTo(new Ed25519Point().encode());
   }
 
@@ -62,7 +65,7 @@ class PointMultiplesTest {
         .hasMessage("the curve has no point with y = 2");
   }
 
-  /** The smallest and the largest; such with the same digit everywhere, which may carry; and any. */
+  /** The smallest and the largest; such with the same digit everywhere; and any. */
   private List<BigInteger> factors() {
     List<BigInteger> factors = new ArrayList<>();
     for (int i = 0; i < 20; i++) {

@@ -22,6 +22,7 @@ class PrecomputedVerifierFuzzTest {
   }
 
   private static final PrecomputedVerifier CHECK = new PrecomputedVerifier(KEY);
+  private static final PrecomputedVerifier WIDE = CHECK.widened();
 
   /** One target for both: Jazzer runs one of each class. */
   @MethodSource("seeds")
@@ -43,6 +44,7 @@ class PrecomputedVerifierFuzzTest {
       isChanged |= input[i] != 0;
     }
     boolean isConfirmed = CHECK.confirms(message, signature);
+    require(WIDE.confirms(message, signature) == isConfirmed, "the wide table differs");
     require(isConfirmed == !isChanged, "a genuine one is not confirmed, or a changed one is");
     require(
         !isConfirmed || Ed25519.verify(signature, 0, KEY, 0, message, 0, message.length),

@@ -37,6 +37,23 @@ class SignatureVerifierCacheTest {
   }
 
   @Test
+  void onlyASignerWithAQuarterOfTheChecksGetsAWideTable() {
+    Signer alice = learn(1).get(0);
+    Signer bob = new Signer();
+    for (int others : new int[] {4, 3}) {
+      for (int i = 0; i < SignatureVerifierCache.BUSY_CHECKS; i++) {
+        for (int j = 0; j < others; j++) {
+          isKnown(bob);
+        }
+        isKnown(alice);
+      }
+      assertThat(signers.hasWideTable(alice.peer)).isEqualTo(others == 3);
+    }
+    assertThat(isKnown(alice)).isTrue();
+    assertThat(signers.confirms(alice.peer, new byte[0], alice.signature)).isFalse();
+  }
+
+  @Test
   void theOneThatWasSilentForLongestGivesWay() {
     List<Signer> known = learn(TABLES_MAX);
     assertThat(known).allMatch(this::isKnown);
