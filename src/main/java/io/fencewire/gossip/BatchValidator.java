@@ -140,6 +140,10 @@ final class BatchValidator {
         now);
   }
 
+  boolean mayValidateAhead(String topic) {
+    return port.hasRoomToVerify() && port.resultWithoutValidator(topic) != null;
+  }
+
   void markSlow(String topic, long now) {
     slowAt.put(topic, now);
   }

@@ -15,6 +15,7 @@ import io.fencewire.peer.Judgement;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
 import io.fencewire.policy.PolicyState;
+import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
@@ -44,9 +45,13 @@ import org.slf4j.LoggerFactory;
  */
 final class GossipAdapter implements GossipPort {
   private static final Logger LOG = LoggerFactory.getLogger(GossipVerticle.class);
-  private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
+  private static final int CORES = Runtime.getRuntime().availableProcessors();
+  private static final int THREADS = Math.max(Math.min(2, CORES), CORES / 2);
 
-  private static final int CHECKS_PER_TASK = 8;
+  private static final int CHECKS_PER_TASK_MIN = 8;
+
+  /** Fetches widen their windows only while fewer checks are open. A live batch waits behind these. */
+  private static final int CHECKS_AHEAD_MAX = 128;
 
   /** The signatures a second that are made on the event loop. They take about a quarter of it. */
   private static final int SIGNATURES_IN_TURN = 6_000;
@@ -74,6 +79,8 @@ final class GossipAdapter implements GossipPort {
   private final LongSupplier wallMillis;
   private final ObjLongConsumer<Runnable> turns;
   private final Runnable onSigningFailure;
+  private int openChecks;
+  private Future<?> lastChecks = Future.succeededFuture();
 
   /** {@code turns} runs an event at once, as a turn of gossip at the given time. */
   GossipAdapter(
@@ -165,23 +172,32 @@ final class GossipAdapter implements GossipPort {
   @Override
   public void verify(Batch batch, Answer<Boolean> answer) {
     unverified.add(new Check(batch, answer));
+    openChecks++;
+  }
+
+  /** An Aleo signature takes milliseconds, so those are never queued ahead. */
+  @Override
+  public boolean hasRoomToVerify() {
+    return openChecks < CHECKS_AHEAD_MAX && identity instanceof Ed25519Identity;
   }
 
   private record Check(Batch batch, Answer<Boolean> answer) {}
 
-  /** Several checks share a task, because a task costs a third of a check. */
+  /** Several checks share a task, because a task costs a third of a check. Results keep their order. */
   private void startChecks() {
-    for (int from = 0; from < unverified.size(); from += CHECKS_PER_TASK) {
-      List<Check> checks = List.copyOf(
-          unverified.subList(from, Math.min(unverified.size(), from + CHECKS_PER_TASK)));
-      workers
-          .executeBlocking(
-              () -> checks.stream().map(check -> isAuthentic(check.batch)).toList(), false)
-          .onComplete(done -> {
-            for (int i = 0; i < checks.size(); i++) {
-              later(checks.get(i).answer, done.succeeded() && done.result().get(i));
-            }
-          });
+    int perTask =
+        Math.max(CHECKS_PER_TASK_MIN, Math.min(openChecks, CHECKS_AHEAD_MAX) / (2 * THREADS));
+    for (int from = 0; from < unverified.size(); from += perTask) {
+      List<Check> checks =
+          List.copyOf(unverified.subList(from, Math.min(unverified.size(), from + perTask)));
+      Future<List<Boolean>> task = workers.executeBlocking(
+          () -> checks.stream().map(check -> isAuthentic(check.batch)).toList(), false);
+      lastChecks = lastChecks.transform(earlier -> task).andThen(done -> {
+        openChecks -= checks.size();
+        for (int i = 0; i < checks.size(); i++) {
+          later(checks.get(i).answer, done.succeeded() && done.result().get(i));
+        }
+      });
     }
     unverified.clear();
   }

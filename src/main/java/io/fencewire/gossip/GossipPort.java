@@ -30,6 +30,11 @@ interface GossipPort {
     verify(batch, answer);
   }
 
+  /** Whether so few checks are open that one more hardly delays those of live batches. */
+  default boolean hasRoomToVerify() {
+    return true;
+  }
+
   /** Whether the event loop has the time for so many signatures. If so, they count against it. */
   boolean maySignInTurn(int signatures, long now);
 

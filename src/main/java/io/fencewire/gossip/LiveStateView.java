@@ -75,9 +75,18 @@ final class LiveStateView implements GossipView, LinkView {
 
   @Override
   public long fetchingFrom(LogId id, long number) {
-    return Math.min(
-        Objects.requireNonNullElse(engine.validation().firstValidating(id, number), RangeSet.NONE),
-        engine.repair().firstOffered(id, number));
+    long validating =
+        Objects.requireNonNullElse(engine.validation().firstValidating(id, number), RangeSet.NONE);
+    // A cursor asks in every turn, and the search for offers steps through all that is being
+    // validated.
+    return validating == number
+        ? number
+        : Math.min(validating, engine.repair().firstOffered(id, number));
+  }
+
+  @Override
+  public boolean mayValidateAhead(String topic) {
+    return validator.mayValidateAhead(topic);
   }
 
   @Override

@@ -12,7 +12,7 @@ import java.util.Map;
  */
 final class SignatureQueue {
   /** Concurrent checks: enough to keep the threads busy, too few to form a second queue. */
-  static final int CHECKED_MAX = 32;
+  static final int CHECKED_MAX = 64;
 
   private final Map<GossipLink, Map<PeerId, ArrayDeque<Runnable>>> waiting = new LinkedHashMap<>();
   private int checked;

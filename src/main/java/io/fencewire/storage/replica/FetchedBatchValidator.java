@@ -11,10 +11,13 @@ import java.util.Objects;
 import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
-/** Validates fetched batches a few at a time, and hands on the results in their order. */
+/** Validates fetched batches in a sliding window, and hands on the results in their order. */
 public final class FetchedBatchValidator {
   /** More would queue up at a slow validator, and time out. */
   private static final int CONCURRENT_MAX = 8;
+
+  /** The window for batches that need only a signature check. It keeps the threads busy. */
+  private static final int AHEAD_MAX = 256;
 
   /** After a failure, the rest is still validated for this long. Else each failure would wait out its retries in turn. */
   private static final long LOOK_AHEAD_MILLIS = 1_000;
@@ -62,13 +65,22 @@ public final class FetchedBatchValidator {
       done.accept(!isAborted && !isLookingAhead);
       return;
     }
-    while (started < Math.min(batches.size(), handled + CONCURRENT_MAX)) {
+    while (started < batches.size() && mayStartNext()) {
       int index = started++;
       gossip.validate(batches.get(index).batch(), from, (judged, validity) -> {
         batches.set(index, new AgedBatch(judged, batches.get(index).age()));
         validated(index, validity);
       });
     }
+  }
+
+  /** The window grows with the batches handled, so a reply of forgeries costs only the first few checks. */
+  private boolean mayStartNext() {
+    int open = started - handled;
+    return open < CONCURRENT_MAX
+        || (open < Math.min(AHEAD_MAX, handled * CONCURRENT_MAX)
+            && !isLookingAhead
+            && gossip.mayValidateAhead(batches.get(started).batch().topic()));
   }
 
   private void validated(int index, Validity validity) {

@@ -99,6 +99,9 @@ public interface GossipView {
    */
   void validate(Batch batch, PeerId from, BiConsumer<Batch, Validity> result);
 
+  /** Whether a topic has no validator, and the signature threads have room for another batch. */
+  boolean mayValidateAhead(String topic);
+
   /** Whether the validator of a topic has been slow lately. */
   default boolean hasSlowValidator(String topic) {
     return false;

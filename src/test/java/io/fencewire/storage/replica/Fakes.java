@@ -80,7 +80,7 @@ public final class Fakes {
         arguments -> behind.contains((PeerId) arguments[0])));
   }
 
-  private static GossipView gossip(Map<String, Function<Object[], Object>> methods) {
+  static GossipView gossip(Map<String, Function<Object[], Object>> methods) {
     GossipView plain = of(GossipView.class);
     return (GossipView) Proxy.newProxyInstance(
         GossipView.class.getClassLoader(),
