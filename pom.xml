@@ -39,6 +39,7 @@
     <slf4j.version>2.0.20</slf4j.version>
     <logback.version>1.6.10</logback.version>
     <bouncycastle.version>1.87</bouncycastle.version>
+    <corretto.version>2.5.0</corretto.version>
     <jspecify.version>1.0.0</jspecify.version>
     <micrometer.version>1.18.1</micrometer.version>
     <hazelcast.version>5.7.0</hazelcast.version>
@@ -469,7 +470,19 @@
           <classpathDependencyExcludes>
             <exclude>com.fasterxml.jackson.core:jackson-databind</exclude>
           </classpathDependencyExcludes>
+          <systemPropertyVariables>
+            <corretto.jar>${settings.localRepository}/software/amazon/cryptools/AmazonCorrettoCryptoProvider/${corretto.version}/AmazonCorrettoCryptoProvider-${corretto.version}-linux-x86_64.jar</corretto.jar>
+          </systemPropertyVariables>
         </configuration>
+        <dependencies>
+          <dependency>
+            <!-- Only downloaded, for CorrettoAcceleratorTest. On the class path every node would load it. -->
+            <groupId>software.amazon.cryptools</groupId>
+            <artifactId>AmazonCorrettoCryptoProvider</artifactId>
+            <version>${corretto.version}</version>
+            <classifier>linux-x86_64</classifier>
+          </dependency>
+        </dependencies>
       </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>

@@ -30,6 +30,7 @@ import io.fencewire.peer.Role;
 import io.fencewire.peer.ServerId;
 import io.fencewire.policy.HubRole;
 import io.fencewire.policy.Invitation;
+import io.fencewire.protocol.identity.CorrettoAccelerator;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.KeyFile;
 import io.fencewire.protocol.identity.SigningIdentity;
@@ -254,6 +255,7 @@ public final class NodeVerticle extends VerticleBase {
     boolean hasKeyFile = identity == null;
     return identity(given).compose(known -> {
       identity = known;
+      CorrettoAccelerator.loadLater(vertx);
       made.identity(known.peerId());
       return join(given, known, hasKeyFile)
           .map(this::checked)

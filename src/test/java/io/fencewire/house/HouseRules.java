@@ -130,6 +130,7 @@ final class HouseRules {
       "io.fencewire.server.flight.FlightParser",
       "io.fencewire.server.flight.FlightFile",
       "io.fencewire.server.flight.FlightDumpDirectory",
+      "io.fencewire.protocol.identity.CorrettoAccelerator",
       "io.fencewire.protocol.identity.KeyFile",
       "io.fencewire.protocol.identity.MemberMarker",
       "io.fencewire.MembershipCheck",

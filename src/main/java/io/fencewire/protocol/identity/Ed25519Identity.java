@@ -23,10 +23,13 @@ public final class Ed25519Identity implements SigningIdentity {
   /** For all nodes of the JVM: most of their messages are by the same authors. */
   private static final SignatureVerifierCache FREQUENT_SIGNERS = new SignatureVerifierCache();
 
+  private static volatile @Nullable Ed25519Accelerator accelerator;
+
   private final byte[] seed;
   private final byte[] publicKey = new byte[Ed25519.PUBLIC_KEY_SIZE];
   private final PeerId peerId;
   private final Map<PeerId, PublicPoint> points = new BoundedMap<>(POINTS_MAX, true);
+  private volatile Ed25519Accelerator.@Nullable Signer fastSigner;
 
   private Ed25519Identity(byte[] seed) {
     this.seed = seed;
@@ -47,6 +50,11 @@ public final class Ed25519Identity implements SigningIdentity {
     return new Ed25519Identity(seed.clone());
   }
 
+  /** Sets the accelerator for all identities of the JVM. */
+  static void accelerate(@Nullable Ed25519Accelerator loaded) {
+    accelerator = loaded;
+  }
+
   /** A copy of the private half, for TLS in this room. */
   byte[] seed() {
     return seed.clone();
@@ -59,9 +67,25 @@ public final class Ed25519Identity implements SigningIdentity {
 
   @Override
   public Bytes sign(byte[] message) {
-    byte[] signature = new byte[Ed25519.SIGNATURE_SIZE];
-    Ed25519.sign(seed, 0, publicKey, 0, message, 0, message.length, signature, 0);
+    byte[] signature = signFast(message);
+    if (signature == null) {
+      signature = new byte[Ed25519.SIGNATURE_SIZE];
+      Ed25519.sign(seed, 0, publicKey, 0, message, 0, message.length, signature, 0);
+    }
     return Bytes.wrap(signature);
+  }
+
+  private byte @Nullable [] signFast(byte[] message) {
+    Ed25519Accelerator fast = accelerator;
+    if (fast == null) {
+      return null;
+    }
+    Ed25519Accelerator.Signer signer = fastSigner;
+    if (signer == null) {
+      signer = fast.signer(seed);
+      fastSigner = signer;
+    }
+    return signer.sign(message);
   }
 
   /**
@@ -79,7 +103,12 @@ public final class Ed25519Identity implements SigningIdentity {
       return true;
     }
     PublicPoint point = point(signer);
-    if (point == null || !Ed25519.verify(signed, 0, point, message, 0, message.length)) {
+    if (point == null) { // before the accelerator, which takes keys of any order
+      return false;
+    }
+    Ed25519Accelerator fast = accelerator;
+    boolean isConfirmed = fast != null && fast.confirms(signer.toBytes(), message, signed);
+    if (!isConfirmed && !Ed25519.verify(signed, 0, point, message, 0, message.length)) {
       return false;
     }
     if (!signer.equals(peerId)) { // ours are checked by a node that warms up, and hardly after that

@@ -3,7 +3,9 @@ package io.fencewire.protocol.identity.ed25519;
 import java.math.BigInteger;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Random;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 import org.bouncycastle.util.BigIntegers;
@@ -60,6 +62,58 @@ public final class OddSigner {
     return times(BASE, secret)
         .plus(times(OF_ORDER_8, BigInteger.valueOf(timesOfOrder8)))
         .encode();
+  }
+
+  /** A signature, and whether every node must accept it. */
+  @SuppressWarnings("ArrayRecordComponent") // never compared
+  public record EdgeCase(String name, byte[] key, byte[] signature, boolean isValid) {}
+
+  /** Signatures on which verifiers are known to differ. Each satisfies the equation with the cofactor. */
+  public List<EdgeCase> edgeCases(byte[] message) {
+    List<EdgeCase> all = new ArrayList<>();
+    List<Part> keys = parts(secret);
+    for (Part r : parts(new BigInteger(252, random))) {
+      for (Part a : keys) {
+        BigInteger hash = number(sha512(bytes(r.encoded), bytes(a.encoded), message));
+        BigInteger s = hash.multiply(a.factor).add(r.factor).mod(ORDER);
+        boolean isOurs = a.encoded.equals(number(key));
+        for (int excess = 0; excess < (isOurs ? 15 : 1); excess++) {
+          all.add(new EdgeCase(
+              "key " + a.name + ", R " + r.name + ", S + " + excess + "L",
+              bytes(a.encoded),
+              org.bouncycastle.util.Arrays.concatenate(bytes(r.encoded), bytes(s)),
+              isOurs && r.isCanonical && excess == 0));
+          s = s.add(ORDER);
+        }
+      }
+    }
+    return all;
+  }
+
+  /** A key or an R: the factor times the base point, plus a point of small order. */
+  private record Part(String name, BigInteger encoded, BigInteger factor, boolean isCanonical) {}
+
+  /** All eight points for this factor, and all 14 encodings of the points of small order. */
+  private static List<Part> parts(BigInteger factor) {
+    List<Part> all = new ArrayList<>();
+    Ed25519Point prime = times(BASE, factor);
+    for (int i = 0; i < 8; i++) {
+      Ed25519Point small = times(OF_ORDER_8, BigInteger.valueOf(i));
+      all.add(new Part("nB + " + i + "T", number(prime.plus(small).encode()), factor, true));
+      BigInteger canonical = number(small.encode());
+      // x = 0 may have either sign, and y < 19 may have p added.
+      for (BigInteger signed :
+          i % 4 == 0 ? List.of(canonical, canonical.setBit(255)) : List.of(canonical)) {
+        boolean isCanonical = signed.equals(canonical);
+        String name = i + (isCanonical ? "T" : "T with x = -0");
+        all.add(new Part(name, signed, BigInteger.ZERO, isCanonical));
+        if (signed.clearBit(255).bitLength() <= 1) {
+          all.add(new Part(
+              name + " as y + p", signed.add(FieldElement.MODULUS), BigInteger.ZERO, false));
+        }
+      }
+    }
+    return all;
   }
 
   /** One addition or two for each bit: slow, and easy to believe. */
