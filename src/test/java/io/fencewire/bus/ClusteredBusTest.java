@@ -98,7 +98,7 @@ class ClusteredBusTest {
     listen(other, "answered by a newer one", message -> message.reply(ANSWER, RECORD));
     Future<Answer> answer = one.eventBus()
         .request("answered by a newer one", "?")
-        .map(reply -> gate.open(reply, "answered by a newer one", Answer.class));
+        .map(reply -> gate.open(reply::body, "answered by a newer one", Answer.class));
     assertThatThrownBy(() -> await(answer)).hasMessageContaining("version 4");
   }
 
