@@ -39,7 +39,7 @@ public final class FleetAgent {
   private static final long INTERVAL_MILLIS = 10_000;
 
   private final Vertx vertx =
-      Vertx.vertx(new VertxOptions().setBlockedThreadCheckInterval(3_600_000));
+      Vertx.vertx(new VertxOptions().setEventLoopPoolSize(4).setBlockedThreadCheckInterval(3_600_000));
   private final List<Node> nodes = new CopyOnWriteArrayList<>();
   private final Map<String, Long> counts = new ConcurrentHashMap<>();
   private final Queue<Long> millis = new ConcurrentLinkedQueue<>();

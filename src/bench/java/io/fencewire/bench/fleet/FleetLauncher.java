@@ -20,8 +20,17 @@ final class FleetLauncher {
   private static final int PORT = 4130;
   private static final int ADMIN_PORT = 4180;
   private static final int START_SECONDS = 1_800;
-  private static final String QUICK_JIT = "-XX:TieredStopAtLevel=1";
-  private static final String HUB_FLAGS = "-Xmx1g " + FleetSettings.text("HUB_FLAGS", QUICK_JIT);
+  private static final String CLASS_PATH = System.getProperty("java.class.path");
+  private static final String TOOL_FLAGS =
+      "-XX:+UseSerialGC -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote";
+  private static final String QUICK_FLAGS = TOOL_FLAGS + " -XX:TieredStopAtLevel=1";
+
+  /**
+   * The nodes of a JVM share their handshake threads and a limit on dials, which real devices don't.
+   * Both grow with the number of processors. Handshakes also need the full JIT.
+   */
+  private static final String EDGE_FLAGS = TOOL_FLAGS + " -XX:CICompilerCount=2 -XX:ActiveProcessorCount="
+      + Math.max(8, Runtime.getRuntime().availableProcessors()) + " " + FleetSettings.text("EDGE_FLAGS", "");
 
   static final boolean HAS_INGRESS = FleetSettings.isSet("INGRESS");
 
@@ -53,18 +62,22 @@ final class FleetLauncher {
     process.stop();
   }
 
-  private static List<String> java(String flags, Class<?> main, String... arguments) {
-    List<String> command = new ArrayList<>(List.of(
-        "java",
-        "-XX:+UseSerialGC",
-        "-XX:MarkSweepDeadRatio=0",
-        "-XX:-UsePerfData",
-        "-XX:+UnlockDiagnosticVMOptions",
-        "-XX:-BytecodeVerificationRemote",
-        "-XX:-UseDynamicNumberOfCompilerThreads",
-        "-cp",
-        System.getProperty("java.class.path")));
-    command.addAll(List.of(flags.split("\\s+")));
+  private static List<String> words(String text) {
+    return Stream.of(text.split("\\s+")).filter(word -> !word.isEmpty()).toList();
+  }
+
+  /** The script has set the variables from the hub's systemd unit, unless the caller has. */
+  private static List<String> hubJava(Class<?> main, String... arguments) {
+    List<String> command = new ArrayList<>(words("env " + FleetSettings.text("HUB_ENV", "")));
+    String jar = FleetSettings.isSet("HUB_JAR") ? ":" + FleetSettings.text("HUB_JAR", "") : "";
+    command.addAll(java("-Xlog:gc " + FleetSettings.text("HUB_FLAGS", ""), CLASS_PATH + jar, main, arguments));
+    return command;
+  }
+
+  private static List<String> java(String flags, String classPath, Class<?> main, String... arguments) {
+    List<String> command = new ArrayList<>(
+        List.of("java", "-XX:MarkSweepDeadRatio=0", "-XX:-UsePerfData", "-cp", classPath));
+    command.addAll(words(flags));
     if (HAS_INGRESS) {
       command.addAll(List.of(
           "-Djavax.net.ssl.trustStore=trust.p12", "-Djavax.net.ssl.trustStorePassword=throwaway"));
@@ -90,21 +103,22 @@ final class FleetLauncher {
   }
 
   FleetProcess startAgent(String name, String heap) throws IOException {
+    String flags = name.equals("edges") ? EDGE_FLAGS + " -Xms" + heap : QUICK_FLAGS;
     return start(
         name,
         nice(
             settings.isNats()
                 ? List.of(settings.tools() + "/clients")
-                : java(QUICK_JIT + " -Xmx" + heap, FleetAgent.class)));
+                : java(flags + " -Xmx" + heap, CLASS_PATH, FleetAgent.class)));
   }
 
   FleetProcess startAgentAsHub(String name) throws IOException {
-    return start(name, java(HUB_FLAGS, FleetAgent.class));
+    return start(name, hubJava(FleetAgent.class));
   }
 
   void writeHistory(String name) throws IOException {
     System.err.print(output(nice(java(
-        QUICK_JIT + " -Xmx1g",
+        QUICK_FLAGS + " -Xmx1g", CLASS_PATH,
         HistoryWriter.class,
         JsonObject.of("gossip", storage(name, false)).encode(),
         settings.mode(),
@@ -178,8 +192,7 @@ final class FleetLauncher {
     return listening(
         start(
             name,
-            java(
-                HUB_FLAGS,
+            hubJava(
                 CommandServer.class,
                 "-conf=" + file,
                 "--startup-timeout-seconds=" + START_SECONDS)),
