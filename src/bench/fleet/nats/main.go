@@ -25,6 +25,7 @@ var (
 	clients []jetstream.JetStream
 	table   jetstream.KeyValue
 	rest    chan bool
+	idle    = make(chan jetstream.JetStream, 1<<16)
 	body    = make([]byte, 100)
 	ctx     = context.Background()
 )
@@ -75,6 +76,27 @@ func publish(client jetstream.JetStream) error {
 	return err
 }
 
+// Idle authors take turns. A message that is due while none is idle is left out.
+func offer(perSecond int64, rest chan bool) {
+	begun, offered := time.Now(), int64(0)
+	for {
+		select {
+		case <-rest:
+			return
+		case <-time.After(time.Millisecond):
+		}
+		total := time.Since(begun).Microseconds() * perSecond / 1e6
+		for range min(int64(len(idle)), total-offered) {
+			client := <-idle
+			go func() {
+				track("copied", func() error { return publish(client) })
+				idle <- client
+			}()
+		}
+		offered = total
+	}
+}
+
 func run(words []string) any {
 	switch words[0] {
 	case "node":
@@ -93,6 +115,17 @@ func run(words []string) any {
 		read(client, "cmd", "cmd."+words[1], "d"+words[1], "commands")
 		must(client.Conn().Subscribe("ping."+words[1], func(request *nats.Msg) { request.Respond(request.Data) }))
 		return words[1]
+	case "author":
+		idle <- connect(words[1])
+		count("started")
+	case "rate":
+		if rest != nil {
+			close(rest)
+		}
+		rest = make(chan bool)
+		go offer(int64(must(strconv.Atoi(words[1]))), rest)
+	case "stored":
+		return must(connect("{}").Stream(ctx, "orders")).CachedInfo().State.Msgs
 	case "read":
 		read(clients[0], "orders", "orders", words[1], "read")
 	case "prices":

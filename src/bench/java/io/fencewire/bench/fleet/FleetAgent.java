@@ -14,6 +14,7 @@ import io.fencewire.api.Reading;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleRights;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -24,11 +25,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -38,12 +41,17 @@ public final class FleetAgent {
   private static final Buffer BODY = Buffer.buffer(new byte[100]);
   private static final long INTERVAL_MILLIS = 10_000;
 
-  private final Vertx vertx =
-      Vertx.vertx(new VertxOptions().setEventLoopPoolSize(4).setBlockedThreadCheckInterval(3_600_000));
+  private final Vertx vertx = Vertx.vertx(
+      new VertxOptions().setEventLoopPoolSize(4).setBlockedThreadCheckInterval(3_600_000));
   private final List<Node> nodes = new CopyOnWriteArrayList<>();
   private final Map<String, Long> counts = new ConcurrentHashMap<>();
   private final Queue<Long> millis = new ConcurrentLinkedQueue<>();
   private final List<Long> timers = new ArrayList<>();
+
+  /** The authors that have no message in flight. */
+  private final Queue<Author> idle = new ConcurrentLinkedQueue<>();
+
+  private record Author(Context context, Node node) {}
 
   private FleetAgent() {}
 
@@ -86,6 +94,12 @@ public final class FleetAgent {
         vertx
             .deployVerticle(context -> device(words[1], words[2]))
             .onComplete(id -> count("started"), problem -> fail("started", problem));
+      case "author" ->
+        vertx
+            .deployVerticle(context -> start(words[1])
+                .compose(node -> order(node).map(copied -> idle.add(new Author(context, node)))))
+            .onComplete(id -> count("started"), problem -> fail("started", problem));
+      case "rate" -> setRate(Long.parseLong(words[1]));
       case "read" -> read(words[1], words.length > 2);
       case "seek" ->
         first()
@@ -108,10 +122,7 @@ public final class FleetAgent {
             1 + INTERVAL_MILLIS * timers.size() / nodes.size(),
             INTERVAL_MILLIS,
             id -> order(node))));
-      case "rest" -> {
-        timers.forEach(vertx::cancelTimer);
-        timers.clear();
-      }
+      case "rest" -> rest();
       case "flush" ->
         nodes.forEach(
             node -> order(node, "flushed", new PublishOptions().setTimeout(Duration.ofMinutes(5))));
@@ -142,10 +153,10 @@ public final class FleetAgent {
   }
 
   /** Counts a call and its result, and records the time of a success. */
-  private void track(String name, Supplier<Future<?>> call) {
+  private Future<?> track(String name, Supplier<Future<?>> call) {
     long begun = System.nanoTime();
     count(name + "_sent");
-    call.get().onFailure(problem -> fail(name, problem)).onSuccess(done -> {
+    return call.get().onFailure(problem -> fail(name, problem)).onSuccess(done -> {
       millis.add((System.nanoTime() - begun) / 1_000_000);
       count(name);
     });
@@ -205,12 +216,32 @@ public final class FleetAgent {
     first().publish(topic, body).onFailure(problem -> fail("publish", problem));
   }
 
-  private void order(Node node) {
-    order(node, "copied", new PublishOptions().setCopies(1));
+  private void rest() {
+    timers.forEach(vertx::cancelTimer);
+    timers.clear();
   }
 
-  private void order(Node node, String counter, PublishOptions options) {
-    track(counter, () -> node.network().publish("orders", BODY, options));
+  /** Idle authors take turns. A message that is due while none is idle is left out. */
+  private void setRate(long perSecond) {
+    rest();
+    long begun = System.nanoTime();
+    AtomicLong offered = new AtomicLong();
+    timers.add(vertx.setPeriodic(1, id -> {
+      long total = (System.nanoTime() - begun) / 1_000 * perSecond / 1_000_000;
+      Stream.generate(idle::poll)
+          .limit(Math.min(idle.size(), total - offered.getAndSet(total)))
+          .filter(Objects::nonNull)
+          .forEach(author -> author.context.runOnContext(
+              turn -> order(author.node).onComplete(counted -> idle.add(author))));
+    }));
+  }
+
+  private Future<?> order(Node node) {
+    return order(node, "copied", new PublishOptions().setCopies(1));
+  }
+
+  private Future<?> order(Node node, String counter, PublishOptions options) {
+    return track(counter, () -> node.network().publish("orders", BODY, options));
   }
 
   private void close() {

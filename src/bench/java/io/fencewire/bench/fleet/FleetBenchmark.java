@@ -21,7 +21,7 @@ public final class FleetBenchmark {
     driver.setDaemon(true);
     driver.start();
     try {
-      task.get(FleetSettings.number("LIMIT", 225), TimeUnit.SECONDS);
+      task.get(FleetSettings.number("LIMIT", settings.isCapacity() ? 400 : 225), TimeUnit.SECONDS);
     } catch (TimeoutException late) {
       driver.interrupt(); // it still prints the open measure
       driver.join(GRACE_MILLIS);
@@ -38,6 +38,7 @@ public final class FleetBenchmark {
       case "age" -> new HistoryModes(settings, launcher, meter).age();
       case "runs" -> new HistoryModes(settings, launcher, meter).runs();
       case "store" -> new HistoryModes(settings, launcher, meter).store();
+      case "capacity", "nats-capacity" -> new CapacityMode(settings, launcher, meter).run();
       default -> new FleetPhases(settings, launcher, meter).run();
     }
   }

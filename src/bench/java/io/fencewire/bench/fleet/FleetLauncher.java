@@ -29,8 +29,10 @@ final class FleetLauncher {
    * The nodes of a JVM share their handshake threads and a limit on dials, which real devices don't.
    * Both grow with the number of processors. Handshakes also need the full JIT.
    */
-  private static final String EDGE_FLAGS = TOOL_FLAGS + " -XX:CICompilerCount=2 -XX:ActiveProcessorCount="
-      + Math.max(8, Runtime.getRuntime().availableProcessors()) + " " + FleetSettings.text("EDGE_FLAGS", "");
+  private static final String EDGE_FLAGS =
+      TOOL_FLAGS + " -XX:CICompilerCount=2 -XX:ActiveProcessorCount="
+          + Math.max(8, Runtime.getRuntime().availableProcessors()) + " "
+          + FleetSettings.text("EDGE_FLAGS", "");
 
   static final boolean HAS_INGRESS = FleetSettings.isSet("INGRESS");
 
@@ -70,11 +72,13 @@ final class FleetLauncher {
   private static List<String> hubJava(Class<?> main, String... arguments) {
     List<String> command = new ArrayList<>(words("env " + FleetSettings.text("HUB_ENV", "")));
     String jar = FleetSettings.isSet("HUB_JAR") ? ":" + FleetSettings.text("HUB_JAR", "") : "";
-    command.addAll(java("-Xlog:gc " + FleetSettings.text("HUB_FLAGS", ""), CLASS_PATH + jar, main, arguments));
+    command.addAll(
+        java("-Xlog:gc " + FleetSettings.text("HUB_FLAGS", ""), CLASS_PATH + jar, main, arguments));
     return command;
   }
 
-  private static List<String> java(String flags, String classPath, Class<?> main, String... arguments) {
+  private static List<String> java(
+      String flags, String classPath, Class<?> main, String... arguments) {
     List<String> command = new ArrayList<>(
         List.of("java", "-XX:MarkSweepDeadRatio=0", "-XX:-UsePerfData", "-cp", classPath));
     command.addAll(words(flags));
@@ -118,7 +122,8 @@ final class FleetLauncher {
 
   void writeHistory(String name) throws IOException {
     System.err.print(output(nice(java(
-        QUICK_FLAGS + " -Xmx1g", CLASS_PATH,
+        QUICK_FLAGS + " -Xmx1g",
+        CLASS_PATH,
         HistoryWriter.class,
         JsonObject.of("gossip", storage(name, false)).encode(),
         settings.mode(),
@@ -167,12 +172,15 @@ final class FleetLauncher {
           start(
               name,
               List.of(
+                  "env",
+                  "GODEBUG=gctrace=1",
                   FleetSettings.text("NATS_SERVER", settings.tools() + "/nats-server"),
                   "-c",
                   "nats.conf")),
           PORT);
     }
-    int edges = Set.of("size", "evicted").contains(settings.mode()) ? settings.size() : 0;
+    int edges =
+        Set.of("size", "evicted", "capacity").contains(settings.mode()) ? settings.size() : 0;
     JsonObject keys = node(name, invitation)
         .put("node", "hub")
         .put("listen", JsonObject.of("host", "0.0.0.0", "port", PORT + index))

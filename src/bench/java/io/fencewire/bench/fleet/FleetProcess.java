@@ -32,7 +32,11 @@ final class FleetProcess {
         .start();
   }
 
-  private Path log() {
+  long pid() {
+    return process.pid();
+  }
+
+  Path log() {
     return Path.of(name + ".log");
   }
 
@@ -106,6 +110,10 @@ final class FleetProcess {
   long rssKib() throws IOException {
     return FleetMeter.sum(
         "VmRSS:\\s*(\\d+)", Files.readString(Path.of("/proc/" + process.pid() + "/status")));
+  }
+
+  void kill() throws InterruptedException {
+    process.destroyForcibly().waitFor();
   }
 
   void stop() throws InterruptedException {

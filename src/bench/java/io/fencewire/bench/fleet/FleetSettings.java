@@ -19,6 +19,10 @@ record FleetSettings(String tools, String mode, int size) {
   }
 
   boolean isNats() {
-    return mode.equals("nats");
+    return mode.startsWith("nats");
+  }
+
+  boolean isCapacity() {
+    return mode.endsWith("capacity");
   }
 }
