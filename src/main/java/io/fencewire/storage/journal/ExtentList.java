@@ -1,5 +1,6 @@
 package io.fencewire.storage.journal;
 
+import io.fencewire.common.RangeSet;
 import java.util.AbstractList;
 import java.util.Arrays;
 import java.util.Objects;
@@ -23,6 +24,9 @@ final class ExtentList extends AbstractList<SegmentBatchRange> {
   private byte[] rows = {};
   private int size;
 
+  /** So many rows at the start are known to have consecutive messages. */
+  private int consecutive;
+
   /** Byte n is the offset of column n in a row. The byte after those is the length of a row. */
   private long layout;
 
@@ -43,7 +47,7 @@ final class ExtentList extends AbstractList<SegmentBatchRange> {
         read(index, FROM),
         (int) read(index, COUNT),
         (int) read(index, SLOT),
-        read(index, NEXT_MESSAGE) - read(index, MESSAGES),
+        firstMessage(index),
         read(index, NEXT_MESSAGE),
         read(index, OLDEST) + baseTime,
         read(index, MAX_ORDER) + baseOrder);
@@ -59,6 +63,34 @@ final class ExtentList extends AbstractList<SegmentBatchRange> {
 
   long to(int index) {
     return read(index, FROM) + read(index, COUNT) - 1;
+  }
+
+  /** The numbers of all messages. Each acknowledgement needs them, and a log may be in hundreds of segments. */
+  RangeSet messages() {
+    while (consecutive < size
+        && hasMessages(consecutive)
+        && (consecutive == 0 || firstMessage(consecutive) == read(consecutive - 1, NEXT_MESSAGE))) {
+      consecutive++;
+    }
+    RangeSet numbers = new RangeSet();
+    if (consecutive > 0) {
+      numbers.add(firstMessage(0), read(consecutive - 1, NEXT_MESSAGE) - 1);
+    }
+    for (int i = consecutive; i < size; i++) {
+      if (hasMessages(i)) {
+        numbers.add(firstMessage(i), read(i, NEXT_MESSAGE) - 1);
+      }
+    }
+    return numbers;
+  }
+
+  private long firstMessage(int index) {
+    return read(index, NEXT_MESSAGE) - read(index, MESSAGES);
+  }
+
+  private boolean hasMessages(int index) {
+    long first = firstMessage(index);
+    return first > 0 && first < read(index, NEXT_MESSAGE);
   }
 
   @Override
@@ -110,9 +142,11 @@ final class ExtentList extends AbstractList<SegmentBatchRange> {
   private void truncate(int newSize) {
     Arrays.fill(segments, newSize, size, null);
     size = newSize;
+    consecutive = Math.min(consecutive, size);
   }
 
   private void move(int from, int to, int count) {
+    consecutive = Math.min(consecutive, Math.min(from, to));
     int length = offset(layout, COLUMNS);
     System.arraycopy(segments, from, segments, to, count);
     System.arraycopy(rows, from * length, rows, to * length, count * length);

@@ -204,12 +204,7 @@ final class LogLocations {
 
   /** The numbers of the messages in segments, and optionally of those in the write queue. */
   RangeSet messages(boolean withQueued) {
-    RangeSet numbers = new RangeSet();
-    for (SegmentBatchRange extent : extents) {
-      if (extent.firstMessage() > 0 && extent.firstMessage() < extent.nextMessage()) {
-        numbers.add(extent.firstMessage(), extent.nextMessage() - 1);
-      }
-    }
+    RangeSet numbers = extents.messages();
     if (withQueued && queued != null) {
       for (QueuedRecord record : queued.values()) {
         Batch batch = Objects.requireNonNull(record.batch);

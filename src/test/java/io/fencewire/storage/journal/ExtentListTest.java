@@ -2,6 +2,7 @@ package io.fencewire.storage.journal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.common.RangeSet;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -10,6 +11,34 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class ExtentListTest {
+  @Test
+  void theMessageNumbersFollowEveryInsertAndRemoval() {
+    Random random = new Random(1);
+    ExtentList packed = new ExtentList();
+    for (int step = 0; step < 5_000; step++) {
+      int number = random.nextInt(6);
+      int index = (int) packed.stream().filter(one -> one.from() < number).count();
+      if (index == packed.size() || packed.from(index) != number) {
+        SegmentInfo segment = new SegmentInfo(number, SegmentKind.WANTED);
+        long first = 1 + 2L * number;
+        packed.add(
+            index,
+            new SegmentBatchRange(segment, number, 1, 0, first, first + random.nextInt(4), 0, 0));
+      } else if (random.nextBoolean()) {
+        packed.remove(index);
+      } else {
+        packed.removeSegments(segment -> segment.number == number);
+      }
+      RangeSet numbers = packed.messages();
+      for (int message : IntStream.range(0, 16).toArray()) {
+        assertThat(numbers.has(message))
+            .as("message %d after step %d", message, step)
+            .isEqualTo(packed.stream()
+                .anyMatch(one -> one.firstMessage() <= message && message < one.nextMessage()));
+      }
+    }
+  }
+
   @Test
   void valuesOfEveryWidthAndSignSurviveInsertsAndRemovals() {
     List<SegmentInfo> segments = IntStream.range(0, 5)
