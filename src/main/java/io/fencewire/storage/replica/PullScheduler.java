@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
@@ -54,7 +55,10 @@ public final class PullScheduler {
   private final TaskScheduler.Task task;
   private final TaskScheduler.Task retry;
   private final GatewayStallDetector gateway;
-  private final Map<Lane, SourceQueue> sources = new LinkedHashMap<>();
+  private final Map<Lane, SourceQueue> sources = new HashMap<>();
+  // The sources that may have queued logs or pulls, the oldest first. Most of a fleet has neither.
+  private final Set<SourceQueue> active =
+      new TreeSet<>(Comparator.comparingLong(one -> one.createdTick));
 
   // The logs that are being pulled, and their sources.
   private final Map<LogIndex, SourceQueue> inFlight = new HashMap<>();
@@ -78,12 +82,18 @@ public final class PullScheduler {
     private final ReplicaState replica;
     private final PullPipeline pipeline;
     private final boolean isSlow;
+    private final long createdTick;
 
-    private SourceQueue(Lane lane, long cacheBytes) {
+    private SourceQueue(Lane lane, long cacheBytes, long createdTick) {
+      this.createdTick = createdTick;
       replica = lane.replica;
       isSlow = lane.isSlow;
       pipeline = new PullPipeline(
           replica, isSlow ? Math.min(cacheBytes, SyncMessage.PULL_BYTES / 2) : cacheBytes);
+    }
+
+    private boolean hasQueuedLogs() {
+      return !demanded.isEmpty() || !background.isEmpty();
     }
   }
 
@@ -110,6 +120,7 @@ public final class PullScheduler {
     this.gossip = gossip;
     this.port = port;
     this.cacheBytes = cacheBytes;
+    replicas.onChange(() -> sources.keySet().removeIf(lane -> lane.replica.isRemoved()));
     this.task = replicas.onChange(this::run);
     this.retry = clock.task(this::retry);
     this.gateway = new GatewayStallDetector(clock);
@@ -201,8 +212,11 @@ public final class PullScheduler {
   }
 
   private SourceQueue queue(LogIndex log, ReplicaState replica) {
-    return sources.computeIfAbsent(
-        new Lane(replica, isSlow(log, replica)), lane -> new SourceQueue(lane, cacheBytes));
+    SourceQueue source = sources.computeIfAbsent(
+        new Lane(replica, isSlow(log, replica)),
+        lane -> new SourceQueue(lane, cacheBytes, clock.tick()));
+    active.add(source);
+    return source;
   }
 
   private boolean isSlow(LogIndex log, ReplicaState replica) {
@@ -230,14 +244,15 @@ public final class PullScheduler {
 
   /** The best source chooses first: reachable, trusted, connected, fast. */
   private void run() {
-    sources.keySet().removeIf(lane -> lane.replica.isRemoved());
-    sources.values().stream()
+    active.removeIf(
+        one -> one.replica.isRemoved() || (!one.hasQueuedLogs() && one.pipeline.isEmpty()));
+    active.stream()
         .filter(this::isStalled)
         .flatMap(one -> release(one).stream())
         .toList()
         .forEach(this::requeue);
-    List<SourceQueue> idle = sources.values().stream()
-        .filter(one -> !one.demanded.isEmpty() || !one.background.isEmpty())
+    List<SourceQueue> idle = active.stream()
+        .filter(SourceQueue::hasQueuedLogs)
         .filter(one -> replicas.mayAsk(one.replica) && !isStalled(one))
         .sorted(BEST_FIRST)
         .toList();
@@ -249,7 +264,7 @@ public final class PullScheduler {
         pull(source, false);
       }
     }
-    sources.values().stream()
+    active.stream()
         .filter(one -> !isStalled(one))
         .forEach(one -> task.at(one.pipeline.overdueAt()));
   }
@@ -265,7 +280,7 @@ public final class PullScheduler {
   }
 
   private long bytesInFlight() {
-    return sources.values().stream()
+    return active.stream()
         .filter(one -> !isStalled(one))
         .mapToLong(one -> one.pipeline.bytesInFlight())
         .sum();
