@@ -95,6 +95,11 @@ final class LiveStateView implements GossipView, LinkView {
   }
 
   @Override
+  public boolean isVerifying(PeerId sender, LogId id, long number) {
+    return engine.validation().isVerifying(sender, id, number);
+  }
+
+  @Override
   public boolean isPending(LogId id, long number) {
     LogState log = logs.get(id);
     return (log == null || !log.isSettled(number))

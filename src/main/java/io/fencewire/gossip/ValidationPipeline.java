@@ -88,6 +88,7 @@ final class ValidationPipeline {
     // credit.
     private long backoffNanos;
 
+    private boolean isVerified;
     private boolean isAtValidator;
     private long askedAt;
     private @Nullable TopicBudget budget;
@@ -213,6 +214,7 @@ final class ValidationPipeline {
   }
 
   private void validate(Candidate candidate, Arrivals arrivals, long now) {
+    candidate.isVerified = true;
     if (isDenied(candidate, arrivals, now)) {
       return;
     }
@@ -408,6 +410,12 @@ final class ValidationPipeline {
   /** Whether a batch of this log and number is being validated. */
   boolean isValidating(LogId log, long number) {
     return candidates.containsKey(new BatchId(log, number));
+  }
+
+  /** Whether such a batch from this peer waits for its signature check. */
+  boolean isVerifying(PeerId sender, LogId log, long number) {
+    return candidates.getOrDefault(new BatchId(log, number), List.of()).stream()
+        .anyMatch(one -> !one.isVerified && sender.equals(one.first().peer()));
   }
 
   /** The number of the first batch from this one on that is being validated, or null. */

@@ -3,6 +3,7 @@ package io.fencewire.gossip;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.bus.message.SyncMessage.AckRequest;
+import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.ChangeNotice;
 import io.fencewire.bus.message.SyncMessage.ConfiguredPeers;
@@ -43,6 +44,20 @@ class EdgeLinkTest {
     assertThat(hub.sync.requests).isEmpty();
     assertThat(till.sync.requests).hasSize(5).allMatch(one -> one.request() instanceof AckRequest);
     assertThat(till.sync.unmirrored.own()).isEmpty();
+  }
+
+  @Test
+  void aHubThatIsBehindWithSignaturesAsksForNothing() {
+    connect();
+    hub.judgingNanos = 8_000_000_000L;
+    till.publish("orders", "second");
+    world.run(100);
+    AwaitCopies flush = new AwaitCopies(null, "orders", 1, List.of(hub.id), 20_000, true);
+    till.turn(() -> till.replication().handle(flush, reply -> {}));
+    world.run(7_000);
+
+    assertThat(orders.texts).containsExactly("first");
+    assertThat(hub.sync.requests).isEmpty();
   }
 
   @Test

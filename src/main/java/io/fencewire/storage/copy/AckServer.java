@@ -128,7 +128,9 @@ public final class AckServer {
         port.fsync(this::finish);
       } else if (isAnswering) {
         finish();
-        if (!hasNews && mayGetMore) {
+        if (!hasNews
+            && mayGetMore
+            && !request.logs().stream().allMatch(AckServer.this::isArriving)) {
           onStall.accept(from);
         }
       } else {
@@ -211,6 +213,13 @@ public final class AckServer {
       numbers.addAll(log.received());
     }
     return numbers;
+  }
+
+  /** Whether the next batch that this store lacks is here, and waits for its signature check. */
+  private boolean isArriving(AckQuery query) {
+    LogIndex log = store.signedLog(query.log());
+    long next = log == null ? 1 : log.nextAwaited(store.floor(log) + 1);
+    return gossip.isVerifying(query.log().author(), query.log(), next);
   }
 
   /** Whether each batch is stored, refused, or too old for this store. */

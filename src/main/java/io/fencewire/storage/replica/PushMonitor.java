@@ -59,7 +59,12 @@ public final class PushMonitor {
       }
       expected.remove(key);
       if (key.replica.isConnected()) {
-        check(key.replica, node.store().signedLog(key.log), next.number);
+        if (node.gossip().isVerifying(key.replica.peer(), key.log, next.number)) {
+          // This node is overloaded, and reading catalogs would add to that.
+          named(key.replica, key.log, next.number);
+        } else {
+          check(key.replica, node.store().signedLog(key.log), next.number);
+        }
         if (next.last > next.number) {
           named(key.replica, key.log, next.last);
         }
