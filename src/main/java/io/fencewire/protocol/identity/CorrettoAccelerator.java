@@ -59,7 +59,10 @@ public final class CorrettoAccelerator implements Ed25519Accelerator {
     }
     vertx.setTimer(DELAY_MILLIS, timer -> {
       if (!IS_TRIED.getAndSet(true)) {
-        new Thread(() -> Ed25519Identity.accelerate(load(jar)), "fencewire-corretto").start();
+        Thread thread =
+            new Thread(() -> Ed25519Identity.accelerate(load(jar)), "fencewire-corretto");
+        thread.setDaemon(true);
+        thread.start();
       }
     });
   }
