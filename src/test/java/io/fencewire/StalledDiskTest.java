@@ -16,6 +16,7 @@ import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.buffer.Buffer;
@@ -43,7 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Neither a node, its request handlers nor the application's workers wait for the disk. */
 @Tag("slow")
@@ -237,8 +238,9 @@ class StalledDiskTest {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void aBusyReaderWritesOnItsThreadUnlessARequestHandlerSharesThat(boolean hasHandler) {
+  @CsvSource({"false,false", "true,false", "false,true"})
+  void aBusyReaderWritesOnItsThreadUnlessARequestHandlerSharesThat(
+      boolean hasHandler, boolean hasVerticle) {
     AtomicBoolean hasWrittenOnLoop = new AtomicBoolean();
     Node shop = startShop(operation -> {
       hasWrittenOnLoop.compareAndSet(false, Context.isOnEventLoopThread());
@@ -248,11 +250,14 @@ class StalledDiskTest {
     if (hasHandler) {
       await(shop.network().handle("ping", request -> Future.succeededFuture(request.body())));
     }
+    if (hasVerticle) {
+      await(vertx.deployVerticle(context -> Future.succeededFuture()));
+    }
     Context elsewhere = EventLoopRegistry.of(vertx).newInternalContext();
 
     AtomicLong handled = readUntilStall(shop.network(), new ReaderOptions(), 2_000, 1_500);
 
-    assertThat(hasWrittenOnLoop.get()).isEqualTo(!hasHandler);
+    assertThat(hasWrittenOnLoop.get()).isEqualTo(!hasHandler && !hasVerticle);
     Future<Object> reply = Future.future(done -> elsewhere.runOnContext(now -> shop.network()
         .readers()
         .compose(listed -> till.request(shop.identity(), "ping", BODY))
@@ -276,5 +281,30 @@ class StalledDiskTest {
     assertThat(handled).hasValue(10_000);
     stall.complete(true);
     Patience.until(() -> handled.get() == 12_000, () -> handled + " are handled");
+  }
+
+  @Test
+  void aReaderWithACommitIntervalWaitsForEachOffsetOnceItsNodeIsClosed() {
+    Node shop = startShop(operation -> stall.join());
+    await(Future.all(IntStream.range(0, 100)
+        .mapToObj(number -> shop.network().publish("orders", BODY))
+        .toList()));
+    Promise<Void> first = Promise.promise();
+    AtomicLong handled = new AtomicLong();
+    ReaderOptions options = new ReaderOptions().setCommitInterval(Duration.ofSeconds(1));
+    await(shop.network()
+        .read(
+            "orders",
+            "billing",
+            options,
+            order -> handled.incrementAndGet() == 1 ? first.future() : Future.succeededFuture()));
+    Patience.until(() -> handled.get() == 1, () -> "no order has arrived");
+    await(shop.close());
+
+    stall = new CompletableFuture<>();
+    first.complete();
+
+    Patience.until(() -> stall.getNumberOfDependents() > 0, () -> "no offset is written");
+    assertThat(handled).as("what an exit would repeat").hasValue(1);
   }
 }

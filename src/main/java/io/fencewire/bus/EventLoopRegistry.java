@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -48,6 +49,8 @@ public final class EventLoopRegistry implements Shareable {
   // API.
   private final Set<EventLoop> responsive = ConcurrentHashMap.newKeySet();
   private volatile boolean isAllResponsive;
+  // The id of each node's own verticle.
+  private final Map<String, String> deployments = new ConcurrentHashMap<>();
   private final Map<String, Placement> nodes = new HashMap<>();
 
   private EventLoopRegistry(Vertx vertx) {
@@ -65,9 +68,11 @@ public final class EventLoopRegistry implements Shareable {
 
   /**
    * Chooses a node's loop. An event-loop verticle shares its own with one node. Other nodes take the
-   * private loop with the fewest nodes.
+   * private loop with the fewest nodes. Call it from the node's own verticle.
    */
   public synchronized void add(String node, Context caller, boolean mayShare) {
+    deployments.put(
+        node, Objects.requireNonNullElse(vertx.getOrCreateContext().deploymentID(), ""));
     int[] counts = new int[pool.size()];
     nodes.values().forEach(other -> counts[other.index] += other.verticle == null ? 1 : 0);
     int index = 0;
@@ -91,6 +96,7 @@ public final class EventLoopRegistry implements Shareable {
   /** A node has stopped. */
   public synchronized void remove(String node) {
     nodes.remove(node);
+    deployments.remove(node);
   }
 
   /**
@@ -141,8 +147,8 @@ public final class EventLoopRegistry implements Shareable {
   }
 
   /**
-   * Whether a handler on this context may wait for the disk, because that would stop neither a node nor its request handlers. A
-   * verticle's loop must not block, nodes need the worker threads, and a cluster needs the loops of the pool.
+   * Whether a handler on this context may wait for the disk, because that would stop neither a node nor its request handlers. Nodes
+   * need the worker threads. A cluster, the bridge and the application's verticles may be on any loop of the pool.
    */
   public boolean mayBlock(Context context) {
     if (pool.isEmpty()
@@ -155,7 +161,9 @@ public final class EventLoopRegistry implements Shareable {
     EventLoop loop = VertxInternals.eventLoop(context);
     return !responsive.contains(loop)
         && (loop.equals(privateLoops.get(SPARE))
-            || (users.get(loop) == User.APPLICATION && pool.contains(loop)));
+            || (users.get(loop) == User.APPLICATION
+                && pool.contains(loop)
+                && deployments.values().containsAll(VertxInternals.rootDeployments(vertx))));
   }
 
   /** The context for the calling code's handlers. */

@@ -64,6 +64,11 @@ public interface ReaderOffsets extends Shareable {
     /** Replaces the saved attempts. Completes, on any thread, when they would survive a crash. */
     Future<?> saveAttempts(List<Attempts.Count> counts);
 
+    /** Whether the node has made its last save. Unlike {@link #isNodeDown}, it is cheap enough for each message. */
+    default boolean isNodeClosed() {
+      return false;
+    }
+
     /** Whether the node is closing or closed, which may be why a handler fails. */
     boolean isNodeDown();
 

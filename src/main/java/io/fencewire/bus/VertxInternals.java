@@ -16,6 +16,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.internal.ContextInternal;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.internal.buffer.BufferInternal;
+import io.vertx.core.internal.deployment.DeploymentContext;
 import io.vertx.core.internal.logging.Logger;
 import io.vertx.core.internal.logging.LoggerFactory;
 import io.vertx.core.spi.VertxThreadFactory;
@@ -86,6 +87,15 @@ public final class VertxInternals {
   /** Whether the context belongs to a verticle. */
   public static boolean isDeployment(Context context) {
     return ((ContextInternal) context).isDeployment();
+  }
+
+  /** The ids of the verticles that no other verticle has deployed. */
+  static List<String> rootDeployments(Vertx vertx) {
+    return ((VertxInternal) vertx)
+        .deploymentManager().deployments().stream()
+            .filter(one -> !one.isChild())
+            .map(DeploymentContext::id)
+            .toList();
   }
 
   /** Whether the context's verticle has stopped. Its callbacks may still run, but no new hook will. */

@@ -9,6 +9,7 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets.Bookmark;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.SingleTimer;
+import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.AuthorKey;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderMessage.Done;
@@ -139,7 +140,11 @@ final class DurableReader<T> {
   }
 
   private void dispatch() {
-    while (!isStopped && !offsets.isWaiting() && hasWork()) {
+    // A loop that shuts down has no budget, so a backlog would hold up the close of Vert.x.
+    while (!isStopped
+        && !offsets.isWaiting()
+        && hasWork()
+        && !VertxInternals.isClosed(context.owner())) {
       if (EventLoopBudget.isSpent(context)) {
         dispatchLater();
         break;

@@ -17,6 +17,9 @@ final class OffsetCommitter {
   /** With a commit interval, the reader waits when so many finished messages are not written. */
   static final int UNWRITTEN_MAX = 10_000;
 
+  /** Finding out who else uses the thread costs more than a write. */
+  private static final int RECHECK_WRITES = 64;
+
   private final Context context;
   private final EventLoopRegistry loops;
   private final Bookmark bookmark;
@@ -30,6 +33,8 @@ final class OffsetCommitter {
   // The finished messages for which no write has begun, and those whose write runs.
   private int queued;
   private int writing;
+  private long strictWrites;
+  private boolean mayBlock;
 
   /** {@code onWritten} gets the result of each write that has not ended immediately. */
   OffsetCommitter(
@@ -52,14 +57,15 @@ final class OffsetCommitter {
 
   /** A call has finished so many messages, and has moved these offsets. */
   void commit(Collection<Position> offsets, int messages) {
-    if (offsets.isEmpty() && strictMessages > 0) {
+    if (offsets.isEmpty() && isStrict()) {
       return;
     }
     offsets.forEach(bookmark::put);
     queued += messages;
-    if (strictMessages > 0) {
+    if (isStrict()) {
       strictMessages -= messages;
-      write(loops.mayBlock(context));
+      mayBlock = strictWrites++ % RECHECK_WRITES == 0 ? loops.mayBlock(context) : mayBlock;
+      write(mayBlock);
     } else if (queued >= UNWRITTEN_MAX / 2) {
       timer.disarm();
       write(false);
@@ -68,10 +74,15 @@ final class OffsetCommitter {
     }
   }
 
-  private void write(boolean mayBlock) {
+  /** Whether each offset is written before the next call. Once the node is closed, the process may exit at any moment. */
+  private boolean isStrict() {
+    return strictMessages > 0 || bookmark.isNodeClosed();
+  }
+
+  private void write(boolean onThisThread) {
     int messages = queued;
     queued = 0;
-    Future<?> written = bookmark.write(mayBlock);
+    Future<?> written = bookmark.write(onThisThread);
     if (!written.succeeded()) {
       writing += messages;
       written.onComplete(end -> context.runOnContext(turn -> {
@@ -83,7 +94,7 @@ final class OffsetCommitter {
 
   /** Whether no call may begin until a write has ended. */
   boolean isWaiting() {
-    return writing > 0 && (strictMessages > 0 || queued + writing >= UNWRITTEN_MAX);
+    return writing > 0 && (isStrict() || queued + writing >= UNWRITTEN_MAX);
   }
 
   /** The release of the bookmark writes what is left. */

@@ -25,7 +25,7 @@ final class ReaderLease implements Bookmark, Shareable {
   private final Lock lock;
   private final long generation;
   private volatile Runnable listener = () -> {};
-  private ReaderRegistry readers;
+  private volatile ReaderRegistry readers;
   private volatile ReaderStore store;
   private Future<?> written = Future.succeededFuture();
   private @Nullable List<Attempts.Count> counts;
@@ -86,7 +86,7 @@ final class ReaderLease implements Bookmark, Shareable {
   @Override
   public Future<?> write(boolean mayBlock) {
     ReaderStore current = store;
-    if (mayBlock && current.isBusy()) {
+    if (mayBlock && !isNodeClosed() && current.isBusy()) {
       current.writeOffsets(); // without this lease's lock, which the node needs
       return Future.succeededFuture();
     }
@@ -118,6 +118,11 @@ final class ReaderLease implements Bookmark, Shareable {
     return isReleased || readers.isClosed()
         ? Future.succeededFuture()
         : readers.attempts().change(store, generation, saved -> saved.with(next));
+  }
+
+  @Override
+  public boolean isNodeClosed() {
+    return readers.isClosed();
   }
 
   /** A restarted node moves its leases before its other parts run. */
