@@ -42,7 +42,7 @@ final class PendingCallQueue {
     private PendingCall(
         Context caller, boolean endsWithCaller, MessageConsumer<?> consumer, long timeoutMillis) {
       this.consumer = consumer;
-      this.verticle = endsWithCaller ? caller : null;
+      this.verticle = endsWithCaller && !VertxInternals.isUndeployed(caller) ? caller : null;
       this.result = VertxInternals.promise(caller);
       this.timeoutMillis = timeoutMillis;
       this.deadline =
@@ -85,7 +85,7 @@ final class PendingCallQueue {
   /**
    * Opens a call.
    *
-   * @param endsWithCaller whether the result is dropped once the caller's verticle is undeployed, as Vert.x does it
+   * @param endsWithCaller whether the result is dropped if the caller's verticle is undeployed during the call, as Vert.x does it
    */
   PendingCall add(
       Context caller, boolean endsWithCaller, MessageConsumer<?> consumer, long timeoutMillis) {
