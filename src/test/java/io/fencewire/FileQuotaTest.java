@@ -491,4 +491,31 @@ class FileQuotaTest {
 
     assertRefuses(net.start(small("node").setName("restarted")));
   }
+
+  @Test
+  @Tag("slow")
+  void aRemovedMessageThatTheReadersHaveHandledNeedsNoCopyOfItsFile() throws IOException {
+    Node hub =
+        net.start(small("hub").set("gossip.retention", refusing(JsonObject.of("name", "archive"))));
+    FileTopic logos = hub.network().files("logos");
+    Latest<FileReference> table = logos.references().latest(file -> Key.of("current"));
+    await(logos.publish(Files.write(folder.resolve("logo"), new byte[3 * SIZE])).future());
+    Patience.until(() -> table.size() == 1, () -> "the table does not fill the quota");
+    Node device = net.start(net.stored("device").set("gossip.edge", true), hub);
+    Future<?> deferred = publishing(device, "b", SIZE, copyAt(hub, LONG)).future();
+    awaitProblems(hub, "no room", 1);
+    Set<FileReference> handled = ConcurrentHashMap.newKeySet();
+    await(files(hub)
+        .references()
+        .read(
+            "archive",
+            message -> Future.succeededFuture(handled.add(message.body())).mapEmpty()));
+    Patience.until(() -> !handled.isEmpty(), () -> "the reader has got nothing");
+    assertThat(deferred.isComplete()).isFalse();
+
+    await(hub.network().purge(TOPIC));
+
+    await(deferred);
+    assertThat(storedNames(hub)).containsExactly("logo");
+  }
 }
