@@ -45,8 +45,7 @@ public final class EventLoopRegistry implements Shareable {
   private final List<EventLoop> pool; // empty in the simulator
   private final Map<EventLoop, User> users = new ConcurrentHashMap<>();
   private final Map<Integer, EventLoop> privateLoops = new ConcurrentHashMap<>();
-  // The loops that have had a request handler, a stream handler, a validator, or the state of an
-  // API.
+  // The loops that have had a handler of requests or streams, a validator, or an API's state.
   private final Set<EventLoop> responsive = ConcurrentHashMap.newKeySet();
   private volatile boolean isAllResponsive;
   // The id of each node's own verticle.

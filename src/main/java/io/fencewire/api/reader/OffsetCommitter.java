@@ -26,9 +26,8 @@ final class OffsetCommitter {
   private final long intervalMillis;
   private final Consumer<AsyncResult<?>> onWritten;
   private final SingleTimer timer;
-  // A crash counts as an attempt only for a message near the saved offset. So after one, the
-  // interval begins only when the
-  // messages that it may have cost are passed.
+  // A crash counts as an attempt only for a message near the saved offset. So after a crash, the
+  // interval begins only when the reader has passed all that it may have to repeat.
   private long strictMessages;
   // The finished messages for which no write has begun, and those whose write runs.
   private int queued;
