@@ -121,6 +121,20 @@ class StandbyHubTest {
   }
 
   @Test
+  void aHandoverRepeatsNothingThatHasPassedAFailingKey() {
+    site.options.setBackoff(Duration.ofMinutes(1), Duration.ofMinutes(1));
+    ReplicaHost hub = start();
+    publishAndWait(1, 2, true); // it holds the offset back
+    site.net.run(3);
+
+    hub.stop(() -> {});
+    site.net.run(10);
+
+    finish();
+    assertThat(site.repeats()).isZero();
+  }
+
+  @Test
   void theInstancesMoveToTheHubThatTheyCanReach() {
     site.hubs.forEach(one -> one.relays = false); // else they may reach their hub through the other
     ReplicaHost hub = start();
