@@ -24,12 +24,15 @@ import io.fencewire.api.NotReplicatedException;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.ReaderAdmin;
 import io.fencewire.api.ReaderOptions;
+import io.fencewire.bus.TableService;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,6 +40,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -461,16 +465,39 @@ class FileQuotaTest {
 
   @Test
   @Tag("slow")
-  void aNewTableBringsAnEvictedFileBack() {
+  void aNewTableBringsAnEvictedFileBackAlsoIfItsFirstScanFails() {
     Node hub = net.start(small("hub").set("gossip.retention", retaining()));
     Node device = net.start(net.stored("device").set("gossip.edge", true), hub);
     FileReference old =
         await(publishing(device, "old", 2 * SIZE, copyAt(hub, LONG)).future()).reference();
     await(publishing(device, "new", 2 * SIZE, copyAt(hub, LONG)).future());
+    AtomicBoolean hasFailed = failFirstTableScan("hub");
     files(hub).references().latest(file -> file.equals(old) ? Key.of("old") : Key.removed("new"));
 
     Patience.until(
         () -> storedNames(hub).equals(List.of("old")), () -> "the hub lacks its table's file");
+    assertThat(hasFailed).isTrue();
+  }
+
+  /** The node is told of only one change of its table, and the scan after that fails. */
+  private AtomicBoolean failFirstTableScan(String node) {
+    TableService real = TableService.all(net.vertx).get(node);
+    AtomicBoolean hasFailed = new AtomicBoolean();
+    InvocationHandler calls = (proxy, method, arguments) -> {
+      if (method.getName().equals("forEachBatch")
+          && arguments[1].equals(false)
+          && !hasFailed.getAndSet(true)) {
+        throw new IOException("the scan has failed");
+      }
+      return switch (method.getName()) {
+        case "copy" -> proxy;
+        case "takeChangedTopics" -> hasFailed.get() ? Set.of() : real.takeChangedTopics();
+        default -> method.invoke(real, arguments);
+      };
+    };
+    TableService.all(net.vertx).put(node, (TableService) Proxy.newProxyInstance(
+        getClass().getClassLoader(), new Class<?>[] {TableService.class}, calls));
+    return hasFailed;
   }
 
   @Test

@@ -111,8 +111,9 @@ public final class BlobVerticle extends VerticleBase {
     vertx.setPeriodic(SWEEP_MILLIS, due -> {
       if (sweeping.isComplete()) {
         sweeping = (node.isHub() ? references.discover() : Future.<Void>succeededFuture())
-            .compose(discovered -> store.size() > 0 ? sweeper.sweep() : Future.succeededFuture())
-            .onFailure(problem -> node.failures().report("look for new and ended files", problem));
+            .onFailure(problem -> node.failures().report("look for new files", problem))
+            .transform(discovered -> store.size() > 0 ? sweeper.sweep() : Future.succeededFuture())
+            .onFailure(problem -> node.failures().report("look for ended files", problem));
       }
     });
     Runnable removeHealthCheck =

@@ -59,6 +59,7 @@ final class ReferenceTracker {
 
   private final BlobContext node;
   private final BlobStore store;
+  private final Set<String> unscannedTables = new HashSet<>();
   private Consumer<BlobEntry> listener = entry -> {};
 
   /** A reference, and where it was found. */
@@ -287,7 +288,10 @@ final class ReferenceTracker {
   /** Records the references in the changed tables and the dead letters. Those may have come from another hub without their messages. */
   Future<Void> discover() {
     TableService tables = TableService.all(node.vertx()).get(node.settings().node());
-    Set<String> changed = tables == null ? Set.of() : tables.takeChangedTopics();
+    if (tables != null) {
+      unscannedTables.addAll(tables.takeChangedTopics());
+    }
+    Set<String> changed = Set.copyOf(unscannedTables);
     boolean hasLetters = ReaderOffsets.all(node.vertx()).get(node.settings().node())
             instanceof DeadLetterSource letters
         && letters.deadLetters() > 0;
@@ -296,6 +300,7 @@ final class ReferenceTracker {
     }
     return scan(changed::contains, false).map(all -> {
       all.forEach(this::keep);
+      unscannedTables.removeAll(changed);
       return null;
     });
   }
