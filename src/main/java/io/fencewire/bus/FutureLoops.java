@@ -1,6 +1,7 @@
 package io.fencewire.bus;
 
 import io.fencewire.protocol.wire.WireException;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -33,6 +34,17 @@ public final class FutureLoops {
     Promise<Void> due = Promise.promise();
     vertx.setTimer(millis, fired -> due.complete());
     return due.future();
+  }
+
+  /**
+   * The same result. If it comes later, it comes in a task of its own. Use it between the steps of a chain that can grow, because
+   * steps that end immediately would otherwise overflow the stack.
+   */
+  public static <T> Future<T> inNewTask(Context context, Future<T> step) {
+    return step.isComplete()
+        ? step
+        : Future.future(
+            next -> step.onComplete(end -> context.runOnContext(turn -> next.handle(end))));
   }
 
   /** Repeats a step while it returns true. */

@@ -199,7 +199,7 @@ final class RemoteReaderLease implements ReaderOffsets.Bookmark {
     Promise<ReaderMessage> reply = VertxInternals.promise(context);
     bus.run(
         context,
-        () -> lastRequest = lastRequest
+        () -> lastRequest = FutureLoops.inNewTask(context, lastRequest)
             .compose(before -> node.apply(command.get()).onFailure(this::failed))
             .onComplete(reply));
     return reply.future();

@@ -1,5 +1,6 @@
 package io.fencewire.gossip;
 
+import io.fencewire.bus.CompletionQueue;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.message.ApplicationQuestion.Judge;
@@ -79,8 +80,8 @@ final class GossipAdapter implements GossipPort {
   private final LongSupplier wallMillis;
   private final ObjLongConsumer<Runnable> turns;
   private final Runnable onSigningFailure;
+  private final CompletionQueue checkTasks = new CompletionQueue();
   private int openChecks;
-  private Future<?> lastChecks = Future.succeededFuture();
 
   /** {@code turns} runs an event at once, as a turn of gossip at the given time. */
   GossipAdapter(
@@ -192,14 +193,29 @@ final class GossipAdapter implements GossipPort {
           List.copyOf(unverified.subList(from, Math.min(unverified.size(), from + perTask)));
       Future<List<Boolean>> task = workers.executeBlocking(
           () -> checks.stream().map(check -> isAuthentic(check.batch)).toList(), false);
-      lastChecks = lastChecks.transform(earlier -> task).andThen(done -> {
+      checkTasks.add(task, done -> {
         openChecks -= checks.size();
         for (int i = 0; i < checks.size(); i++) {
-          later(checks.get(i).answer, done.succeeded() && done.result().get(i));
+          Check check = checks.get(i);
+          later(check.answer, done.succeeded() ? done.result().get(i) : checkAgain(check.batch));
         }
       });
     }
     unverified.clear();
+  }
+
+  /** A failed task says nothing about its batches, so the event loop checks each one by itself. */
+  private boolean checkAgain(Batch batch) {
+    try {
+      return isAuthentic(batch);
+    } catch (RuntimeException problem) {
+      LOG.warn(
+          "{}: refused a batch of {}, because its signature can't be checked",
+          node,
+          batch.log(),
+          problem);
+      return false;
+    }
   }
 
   @Override

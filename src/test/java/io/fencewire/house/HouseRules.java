@@ -327,7 +327,7 @@ final class HouseRules {
       room("storage.table", "TablePolicyFilter TableProgress TableReplica TableServer"),
       room(
           "bus",
-          "DiskExecutor FileService FutureLoops LimitedExecutor ShortWriteExecutor"
+          "CompletionQueue DiskExecutor FileService FutureLoops LimitedExecutor ShortWriteExecutor"
               + " BusCodec EventLoopRegistry JobRegistry JsonBus JsonCodec JsonMapper NodeBus PendingRemoteCalls"
               + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets"
               + " RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"

@@ -174,7 +174,7 @@ public final class MembershipVerticle extends VerticleBase {
     notifyOtherJvms();
     manifests.poll();
     hubs.changed();
-    saving = saving.compose(done -> save());
+    saving = FutureLoops.inNewTask(context, saving).compose(done -> save());
   }
 
   private void hubsChanged() {
