@@ -61,6 +61,7 @@ final class HouseRules {
       "io.fencewire.storage.file.StorageDirectory",
       "io.fencewire.storage.journal.DiskJournal",
       "io.fencewire.storage.file.FileSystemDirectory",
+      "io.fencewire.storage.file.InPlaceOutput",
       "io.fencewire.storage.journal.DirectoryRepair",
       "io.fencewire.storage.file.FailureLog",
       "io.fencewire.storage.file.FileStore",

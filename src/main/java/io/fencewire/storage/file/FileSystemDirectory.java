@@ -9,14 +9,11 @@ import io.fencewire.common.AtomicFiles;
 import io.fencewire.common.PrivateFiles;
 import java.io.File;
 import java.io.IOException;
-import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
-import java.nio.channels.AsynchronousFileChannel;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -174,18 +171,7 @@ final class FileSystemDirectory implements StorageDirectory {
 
   @Override
   public Output update(String name) throws IOException {
-    if (!has(name)) {
-      throw new NoSuchFileException(path.resolve(name).toString());
-    }
-    RandomAccessFile file = new RandomAccessFile(path.resolve(name).toFile(), "rw");
-    try {
-      boolean isMac = System.getProperty("os.name", "").startsWith("Mac");
-      return new Updated(
-          file, isMac ? AsynchronousFileChannel.open(path.resolve(name), WRITE) : null);
-    } catch (IOException problem) {
-      file.close();
-      throw problem;
-    }
+    return new InPlaceOutput(path.resolve(name));
   }
 
   @Override
@@ -194,63 +180,6 @@ final class FileSystemDirectory implements StorageDirectory {
       return Files.getFileStore(path).getUsableSpace();
     } catch (IOException | UnsupportedOperationException unknown) {
       return Long.MAX_VALUE;
-    }
-  }
-
-  /** A file that one thread at a time writes in place. Unlike a FileChannel, it survives an interrupt. */
-  private static final class Updated implements Output {
-    private static final long UNKNOWN = -1;
-
-    private final RandomAccessFile file;
-    // The same file on macOS, where only a channel's fsync also flushes the drive's cache.
-    private final @Nullable AsynchronousFileChannel fullSync;
-    // A seek costs nearly as much as a small write.
-    private long pointer;
-
-    private Updated(RandomAccessFile file, @Nullable AsynchronousFileChannel fullSync) {
-      this.file = file;
-      this.fullSync = fullSync;
-    }
-
-    @Override
-    public int block() {
-      return 1;
-    }
-
-    @Override
-    public void write(ByteBuffer bytes, long position) throws IOException {
-      ByteBuffer onHeap = bytes.hasArray()
-          ? bytes
-          : ByteBuffer.allocate(bytes.remaining()).put(bytes).flip();
-      if (pointer != position) {
-        file.seek(position);
-      }
-      pointer = UNKNOWN;
-      file.write(onHeap.array(), onHeap.arrayOffset() + onHeap.position(), onHeap.remaining());
-      pointer = position + onHeap.remaining();
-      bytes.position(bytes.limit());
-    }
-
-    @Override
-    public void truncate(long size) throws IOException {
-      pointer = UNKNOWN;
-      file.setLength(size);
-    }
-
-    @Override
-    public void fsync() throws IOException {
-      if (fullSync == null) {
-        file.getFD().sync();
-      } else {
-        fullSync.force(true);
-      }
-    }
-
-    @Override
-    public void close() throws IOException {
-      try (fullSync) {
-        file.close();
-      }
     }
   }
 
