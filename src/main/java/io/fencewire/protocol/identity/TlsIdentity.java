@@ -114,8 +114,15 @@ public final class TlsIdentity {
     private OwnKey(Ed25519Identity identity) throws GeneralSecurityException {
       this.identity = identity;
       certificate = KeyCertificate.make(identity);
-      key = KeyFactory.getInstance("Ed25519")
-          .generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, identity.seed()));
+      KeyFactory keys = KeyFactory.getInstance("Ed25519");
+      key =
+          keys.generatePrivate(new EdECPrivateKeySpec(NamedParameterSpec.ED25519, identity.seed()));
+      if (!key.getAlgorithm().equals(KEY_TYPE)) {
+        throw new IllegalStateException(
+            "the JDK's TLS can't use the Ed25519 keys of the security provider "
+                + keys.getProvider().getName()
+                + "; install that provider after the JDK's own, with Security.addProvider");
+      }
     }
 
     @Override

@@ -125,34 +125,32 @@ public final class TlsSignatureProvider extends Provider {
     }
 
     @Override
-    protected void engineUpdate(byte value) {
-      message.write(value);
+    protected void engineUpdate(byte value) throws SignatureException {
+      engineUpdate(new byte[] {value}, 0, 1);
     }
 
     @Override
-    protected void engineUpdate(byte[] bytes, int offset, int length) {
-      message.write(bytes, offset, length);
+    protected void engineUpdate(byte[] bytes, int offset, int length) throws SignatureException {
+      if (signer == null && peer == null) {
+        next.update(bytes, offset, length);
+      } else {
+        message.write(bytes, offset, length);
+      }
     }
 
     @Override
     protected byte[] engineSign() throws SignatureException {
-      byte[] signed = takeMessage();
-      if (signer != null) {
-        return signer.sign(signed).toArray();
-      }
-      next.update(signed);
-      return next.sign();
+      return signer == null ? next.sign() : signer.sign(takeMessage()).toArray();
     }
 
     @Override
     protected boolean engineVerify(byte[] signature) throws SignatureException {
-      byte[] signed = takeMessage();
-      if (peer != null) {
-        return signature.length == Ed25519.SIGNATURE_SIZE
-            && Ed25519.verify(signature, 0, peer.toBytes(), 0, signed, 0, signed.length);
+      if (peer == null) {
+        return next.verify(signature);
       }
-      next.update(signed);
-      return next.verify(signature);
+      byte[] signed = takeMessage();
+      return signature.length == Ed25519.SIGNATURE_SIZE
+          && Ed25519.verify(signature, 0, peer.toBytes(), 0, signed, 0, signed.length);
     }
 
     private byte[] takeMessage() {

@@ -155,9 +155,16 @@ public final class HandshakeWarmUp {
       }
       return TlsIdentity.peerOf(listener.engine().getSession());
     } finally {
-      near.finishAndReleaseAll();
-      far.finishAndReleaseAll();
+      release(near);
+      release(far);
     }
+  }
+
+  /** Unlike {@code finishAndReleaseAll}, it throws nothing that would hide why the handshake has failed. */
+  private static void release(EmbeddedChannel channel) {
+    var unused = channel.close();
+    channel.releaseInbound();
+    channel.releaseOutbound();
   }
 
   private static int pass(EmbeddedChannel from, EmbeddedChannel to) {

@@ -3,7 +3,9 @@ package io.fencewire.protocol.identity;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.management.ThreadMXBean;
 import io.fencewire.peer.PeerId;
+import java.lang.management.ManagementFactory;
 import java.nio.ByteBuffer;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
@@ -27,6 +29,7 @@ import javax.net.ssl.SSLEngineResult.HandshakeStatus;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLHandshakeException;
 import javax.net.ssl.TrustManager;
+import org.bouncycastle.jce.provider.BouncyCastleProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -197,6 +200,36 @@ class TlsIdentityTest {
 
     assertThat(check.getProvider().getName()).isEqualTo("SunEC");
     assertThat(check.verify(signer.sign())).isTrue();
+  }
+
+  @Test
+  void theProviderDoesNotCollectTheDataOfOtherKeys() throws Exception {
+    meetBobWithProvider();
+    Signature signer = Signature.getInstance("Ed25519");
+    signer.setParameter(new EdDSAParameterSpec(true));
+    signer.initSign(KeyPairGenerator.getInstance("Ed25519").generateKeyPair().getPrivate());
+    byte[] data = new byte[4 << 20];
+    ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    long before = threads.getCurrentThreadAllocatedBytes();
+
+    signer.update(data);
+
+    assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(data.length);
+  }
+
+  @Test
+  void aFirstProviderWhoseKeysTlsRefusesIsNamedWithItsFix() throws SSLException {
+    Security.insertProviderAt(new BouncyCastleProvider(), 1);
+    try {
+      assertThatThrownBy(() -> tls(identity(3)))
+          .hasMessageContainingAll("provider BC", "Security.addProvider");
+
+      Security.removeProvider(BouncyCastleProvider.PROVIDER_NAME);
+      Security.addProvider(new BouncyCastleProvider());
+      shakeHands(tls(ALICE).initiator(), tls(BOB).responder());
+    } finally {
+      Security.removeProvider(BouncyCastleProvider.PROVIDER_NAME);
+    }
   }
 
   private static PublicKey meetBobWithProvider() throws SSLException {
