@@ -34,5 +34,5 @@ ENV MALLOC_ARENA_MAX=2 MALLOC_MMAP_THRESHOLD_=32000
 # As process 1 the JVM itself gets SIGTERM, and says goodbye to its peers.
 STOPSIGNAL SIGTERM
 # The first three options give the serial collector, both JIT compilers and a small initial heap.
-# Unlike -XX:+UseSerialGC and -Xms, they yield to a collector or a size in JAVA_TOOL_OPTIONS.
+# Unlike -XX:+UseSerialGC and -Xms, they yield to a collector, -Xms or -Xmx in JAVA_TOOL_OPTIONS.
 ENTRYPOINT ["java", "-XX:+NeverActAsServerClassMachine", "-XX:+TieredCompilation", "-XX:InitialRAMPercentage=0.1", "-XX:MaxRAMPercentage=60", "-XX:+ExitOnOutOfMemoryError", "-XX:SharedArchiveFile=/opt/fencewire/fencewire.jsa", "-jar", "/opt/fencewire/fencewire.jar"]

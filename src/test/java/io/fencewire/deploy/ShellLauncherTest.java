@@ -97,9 +97,11 @@ class ShellLauncherTest {
     assertThat(launch("peers")).doesNotContain(ARCHIVE).endsWith("peers\n");
   }
 
-  @Test
-  void aNodeStartsWithASmallHeap() {
-    environment.put("JAVA_OPTS", "-Dfencewire.log=WARN");
+  @ParameterizedTest
+  @CsvSource({"-Dmail=a@b", "-XX:+UseContainerSupport -XX:+DisableExplicitGC", "-Xmx1g", "-Xmx256M"
+  })
+  void aNodeStartsWithASmallHeap(String options) {
+    environment.put("JAVA_OPTS", options);
     assertThat(launch("run")).contains("-XX:+UseSerialGC\n-Xms24m\n");
   }
 
@@ -107,6 +109,8 @@ class ShellLauncherTest {
   @CsvSource({
     "JAVA_OPTS, -XX:+UseZGC",
     "JAVA_OPTS, -Xmx16m",
+    "JAVA_OPTS, -Xmx8g",
+    "JAVA_OPTS, -Xmx1g -XX:MaxGCPauseMillis=20",
     "JAVA_OPTS, @options",
     "JDK_JAVA_OPTIONS, -XX:MaxRAMPercentage=1",
     "JAVA_TOOL_OPTIONS, -XX:+UseG1GC",
