@@ -160,7 +160,7 @@ public final class CommandParser implements Callable<Integer> {
 
   /**
    * Builds the parser. It reports a usage error in one line. If the arguments begin with one of our
-   * commands, it has only that one: building all takes longer than most commands do.
+   * commands, it has only that one, and a start has none: building all takes longer than most commands do.
    */
   static CommandLine commandLine(
       Surroundings around, ToIntFunction<Launch> launcher, String... args) {
@@ -171,7 +171,9 @@ public final class CommandParser implements Callable<Integer> {
     if (named != null) {
       line.addSubcommand(named);
     } else {
-      COMMANDS.forEach(line::addSubcommand);
+      if (!startsNode(args)) {
+        COMMANDS.forEach(line::addSubcommand);
+      }
       line.addSubcommand(AutoComplete.GenerateCompletion.class);
       line.addSubcommand(CommandLine.HelpCommand.class);
       launcherOptions().forEach(option -> line.getCommandSpec().addOption(option));
@@ -195,6 +197,14 @@ public final class CommandParser implements Callable<Integer> {
         .setExecutionStrategy(parsed -> execute(parsed, around, command -> {}))
         .setParameterExceptionHandler(CommandParser::usageError)
         .setExecutionExceptionHandler((problem, command, parsed) -> failed(problem, command));
+  }
+
+  /** Whether the arguments begin with {@code run}, or are only options and values that can't be meant as a command. */
+  private static boolean startsNode(String... args) {
+    return args.length > 0
+        && (args[0].equals("run")
+            || (args[0].startsWith("-")
+                && Arrays.stream(args).allMatch(arg -> arg.matches("(?s)-.*|.*[./:].*"))));
   }
 
   private static @Nullable Class<?> commandNamed(String name) {

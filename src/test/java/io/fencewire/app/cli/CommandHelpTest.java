@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -55,6 +56,20 @@ class CommandHelpTest {
 
     assertThat(run.code()).isEqualTo(2);
     assertThat(run.err()).contains("there is no file orders", "subscribe TOPIC --from-start");
+  }
+
+  @Test
+  void aStartBuildsNoOtherCommandUnlessAWordMayMeanOne() {
+    assertThat(commandsFor("run --data node")).contains("run").doesNotContain("publish");
+    assertThat(commandsFor("-conf hub.json -cluster")).doesNotContain("publish");
+    assertThat(commandsFor("-conf hub.json pubish")).contains("publish");
+  }
+
+  private static Set<String> commandsFor(String line) {
+    return CommandParser.commandLine(
+            new Surroundings(Map.of(), Map.of(), ""), launch -> 0, line.split(" "))
+        .getSubcommands()
+        .keySet();
   }
 
   @Test
