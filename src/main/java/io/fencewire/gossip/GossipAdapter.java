@@ -195,6 +195,9 @@ final class GossipAdapter implements GossipPort {
           () -> checks.stream().map(check -> isAuthentic(check.batch)).toList(), false);
       checkTasks.add(task, done -> {
         openChecks -= checks.size();
+        if (done.failed()) {
+          LOG.debug("{}: a worker failed to verify, so the event loop does", node, done.cause());
+        }
         for (int i = 0; i < checks.size(); i++) {
           Check check = checks.get(i);
           later(check.answer, done.succeeded() ? done.result().get(i) : checkAgain(check.batch));
