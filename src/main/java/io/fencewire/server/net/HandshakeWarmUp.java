@@ -155,16 +155,9 @@ public final class HandshakeWarmUp {
       }
       return TlsIdentity.peerOf(listener.engine().getSession());
     } finally {
-      release(near);
-      release(far);
+      near.finishAndReleaseAll();
+      far.finishAndReleaseAll();
     }
-  }
-
-  /** Unlike {@code finishAndReleaseAll}, it throws nothing that would hide why the handshake has failed. */
-  private static void release(EmbeddedChannel channel) {
-    var unused = channel.close();
-    channel.releaseInbound();
-    channel.releaseOutbound();
   }
 
   private static int pass(EmbeddedChannel from, EmbeddedChannel to) {
