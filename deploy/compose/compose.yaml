@@ -23,7 +23,7 @@ x-environment: &environment
 
 services:
   one:
-    image: fencewire:0.1.0
+    image: fencewire:0.5.0
     build: { context: ../.., dockerfile: deploy/Dockerfile }
     hostname: one
     entrypoint:
@@ -58,7 +58,7 @@ services:
     mem_limit: 512m
 
   two:
-    image: fencewire:0.1.0
+    image: fencewire:0.5.0
     build: { context: ../.., dockerfile: deploy/Dockerfile }
     hostname: two
     depends_on: [one]
@@ -94,7 +94,7 @@ services:
     mem_limit: 512m
 
   three:
-    image: fencewire:0.1.0
+    image: fencewire:0.5.0
     build: { context: ../.., dockerfile: deploy/Dockerfile }
     hostname: three
     depends_on: [two]
