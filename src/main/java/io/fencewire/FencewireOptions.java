@@ -1,12 +1,15 @@
 package io.fencewire;
 
 import io.fencewire.api.Discovery;
+import io.fencewire.common.EnumNames;
+import io.fencewire.options.DataDirectory;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.server.net.HandshakeWarmUp;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.ProxyOptions;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -27,6 +30,7 @@ public final class FencewireOptions {
   private NodeSettings settings;
   private @Nullable Discovery discovery;
   private boolean isBookSet;
+  private boolean isPortSet;
 
   /** Creates the default options. */
   public FencewireOptions() {
@@ -53,6 +57,17 @@ public final class FencewireOptions {
     settings = other.settings;
     discovery = other.discovery;
     isBookSet = other.isBookSet;
+    isPortSet = other.isPortSet;
+  }
+
+  /** Sets what the node is. With a {@linkplain #setDataDirectory data directory} and an invitation, it then has safe defaults. */
+  public FencewireOptions setPreset(@Nullable Preset preset) {
+    return set("preset", preset == null ? null : EnumNames.of(preset));
+  }
+
+  /** Sets the directory for the node's key, membership, messages and address book. It is created if it is missing. */
+  public FencewireOptions setDataDirectory(@Nullable String path) {
+    return set("data", path);
   }
 
   /**
@@ -166,7 +181,20 @@ public final class FencewireOptions {
    * that the first node gets. A renamed key has the name by which it was last set.
    */
   public JsonObject toJson() {
-    return keys.copy();
+    // Two defaults of an embedded node give way: a hub needs its known port, and a data directory
+    // has an address book.
+    JsonObject json = keys.copy();
+    if (!isPortSet
+        && settings.text("preset").equals(EnumNames.of(Preset.HUB))
+        && json.getValue("listen") instanceof JsonObject listen) {
+      listen.putNull("port");
+    }
+    if (!isBookSet
+        && settings.isSet("data")
+        && json.getValue("peers") instanceof JsonObject peers) {
+      peers.putNull("book");
+    }
+    return json;
   }
 
   boolean wantsAdminPort() {
@@ -179,6 +207,8 @@ public final class FencewireOptions {
     keys = wished;
     isBookSet |= overrides.getValue("peers") instanceof JsonObject peers
         && (peers.containsKey("addressBook") || peers.containsKey("book"));
+    isPortSet |=
+        overrides.getValue("listen") instanceof JsonObject listen && listen.containsKey("port");
   }
 
   /** Generates a random node name. */
@@ -207,7 +237,11 @@ public final class FencewireOptions {
   }
 
   boolean keepsKey() {
-    return keys.containsKey("key");
+    return keys.containsKey("key") || settings.isSet("data");
+  }
+
+  boolean hasPreset() {
+    return settings.hasPreset();
   }
 
   @Nullable
@@ -215,7 +249,18 @@ public final class FencewireOptions {
     return discovery;
   }
 
+  /** The options of a node that is about to start. Blocks, because it creates the data directory. */
   NodeOptions forNode() {
-    return NodeOptions.of(settings);
+    NodeSettings all =
+        hasPreset() || settings.isSet("data") ? NodeSettings.read(toJson()) : settings;
+    if (keepsKey()) {
+      all = all.withStoredMembership();
+    } else if (hasPreset() && all.isSet("storage.directory")) {
+      Path key = Path.of(all.text("storage.directory"), DataDirectory.EMBEDDED_KEY);
+      all = all.withFlag("preset", "key", key.toString()).withStoredMembership();
+    }
+    NodeOptions options = NodeOptions.of(all);
+    DataDirectory.create(all);
+    return options;
   }
 }

@@ -1,6 +1,7 @@
 package io.fencewire;
 
 import io.fencewire.options.ConfigurationException;
+import io.fencewire.options.DataDirectory;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.protocol.identity.MemberMarker;
 import io.fencewire.protocol.identity.StartCounter;
@@ -22,18 +23,19 @@ import org.slf4j.LoggerFactory;
 /** Keeps a member's key and data out of open networks. The methods block. */
 final class MembershipCheck {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipCheck.class);
-  private static final String KEY_NAME = "member.key";
 
   private MembershipCheck() {}
 
   /**
    * The key file of a member that has a directory and names none; null for other nodes. With a new key
-   * at each start, it would leave silent replicas behind.
+   * at each start, it would leave silent replicas behind. A node with a preset keeps its key in an open network, too.
    */
-  static @Nullable Path keyInDirectory(NodeOptions node) {
+  static @Nullable Path keyInDirectory(NodeOptions node, boolean hasPreset) {
     Path folder = node.journal().folder();
     if (folder == null
-        || (node.member().invitation() == null && !Files.exists(folder.resolve(KEY_NAME)))) {
+        || (!hasPreset
+            && node.member().invitation() == null
+            && !Files.exists(folder.resolve(DataDirectory.EMBEDDED_KEY)))) {
       return null;
     }
     try {
@@ -41,7 +43,7 @@ final class MembershipCheck {
     } catch (IOException problem) {
       throw wrongDirectory(folder, problem);
     }
-    return folder.resolve(KEY_NAME);
+    return folder.resolve(DataDirectory.EMBEDDED_KEY);
   }
 
   static ConfigurationException wrongDirectory(Path folder, IOException problem) {

@@ -20,6 +20,7 @@ import io.fencewire.gossip.GossipOptions;
 import io.fencewire.gossip.GossipVerticle;
 import io.fencewire.heartbeat.HeartbeatVerticle;
 import io.fencewire.options.ConfigurationException;
+import io.fencewire.options.DataDirectory;
 import io.fencewire.options.GroupSpec;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
@@ -167,7 +168,7 @@ public final class NodeVerticle extends VerticleBase {
       NodeOptions parsed = copy.forNode();
       Path key = copy.keepsKey()
           ? parsed.key()
-          : vertx.isClustered() ? null : MembershipCheck.keyInDirectory(parsed);
+          : vertx.isClustered() ? null : MembershipCheck.keyInDirectory(parsed, copy.hasPreset());
       identity = key == null ? parsed.keys().create(new SecureRandom()) : null;
       return key == null ? parsed : parsed.withKey(key);
     };
@@ -414,13 +415,15 @@ public final class NodeVerticle extends VerticleBase {
   }
 
   private NodeOptions configured() {
-    NodeSettings settings = NodeSettings.read(config());
+    NodeSettings settings = NodeSettings.read(config()).withStoredMembership();
     if (settings.admin().enabled()) {
       throw new ConfigurationException(
           "admin.enabled = true is wrong: only fencewire.jar, the program, has an"
               + " admin port; use PeerNetwork for an embedded node");
     }
-    return NodeOptions.of(settings);
+    NodeOptions parsed = NodeOptions.of(settings);
+    DataDirectory.create(settings);
+    return parsed;
   }
 
   private Future<SigningIdentity> identity(NodeOptions chosen) {
@@ -527,6 +530,7 @@ public final class NodeVerticle extends VerticleBase {
       parts.add(history.asGateway(chosen.reach().isGateway()));
       parts.add(fileService(chosen, known, kind));
       parts.add(new GossipVerticle(node, gossip, known, startNumber, journal)
+          .withCopyDefaults(chosen.journal().copies())
           .savingStarts(starts == null ? number -> {} : starts::raise)
           .replicating(chosen.journal().givePerSecond(), history.failures()));
       for (ConfiguredTableSpec table : chosen.journal().rules().tables()) {

@@ -43,12 +43,20 @@ record CopyClient(NodeBus bus, ServerDirectory servers) {
         .filter(range -> range.from() <= id.number() && id.number() <= range.to())
         .count();
     if (result.problem().isEmpty() || copies >= wanted.minimum()) {
-      return Future.succeededFuture(
-          new PublishResult(id, Math.min(wanted.copies(), Math.max(copies, result.copies()))));
+      // Only the node knows its default, and its result does not exceed that.
+      int reported = Math.max(
+          Math.min(wanted.copies(), copies),
+          wanted.usesDefaultCopies()
+              ? result.copies()
+              : Math.min(wanted.copies(), result.copies()));
+      return Future.succeededFuture(new PublishResult(id, reported));
     }
     return Future.failedFuture(new NotReplicatedException(
         "message " + id + " is published, and has " + copies + " of " + wanted.copies()
-            + " copies: " + result.problem(),
+            + " copies: " + result.problem()
+            + (result.abandoned() > 0
+                ? ""
+                : ". Replication continues, so call flush instead of publishing it again"),
         id,
         copies,
         1,

@@ -16,9 +16,12 @@ import org.jspecify.annotations.Nullable;
  * How many other nodes must have fsynced a message before {@code publish} or {@code flush}
  * completes. By default one, within 20 s.
  *
- * <p>A copy counts at a node with a folder that uses the topic or has retention configured for it,
+ * <p>A copy counts at a node with a storage directory that uses the topic or has retention configured for it,
  * or at one that is named. In an open network anybody can claim a copy, so name the nodes. In a private
  * network, name their role.
+ *
+ * <p>The keys {@code publish.copies}, {@code publish.replicaRole} and {@code publish.acceptLoss} change what is not set here.
+ * With the preset {@code device}, new options wait for two hubs, or for one if no second can be reached.
  */
 public final class PublishOptions {
   /** The maximum number of copies, and of named replicas. */
@@ -29,14 +32,14 @@ public final class PublishOptions {
 
   private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
 
-  private int copies = 1;
+  private @Nullable Integer copies;
   private @Nullable Integer minCopies;
   private List<PeerId> replicas = List.of();
   private @Nullable HubRole role;
   private Duration timeout = DEFAULT_TIMEOUT;
-  private boolean acceptsLoss = true;
+  private @Nullable Boolean acceptsLoss;
 
-  /** One copy at any node that retains the topic. */
+  /** Creates options that have the node's defaults. */
   public PublishOptions() {}
 
   /** Sets the number of copies, 0 to 16. With 0 nothing waits. */
@@ -104,7 +107,7 @@ public final class PublishOptions {
 
   /**
    * Sets whether a flush accepts the loss of {@linkplain NotReplicatedException#abandoned abandoned}
-   * messages, once a flush has reported them. The default is true. With false, every retry fails too,
+   * messages, once a flush has reported them. The default is true, and false with a preset. With false, every retry fails too,
    * until a flush with true has accepted the loss. It also counts no named replica that is offline,
    * since that may come back from a backup.
    */
@@ -113,19 +116,19 @@ public final class PublishOptions {
     return this;
   }
 
-  /** Whether a flush accepts a reported loss. */
+  /** Whether a flush accepts a reported loss. If it was not set, this is true, and the node applies its own default. */
   public boolean isAcceptLoss() {
-    return acceptsLoss;
+    return acceptsLoss == null || acceptsLoss;
   }
 
-  /** The number of copies. */
+  /** The number of copies. If it was not set, this is 1, and the node applies its own default. */
   public int getCopies() {
-    return copies;
+    return copies == null ? 1 : copies;
   }
 
   /** The fewest copies that are accepted. By default it is the number of copies. */
   public int getMinCopies() {
-    return minCopies == null ? copies : minCopies;
+    return minCopies == null ? getCopies() : minCopies;
   }
 
   /** The role of the nodes whose copies count. */
@@ -146,27 +149,30 @@ public final class PublishOptions {
   /** The present values as a command for all messages of a topic, or of all; null if nothing waits. */
   @Nullable
   AwaitCopies toCommand(@Nullable String topic) {
-    if (!replicas.isEmpty() && copies > replicas.size()) {
+    int count = getCopies();
+    if (!replicas.isEmpty() && count > replicas.size()) {
       throw new IllegalArgumentException(
-          copies + " copies need as many named replicas, not " + replicas.size());
+          count + " copies need as many named replicas, not " + replicas.size());
     }
     if (role != null && !replicas.isEmpty()) {
       throw new IllegalArgumentException("replicas and replicaRole can't be combined; give one");
     }
-    if (getMinCopies() > copies) {
+    if (getMinCopies() > count) {
       throw new IllegalArgumentException(
-          "minCopies is " + minCopies + ", and must not exceed copies, which is " + copies);
+          "minCopies is " + minCopies + ", and must not exceed copies, which is " + count);
     }
-    return copies == 0
+    return count == 0
         ? null
         : new AwaitCopies(
             null,
             topic,
-            copies,
+            count,
             replicas,
             timeout.toMillis(),
-            acceptsLoss,
+            isAcceptLoss(),
             getReplicaRole().orElse(""),
-            copies - getMinCopies());
+            count - getMinCopies(),
+            copies == null,
+            acceptsLoss == null);
   }
 }

@@ -274,6 +274,16 @@ final class GossipAdapter implements GossipPort {
 
   @Override
   public void invalidated(List<LogRange> messages) {
+    long own = messages.stream()
+        .filter(range -> range.log().author().equals(identity.peerId()))
+        .mapToLong(range -> range.to() - range.from() + 1)
+        .sum();
+    if (own > 0) {
+      LOG.warn(
+          "{}: the policy revokes {} messages that this node has published, so they are not delivered; compare their topics with 'fencewire role list'",
+          node,
+          own);
+    }
     bus.publish(bus.addresses().membership(), new Invalidated(messages));
   }
 

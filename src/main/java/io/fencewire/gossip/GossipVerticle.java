@@ -23,6 +23,7 @@ import io.fencewire.storage.file.FailureLog;
 import io.fencewire.storage.file.NewerFormatException;
 import io.fencewire.storage.journal.BatchStore.Inventory;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
+import io.fencewire.storage.journal.CopyDefaults;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.RecoveredBatches;
@@ -99,6 +100,7 @@ public final class GossipVerticle extends VerticleBase {
   private Runnable stopWatchingPolicy = () -> {};
   private Runnable stopWatchingHubs = () -> {};
   private long givePerSecond;
+  private CopyDefaults copyDefaults = CopyDefaults.NONE;
   private FailureLog failures;
   private long start;
   private LongConsumer startSaver = number -> {};
@@ -165,6 +167,12 @@ public final class GossipVerticle extends VerticleBase {
   public GossipVerticle replicating(long bytesPerSecond, FailureLog log) {
     givePerSecond = bytesPerSecond;
     failures = log;
+    return this;
+  }
+
+  /** Sets what a wait for copies does where its options leave that open. */
+  public GossipVerticle withCopyDefaults(CopyDefaults defaults) {
+    copyDefaults = defaults;
     return this;
   }
 
@@ -276,11 +284,12 @@ public final class GossipVerticle extends VerticleBase {
             nanoTime.getAsLong()),
         wallMillis.getAsLong(),
         nanoTime.getAsLong());
+    gossip.replication().copies().setDefaults(copyDefaults);
     if (journal != null && inventory != null) {
       gossip.configure(journal.options().rules());
       gossip.replication().open(journal, inventory);
-      gossip.replication().copies().open(files.get(CopyFile.NAME));
       gossip.replication().openBacklogs(journal.options(), files.get(BacklogRegistry.FILE));
+      gossip.replication().copies().open(files.get(CopyFile.NAME));
       gossip.replication().store().resumes().open(files.get(ResumeFile.NAME));
       gossip.replication().store().revocations().open(files.get(RevocationLedger.FILE), voided);
       inventory.logs().forEach(log -> writer.observe(log.log()));

@@ -11,8 +11,10 @@ import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.copy.BacklogRegistry;
 import io.fencewire.storage.copy.CopyTracker;
 import io.fencewire.storage.engine.ReplicationEngine;
+import io.fencewire.storage.journal.RetentionClass;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -211,7 +213,9 @@ final class PublishPipeline {
 
   /** The next part of a draft, or its failure; null if it has to wait. */
   private BatchWriter.@Nullable Unsigned decide(String topic, Draft draft, long now) {
-    if (policy.isJoining() || now - draft.deadline() > Publish.LATE_NANOS_MAX) {
+    // An outbox takes messages before the first policy, too. That policy may then revoke them.
+    if ((policy.isJoining() && !backlogs.hasOutbox())
+        || now - draft.deadline() > Publish.LATE_NANOS_MAX) {
       return isDue(draft, now) ? writer.timeOut(draft) : null;
     }
     String denial = policy.denial(topic);
@@ -239,9 +243,11 @@ final class PublishPipeline {
       return null;
     }
     usage.use(topic, now); // that sets its retention class
+    RetentionClass retention =
+        Objects.requireNonNullElse(backlogs.outboxOf(topic), usage.retention(topic, now));
     for (int count = most; count > 0; count /= 2) {
       long bytes = signing.storedBytesMax() + writer.storedBytesMax(draft, count);
-      if (guard.admit(usage.retention(topic, now), bytes)) {
+      if (guard.admit(retention, bytes)) {
         return writer.next(draft, count);
       }
     }

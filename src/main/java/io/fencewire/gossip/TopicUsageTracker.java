@@ -40,6 +40,7 @@ final class TopicUsageTracker {
   /** Sets the storage rules, before any batch is accepted. */
   void configure(StorageRules configured) {
     rules = configured;
+    usesAll |= configured.retainsAll();
   }
 
   /** A gateway gets only its site's topics, and retains all of them. */

@@ -5,7 +5,6 @@ import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.TopicSelector;
-import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.journal.RetentionRule;
 import io.fencewire.storage.journal.StorageRules;
 import java.util.ArrayList;
@@ -15,7 +14,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -98,8 +96,7 @@ final class WantedTopics {
     List<String> topics = new ArrayList<>();
     List<String> prefixes = new ArrayList<>();
     rules.tables().forEach(table -> topics.add(table.topic()));
-    for (RetentionClass retention : rules.retentionClasses()) {
-      RetentionRule rule = Objects.requireNonNull(retention.rule());
+    for (RetentionRule rule : rules.retention()) {
       (rule.topic().equals(rule.stem()) ? topics : prefixes).add(rule.stem());
     }
     configured = new TopicFilter(topics, prefixes);

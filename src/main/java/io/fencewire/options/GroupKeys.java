@@ -157,10 +157,10 @@ final class GroupKeys {
     }
     if (pattern == null) {
       String topic = StorageKeys.topic(entry);
-      if (topic.contains("*")) {
-        throw entry.wrong("topic has no wildcards; use the field pattern");
+      if (!topic.contains("*")) {
+        return topic;
       }
-      return topic;
+      pattern = topic; // as in a retention rule
     }
     try {
       return TopicSelector.ofPattern(pattern).name();

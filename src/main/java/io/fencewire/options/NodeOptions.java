@@ -103,7 +103,7 @@ public record NodeOptions(
    *     key, the value and what would be right
    */
   public static NodeOptions fromJson(JsonObject json) {
-    return of(NodeSettings.read(json));
+    return of(NodeSettings.read(json).withStoredMembership());
   }
 
   /**
@@ -151,6 +151,12 @@ public record NodeOptions(
   /** The options that these settings make. Logs their warnings. */
   public static NodeOptions of(NodeSettings all) {
     all.warnings().forEach(line -> LoggerFactory.getLogger(NodeOptions.class).warn("{}", line));
+    if (all.hasPreset()) {
+      PresetTable.check(all);
+    }
+    if (all.isSet(OptionKeys.DATA.name())) {
+      DataDirectory.check(all);
+    }
     ServerOptions server = server(all);
     return new NodeOptions(
         all.get(OptionKeys.NODE),
@@ -219,7 +225,8 @@ public record NodeOptions(
         all.get(OptionKeys.TABLES_MAX_BYTES),
         all.get(OptionKeys.GOSSIP_REQUIRE_DISK),
         StorageKeys.rules(all),
-        all.get(OptionKeys.FILES_MAX_BYTES));
+        all.get(OptionKeys.FILES_MAX_BYTES),
+        PublishKeys.defaults(all));
   }
 
   /** The same with this key file. */

@@ -7,6 +7,8 @@ import io.fencewire.policy.Invitation;
 import io.fencewire.server.ServerOptions.Time;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -63,6 +65,10 @@ public final class NodeSettings {
 
   private final Map<String, Input> given = new HashMap<>();
   private final Map<String, Object> values = new LinkedHashMap<>();
+
+  // For each default that the preset or the data directory has chosen, which of them it was.
+  private final Map<String, String> chosenBy = new HashMap<>();
+  private boolean hasStoredMembership;
 
   private NodeSettings() {}
 
@@ -123,9 +129,39 @@ public final class NodeSettings {
   public NodeSettings withFlag(String flag, String name, String text) {
     NodeSettings copy = new NodeSettings();
     copy.given.putAll(given);
+    copy.hasStoredMembership = hasStoredMembership;
     copy.given.put(name, new Input(keys(name).orElseThrow(), flag, text));
     OptionKeys.all().forEach(copy::get);
     return copy;
+  }
+
+  /** A copy that knows whether a membership is stored beside the key. A member needs its invitation only once. Blocks. */
+  public NodeSettings withStoredMembership() {
+    if (!hasPreset() && !isSet(OptionKeys.DATA.name())) {
+      return this; // no default depends on it
+    }
+    NodeSettings copy = new NodeSettings();
+    copy.given.putAll(given);
+    copy.hasStoredMembership =
+        Files.exists(MemberOptions.NONE.folderOf(Path.of(get(OptionKeys.KEY))));
+    OptionKeys.all().forEach(copy::get);
+    return copy;
+  }
+
+  /** Whether the node starts as a member of a private network, or not at all. See {@link #withStoredMembership}. */
+  public boolean isMember() {
+    return hasStoredMembership
+        || isSet(NetworkKeys.INVITATION.name())
+        || isSet(NetworkKeys.FOLDER.name());
+  }
+
+  public boolean hasPreset() {
+    return isGiven(OptionKeys.PRESET) && get(OptionKeys.PRESET) != PresetTable.Name.NONE;
+  }
+
+  /** The value of the key of this name, as a configuration has it. A secret is masked. */
+  public String text(String name) {
+    return String.valueOf(shown(keys(name).orElseThrow(), Names.NEW));
   }
 
   /** Whether the key of this name is set, and not to an empty text. */
@@ -212,10 +248,24 @@ public final class NodeSettings {
     Object known = values.get(key.name());
     if (known == null) {
       Input input = given.get(key.name());
-      known = input == null ? key.otherwise().apply(this) : parse(input);
+      known = input == null ? defaultOf(key) : parse(input);
       values.put(key.name(), known);
     }
     return (T) known;
+  }
+
+  private Object defaultOf(OptionKey<?> key) {
+    Object inData = isSet(OptionKeys.DATA.name()) ? DataDirectory.value(key, this) : null;
+    if (inData != null) {
+      chosenBy.put(key.name(), OptionKeys.DATA.name());
+      return inData;
+    }
+    Object ofPreset = hasPreset() ? PresetTable.value(key, this) : null;
+    if (ofPreset != null) {
+      chosenBy.put(key.name(), "preset " + text(OptionKeys.PRESET.name()));
+      return ofPreset;
+    }
+    return key.otherwise().apply(this);
   }
 
   /** Whether the configuration or the environment sets this key. */
@@ -419,7 +469,9 @@ public final class NodeSettings {
 
   private String origin(String name) {
     Input input = given.get(name);
-    return input == null ? DEFAULT : Objects.requireNonNullElse(input.variable, CONFIGURATION);
+    return input == null
+        ? chosenBy.getOrDefault(name, DEFAULT)
+        : Objects.requireNonNullElse(input.variable, CONFIGURATION);
   }
 
   private static JsonObject toJson(Names names, Function<OptionKey<?>, Object> entry) {

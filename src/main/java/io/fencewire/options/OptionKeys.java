@@ -51,6 +51,20 @@ final class OptionKeys {
 
   private static final List<OptionKey<?>> KEYS = new ArrayList<>();
 
+  static final OptionKey<PresetTable.Name> PRESET = key(
+      "preset",
+      choice(PresetTable.Name.class),
+      PresetTable.Name.NONE,
+      "what the node is; it chooses the defaults of other keys");
+
+  static final OptionKey<String> DATA = add(
+      new OptionKey<>(
+          "data",
+          fileOrNone(),
+          all -> "",
+          "none",
+          "the directory for the key, the membership, the messages, the address book and the admin token"));
+
   static final OptionKey<String> NODE = key(
       "node",
       text("1 to 64 letters, digits, - or _", "[A-Za-z0-9_-]{1,64}"),
@@ -347,6 +361,7 @@ final class OptionKeys {
     return Stream.of(
             KEYS,
             StorageKeys.all(),
+            PublishKeys.all(),
             NetworkKeys.all(),
             ProxyKeys.all(),
             WebSocketKeys.all(),

@@ -44,6 +44,14 @@ final class RuleList {
       return value;
     }
 
+    /** Which of a field's two names this entry uses. */
+    String nameOf(String field, String alias) {
+      if (json.getValue(field) != null && json.getValue(alias) != null) {
+        throw wrong(alias + " is another name of " + field + "; give only one");
+      }
+      return json.getValue(alias) == null ? field : alias;
+    }
+
     IllegalArgumentException wrong(String why) {
       return new OptionType.WrongItem("in entry " + number + ", " + why, null);
     }

@@ -37,7 +37,16 @@ final class StorageKeys {
           "a list such as [{\"topic\": \"orders.*\", \"keep\": \"500MiB\", \"keepFor\": \"30d\"}]",
           RULES_MAX,
           List.of(
-              "topic", "keep", "keepFor", "whenFull", "readers", "keepPerAuthor", "requireCopy"),
+              "topic",
+              "keep",
+              "keepFor",
+              "whenFull",
+              "readers",
+              "keepPerAuthor",
+              "requireCopy",
+              "pattern",
+              "maxBytes",
+              "maxAge"),
           StorageKeys::readRetention,
           StorageKeys::write,
           StorageKeys::warning),
@@ -57,10 +66,22 @@ final class StorageKeys {
       List.of(),
       "last-value tables of JSON messages, from which applications' tables are loaded");
 
+  static final OptionKey<Boolean> OUTBOX = OptionKey.of(
+      "storage.outbox",
+      OptionType.flag(),
+      false,
+      "whether the node keeps its own messages until a hub has them, and refuses to publish when that space is full");
+
+  static final OptionKey<Boolean> RETAIN_ALL = OptionKey.of(
+      "storage.retainAll",
+      OptionType.flag(),
+      false,
+      "whether the node acknowledges copies of every topic, and keeps the messages that its groups have not handled");
+
   private StorageKeys() {}
 
   static List<OptionKey<?>> all() {
-    return List.of(RETENTION, TABLES, GroupKeys.GROUPS);
+    return List.of(OUTBOX, RETAIN_ALL, RETENTION, TABLES, GroupKeys.GROUPS);
   }
 
   /** The rules, once they are checked against the other keys. */
@@ -70,6 +91,11 @@ final class StorageKeys {
     if (!retention.isEmpty() && all.get(OptionKeys.STORAGE_DIRECTORY).isEmpty()) {
       throw all.wrong(
           RETENTION, topics, "it needs storage.directory, where the messages are stored");
+    }
+    for (OptionKey<Boolean> key : List.of(OUTBOX, RETAIN_ALL)) {
+      if (all.get(key) && all.get(OptionKeys.STORAGE_DIRECTORY).isEmpty()) {
+        throw all.wrong(key, true, "it needs storage.directory, where the messages are stored");
+      }
     }
     long keep = all.get(OptionKeys.STORAGE_MAX_BYTES);
     long sum = retention.stream()
@@ -84,18 +110,20 @@ final class StorageKeys {
               + QuantityFormatter.text(JournalOptions.KEEP_MIN)
               + " for other topics");
     }
-    return new StorageRules(
+    StorageRules explicit = new StorageRules(
         retention.stream().map(rule -> GroupKeys.markWorkQueue(rule, all)).toList(),
         all.get(TABLES));
+    return RulePlanner.extend(explicit, keep - sum, all);
   }
 
   private static RetentionRule readRetention(RuleList.Entry entry, List<RetentionRule> earlier) {
     String topic = topic(entry);
-    long keep = entry.required("keep", OptionType.largeSize(JournalOptions.KEEP_MIN));
+    long keep = entry.required(
+        entry.nameOf("keep", "maxBytes"), OptionType.largeSize(JournalOptions.KEEP_MIN));
     RetentionRule rule = new RetentionRule(
         topic,
         keep,
-        entry.optional("keepFor", OptionType.durationOrNone()),
+        entry.optional(entry.nameOf("keepFor", "maxAge"), OptionType.durationOrNone()),
         BackpressureFields.read(entry, keep));
     if (rule.stem().contains("*")) {
       throw entry.wrong("a * may only end the topic, as in orders.*");
@@ -131,7 +159,7 @@ final class StorageKeys {
   }
 
   static String topic(RuleList.Entry entry) {
-    String topic = entry.required("topic", TOPIC);
+    String topic = entry.required(entry.nameOf("topic", "pattern"), TOPIC);
     try {
       TopicMessage.check(topic);
     } catch (IllegalArgumentException cause) {
@@ -145,7 +173,7 @@ final class StorageKeys {
 
   /** Topics and fields may hold any letter, so what looks like a slip is only a warning. */
   static Optional<String> warning(RuleList.Entry entry) {
-    return Stream.of("topic", "table", "key", "removed", "keepFor")
+    return Stream.of("topic", "table", "key", "removed", "keepFor", "pattern", "maxAge")
         .flatMap(field -> entry.json().getValue(field) instanceof String text
             ? warning(field, text)
                 .map(why -> field + " = " + InvisibleCharacters.quoted(text) + ": " + why)
@@ -155,14 +183,15 @@ final class StorageKeys {
   }
 
   private static Optional<String> warning(String field, String text) {
-    if (field.equals("keepFor")) {
+    if (field.equals("keepFor") || field.equals("maxAge")) {
       return QuantityParser.durationWarning(text);
     }
     String unmeant = InvisibleCharacters.unmeant(text);
     if (!unmeant.isEmpty()) {
       return Optional.of("it has " + unmeant + ", and matches only a name that has that too");
     }
-    return field.equals("topic") && text.matches("(?s).*(,.*|[./][>#])")
+    return (field.equals("topic") || field.equals("pattern"))
+            && text.matches("(?s).*(,.*|[./][>#])")
         ? Optional.of("it is taken as one topic; an entry has one topic, or a prefix followed by *")
         : Optional.empty();
   }

@@ -46,6 +46,15 @@ public record HubRole(String name) {
             + policy.content().roles().stream().map(RoleRights::name).toList();
   }
 
+  /** Whether the policy lists an invitation or a node with this role. A removed one counts, because its successor is expected. */
+  public boolean isAssignedIn(Authorizer authorizer) {
+    Policy policy = authorizer.policy();
+    return policy != null
+        && policy.hasRole(name)
+        && policy.content().entries().stream()
+            .anyMatch(entry -> entry.member().role().equals(name));
+  }
+
   /** Whether a node is an active member with this role, as far as its certificate is known. */
   public boolean includes(PolicyState policy, PeerId node) {
     policy.followHubs(name);

@@ -12,7 +12,7 @@ public final class SimGossip {
   private SimGossip() {}
 
   /** The real verticle, with a folder if there is a journal. */
-  public static Deployable of(
+  public static GossipVerticle of(
       String node,
       GossipOptions options,
       SigningIdentity identity,

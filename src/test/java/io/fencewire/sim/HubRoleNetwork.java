@@ -114,6 +114,14 @@ final class HubRoleNetwork {
     return hub;
   }
 
+  /** Starts a member that stores every topic as a hub does, but lacks the role. */
+  void startFullNode(int address) {
+    ReplicaHost node = add("full", address, RELAY_INVITATION, List.of(), List.of(0));
+    node.configure(node.journal.with(StorageRules.NONE.retainingAll(List.of())));
+    node.start();
+    run(1);
+  }
+
   List<ReplicaHost> runningHubs() {
     return hubs.stream().filter(hub -> hub.app() != null).toList();
   }
@@ -131,7 +139,7 @@ final class HubRoleNetwork {
         new SimCluster(world, false),
         new AtomicLong(),
         new HashMap<>(),
-        !isHub);
+        address >= HUB_ADDRESSES);
     ReplicaHost host =
         new ReplicaHost(replicas, node, name, address, dialled, replicas.journalOptions(true));
     host.memoryBytes = world.choices().among(8 << 10, 1 << 20);

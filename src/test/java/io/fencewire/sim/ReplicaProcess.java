@@ -128,7 +128,8 @@ final class ReplicaProcess implements SimServers.Deployer {
             : Future.succeededFuture())
         .compose(done -> deploy(
             "gossip",
-            actor -> SimGossip.of(node, gossip, identity, start, journal, jvm.environment())))
+            actor -> SimGossip.of(node, gossip, identity, start, journal, jvm.environment())
+                .withCopyDefaults(host.journal.copies())))
         .compose(done -> deployTables())
         .compose(done -> host.groups == null
             ? Future.succeededFuture()

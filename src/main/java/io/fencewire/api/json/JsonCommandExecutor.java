@@ -93,8 +93,7 @@ public final class JsonCommandExecutor {
   private Future<JsonObject> publish(JsonCommandParser request) {
     String topic = request.text("topic", JsonCommandParser::topic);
     Envelope<Buffer> envelope = request.message();
-    PublishOptions options =
-        copies(request, request.has("replicas") || request.has("replicaRole") ? 1 : 0);
+    PublishOptions options = copies(request, request.has("replicas") || request.has("replicaRole"));
     request.end();
     // Without headers it gets no trace either: a released consumer would see that in the body.
     return port.call(() -> port.publish(
@@ -110,8 +109,10 @@ public final class JsonCommandExecutor {
 
   private Future<JsonObject> flush(JsonCommandParser request) {
     String topic = request.has("topic") ? request.text("topic", JsonCommandParser::topic) : null;
-    PublishOptions options =
-        copies(request, 1).setAcceptLoss(!request.has("acceptLoss") || request.flag("acceptLoss"));
+    PublishOptions options = copies(request, true);
+    if (request.has("acceptLoss")) {
+      options.setAcceptLoss(request.flag("acceptLoss"));
+    }
     request.end();
     return (topic == null
             ? network.flushAndCount(options)
@@ -119,12 +120,14 @@ public final class JsonCommandExecutor {
         .map(copies -> new JsonObject().put("copies", copies));
   }
 
-  private static PublishOptions copies(JsonCommandParser request, int usual) {
+  private static PublishOptions copies(JsonCommandParser request, boolean waitsByDefault) {
     long seconds = PublishOptions.DEFAULT_TIMEOUT.toSeconds();
     PublishOptions options = new PublishOptions()
-        .setCopies((int) request.number("copies", 0, PublishOptions.COPIES_MAX, usual))
         .setReplicas(request.texts("replicas", PeerId::parse))
         .setTimeout(Duration.ofSeconds(request.number("seconds", 1, TIMEOUT_SECONDS_MAX, seconds)));
+    if (request.has("copies") || !waitsByDefault) {
+      options.setCopies((int) request.number("copies", 0, PublishOptions.COPIES_MAX, 0));
+    }
     if (request.has("minCopies")) {
       options.setMinCopies((int) request.number("minCopies", 1, PublishOptions.COPIES_MAX, 1));
     }

@@ -66,11 +66,13 @@ final class FileUpload {
   }
 
   private static PublishOptions copies(QueryParameters query) {
-    int usual = query.has("replicas") || query.has("replicaRole") ? 1 : 0;
+    boolean waitsByDefault = query.has("replicas") || query.has("replicaRole");
     PublishOptions options = new PublishOptions()
-        .setCopies((int) query.number("copies", 0, PublishOptions.COPIES_MAX, usual))
         .setReplicas(query.all("replicas", PeerId::parse))
         .setTimeout(FileRoutes.timeout(query, PublishOptions.DEFAULT_TIMEOUT));
+    if (query.has("copies") || !waitsByDefault) {
+      options.setCopies((int) query.number("copies", 0, PublishOptions.COPIES_MAX, 0));
+    }
     if (query.has("minCopies")) {
       options.setMinCopies((int) query.number("minCopies", 1, PublishOptions.COPIES_MAX, 1));
     }

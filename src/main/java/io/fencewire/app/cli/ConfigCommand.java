@@ -2,6 +2,7 @@ package io.fencewire.app.cli;
 
 import io.fencewire.app.launcher.AdminTokenCheck;
 import io.fencewire.app.launcher.JsonArgument;
+import io.fencewire.app.launcher.NodeFlags;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
@@ -16,6 +17,7 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -25,7 +27,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "config",
     description = "Prints the effective configuration as JSON that -conf accepts: the file, "
-        + "overridden by FENCEWIRE_ environment variables. An invitation is masked.",
+        + "overridden by FENCEWIRE_ environment variables and by flags. An invitation is masked.",
     mixinStandardHelpOptions = true)
 public final class ConfigCommand implements Callable<Integer> {
   private final Map<String, String> environment;
@@ -44,6 +46,9 @@ public final class ConfigCommand implements Callable<Integer> {
       description =
           "Print renamed keys as the manual names them. Default: their old names, for scripts.")
   private boolean newNames;
+
+  @Mixin
+  private final NodeFlags flags = new NodeFlags();
 
   @ArgGroup
   private @Nullable Instead instead;
@@ -76,7 +81,7 @@ public final class ConfigCommand implements Callable<Integer> {
     CommandSpec command = Objects.requireNonNull(spec);
     try {
       JsonObject given = conf == null ? new JsonObject() : JsonArgument.read("--conf", conf);
-      NodeSettings settings = NodeSettings.read(given, environment);
+      NodeSettings settings = flags.override(NodeSettings.read(given, environment));
       NodeOptions options = NodeOptions.of(settings);
       AdminOptions admin = settings.admin();
       if (instead != null && instead.validate) {

@@ -4,6 +4,7 @@ import io.fencewire.NodeVerticle;
 import io.fencewire.app.admin.AdminDependencyCheck;
 import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.options.AdminOptions;
+import io.fencewire.options.DataDirectory;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
 import io.vertx.core.DeploymentOptions;
@@ -141,6 +142,7 @@ public final class LaunchCheck {
       if (admin.enabled()) {
         AdminDependencyCheck.check();
       }
+      DataDirectory.create(settings);
       given = settings.toConfiguration();
       insecure = settings.clusterInsecure();
     } else {

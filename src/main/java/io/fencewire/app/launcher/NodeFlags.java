@@ -1,10 +1,13 @@
 package io.fencewire.app.launcher;
 
 import io.fencewire.options.AdminOptions;
+import io.fencewire.options.DataDirectory;
 import io.fencewire.options.InvitationMasker;
+import io.fencewire.options.MemberOptions;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.policy.Invitation;
+import io.fencewire.protocol.identity.MemberMarker;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
@@ -13,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -20,6 +24,8 @@ import picocli.CommandLine.Option;
 public final class NodeFlags {
   /** Their names. */
   public static final List<String> NAMES = List.of(
+      "--preset",
+      "--name",
       "--listen",
       "--bootstrap",
       "--data",
@@ -30,11 +36,21 @@ public final class NodeFlags {
       "--network-name",
       "--prefer-gateway");
 
-  /** The key of {@code publish} and {@code subscribe}. With a node's key, that node would stop counting as a replica. */
-  public static final String COMMAND_KEY = "command.key";
+  /** The key of {@code publish} and {@code subscribe} in the directory of {@code --data}. */
+  public static final String COMMAND_KEY = DataDirectory.COMMAND_KEY;
 
-  private static final String KEY = "fencewire.key";
-  private static final String MEMBERSHIP = KEY + ".network";
+  @Option(
+      names = "--preset",
+      paramLabel = "KIND",
+      description =
+          "What the node is: hub, gateway, device or peer. It chooses defaults for production, and needs --data.")
+  private @Nullable String preset;
+
+  @Option(
+      names = "--name",
+      paramLabel = "NAME",
+      description = "The node's name in logs and metrics. Default: node.")
+  private @Nullable String name;
 
   @Option(
       names = "--listen",
@@ -94,8 +110,15 @@ public final class NodeFlags {
   /** For the command-line parser. */
   public NodeFlags() {}
 
-  NodeSettings override(NodeSettings configured) {
+  /** The settings with these flags. It reads whether a membership is stored, and writes nothing. */
+  public NodeSettings override(NodeSettings configured) {
     NodeSettings all = configured;
+    if (preset != null) {
+      all = all.withFlag("--preset", "preset", preset);
+    }
+    if (name != null) {
+      all = all.withFlag("--name", "node", name);
+    }
     if (listen != null) {
       all = withAddress(
           all,
@@ -137,7 +160,7 @@ public final class NodeFlags {
                   AdminOptions.OFF.listen().port()))
           .withFlag("--admin", "admin.enabled", "true");
     }
-    return data == null ? all : withData(all, data);
+    return (data == null ? all : withData(all, data)).withStoredMembership();
   }
 
   private static NodeSettings withAddress(NodeSettings all, String group, ListenAddress address) {
@@ -146,37 +169,57 @@ public final class NodeFlags {
   }
 
   private static NodeSettings withData(NodeSettings configured, Path data) {
-    createDirectory(data);
-    boolean isMember =
-        configured.isSet("network.invitation") || Files.exists(data.resolve(MEMBERSHIP));
-    if (!isMember
-        && Files.notExists(data.resolve(KEY))
-        && Files.exists(data.resolve(COMMAND_KEY + ".network"))) {
-      throw new LaunchException(
-          "--data",
-          data,
-          "its membership is that of publish and subscribe; add --invitation, or use another directory for an open network");
-    }
-    Map<String, String> files = new HashMap<>(Map.of(
-        "key", KEY, "storage.directory", "messages", "peers.addressBook", "fencewire-book.json"));
+    checkName(data);
+    checkKeepsMembership(configured, data);
+    Map<String, String> files = new HashMap<>(DataDirectory.FILES);
     if (configured.isSet("network.folder")) { // such a node must never start as an open one
-      files.put("network.folder", MEMBERSHIP);
+      files.put("network.folder", DataDirectory.MEMBERSHIP);
     }
-    if (!configured.isSet("admin.tokenFile") && isMember) {
-      files.put("admin.tokenFile", "admin.token");
+    boolean isMember =
+        configured.isMember() || Files.exists(data.resolve(DataDirectory.MEMBERSHIP));
+    if (!configured.isSet("admin.tokenFile")
+        && isMember) { // a saved configuration has an empty one
+      files.put("admin.tokenFile", DataDirectory.ADMIN_TOKEN);
     }
-    NodeSettings all = configured;
+    NodeSettings all = configured.withFlag("--data", "data", data.toString());
     for (var file : files.entrySet()) {
       all = all.withFlag("--data", file.getKey(), data.resolve(file.getValue()).toString());
     }
     return all;
   }
 
-  /** Creates the directory of {@code --data}, if it is missing. */
-  public static void createDirectory(Path data) {
+  /** The flag replaces the configured files. If those are a member's, the node must not come up as an open one. */
+  private static void checkKeepsMembership(NodeSettings configured, Path data) {
+    if (configured.isSet("network.invitation")
+        || Files.exists(data.resolve(DataDirectory.MEMBERSHIP))) {
+      return;
+    }
+    // A configuration that names only storage.directory uses the default key.
+    String named = Stream.of("key", "data", "storage.directory")
+        .filter(configured::isSet)
+        .findFirst()
+        .orElse(null);
+    Path key = Path.of(configured.text("key"));
+    if (named != null
+        && !key.equals(data.resolve(DataDirectory.KEY))
+        && (Files.exists(MemberOptions.NONE.folderOf(key)) || MemberMarker.isIn(key))) {
+      throw new LaunchException(
+          "--data",
+          data,
+          "the configuration has " + named + " = " + configured.text(named)
+              + ", which belongs to a member of a private network. In this directory the node would start open, with another identity; leave out --data, or add --invitation to join as a new node");
+    }
+  }
+
+  private static void checkName(Path data) {
     if (data.toString().isBlank() || InvitationMasker.isIn(data.toString())) {
       throw new LaunchException("--data", data, "expected a directory");
     }
+  }
+
+  /** Creates the directory of a command's {@code --data}, if it is missing. */
+  public static void createDirectory(Path data) {
+    checkName(data);
     try {
       if (!Files.isDirectory(data)) {
         Files.createDirectories(data);

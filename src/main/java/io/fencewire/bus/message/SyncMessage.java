@@ -624,6 +624,8 @@ public sealed interface SyncMessage extends BusRecord {
    * @param acceptsLoss whether abandoned messages are left out once a flush has reported them
    * @param role the role of the nodes that count, in place of {@code replicas}; or empty
    * @param shortfall how many of the copies may be missing while a replica is down
+   * @param usesDefaultCopies whether the node's default replaces {@code copies}
+   * @param usesDefaultLoss whether the node's default replaces {@code acceptsLoss}
    */
   record AwaitCopies(
       @Nullable LogRange messages,
@@ -633,7 +635,9 @@ public sealed interface SyncMessage extends BusRecord {
       long timeoutMillis,
       boolean acceptsLoss,
       String role,
-      int shortfall)
+      int shortfall,
+      boolean usesDefaultCopies,
+      boolean usesDefaultLoss)
       implements SyncMessage {
     /** Without a role, and with all copies required. */
     public AwaitCopies(
@@ -643,7 +647,7 @@ public sealed interface SyncMessage extends BusRecord {
         List<PeerId> replicas,
         long timeoutMillis,
         boolean acceptsLoss) {
-      this(messages, topic, copies, replicas, timeoutMillis, acceptsLoss, "", 0);
+      this(messages, topic, copies, replicas, timeoutMillis, acceptsLoss, "", 0, false, false);
     }
 
     /** How many copies are required. */
@@ -659,7 +663,16 @@ public sealed interface SyncMessage extends BusRecord {
     /** The same wait, for the messages of one publish. */
     public AwaitCopies forMessages(LogRange published) {
       return new AwaitCopies(
-          published, null, copies, replicas, timeoutMillis, false, role, shortfall);
+          published,
+          null,
+          copies,
+          replicas,
+          timeoutMillis,
+          false,
+          role,
+          shortfall,
+          usesDefaultCopies,
+          false);
     }
   }
 

@@ -13,6 +13,7 @@ import io.fencewire.policy.HubRole;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.service.blob.BlobReply.CopyState;
+import io.fencewire.storage.journal.JournalOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayDeque;
@@ -113,11 +114,36 @@ final class BlobOfferer {
     } else if (holders < HOLDERS_MAX || entry.holders.containsKey(peer)) {
       entry.holders.put(peer, node.now());
     }
-    entry.isOwed &= state != CopyState.STORED;
+    entry.isOwed &= state != CopyState.STORED || !mayEndOffer(entry, peer);
     if (entry.isOwed != wasOwed || entry.holders.size() != holders) {
       store.saveInBackground(entry);
       check(entry);
     }
+  }
+
+  /** An outbox ignores the copy of a neighbour. A gateway reports a copy only when its own hub has one. */
+  private boolean mayEndOffer(BlobEntry entry, PeerId peer) {
+    return !node.settings().isInOutbox(entry.id)
+        || upstream.contains(peer)
+        || outboxHubs().contains(peer);
+  }
+
+  /** The nodes with the role of the hubs; empty without an outbox, or without such a role. */
+  private List<PeerId> outboxHubs() {
+    HubRole role = outboxRole();
+    return role == null ? List.of() : otherHubs(role);
+  }
+
+  private @Nullable HubRole outboxRole() {
+    JournalOptions storage = node.settings().storage();
+    return storage.rules().hasOutbox() ? storage.copies().roleIn(node.policy()) : null;
+  }
+
+  private List<PeerId> otherHubs(HubRole role) {
+    PolicyState state = node.bus().policy();
+    return state == null
+        ? List.of()
+        : role.hubs(state).stream().filter(hub -> !hub.equals(node.self())).toList();
   }
 
   // In the background.
@@ -168,8 +194,10 @@ final class BlobOfferer {
     timer.arm(pauseMillis, this::tick);
     pauseMillis = Math.min(BACKOFF_MAX_MILLIS, 2 * pauseMillis);
     client.topology().onSuccess(listed -> {
-      boolean hasNewPeer = !upstream.containsAll(listed.upstream());
-      upstream = listed.upstream();
+      List<PeerId> present =
+          outboxRole() == null ? listed.upstream() : listed.upstreamTo(outboxHubs());
+      boolean hasNewPeer = !upstream.containsAll(present);
+      upstream = present;
       due.clear();
       offers.values().stream()
           .filter(offer -> offer.dueAt != IN_FLIGHT && (hasNewPeer || node.now() >= offer.dueAt))
@@ -203,7 +231,7 @@ final class BlobOfferer {
   private void offerInBackground(Offer offer, PeerId peer) {
     offering++;
     offer.dueAt = IN_FLIGHT;
-    offer(offer.entry, peer, false).onComplete(end -> {
+    offer(offer.entry, peer, node.settings().isInOutbox(offer.entry.id)).onComplete(end -> {
       offering--;
       offer.dueAt = node.now() + offer.backoffMillis;
       offer.backoffMillis = Math.min(BACKOFF_MAX_MILLIS, 2 * offer.backoffMillis);
@@ -232,9 +260,16 @@ final class BlobOfferer {
 
   // For a caller.
 
+  private AwaitCopies withDefaults(AwaitCopies given) {
+    return node.settings()
+        .storage()
+        .copies()
+        .complete(given, node.policy(), role -> otherHubs(role).size());
+  }
+
   /** Starts to wait for the copies of one blob. */
   CopyWait await(BlobEntry entry, AwaitCopies wanted, LongConsumer progress) {
-    CopyWait wait = new CopyWait(entry, wanted, progress);
+    CopyWait wait = new CopyWait(entry, withDefaults(wanted), progress);
     waits.add(wait);
     store.acquire(entry);
     wait.turn();
@@ -242,7 +277,8 @@ final class BlobOfferer {
   }
 
   /** Waits for the copies of all own blobs, and reports those that were deleted without one. */
-  Future<CopyResult> flush(AwaitCopies wanted) {
+  Future<CopyResult> flush(AwaitCopies given) {
+    AwaitCopies wanted = withDefaults(given);
     List<BlobEntry> own = store.all().stream()
         .filter(entry -> entry.id.author().equals(node.self())
             && (wanted.topic() == null || entry.id.topic().equals(wanted.topic()))
@@ -324,6 +360,7 @@ final class BlobOfferer {
   private Stream<PeerId> holders(BlobEntry entry, AwaitCopies wanted) {
     PolicyState state = node.bus().policy();
     return entry.holders.entrySet().stream()
+        .filter(one -> !(entry.isOwed && needsAnyHub(entry, wanted)))
         .filter(one -> isCurrent(one.getKey(), one.getValue(), wanted))
         .map(Map.Entry::getKey)
         .filter(peer -> {
@@ -336,6 +373,11 @@ final class BlobOfferer {
                       != MemberState.REMOVED
               : new HubRole(wanted.role()).includes(state, peer);
         });
+  }
+
+  /** Whether a wait names no replicas, so that the outbox decides: only hubs count. */
+  private boolean needsAnyHub(BlobEntry entry, AwaitCopies wanted) {
+    return !wanted.namesReplicas() && node.settings().isInOutbox(entry.id);
   }
 
   /** Fails the waits for some blobs. */
@@ -411,14 +453,15 @@ final class BlobOfferer {
         downAt.keySet().forEach(collector::forget);
       }
       for (PeerId peer : collector.due(candidates, node.now())) {
-        offer(entry, peer, wanted.namesReplicas()).onComplete(end -> {
-          if (end.succeeded()) {
-            collector.replied(peer, end.result(), node.now());
-          } else {
-            collector.failed(peer, BlobContext.describe(end.cause()), node.now());
-          }
-          turn();
-        });
+        offer(entry, peer, wanted.namesReplicas() || node.settings().isInOutbox(entry.id))
+            .onComplete(end -> {
+              if (end.succeeded()) {
+                collector.replied(peer, end.result(), node.now());
+              } else {
+                collector.failed(peer, BlobContext.describe(end.cause()), node.now());
+              }
+              turn();
+            });
       }
       hasAsked = true;
       if (collector.hasSucceeded(node.now())) {
@@ -433,6 +476,9 @@ final class BlobOfferer {
     /** The nodes that count. Connected ones come first. */
     private List<PeerId> candidates(SourceRanker topology) {
       PolicyState state = node.bus().policy();
+      if (needsAnyHub(entry, wanted)) {
+        return topology.hubs();
+      }
       List<PeerId> near = topology.replicas(entry.id.topic());
       List<PeerId> all = !wanted.namesReplicas()
           ? Stream.of(entry.holders.keySet(), near, found)

@@ -71,7 +71,7 @@ final class BlobRetentionPolicy {
       return hasExpired;
     }
     // A rule frees a message when that has a copy, which may be long before its content has one.
-    if (entry.isOwed && settings.keepsUncopied(entry.id.topic()) && !hasExpired) {
+    if (entry.isOwed && settings.keepsUncopied(entry.id) && !hasExpired) {
       return false;
     }
     for (Reference reference : entry.references) {

@@ -1,6 +1,7 @@
 package io.fencewire.service.blob;
 
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.NodeKind;
 import io.fencewire.storage.journal.Backpressure;
@@ -44,9 +45,16 @@ public record BlobSettings(
     return rule == null ? null : rule.backpressure();
   }
 
-  /** Whether content of this topic stays until a hub has it. */
-  boolean keepsUncopied(String topic) {
-    Backpressure rule = backpressure(topic);
-    return rule != null && !rule.isWorkQueue();
+  /** Whether the outbox keeps this file. */
+  boolean isInOutbox(BlobId file) {
+    RetentionClass retention =
+        storage.rules().retentionClass(file.topic(), file.author().equals(self));
+    return retention != null && retention.origin() == RetentionClass.Origin.OUTBOX;
+  }
+
+  /** Whether this content stays until a hub has it. */
+  boolean keepsUncopied(BlobId file) {
+    Backpressure rule = backpressure(file.topic());
+    return rule == null ? isInOutbox(file) : !rule.isWorkQueue();
   }
 }

@@ -194,7 +194,9 @@ final class ReferenceTracker {
   }
 
   private boolean retainsAll() {
-    return !node.policy().isOpen() || node.isEdge();
+    return !node.policy().isOpen()
+        || node.isEdge()
+        || node.settings().storage().rules().retainsAll();
   }
 
   private void record(Found found, boolean isRetained) {
@@ -411,9 +413,9 @@ final class ReferenceTracker {
       if (node.settings().backpressure(entry.id.topic()) != null) {
         entry.references.forEach(one ->
             underRule.put(new Position(one.id().log(), one.batch(), one.id().number()), entry.id));
-        if (entry.isOwed && node.settings().keepsUncopied(entry.id.topic())) {
-          needed.add(entry.id);
-        }
+      }
+      if (entry.isOwed && node.settings().keepsUncopied(entry.id)) {
+        needed.add(entry.id);
       }
     }
     Future<List<Position>> backlog = underRule.isEmpty() || node.journal() == null

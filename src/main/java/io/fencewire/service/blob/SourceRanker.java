@@ -139,6 +139,24 @@ record SourceRanker(
         .toList();
   }
 
+  /** The nodes that this one passes its content to, if only these hubs count. Those without a connection come last. */
+  List<PeerId> upstreamTo(List<PeerId> counted) {
+    return links.isEmpty()
+        ? List.of()
+        : Stream.of(
+                gateways().map(Link::peer),
+                hubs().stream().filter(counted::contains),
+                counted.stream())
+            .flatMap(tier -> tier)
+            .distinct()
+            .toList();
+  }
+
+  /** The nodes upstream that carry every topic. */
+  List<PeerId> hubs() {
+    return Stream.concat(fullPeers(), gatewayHubs()).distinct().toList();
+  }
+
   /** The nodes that may keep a copy if the author names none: those upstream, and then the peers that want the topic. */
   List<PeerId> replicas(String topic) {
     return Stream.concat(

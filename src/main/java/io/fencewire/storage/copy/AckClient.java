@@ -66,6 +66,7 @@ public final class AckClient implements StoreWatcher {
 
   private final ReplicaContext node;
   private final HubSelector hubs;
+  private final CopyPolicy policy;
   private final CopyReplicaSelector selector;
   private final TaskScheduler clock;
   private final LocalStore store;
@@ -93,9 +94,15 @@ public final class AckClient implements StoreWatcher {
   private boolean hasSeenStore;
   private long scanAt;
 
-  AckClient(ReplicaContext node, HubSelector hubs, CopyLedger ledger, CopyWaitQueue waiters) {
+  AckClient(
+      ReplicaContext node,
+      HubSelector hubs,
+      CopyPolicy policy,
+      CopyLedger ledger,
+      CopyWaitQueue waiters) {
     this.node = node;
     this.hubs = hubs;
+    this.policy = policy;
     this.clock = node.clock();
     this.store = node.store();
     this.replicas = node.replicas();
@@ -122,7 +129,7 @@ public final class AckClient implements StoreWatcher {
 
   /** An own log has a new batch. */
   void written(OwnLogCopies log) {
-    if ((hasSeenStore || !log.named.isNone()) && written.add(log)) {
+    if ((hasSeenStore || log.isInOutbox || !log.named.isNone()) && written.add(log)) {
       announce.after(AckPeerState.BACKGROUND_MILLIS);
     }
     if (closing != null
@@ -277,11 +284,11 @@ public final class AckClient implements StoreWatcher {
             .toList();
     boolean hasPrimary = stores.stream().anyMatch(selector::isPrimary);
     for (OwnLogCopies log : written) {
-      if (store.backlogs().refuses(log.topic)) {
+      if (log.isInOutbox || store.backlogs().refuses(log.topic)) {
         topology.storesBehindCaches().forEach(hub -> queue(peer(hub), log));
         if (replicas.hasLinks()) { // the rule waits for one of them, and it may be no peer
-          selector.rank(log.named, this::peer).stream()
-              .limit(1)
+          selector.rank(log.isInOutbox ? policy.roleHubs() : log.named.nodes(), this::peer).stream()
+              .limit(log.asksAllHubs ? ReplicaSet.PARTNERS_MAX : 1)
               .forEach(id -> queue(peer(id), log));
         }
       }
@@ -374,7 +381,10 @@ public final class AckClient implements StoreWatcher {
         if (copy != null && !counts && clock.now() < copy.answeredAt + REPEAT_MILLIS) {
           task.at(copy.answeredAt + REPEAT_MILLIS);
         } else if ((peer.mayHaveFolder() && topology.receives(id, demand.log.topic)) || isNamed) {
-          (isNamed ? forNamed : forOthers)
+          // A hub that does not retain a topic fsyncs it for a caller only if it is named.
+          (isNamed || (demand.log.isInOutbox && policy.counts(id, demand.log, false))
+                  ? forNamed
+                  : forOthers)
               .computeIfAbsent(peer, none -> new LinkedHashMap<>())
               .computeIfAbsent(demand.log, none -> new RangeSet())
               .addAll(counts ? Objects.requireNonNull(copy).toAskFor(lacking) : lacking);
@@ -563,8 +573,13 @@ public final class AckClient implements StoreWatcher {
       OwnLogCopies log = logs.get(i);
       LogAck ack = reply.logs().get(i);
       RangeSet asked = MessageRanges.toSet(request.logs().get(i).messages());
+      // A hub stays one when the route to it changes, because the outbox may have freed its
+      // messages.
+      PeerCopy before = log.copies.get(peer.id);
+      boolean wasHub =
+          log.isInOutbox && before != null && before.isRetained && policy.mayStayHub(peer.id);
       PeerCopy copy = log.acknowledge(peer.id, reply.store(), ack);
-      copy.isRetained &= !CopyFailureExplainer.isOnlyCache(node, peer.id, log);
+      copy.isRetained = wasHub || policy.counts(peer.id, log, ack.isRetained());
       copy.isGateway = topology.isCache(peer.id);
       copy.isAwaitedHub |= isAwaitedHub(peer.id);
       if (log.named.lists(peer.id)

@@ -196,7 +196,7 @@ public final class AckServer {
     String topic = log == null ? query.topic() : log.topic().name;
     return store.disk() != null
         && gossip.wants(topic)
-        && !backlogs.isOutbox(topic)
+        && !backlogs.keepsOnlyOwn(topic)
         && gossip.retentionClass(topic) != RetentionClass.OTHERS;
   }
 

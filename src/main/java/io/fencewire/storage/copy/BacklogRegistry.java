@@ -81,9 +81,7 @@ public final class BacklogRegistry implements BatchAdmission {
     for (RetentionClass one : rules.retentionClasses()) {
       if (one.refuses()) {
         backlogs.put(
-            one,
-            new RuleBacklog(
-                self, node, copies, one, options.segmentBytes(one), this::send, this::changed));
+            one, new RuleBacklog(self, node, copies, one, options, offsetPort(one), this::changed));
       }
     }
     if (content == null) {
@@ -126,17 +124,35 @@ public final class BacklogRegistry implements BatchAdmission {
     return backlogs.isEmpty() ? null : backlogs.get(rules.retentionClass(topic));
   }
 
+  private @Nullable RuleBacklog of(LogIndex log) {
+    return store.get().isOwn(log) ? ofOwn(log.topic().name) : of(log.topic().name);
+  }
+
+  private @Nullable RuleBacklog ofOwn(String topic) {
+    return backlogs.isEmpty() ? null : backlogs.get(rules.retentionClass(topic, true));
+  }
+
   // Publishes.
+
+  public boolean hasOutbox() {
+    return rules.hasOutbox();
+  }
+
+  @Override
+  public @Nullable RetentionClass outboxOf(String topic) {
+    RetentionClass own = hasOutbox() ? rules.retentionClass(topic, true) : null;
+    return own != null && own.origin() == RetentionClass.Origin.OUTBOX ? own : null;
+  }
 
   /** Whether so many bytes of own messages have space. */
   public boolean fitsOwn(String topic, long bytes) {
-    RuleBacklog backlog = of(topic);
+    RuleBacklog backlog = ofOwn(topic);
     return backlog == null || backlog.fitsOwn(bytes);
   }
 
   /** Why they don't fit; null until a later turn, while space is being freed. */
   public @Nullable String refusal(String topic, long bytes) {
-    return Objects.requireNonNull(of(topic)).refusal(bytes);
+    return Objects.requireNonNull(ofOwn(topic)).refusal(bytes);
   }
 
   /** This batch comes next, and was admitted before it was signed. */
@@ -148,7 +164,7 @@ public final class BacklogRegistry implements BatchAdmission {
 
   @Override
   public boolean admit(LogIndex log, Batch batch) {
-    RuleBacklog backlog = of(log.topic().name);
+    RuleBacklog backlog = of(log);
     if (backlog != null && LogRange.of(batch).equals(published)) {
       backlog.add(batch);
       return true;
@@ -158,7 +174,7 @@ public final class BacklogRegistry implements BatchAdmission {
 
   @Override
   public boolean mayFetch(LogIndex log, long number) {
-    RuleBacklog backlog = of(log.topic().name);
+    RuleBacklog backlog = of(log);
     return backlog == null || backlog.mayFetch(log, number);
   }
 
@@ -169,12 +185,12 @@ public final class BacklogRegistry implements BatchAdmission {
 
   @Override
   public boolean isDeferred(LogIndex log) {
-    RuleBacklog backlog = of(log.topic().name);
+    RuleBacklog backlog = of(log);
     return backlog != null && backlog.isDeferred(log);
   }
 
   /** Whether a topic's rule keeps only own messages, so that this node is no replica of it. */
-  boolean isOutbox(String topic) {
+  boolean keepsOnlyOwn(String topic) {
     RuleBacklog backlog = of(topic);
     return backlog != null && backlog.readers.isEmpty();
   }
@@ -216,6 +232,13 @@ public final class BacklogRegistry implements BatchAdmission {
     clients().forEach(client -> client.connected(peer));
   }
 
+  /** The rule of groups asks only this node. The server need not remember it, because each start derives it again. */
+  private OffsetClient.OffsetPort offsetPort(RetentionClass rule) {
+    return rule.origin() == RetentionClass.Origin.GROUPS
+        ? (to, request, reply) -> server.answer(request, reply)
+        : this::send;
+  }
+
   private void send(PeerId to, OffsetRequest request, Consumer<SyncReply> reply) {
     if (to.equals(self)) {
       serve(request, reply);
@@ -239,7 +262,11 @@ public final class BacklogRegistry implements BatchAdmission {
 
   @Override
   public boolean isExpected(LogIndex log, long batch) {
+    RetentionClass rule = rules.retentionClass(log.topic().name);
     return server.isExpected(log, batch)
+        || (rule != null
+            && rule.origin() == RetentionClass.Origin.GROUPS
+            && !server.isGone(log, batch))
         || awaitedHubs.values().stream().anyMatch(group -> group.matches(log.topic().name));
   }
 
@@ -291,7 +318,7 @@ public final class BacklogRegistry implements BatchAdmission {
 
   private Optional<LogBacklog> backlogOf(LogId id) {
     LogIndex log = store.get().signedLog(id);
-    RuleBacklog rule = log == null ? null : of(log.topic().name);
+    RuleBacklog rule = log == null ? null : of(log);
     return log == null || rule == null ? Optional.empty() : Optional.of(rule.backlog(log));
   }
 

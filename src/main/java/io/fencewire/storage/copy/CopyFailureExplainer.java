@@ -39,6 +39,9 @@ final class CopyFailureExplainer {
       if (copy == null || quorum.awaitsConfirmation(copy)) {
         return "it has not answered";
       }
+      if (!quorum.counts(peer.id, copy) && log.isInOutbox) {
+        return "it is not a hub of this node, and only hubs count with storage.outbox";
+      }
       if (!quorum.counts(peer.id, copy)) {
         return isOnlyCache(node, peer.id, log)
             ? "a gateway is no copy under a refusing rule"

@@ -128,6 +128,7 @@ final class CopyLedger {
   private OwnLogCopies obtain(LogIndex index) {
     OwnLogCopies log =
         logs.computeIfAbsent(index.id(), id -> new OwnLogCopies(id, index.topic().name));
+    log.isInOutbox = store.backlogs().outboxOf(log.topic) != null;
     log.lastBatch = Math.max(log.lastBatch, index.highest());
     return log;
   }

@@ -9,6 +9,7 @@ import io.fencewire.storage.replica.ReplicaSet;
 import io.fencewire.storage.replica.ReplicaState;
 import io.fencewire.storage.replica.TaskScheduler;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -90,7 +91,7 @@ final class CopyReplicaSelector {
    * @param isShort whether the last callers got too few copies
    */
   List<PeerId> ofRole(Demand demand, boolean isShort, Function<PeerId, AckPeerState> states) {
-    List<PeerId> ranked = rank(demand.quorum.replicas(), states);
+    List<PeerId> ranked = rank(demand.quorum.replicas().nodes(), states);
     int copies = demand.quorum.copies();
     return ranked.size() <= copies || isShort || hasWaited(demand, SPARE_MILLIS)
         ? ranked
@@ -98,8 +99,8 @@ final class CopyReplicaSelector {
   }
 
   /** The cheapest and the likeliest first: peers, a gateway's hubs, and those that gave a copy last. */
-  List<PeerId> rank(NamedReplicas named, Function<PeerId, AckPeerState> states) {
-    return named.nodes().stream()
+  List<PeerId> rank(Collection<PeerId> nodes, Function<PeerId, AckPeerState> states) {
+    return nodes.stream()
         .sorted(Comparator.comparing((PeerId id) -> !isResponsivePeer(id))
             .thenComparing(hubs::isStandby)
             .thenComparingInt(id -> states.apply(id).failures)

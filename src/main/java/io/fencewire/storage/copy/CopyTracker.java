@@ -11,6 +11,7 @@ import io.fencewire.policy.HubRole;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.journal.CopyDefaults;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.replica.GossipView;
 import io.fencewire.storage.replica.LocalStore;
@@ -44,6 +45,7 @@ public final class CopyTracker {
   private final ReplicationPort port;
   private final CopyLedger ledger;
   private final CopyWaitQueue waiters;
+  private final CopyPolicy policy;
   private final AckClient client;
   private final TaskScheduler clock;
   private final LocalStore store;
@@ -66,7 +68,13 @@ public final class CopyTracker {
     this.replicas = node.replicas();
     this.ledger = new CopyLedger(node, this::lost, this::isAwaited);
     this.waiters = new CopyWaitQueue(node, ledger, this::diagnose);
-    this.client = new AckClient(node, new HubSelector(self, node), ledger, waiters);
+    this.policy = new CopyPolicy(node, this::ofRole);
+    this.client = new AckClient(node, new HubSelector(self, node), policy, ledger, waiters);
+  }
+
+  /** Sets what callers wait for by default. To be called before any of them waits. */
+  public void setDefaults(CopyDefaults defaults) {
+    policy.setDefaults(defaults);
   }
 
   private boolean isAwaited(OwnLogCopies log) {
@@ -177,6 +185,9 @@ public final class CopyTracker {
   /** Where the messages of an own log need a copy, as words that follow "copy". Empty if any node will do. */
   String describeAwaited(LogId id) {
     OwnLogCopies log = ledger.find(id);
+    if (log != null && log.isInOutbox) {
+      return " at " + policy.describeHubs();
+    }
     return log == null || !log.hasNamedReplicas() ? "" : " at " + log.awaitedReplicas();
   }
 
@@ -208,7 +219,7 @@ public final class CopyTracker {
       log.isInBacklog = true;
       ledger.changed(log);
     }
-    return messages.intersect(log.uncopied());
+    return messages.intersect(log.backlog());
   }
 
   /** Whether the application waits for copies of a log, or has named replicas for it. */
@@ -226,9 +237,10 @@ public final class CopyTracker {
   }
 
   /** Asks the peers about a log again. One that has space again sends no notice of that. */
-  void askAgain(LogId id) {
+  void askAgain(LogId id, boolean isShortOfSpace) {
     OwnLogCopies log = ledger.find(id);
     if (log != null) {
+      log.asksAllHubs = isShortOfSpace && log.isInOutbox;
       client.written(log);
     }
   }
@@ -237,14 +249,14 @@ public final class CopyTracker {
     ledger.evicted(log.id());
   }
 
-  public void await(AwaitCopies command, Consumer<CopyResult> result) {
-    String problem = command.replicas().contains(self)
-        ? "a node can't be its own replica"
-        : refusal(command.role());
+  public void await(AwaitCopies given, Consumer<CopyResult> result) {
+    String problem =
+        given.replicas().contains(self) ? "a node can't be its own replica" : refusal(given.role());
     if (problem != null) {
       result.accept(new CopyResult(problem, 0, 0, 0, List.of()));
       return;
     }
+    AwaitCopies command = policy.complete(given);
     NamedReplicas named = named(command.replicas(), command.role());
     ledger.expectCopies();
     if (command.messages() != null) {

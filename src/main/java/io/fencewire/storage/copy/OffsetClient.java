@@ -253,7 +253,7 @@ final class OffsetClient {
     port.send(
         peer,
         new OffsetRequest(
-            rule.pattern(),
+            rule.askedTopics(),
             reader.name(),
             List.copyOf(queries.subList(from, to)),
             from == 0,

@@ -51,8 +51,8 @@ final class OffsetServer {
     return rules;
   }
 
-  /** Answers a request. Returns whether {@link #rules} has changed. */
-  boolean serve(OffsetRequest request, Consumer<SyncReply> reply) {
+  /** Answers a request, without remembering its rule. */
+  void answer(OffsetRequest request, Consumer<SyncReply> reply) {
     request.logs().forEach(query -> gone.put(query.log(), query.gone()));
     port.readOffsets(
         request,
@@ -61,6 +61,11 @@ final class OffsetServer {
                 ? offsets.with(offsets.logs().stream().map(this::passRefused).toList())
                 : new SyncFailure(
                     FailureKind.TEMPORARY, "the reader's offsets could not be read")));
+  }
+
+  /** Answers a request. Returns whether {@link #rules} has changed. */
+  boolean serve(OffsetRequest request, Consumer<SyncReply> reply) {
+    answer(request, reply);
     Long askedAt = rules.get(request.rule());
     boolean isNews = askedAt == null || Math.abs(port.wallMillis() - askedAt) > DAY_MILLIS;
     if (isNews) {
@@ -93,6 +98,11 @@ final class OffsetServer {
     return rules.entrySet().stream()
             .anyMatch(rule -> RetentionRule.matches(rule.getKey(), log.topic().name)
                 && port.wallMillis() - rule.getValue() < RULE_MILLIS)
-        && !MessageRanges.toSet(gone.getOrDefault(log.id(), List.of())).has(batch);
+        && !isGone(log, batch);
+  }
+
+  /** Whether the last request about a log has said that this batch will not come. */
+  boolean isGone(LogIndex log, long batch) {
+    return MessageRanges.toSet(gone.getOrDefault(log.id(), List.of())).has(batch);
   }
 }

@@ -36,6 +36,12 @@ final class OwnLogCopies {
   /** Whether a refusing rule keeps it. Once replicas were named, only their copies count then. */
   boolean isInBacklog;
 
+  /** Whether the outbox keeps it. Only the copies of hubs count then, whichever replicas were named. */
+  boolean isInOutbox;
+
+  /** Whether the outbox is filling up. The nearest hub may then be full, so the others are asked too. */
+  boolean asksAllHubs;
+
   /** The replicas that the last publish has named, in this log or under its refusing rule. They may not have answered yet. */
   NamedReplicas named = NamedReplicas.NONE;
 
@@ -275,11 +281,25 @@ final class OwnLogCopies {
     RangeSet rest = tracked.copy();
     boolean needsNamed = isInBacklog && hasNamedReplicas();
     copies.forEach((peer, copy) -> {
-      if (isNamed(peer, copy) || (!needsNamed && copy.isRetained)) {
+      if (isInOutbox ? copy.isRetained : isNamed(peer, copy) || (!needsNamed && copy.isRetained)) {
         rest.removeAll(copy.fsynced);
       }
     });
     return rest;
+  }
+
+  /**
+   * The messages that must not be evicted. An outbox leaves out what each hub that has answered has declined for good, or
+   * those would fill it for ever. Their eviction is reported as a loss.
+   */
+  RangeSet backlog() {
+    RangeSet uncopied = uncopied();
+    return copies.values().stream()
+        .filter(copy -> isInOutbox && copy.isRetained)
+        .map(copy -> copy.declined)
+        .reduce(RangeSet::intersect)
+        .map(uncopied::minus)
+        .orElse(uncopied);
   }
 
   /** The messages that neither a named nor a known node has fsynced. */

@@ -11,9 +11,11 @@ import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.storage.journal.Backpressure;
 import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.LogBacklog;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.journal.RetentionRule;
+import io.fencewire.storage.journal.StorageRules;
 import io.fencewire.storage.replica.LocalStore;
 import io.fencewire.storage.replica.LogIndex;
 import io.fencewire.storage.replica.ReplicaContext;
@@ -47,6 +49,7 @@ final class RuleBacklog {
   private final BatchStore disk;
   private final CopyTracker copies;
   private final RetentionClass retentionClass;
+  private final StorageRules rules;
   private final RetentionRule rule;
   private final RuleQuota quota;
   private final RuleWaitResolver waits;
@@ -74,7 +77,7 @@ final class RuleBacklog {
       ReplicaContext node,
       CopyTracker copies,
       RetentionClass retentionClass,
-      long segmentBytes,
+      JournalOptions options,
       OffsetClient.OffsetPort port,
       Runnable onOffset) {
     this.self = self;
@@ -83,11 +86,13 @@ final class RuleBacklog {
     this.disk = Objects.requireNonNull(store.disk());
     this.copies = copies;
     this.retentionClass = retentionClass;
+    this.rules = options.rules();
     this.onOffset = onOffset;
     this.rule = Objects.requireNonNull(retentionClass.rule());
     Backpressure backpressure = Objects.requireNonNull(rule.backpressure());
 
-    this.quota = new RuleQuota(rule.keepBytes(), segmentBytes, backpressure.authorBytes());
+    this.quota = new RuleQuota(
+        rule.keepBytes(), options.segmentBytes(retentionClass), backpressure.authorBytes());
     this.sweep = node.clock().task(this::sweep);
     this.readers = backpressure.readers().stream()
         .map(reader -> new OffsetClient(self, node, this, reader, port))
@@ -102,12 +107,26 @@ final class RuleBacklog {
     return rule.topic();
   }
 
+  /** The topic or prefix that its readers are asked about. A derived rule has only a name. */
+  String askedTopics() {
+    return retentionClass.origin() == RetentionClass.Origin.CONFIGURED ? pattern() : "*";
+  }
+
   boolean isHalfFull() {
     return !deferred.isEmpty() || quota.percent() >= 50;
   }
 
   private List<LogIndex> logs() {
-    return store.logs(rule::matches);
+    List<LogIndex> logs = store.logs(this::covers);
+    return retentionClass.origin() == RetentionClass.Origin.OUTBOX
+        ? logs.stream().filter(store::isOwn).toList()
+        : logs;
+  }
+
+  private boolean covers(String topic) {
+    return retentionClass.origin() == RetentionClass.Origin.CONFIGURED
+        ? rule.matches(topic)
+        : retentionClass.equals(rules.retentionClass(topic, true));
   }
 
   private long usedBytes() {
@@ -208,10 +227,17 @@ final class RuleBacklog {
       return null;
     }
     List<String> causes = reporter.causes(logs());
-    return (quota.fitsShare(self, bytes)
+    String full = switch (retentionClass.origin()) {
+      case CONFIGURED ->
+        quota.fitsShare(self, bytes)
             ? "retention rule '" + pattern() + "' is full (keep is " + rule.keepBytes() + " bytes)"
-            : "this node has used its keepPerAuthor of retention rule '" + pattern() + "'")
-        + (causes.isEmpty() ? "" : ": " + String.join("; ", causes));
+            : "this node has used its keepPerAuthor of retention rule '" + pattern() + "'";
+      case GROUPS ->
+        "the backlog of '" + pattern() + "' has used this node's share of storage.maxBytes";
+      case OUTBOX ->
+        "the outbox is full (its share of storage.maxBytes is " + rule.keepBytes() + " bytes)";
+    };
+    return full + (causes.isEmpty() ? "" : ": " + String.join("; ", causes));
   }
 
   private void untrackFreed() {
@@ -264,7 +290,7 @@ final class RuleBacklog {
         backlogs.put(log.id(), backlog);
         if (!backlog.uncopied().isEmpty()) {
           isOutdated = true;
-          copies.askAgain(log.id());
+          copies.askAgain(log.id(), isHalfFull());
         }
       }
     }
@@ -363,7 +389,7 @@ final class RuleBacklog {
   /** Whether a report about this log is still of use. */
   boolean knows(LogId id) {
     LogIndex log = store.signedLog(id);
-    return forgotten.containsKey(id) || (log != null && rule.matches(log.topic().name));
+    return forgotten.containsKey(id) || (log != null && covers(log.topic().name));
   }
 
   long addedBatches() {

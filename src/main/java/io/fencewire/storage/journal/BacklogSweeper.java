@@ -110,7 +110,7 @@ final class BacklogSweeper {
     Map<SegmentBatchRange, Long> whole = new HashMap<>();
     SegmentBacklog others = new SegmentBacklog();
     for (LogLocations log : index.logs()) {
-      if (store.options.rules().retentionClass(log.topic) != retentionClass) {
+      if (store.ruleOf(log.id, log.topic) != retentionClass) {
         continue;
       }
       List<SegmentBatchRange> extents;

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param requireDisk whether a publish fails if its message could not be persisted
  * @param rules the rules for single topics
  * @param fileBytes the quota for the content of published files
+ * @param copies what a wait for copies does by default
  */
 public record JournalOptions(
     @Nullable Path folder,
@@ -26,7 +27,8 @@ public record JournalOptions(
     long tableBytes,
     boolean requireDisk,
     StorageRules rules,
-    long fileBytes) {
+    long fileBytes,
+    CopyDefaults copies) {
   private static final long DEFAULT_FILE_BYTES = 4L << 30;
 
   /** No persistence: messages stay in memory only. */
@@ -58,7 +60,8 @@ public record JournalOptions(
         tableBytes,
         requireDisk,
         rules,
-        DEFAULT_FILE_BYTES);
+        DEFAULT_FILE_BYTES,
+        CopyDefaults.NONE);
   }
 
   /** Options without rules. */
@@ -111,24 +114,54 @@ public record JournalOptions(
   /** A copy with this directory. */
   public JournalOptions in(Path other) {
     return new JournalOptions(
-        other, keepBytes, keepFor, givePerSecond, tableBytes, requireDisk, rules, fileBytes);
+        other,
+        keepBytes,
+        keepFor,
+        givePerSecond,
+        tableBytes,
+        requireDisk,
+        rules,
+        fileBytes,
+        copies);
   }
 
   /** A copy with this size limit. */
   public JournalOptions keeping(long bytes) {
     return new JournalOptions(
-        folder, bytes, keepFor, givePerSecond, tableBytes, requireDisk, rules, fileBytes);
+        folder, bytes, keepFor, givePerSecond, tableBytes, requireDisk, rules, fileBytes, copies);
   }
 
   /** A copy with these rules. */
   public JournalOptions with(StorageRules other) {
     return new JournalOptions(
-        folder, keepBytes, keepFor, givePerSecond, tableBytes, requireDisk, other, fileBytes);
+        folder,
+        keepBytes,
+        keepFor,
+        givePerSecond,
+        tableBytes,
+        requireDisk,
+        other,
+        fileBytes,
+        copies);
   }
 
   /** A copy with this quota for files. */
   public JournalOptions withFileBytes(long bytes) {
     return new JournalOptions(
-        folder, keepBytes, keepFor, givePerSecond, tableBytes, requireDisk, rules, bytes);
+        folder, keepBytes, keepFor, givePerSecond, tableBytes, requireDisk, rules, bytes, copies);
+  }
+
+  /** A copy with these defaults for copies. */
+  public JournalOptions with(CopyDefaults other) {
+    return new JournalOptions(
+        folder,
+        keepBytes,
+        keepFor,
+        givePerSecond,
+        tableBytes,
+        requireDisk,
+        rules,
+        fileBytes,
+        other);
   }
 }

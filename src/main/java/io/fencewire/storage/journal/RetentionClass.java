@@ -5,15 +5,31 @@ import org.jspecify.annotations.Nullable;
 /** The topics that share one quota and one retention time. Instances are compared by identity. */
 public final class RetentionClass {
   /** Topics without a rule that this node uses. */
-  public static final RetentionClass WANTED = new RetentionClass(null);
+  public static final RetentionClass WANTED = new RetentionClass(null, Origin.CONFIGURED);
 
   /** All other topics without a rule. */
-  public static final RetentionClass OTHERS = new RetentionClass(null);
+  public static final RetentionClass OTHERS = new RetentionClass(null, Origin.CONFIGURED);
+
+  /** Where its limits come from. */
+  public enum Origin {
+    /** The configuration states them. */
+    CONFIGURED,
+    /** They are derived from the node's consumer groups. */
+    GROUPS,
+    /** They are those of the outbox. */
+    OUTBOX
+  }
 
   private final @Nullable RetentionRule rule;
+  private final Origin origin;
 
-  RetentionClass(@Nullable RetentionRule rule) {
+  RetentionClass(@Nullable RetentionRule rule, Origin origin) {
     this.rule = rule;
+    this.origin = origin;
+  }
+
+  public Origin origin() {
+    return origin;
   }
 
   /** The rule that gives it space of its own; null for the two classes that share the rest. */

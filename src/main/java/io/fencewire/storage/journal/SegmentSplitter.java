@@ -60,7 +60,7 @@ final class SegmentSplitter {
       return;
     }
     LOG.info(
-        "{}: gossip.retention has changed; rewriting {} segments with {} MiB",
+        "{}: the retention rules have changed; rewriting {} segments with {} MiB",
         disk,
         toSplit.size(),
         toSplit.stream().mapToLong(one -> one.bytes).sum() >> 20);
@@ -83,7 +83,7 @@ final class SegmentSplitter {
     segment.update(summary);
     RetentionClass retentionClass = segment.kind.retentionClass();
     return retentionClass.rule() == null
-        ? summary.logs.stream().anyMatch(log -> options.rules().retentionClass(log.topic()) != null)
+        ? summary.logs.stream().anyMatch(log -> store.ruleOf(log.log(), log.topic()) != null)
         : summary.bytes > 2 * (options.segmentBytes(retentionClass) + Batch.SIZE_MAX);
   }
 
@@ -102,7 +102,7 @@ final class SegmentSplitter {
         Batch batch = reader.batch();
         if (batch != null) {
           RetentionClass retentionClass = Objects.requireNonNullElse(
-              options.rules().retentionClass(batch.topic()), segment.kind.retentionClass());
+              store.ruleOf(batch.log(), batch.topic()), segment.kind.retentionClass());
           SegmentWriter part = part(retentionClass, segment, reader);
           part.putBatch(batch, reader.time(), reader.order());
           if (retentionClass.rule() != null

@@ -170,12 +170,18 @@ final class SegmentStore {
     return entries.summary;
   }
 
+  /** The retention class of the rule that a log is under; null if there is none. */
+  @Nullable
+  RetentionClass ruleOf(LogId log, String topic) {
+    return options.rules().retentionClass(topic, log.author().equals(context.self()));
+  }
+
   /** No file names its rule, because rules change. A segment with only a rule's topics is its. */
   private RetentionClass rowOf(SegmentInfo segment, SegmentSummary summary) {
     RetentionClass shared =
         summary.isFetchedOthers ? RetentionClass.OTHERS : segment.kind.retentionClass();
     List<RetentionClass> retentionClasses = summary.logs.stream()
-        .map(log -> Objects.requireNonNullElse(options.rules().retentionClass(log.topic()), shared))
+        .map(log -> Objects.requireNonNullElse(ruleOf(log.log(), log.topic()), shared))
         .distinct()
         .toList();
     return retentionClasses.size() == 1 && !segment.kind.equals(SegmentKind.WANTED)

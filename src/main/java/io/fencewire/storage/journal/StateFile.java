@@ -26,8 +26,10 @@ import java.util.stream.Stream;
  * The store's id, its floors, its refused batches and its lost log ends. Changes are appended to a file, which is
  * compacted when half of it is outdated. Thread-safe; only the constructor and {@link #save} block.
  */
-final class StateFile {
-  static final String NAME = "store.state";
+public final class StateFile {
+  /** Its name in the directory. */
+  public static final String NAME = "store.state";
+
   static final int FLOORS_MAX = 131_072;
   static final int REFUSED_MAX = 65_536;
 

@@ -1,6 +1,8 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.storage.journal.RetentionClass;
+import org.jspecify.annotations.Nullable;
 
 /** What the store and the pulls ask the refusing rules. A topic without such a rule is always admitted. */
 public interface BatchAdmission {
@@ -10,7 +12,12 @@ public interface BatchAdmission {
   /** Whether a background pull from this batch on would find space. */
   boolean mayFetch(LogIndex log, long number);
 
+  /** Whether a refusing rule keeps the messages of all authors of a topic. */
   boolean refuses(String topic);
+
+  /** The outbox, if it keeps this node's own messages of a topic; else null. */
+  @Nullable
+  RetentionClass outboxOf(String topic);
 
   boolean isDeferred(LogIndex log);
 

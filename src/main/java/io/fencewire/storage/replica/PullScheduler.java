@@ -379,7 +379,7 @@ public final class PullScheduler {
               beforeGossip(log, lacking(log, listing, BACKGROUND_RANGES_PER_LOG)),
               false);
       if (!ranges.isEmpty()) {
-        RetentionClass retentionClass = gossip.retentionClass(log.topic().name);
+        RetentionClass retentionClass = store.writer().retentionClass(log);
         long ageMax = Objects.requireNonNull(store.disk()).fetchAgeMax(retentionClass);
         if (ageMax >= 0 && store.backlogs().mayFetch(log, ranges.get(0).from())) {
           transfer.acceptAge(retentionClass, ageMax);

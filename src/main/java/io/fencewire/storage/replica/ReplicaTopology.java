@@ -415,6 +415,19 @@ public final class ReplicaTopology {
     return hubsByGateway.containsKey(peer);
   }
 
+  /** Whether a node carries every topic, and gets this node's messages directly or from its gateway. */
+  public boolean isUpstreamHub(PeerId peer) {
+    return gatewayHubs.contains(peer)
+        || with(Relation.FULL_PEER, Relation.OLD_FULL_PEER, Relation.GATEWAY_HUB)
+            .anyMatch(one -> one.peer().equals(peer) && !links.isDownlink(peer));
+  }
+
+  /** Whether one of these caches forwards to a node. */
+  public boolean isBehindCache(PeerId peer, Predicate<PeerId> caches) {
+    return hubsByGateway.entrySet().stream()
+        .anyMatch(one -> caches.test(one.getKey()) && one.getValue().contains(peer));
+  }
+
   /** The nodes to which those caches forward. */
   public List<PeerId> storesBehindCaches() {
     return gatewayHubs;

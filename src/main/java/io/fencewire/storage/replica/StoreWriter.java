@@ -55,7 +55,7 @@ public final class StoreWriter {
    *
    * @param isExposed whether an application sees it without a cursor
    */
-  public long addLive(Batch batch, RetentionClass retentionClass, boolean isExposed) {
+  public long addLive(Batch batch, RetentionClass ofTopic, boolean isExposed) {
     store.applyRemovals();
     LogIndex log = store.prove(batch);
     store.sleeps().arrived(batch);
@@ -64,7 +64,7 @@ public final class StoreWriter {
     }
     long order = disk != null && batch.number() <= store.floor(log)
         ? writeEvicted(disk, log, batch, batch.age())
-        : writeNew(log, batch, retentionClass);
+        : writeNew(log, batch, retentionClass(log, ofTopic));
     if (isExposed) {
       log.topic().expose(order);
     }
@@ -73,6 +73,17 @@ public final class StoreWriter {
     add(log, batch);
     gossip.added(batch, false);
     return order;
+  }
+
+  /** The retention class in which the batches of a log are stored. */
+  RetentionClass retentionClass(LogIndex log) {
+    return retentionClass(log, gossip.retentionClass(log.topic().name));
+  }
+
+  private RetentionClass retentionClass(LogIndex log, RetentionClass ofTopic) {
+    return store.isOwn(log)
+        ? Objects.requireNonNullElse(store.backlogs().outboxOf(log.topic().name), ofTopic)
+        : ofTopic;
   }
 
   private long writeNew(LogIndex log, Batch batch, RetentionClass retentionClass) {
@@ -116,7 +127,7 @@ public final class StoreWriter {
    */
   private long writeEvicted(BatchStore folder, LogIndex log, Batch batch, long age) {
     long order = publishOrder(age);
-    RetentionClass retentionClass = gossip.retentionClass(batch.topic());
+    RetentionClass retentionClass = retentionClass(log);
     if (!store.verdicts().save(batch)
         || log.topic().cursors.isEmpty()
         || folder.addIfSpare(new StoredBatch(batch, age, order), retentionClass)
@@ -167,8 +178,7 @@ public final class StoreWriter {
       }
       if (held == null
           || !store.backlogs().admit(log, held.batch())
-          || !queue(
-              log, held.batch(), held.order(), gossip.retentionClass(log.topic().name), false)) {
+          || !queue(log, held.batch(), held.order(), retentionClass(log), false)) {
         return;
       }
       log.written(number);
@@ -181,7 +191,7 @@ public final class StoreWriter {
       retryWrites(log); // earlier batches go first
     }
     return store.backlogs().admit(log, stored.batch())
-        ? folder.addFetched(stored, gossip.retentionClass(log.topic().name))
+        ? folder.addFetched(stored, retentionClass(log))
         : AddResult.LATER;
   }
 
@@ -210,7 +220,7 @@ public final class StoreWriter {
     AddResult result = !store.verdicts().save(batch) || disk == null
         ? AddResult.TOO_OLD
         : wasEvicted || log.isTooOld(batch.number()) || (!keepsHistory && disk.isHistory(stored))
-            ? disk.addIfSpare(stored, gossip.retentionClass(batch.topic()))
+            ? disk.addIfSpare(stored, retentionClass(log))
             : addIfAdmitted(disk, log, stored);
     if (result == AddResult.STORED) {
       log.written(batch.number());

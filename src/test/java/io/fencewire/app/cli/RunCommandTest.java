@@ -107,6 +107,32 @@ class RunCommandTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"run, FENCEWIRE_KEY, fencewire.key", "config, FENCEWIRE_DATA, ."})
+  void theDataFlagDoesNotOpenAConfiguredMember(String command, String variable, String file)
+      throws IOException {
+    Files.createDirectory(folder.resolve("fencewire.key.network"));
+    Path other = folder.resolve("other");
+
+    CommandRun run = CommandRun.of(
+        Map.of(variable, folder.resolve(file).toString()), command, "--data=" + other);
+
+    assertThat(run.err()).contains("--data", "a member of a private network");
+    assertThat(run.code()).isEqualTo(2);
+    assertThat(other).doesNotExist();
+  }
+
+  @Test
+  void configTakesTheFlagsOfANodeAndWritesNothing() {
+    Path data = folder.resolve("hub");
+
+    CommandRun run = CommandRun.of(
+        Map.of(), "config", "--preset=hub", "--name=north", "--data=" + data, "--verbose");
+
+    assertThat(run.out()).contains("preset hub", "north", "--name", "admin.token");
+    assertThat(data).doesNotExist();
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "run --listen ::1:4130, brackets",
     "run --listen 99999, 65535",

@@ -24,6 +24,7 @@ import io.fencewire.sim.MatrixSchedule;
 import io.fencewire.sim.MemberSchedule;
 import io.fencewire.sim.NodeSchedule;
 import io.fencewire.sim.OperationsSchedule;
+import io.fencewire.sim.OutboxSchedule;
 import io.fencewire.sim.OwnerSchedule;
 import io.fencewire.sim.PatternSchedule;
 import io.fencewire.sim.ReadRightsSchedule;
@@ -62,6 +63,7 @@ final class Schedules {
       Map.entry("backpressure", BackpressureSchedule::new),
       Map.entry("copies", CopySchedule::new),
       Map.entry("roles", HubRoleSchedule::new),
+      Map.entry("outbox", OutboxSchedule::new),
       Map.entry("members", MemberSchedule::new),
       Map.entry("owner", OwnerSchedule::new),
       Map.entry("links", LinkSchedule::new),

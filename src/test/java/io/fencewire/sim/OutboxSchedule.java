@@ -1,0 +1,215 @@
+package io.fencewire.sim;
+
+import static io.fencewire.sim.HubRoleNetwork.ORDERS;
+import static io.fencewire.sim.HubRoleNetwork.ROLE;
+import static io.fencewire.sim.ReplicaNetwork.SECOND;
+
+import io.fencewire.api.PublishOptions;
+import io.fencewire.api.PublishResult;
+import io.fencewire.api.RetentionFullException;
+import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.TopicSelector;
+import io.fencewire.storage.journal.Backpressure;
+import io.fencewire.storage.journal.CopyDefaults;
+import io.fencewire.storage.journal.GroupRule;
+import io.fencewire.storage.journal.RetentionRule;
+import io.fencewire.storage.journal.StorageRules;
+import io.vertx.core.Future;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Devices fill their outboxes while no hub runs. Then a hub comes whose group is stopped, and which has too little space for
+ * all their messages. docs/internals/testing.md states the rules, OB1 to OB6.
+ */
+public final class OutboxSchedule implements Schedule {
+  private static final long OUTBOX_BYTES = 48 << 10;
+  private static final long GROUP_BYTES = 64 << 10;
+  private static final int PUBLISHES_MAX = 1_500;
+
+  @Override
+  public String name() {
+    return "outbox";
+  }
+
+  @Override
+  public @Nullable Violation run(Choices choices, Trace trace) {
+    World world = new World(choices, trace);
+    Run run = new Run(new HubRoleNetwork(world));
+    List<Runnable> steps = List.of(
+        run::start,
+        run::fillWithoutHub,
+        run::fillHub,
+        run::addRoomyHub,
+        run::startGroup,
+        run::awaitCopies);
+    steps.stream().takeWhile(step -> world.violation() == null).forEach(Runnable::run);
+    return world.violation();
+  }
+
+  /** The state of one schedule. */
+  private static final class Run {
+    private final HubRoleNetwork net;
+    private final World world;
+    private final Choices choices;
+    private final boolean namesRole;
+    private final Map<ReplicaHost, List<MessageId>> accepted = new LinkedHashMap<>();
+
+    private Run(HubRoleNetwork net) {
+      this.net = net;
+      this.world = net.world;
+      this.choices = world.choices();
+      this.namesRole = choices.oneIn(2);
+    }
+
+    private void require(String rule, boolean holds, Supplier<String> otherwise) {
+      if (!holds) {
+        world.fail(rule, otherwise.get());
+      }
+    }
+
+    /** Sometimes the devices have never met their network. */
+    private void start() {
+      Backpressure group = new Backpressure(
+          List.of(new Backpressure.AwaitedReader("billing", "")), GROUP_BYTES / 2, false);
+      net.hubRules = StorageRules.NONE.retainingAll(List.of(new GroupRule(
+          new RetentionRule("groups/billing", GROUP_BYTES, null, group),
+          List.of(choices.oneIn(2) ? ORDERS : TopicSelector.ofPattern("b*y").name()))));
+      net.devices.forEach(device -> device.configure(device
+          .journal
+          .with(StorageRules.NONE.withOutbox(OUTBOX_BYTES))
+          .with(new CopyDefaults(2, namesRole ? ROLE : null, false))));
+      if (choices.oneIn(4)) {
+        net.startDevices();
+        return;
+      }
+      ReplicaHost hub = net.startHub(0);
+      if (namesRole && choices.oneIn(2)) {
+        net.startFullNode(3);
+      }
+      net.startDevices();
+      net.run(choices.among(1, 30));
+      hub.crash(choices.oneIn(2));
+    }
+
+    private void fill(ReplicaHost device) {
+      List<MessageId> ids = accepted.computeIfAbsent(device, none -> new ArrayList<>());
+      Future<PublishResult> result = net.publish(device, new PublishOptions().setCopies(0));
+      for (int left = PUBLISHES_MAX; result.succeeded() && left > 0; left--) {
+        ids.add(result.result().id());
+        result = net.publish(device, new PublishOptions().setCopies(0));
+      }
+      if (!(result.cause() instanceof RetentionFullException) || ids.isEmpty()) {
+        world.fail("OB1", device + " ends " + ids.size() + " publishes with " + result);
+      }
+    }
+
+    private void fillWithoutHub() {
+      for (int round = 0; round < 2; round++) {
+        net.devices.forEach(this::fill);
+        if (choices.oneIn(2)) {
+          net.restart(net.replicas.hosts.get(choices.pick(3)));
+        }
+        net.run(choices.among(5, 90));
+      }
+      accepted.forEach((device, ids) -> require(
+          "OB1",
+          device.storedIds(ORDERS).containsAll(ids),
+          () -> device + " has freed messages that no hub has"));
+    }
+
+    private void fillHub() {
+      if (net.hubs.isEmpty() || choices.oneIn(2)) {
+        net.startHub(0);
+      } else {
+        net.hubs.get(0).start();
+      }
+      net.run(120);
+      net.devices.forEach(this::fill);
+      ReplicaHost hub = net.runningHubs().get(0);
+      if (choices.oneIn(2)) {
+        net.restart(hub);
+      }
+      net.run(30);
+      accepted.forEach((device, ids) -> {
+        Set<MessageId> stored = new HashSet<>(hub.storedIds(ORDERS));
+        stored.addAll(device.storedIds(ORDERS));
+        require(
+            "OB2",
+            stored.containsAll(ids),
+            () -> "neither " + device + " nor the hub has all its messages");
+        require(
+            "OB4",
+            ids.containsAll(device.storedIds(ORDERS)),
+            () -> device + " stores the messages of another device");
+      });
+    }
+
+    /** The devices stay connected to the hub that is full. */
+    private void addRoomyHub() {
+      if (namesRole && choices.oneIn(2)) {
+        net.hubRules = StorageRules.NONE.retainingAll(List.of());
+        net.startHub(2);
+        net.run(120);
+        net.devices.forEach(device -> expectSpace("OB6", device));
+      }
+    }
+
+    private void startGroup() {
+      Set<MessageId> open = new HashSet<>();
+      accepted.values().forEach(open::addAll);
+      net.call(
+          net.runningHubs().get(0),
+          peers -> peers.read(ORDERS, "billing", message -> {
+            open.remove(message.id());
+            return Future.succeededFuture();
+          }));
+      net.await("OB3", 300, open::isEmpty, () -> open.size() + " messages are not handled");
+      net.run(70);
+      net.devices.forEach(device -> expectSpace("OB3", device));
+    }
+
+    private void expectSpace(String rule, ReplicaHost device) {
+      for (int i = 0; i < 10; i++) {
+        Future<PublishResult> result = net.publish(device, new PublishOptions().setCopies(0));
+        require(rule, result.succeeded(), () -> device + " frees nothing: " + result);
+      }
+    }
+
+    private void awaitCopies() {
+      expectCopies(net.runningHubs().size());
+      net.hubRules = StorageRules.NONE.retainingAll(List.of());
+      net.startHub(1);
+      net.run(60);
+      expectCopies(namesRole ? 2 : 1);
+    }
+
+    /** A hub that is lost, and not removed, costs the first publish 3 s. */
+    private void expectCopies(int copies) {
+      for (ReplicaHost device : net.devices) {
+        long begun = world.now();
+        Future<PublishResult> result = net.publish(device, new PublishOptions());
+        require(
+            "OB5",
+            result.succeeded()
+                && result.result().copies() == copies
+                && net.runningHubs().stream()
+                        .filter(hub ->
+                            hub.storedIds(ORDERS).contains(result.result().id()))
+                        .count()
+                    >= copies,
+            () -> device + " expects " + copies + " copies at hubs, and gets " + result);
+        require(
+            "OB5",
+            net.hubs.size() > 1 || world.now() - begun < 3 * SECOND,
+            () -> device + " waits for a second hub");
+      }
+    }
+  }
+}
