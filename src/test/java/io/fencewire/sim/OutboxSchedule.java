@@ -125,6 +125,11 @@ public final class OutboxSchedule implements Schedule {
     }
 
     private void fillHub() {
+      if (choices.oneIn(3)) {
+        net.gateway.crash(true);
+        net.gateway.loseFolder();
+        net.gateway.start();
+      }
       if (net.hubs.isEmpty() || choices.oneIn(2)) {
         net.startHub(0);
       } else {

@@ -53,6 +53,9 @@ public final class AckClient implements StoreWatcher {
   /** A request that brought nothing is repeated no sooner. */
   private static final long REPEAT_MILLIS = 1_000;
 
+  /** An outbox asks one hub to fetch no more often, because that costs a read of the catalog. */
+  private static final long FETCH_MILLIS = 15_000;
+
   /** How often a closing node checks whether a new peer's filter has arrived. */
   private static final long FILTER_MILLIS = 20;
 
@@ -467,6 +470,7 @@ public final class AckClient implements StoreWatcher {
           wanted.put(log, some);
         }
       }
+      askToFetch(peer, wanted);
       if (!wanted.isEmpty()) {
         send(peer, AckMode.NOW, wanted);
       }
@@ -475,6 +479,25 @@ public final class AckClient implements StoreWatcher {
       task.at(peer.sweepAt);
     } else if (peer.due.isEmpty()) {
       inBackground.remove(peer);
+    }
+  }
+
+  /**
+   * A hub fetches from an author only while it holds a request of that author. So an outbox sends one for the logs whose last
+   * answer brought nothing: a gateway or another hub may have lost them. Those logs are removed from {@code wanted}.
+   */
+  private void askToFetch(AckPeerState peer, Map<OwnLogCopies, RangeSet> wanted) {
+    Map<OwnLogCopies, RangeSet> stalled = new LinkedHashMap<>();
+    wanted.forEach((log, messages) -> {
+      PeerCopy copy = log.copies.get(peer.id);
+      if (log.isInOutbox && copy != null && copy.isRetained && copy.answeredAt > copy.grewAt) {
+        stalled.put(log, messages);
+      }
+    });
+    if (!stalled.isEmpty() && clock.now() >= peer.fetchAskedAt + FETCH_MILLIS) {
+      peer.fetchAskedAt = clock.now();
+      wanted.keySet().removeAll(stalled.keySet());
+      ask(peer, AckMode.FSYNCED_NAMED, stalled);
     }
   }
 

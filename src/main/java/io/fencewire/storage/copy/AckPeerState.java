@@ -32,6 +32,9 @@ final class AckPeerState {
   /** When it last gave a copy. */
   long copiedAt = TaskScheduler.NEVER;
 
+  /** When the outbox last asked it to fetch. */
+  long fetchAskedAt = TaskScheduler.NEVER;
+
   int requests;
 
   /** Counts the checks of its store. Only the latest one confirms. */
