@@ -1,5 +1,6 @@
 package io.fencewire.junit5;
 
+import io.fencewire.Preset;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -20,6 +21,9 @@ import org.junit.jupiter.api.extension.ExtendWith;
 public @interface FencewireTest {
   /** The initial number of nodes; at most 10. */
   int nodes() default 2;
+
+  /** Starts one node for each of these presets, in a private network. It replaces {@link #nodes}. */
+  Preset[] presets() default {};
 
   /** Whether the nodes persist their messages, for {@link Net#stopAll} and {@link Net#startAll}. */
   boolean keepsMessages() default false;

@@ -3,6 +3,7 @@ package io.fencewire.junit5;
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
+import io.fencewire.Preset;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.PeerEvent;
@@ -22,6 +23,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.Stream;
 
 /** A node of a {@link Net} with a Vert.x of its own, and what it knows of its connections. */
 final class Member {
@@ -32,6 +34,8 @@ final class Member {
   private final Map<PeerId, String> endings = new ConcurrentHashMap<>();
   private final Set<Member> dialled = ConcurrentHashMap.newKeySet();
   private final Set<PeerId> refusals = ConcurrentHashMap.newKeySet();
+  private final String storage;
+  private volatile Preset preset;
   private volatile Vertx vertx;
   private volatile Detour transport;
   private volatile Node node;
@@ -57,11 +61,39 @@ final class Member {
         .setKeyFile(key.toString())
         .set("heartbeat.interval", "500ms")
         .set("server.idleTimeout", "3s");
+    storage = key + ".messages";
     if (keepsMessages) {
-      options.setStorageDirectory(key + ".messages");
+      options.setStorageDirectory(storage);
     }
 
     this.news = news;
+  }
+
+  /** Completes the options of a node with a preset. It gets a directory, and stays on loopback, where the kit controls its links. */
+  void adaptPreset() {
+    String given = options.toJson().getString("preset", "");
+    preset = Stream.of(Preset.values())
+        .filter(one -> one.name().equalsIgnoreCase(given))
+        .findAny()
+        .orElse(null);
+    if (preset != null) {
+      setUnlessGiven("storage", "directory", storage);
+      setUnlessGiven("listen", "host", "127.0.0.1");
+      setUnlessGiven("listen", "port", 0);
+      setUnlessGiven("discovery", "direct", false);
+    }
+  }
+
+  void setUnlessGiven(String group, String field, Object value) {
+    JsonObject given = options.toJson().getJsonObject(group);
+    if (given == null || given.getValue(field) == null) {
+      options.set(group + "." + field, value);
+    }
+  }
+
+  /** Null if it has none. */
+  Preset preset() {
+    return preset;
   }
 
   /** Whether its options let no peer dial it. */

@@ -5,6 +5,7 @@ import static java.util.stream.Collectors.joining;
 import io.fencewire.FencewireOptions;
 import io.fencewire.NetworkOwner;
 import io.fencewire.Node;
+import io.fencewire.Preset;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -51,6 +52,7 @@ public final class Net implements AutoCloseable {
   private final List<Member> members = new CopyOnWriteArrayList<>();
   private final Map<Set<Member>, Link> links = new ConcurrentHashMap<>();
   private final Object news = new Object();
+  private final PresetTopology topology;
   private final boolean keepsMessages;
   private final BiConsumer<Integer, FencewireOptions> nodeOptions;
 
@@ -92,6 +94,7 @@ public final class Net implements AutoCloseable {
   public Net(int nodes, NetOptions options) {
     this.keepsMessages = options.keepsMessages;
     this.nodeOptions = options.nodeOptions;
+    this.topology = new PresetTopology(members, options.presets);
     boolean isPrivate = options.policyFormat != 0;
     if (nodes < 1 || nodes > NODES_MAX) {
       throw new IllegalArgumentException("nodes must be 1 to " + NODES_MAX + ", not " + nodes);
@@ -308,7 +311,7 @@ public final class Net implements AutoCloseable {
   /**
    * Connects all running nodes, and waits until both ends see every connection. Pairs that are
    * {@link #cut} or both {@link #hide hidden} are skipped. In a private network, so are pairs of which
-   * one refuses the other as no member.
+   * one refuses the other as no member. A node with the preset of a device or a gateway needs only one uplink.
    */
   public void awaitConnected() {
     List<List<Member>> apart;
@@ -326,11 +329,11 @@ public final class Net implements AutoCloseable {
         () -> missing().stream().map(Net::why).collect(joining("\n", "not connected:\n", "")));
   }
 
-  /** The newer one dials, unless the older one is hidden. */
+  /** The newer one dials, unless the older one is hidden or needs it as an uplink. */
   private static void connect(List<Member> pair) {
     Member older = pair.get(0);
     Member newer = pair.get(1);
-    if (older.isHidden()) {
+    if (older.isHidden() || PresetTopology.isBelow(older, newer)) {
       older.dial(newer);
     } else {
       newer.dial(older);
@@ -385,16 +388,24 @@ public final class Net implements AutoCloseable {
   }
 
   private Future<?> join(Consumer<FencewireOptions> change) {
-    return join(nextName(), ALL_RIGHTS, change);
+    return join(nextName(), null, change);
   }
 
+  /** Without a role, the node has all rights. */
   private Future<?> join(String member, String role, Consumer<FencewireOptions> change) {
     String name = nextName();
     Member newcomer = new Member(name, keys.resolve(name), keepsMessages, this::changed);
+    if (topology.presetOf(size()) != null) {
+      newcomer.options().setPreset(topology.presetOf(size()));
+    }
     nodeOptions.accept(size(), newcomer.options());
     change.accept(newcomer.options());
+    newcomer.adaptPreset();
+    topology.introduce(newcomer);
     if (owner != null) {
-      newcomer.options().setInvitation(await(owner.invite(member, role)));
+      newcomer
+          .options()
+          .setInvitation(await(owner.invite(member, role == null ? usualRole(newcomer) : role)));
     }
     if (newcomer.hasNoInboundSlots()) {
       newcomer.hide();
@@ -411,6 +422,14 @@ public final class Net implements AutoCloseable {
     return Future.all(open);
   }
 
+  private String usualRole(Member node) {
+    if (node.preset() != Preset.HUB) {
+      return ALL_RIGHTS;
+    }
+    await(owner.addHubRole());
+    return NetOwner.HUB_ROLE;
+  }
+
   private Future<?> start(Member member) {
     return member.start(told -> lead(member, told));
   }
@@ -423,8 +442,13 @@ public final class Net implements AutoCloseable {
     if (owner != null && owner.isUnused(told)) {
       throw new ConnectException("the test has no bootstrap peer; awaitConnected connects nodes");
     }
+    int aliased = topology.nodeAt(told);
+    if (aliased >= size() || (aliased >= 0 && member(aliased) == dialler)) {
+      throw new ConnectException("no other node runs at " + told);
+    }
     for (Member listener : members) {
-      if (listener != dialler && listener.listensAt(told)) {
+      if (listener != dialler
+          && (aliased >= 0 ? listener == member(aliased) : listener.listensAt(told))) {
         return links.get(Set.of(dialler, listener)).towards(listener);
       }
     }
@@ -471,7 +495,14 @@ public final class Net implements AutoCloseable {
         .filter(pair -> !links.get(Set.copyOf(pair)).isCut())
         .filter(pair -> !pair.stream().allMatch(Member::isHidden))
         .filter(pair -> !pair.get(0).isConnected(pair.get(1)))
+        .filter(pair -> topology.needsConnection(pair.get(0), pair.get(1), this::canDial))
         .toList();
+  }
+
+  private boolean canDial(Member dialler, Member listener) {
+    return listener.runs()
+        && !listener.isHidden()
+        && !links.get(Set.of(dialler, listener)).isCut();
   }
 
   private static String why(List<Member> pair) {

@@ -25,7 +25,9 @@ final class NetForTest implements BeforeEachCallback, AfterEachCallback, Paramet
     if (wanted.privateNetwork() || wanted.policyFormat() != 0) {
       options.setPolicyFormat(wanted.policyFormat() == 0 ? 1 : wanted.policyFormat());
     }
-    Net net = new Net(wanted.nodes(), options);
+    Net net = new Net(
+        wanted.presets().length > 0 ? wanted.presets().length : wanted.nodes(),
+        options.setPresets(wanted.presets()));
     store(test).put(Net.class, net);
   }
 

@@ -1,6 +1,8 @@
 package io.fencewire.junit5;
 
 import io.fencewire.FencewireOptions;
+import io.fencewire.Preset;
+import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 
@@ -10,6 +12,8 @@ public final class NetOptions {
 
   /** 0 in an open network. */
   int policyFormat;
+
+  List<Preset> presets = List.of();
 
   BiConsumer<Integer, FencewireOptions> nodeOptions = (node, options) -> {};
 
@@ -35,5 +39,11 @@ public final class NetOptions {
   public NetOptions setNodeOptions(BiConsumer<Integer, FencewireOptions> change) {
     nodeOptions = Objects.requireNonNull(change, "change");
     return this;
+  }
+
+  /** Gives the first nodes these presets, in a private network of policy format 2. Each hub has the role {@code hub}, with all rights. */
+  public NetOptions setPresets(Preset... ofNodes) {
+    presets = List.of(ofNodes);
+    return presets.isEmpty() || policyFormat != 0 ? this : setPolicyFormat(2);
   }
 }

@@ -2,6 +2,7 @@ package io.fencewire.junit5;
 
 import io.fencewire.NetworkOwner;
 import io.fencewire.api.OwnerOptions;
+import io.fencewire.api.RoleOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
@@ -15,6 +16,9 @@ import java.util.stream.Stream;
 
 /** The owner of a private {@link Net}. Its commands run on a separate Vert.x, and pass no link. */
 final class NetOwner {
+  static final String HUB_ROLE = "hub";
+
+  private static final String PRESENCE = "fencewire.presence";
   private static final String NETWORK = "test";
 
   private final List<Member> members;
@@ -49,6 +53,21 @@ final class NetOwner {
         })
         .compose(first -> NetworkOwner.open(vertx, folder.toString()))
         .map(opened -> owner = opened);
+  }
+
+  /** Adds the role of the hubs, unless the test has defined it. It has all rights, so that a test can publish from a hub. */
+  Future<?> addHubRole() {
+    NetworkOwner offline = owner.with(new OwnerOptions().setOffline(true));
+    RoleOptions all = new RoleOptions(HUB_ROLE)
+        .addPublish("*")
+        .addHandle("*", PRESENCE)
+        .addRequest("*", PRESENCE);
+    return offline
+        .roles()
+        .compose(
+            roles -> roles.stream().anyMatch(role -> role.getRights().name().equals(HUB_ROLE))
+                ? Future.succeededFuture()
+                : offline.setRole(format == 1 ? all : all.addRead("*")));
   }
 
   /** Adds a member while any nodes are off. Its invitation carries the policy. */
