@@ -17,7 +17,8 @@ x-environment: &environment
   FENCEWIRE_KEY: /etc/fencewire/node.key
   FENCEWIRE_NETWORK_FOLDER: /var/lib/fencewire/network
   FENCEWIRE_NETWORK_INVITATION: ${FENCEWIRE_NETWORK_INVITATION:?see the head of this file}
-  FENCEWIRE_LISTEN_HOST: 0.0.0.0
+  FENCEWIRE_PRESET: hub
+  FENCEWIRE_DATA: /var/lib/fencewire
   # Protects the admin port, if you open it: see deploy/README.md.
   FENCEWIRE_ADMIN_TOKEN_FILE: /var/lib/fencewire/admin.token
 

@@ -6,7 +6,7 @@
 #   docker compose -f deploy/hub/compose.yaml up --build -d
 #   docker compose -f deploy/hub/compose.yaml exec hub java -jar /opt/fencewire/fencewire.jar topics --token-file admin.token
 #
-# The volume holds the key, the membership, the admin token, the address book and the messages. It needs 12 GiB.
+# The volume holds the key, the membership, the admin token, the address book, the messages and the files. It needs 16 GiB.
 name: fencewire-hub
 
 services:

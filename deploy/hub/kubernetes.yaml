@@ -78,4 +78,4 @@ spec:
       spec:
         accessModes: [ReadWriteOnce]
         # 1.5 times storage.maxBytes: index files and tables come on top of the messages.
-        resources: { requests: { storage: 12Gi } }
+        resources: { requests: { storage: 16Gi } }

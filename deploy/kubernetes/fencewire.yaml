@@ -25,7 +25,8 @@ data:
       "node": "alpha",
       "key": "/run/fencewire/node.key",
       "network": { "folder": "/var/lib/fencewire/network" },
-      "listen": { "host": "0.0.0.0", "port": 4130 },
+      "preset": "hub",
+      "data": "/var/lib/fencewire",
       "admin": { "enabled": false, "tokenFile": "/var/lib/fencewire/admin.token" },
       "peers": { "bootstrap": [], "addressBook": "/var/lib/fencewire/book.json" }
     }
@@ -238,7 +239,7 @@ spec:
     - metadata: { name: data }
       spec:
         accessModes: [ReadWriteOnce]
-        resources: { requests: { storage: 64Mi } } # with storage.directory: 2Gi, for the default storage.maxBytes
+        resources: { requests: { storage: 6Gi } } # for the defaults of storage.maxBytes and files.maxBytes
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget

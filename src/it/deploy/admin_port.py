@@ -35,7 +35,6 @@ def node(name):
     write("admin.token", TOKEN).chmod(0o600)
     conf = json.loads((DEPLOY / "hub/hub.json").read_text())
     del conf["network"]
-    conf["listen"]["host"] = "127.0.0.1"
     with server(f"node-{name}", [*FENCEWIRE, "-conf", write("hub.json", json.dumps(conf))], lambda log: " is up" in log):
         call(direct(), "POST", "/api/v1/publish", {"topic": "prices", "text": '{"sku": "tea"}'})
         yield

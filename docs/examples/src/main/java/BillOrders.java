@@ -1,5 +1,6 @@
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
+import io.fencewire.Preset;
 import io.fencewire.api.PeerNetwork;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -9,8 +10,8 @@ public class BillOrders {
   public static void main(String[] args) {
     FencewireOptions options = new FencewireOptions()
         .setBootstrap(args[0])
-        .setKeyFile("billing.key")
-        .setStorageDirectory("billing-data");
+        .setPreset(Preset.DEVICE)
+        .setDataDirectory("billing-data");
     Vertx vertx = Vertx.vertx();
     Runtime.getRuntime().addShutdownHook(new Thread(() -> vertx.close().await()));
     PeerNetwork network = Fencewire.start(vertx, options).await().network();

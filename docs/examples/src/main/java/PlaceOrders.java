@@ -1,6 +1,7 @@
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
+import io.fencewire.Preset;
 import io.fencewire.api.NotReplicatedException;
 import io.fencewire.api.PublishOptions;
 import io.vertx.core.Vertx;
@@ -8,13 +9,13 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.List;
 
-/** Publishes orders, and waits until another node has them on disk. Arguments: HUB [ITEM]... */
+/** Publishes orders, and waits until the hub has them on disk. Arguments: HUB [ITEM]... */
 public class PlaceOrders {
   public static void main(String[] args) {
     FencewireOptions options = new FencewireOptions()
         .setBootstrap(args[0])
-        .setKeyFile("shop.key")
-        .setStorageDirectory("shop-data");
+        .setPreset(Preset.DEVICE)
+        .setDataDirectory("shop-data");
     Vertx vertx = Vertx.vertx();
     int exitCode = 0;
     try {

@@ -59,7 +59,7 @@ record CheckedStart(Launch launch) {
   /** Fails if its admin port would open without a token, or could not create the file. */
   void assertAdminToken() {
     assertThat(launch.admin().tokenFile().replace(File.separatorChar, '/'))
-        .matches("(/var/lib/fencewire/)?[\\w-]+\\.token");
+        .matches("(/var/lib/fencewire/|\\./)?[\\w-]+\\.token");
   }
 
   /** Fails if it could start as an open node, or could not write its membership. */

@@ -124,7 +124,7 @@ class HubFilesTest {
   }
 
   private static long volumeBytes(NodeOptions hub) {
-    return hub.journal().keepBytes() * 3 / 2;
+    return hub.journal().keepBytes() * 3 / 2 + hub.journal().fileBytes();
   }
 
   private NodeOptions hub(List<String> command) throws IOException {
