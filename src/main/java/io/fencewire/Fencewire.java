@@ -9,7 +9,21 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 
-/** The entry point. An application starts a node here, and then uses its {@link Node#network}. */
+/**
+ * The entry point. An application starts a node here, and then uses its {@link Node#network}.
+ *
+ * <p>This starts a device of a private network, and publishes a message:
+ *
+ * <pre>{@code
+ * FencewireOptions options = new FencewireOptions()
+ *     .setPreset(Preset.DEVICE)
+ *     .setDataDirectory("/var/lib/shop")
+ *     .setInvitation(invitation);
+ * Fencewire.start(vertx, options)
+ *     .compose(node -> node.network().publish("orders", Buffer.buffer("tea")))
+ *     .onFailure(problem -> log("not published: " + problem));
+ * }</pre>
+ */
 public final class Fencewire {
   private Fencewire() {}
 

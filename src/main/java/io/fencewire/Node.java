@@ -24,6 +24,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * A node that is embedded in an application. {@link Fencewire#start} creates one, and {@link
  * NodeMeterBinder} exports its metrics.
+ *
+ * <p>A program with its own {@code main} closes the node at its end, so that its last messages reach a peer:
+ *
+ * <pre>{@code
+ * Node node = Fencewire.start(vertx, options).await();
+ * Runtime.getRuntime().addShutdownHook(new Thread(node::closeAndWait));
+ * log(node.identity() + " listens at " + node.address());
+ * }</pre>
  */
 public final class Node {
   /** How long a closing node waits for an event loop that a handler may block. */
@@ -84,7 +92,7 @@ public final class Node {
   }
 
   /**
-   * Checks that a server and the heartbeat, gossip and refresh roles reply, as {@code
+   * Checks that a server and the heartbeat, gossip and refresh components reply, as {@code
    * /health/ready} does for the standalone node. It also finds whether the node is
    * {@linkplain NodeHealth#isDegraded degraded}. It takes at most 4 seconds, and never fails: a node that is closed or hangs is down.
    */

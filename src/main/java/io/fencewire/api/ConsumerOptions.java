@@ -18,7 +18,18 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Options of one instance of a consumer group. Retries and the timeout are configured on the hub. */
+/**
+ * Options of one instance of a consumer group. Retries and the timeout are configured on the hub.
+ *
+ * <p>This instance joins the group {@code billing}, which the hubs define, and handles four orders at a time:
+ *
+ * <pre>{@code
+ * ConsumerOptions options = new ConsumerOptions().setHubRole("hub").setConcurrency(4);
+ * network.topic("orders", Codec.json())
+ *     .consume("billing", options, order -> book(order))
+ *     .onFailure(problem -> log("the hubs have refused this instance: " + problem));
+ * }</pre>
+ */
 public final class ConsumerOptions {
   private GroupHubList hubs = GroupHubList.NONE;
   private int concurrency = 1;

@@ -7,7 +7,7 @@ import io.fencewire.peer.MessageId;
 import io.vertx.core.buffer.Buffer;
 
 /**
- * A message that a durable consumer has skipped, and keeps for a retry. See {@link ReaderAdmin}.
+ * A message that a durable reader has skipped, and keeps for a retry. See {@link ReaderAdmin}.
  */
 public final class DeadLetter {
   private final String topic;
@@ -38,7 +38,7 @@ public final class DeadLetter {
     return DeadLetterDecoder.message(topic, letter, EnvelopeCodec.BYTES);
   }
 
-  /** The same with its headers and its key. */
+  /** The message with its headers and its key. */
   public Message<Envelope<Buffer>> messageWithHeaders() {
     return DeadLetterDecoder.message(topic, letter, EnvelopeCodec.ENVELOPES);
   }
@@ -53,7 +53,7 @@ public final class DeadLetter {
     return letter.status().cause();
   }
 
-  /** How often the consumer has tried to decode and handle it; 0 for a late message. */
+  /** How often the reader has tried to decode and handle it; 0 for a late message. */
   public int attempts() {
     return letter.status().attempts();
   }

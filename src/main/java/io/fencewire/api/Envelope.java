@@ -15,6 +15,16 @@ import org.jspecify.annotations.Nullable;
  * A value with headers: of a message on {@link Topic#withHeaders}, of a request, or of a reply. There may be
  * 64 headers with 8 KiB together, which count towards the body's 128 KiB. It is encoded when it is
  * sent, so it may be changed and sent again. It is not thread-safe.
+ *
+ * <p>This command has a header and a key, and expires after 30 s:
+ *
+ * <pre>{@code
+ * Envelope<Buffer> command = Envelope.of(Buffer.buffer("open"))
+ *     .addHeader("user", "anna")
+ *     .setKey("door/7")
+ *     .setTimeToLive(Duration.ofSeconds(30));
+ * network.topic("doors").withHeaders().publish(command);
+ * }</pre>
  */
 public final class Envelope<T> {
   static {

@@ -9,6 +9,13 @@ import io.vertx.core.Vertx;
  * Carries listed addresses of the Vert.x event bus between nodes, on the topics {@code eventbus/ADDRESS}. A
  * {@code publish} reaches all nodes that list the address as inbound; a {@code send} or a {@code request} reaches one.
  * Delivery is at most once, and in the order of each sender.
+ *
+ * <p>With these bridges, a verticle in the office can call the address {@code stock} in the shop:
+ *
+ * <pre>{@code
+ * EventBusBridge.start(shop.network(), new EventBusBridgeOptions().addInbound("stock")).await();
+ * EventBusBridge.start(office.network(), new EventBusBridgeOptions().addOutbound("stock")).await();
+ * }</pre>
  */
 public final class EventBusBridge {
   private final Vertx vertx;

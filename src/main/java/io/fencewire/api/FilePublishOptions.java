@@ -53,7 +53,7 @@ public final class FilePublishOptions {
   }
 
   /**
-   * Announces the size of a stream. A file that has no room is then refused before its first byte, and a stream of another
+   * Announces the size of a stream. A file that does not fit is then refused before its first byte, and a stream of another
    * length fails the publish. With 0 the size is unknown.
    */
   public FilePublishOptions setSize(long bytes) {

@@ -18,7 +18,7 @@ public final class FileStatus {
     ABSENT,
     /** A part, from which the next fetch resumes. */
     PARTIAL,
-    /** It wants a copy, and waits for its turn, for a source or for room. */
+    /** It wants a copy, and waits for its turn, for a source or for space. */
     WAITING,
     /** It is fetching. */
     FETCHING,

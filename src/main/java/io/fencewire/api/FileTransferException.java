@@ -15,7 +15,7 @@ public final class FileTransferException extends VertxException {
     NOT_FOUND,
     /** No chunk has arrived within the timeout. A node that is unreachable may have the content, so retry. */
     TIMEOUT,
-    /** This node has no room for the content, or has reached a limit. */
+    /** This node has no space for the content, or has reached a limit. */
     QUOTA,
     /** A read or a write of this node's disk has failed, or one of the application's file. */
     DISK,

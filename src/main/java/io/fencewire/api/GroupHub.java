@@ -42,7 +42,7 @@ public final class GroupHub extends VerticleBase {
     return this;
   }
 
-  /** The same for all nodes with a role of the private network. */
+  /** Shares a group with all nodes that have this role in the private network. */
   public GroupHub setHubRole(String group, String role) {
     hubs.put(group, new GroupHubList(List.of(), new HubRole(role)));
     return this;

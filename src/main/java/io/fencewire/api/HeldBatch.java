@@ -5,7 +5,7 @@ import io.vertx.core.buffer.Buffer;
 import java.util.List;
 
 /**
- * Void messages that were signed together, and that a replica holds back. They can only be approved together.
+ * Revoked messages that were signed together, and that a replica holds back. They can only be approved together.
  *
  * @param hash names exactly these messages in an approval
  * @param member the author's member name; empty if the policy no longer has it

@@ -21,7 +21,7 @@ public final class JsonGateway extends VerticleBase {
     this(node, null);
   }
 
-  /** The same for a node that may have consumer groups. {@code hub} is then its identity. */
+  /** Creates the gateway of a node that may run consumer groups. {@code hub} is then its identity. */
   public JsonGateway(String node, @Nullable PeerId hub) {
     this.node = node;
     this.hub = hub;

@@ -21,6 +21,14 @@ import org.jspecify.annotations.Nullable;
  * timestamp wins by default (last-writer-wins).
  *
  * <p>While the node's role may not read the topic, reads fail with a {@link PermissionDeniedException}.
+ *
+ * <p>This table has the current price of each article:
+ *
+ * <pre>{@code
+ * Topic<Price> prices = network.topic("prices", Codec.lenientJson(Price.class));
+ * Latest<Price> current = prices.latest(price -> Key.of(price.article()));
+ * current.complete().onSuccess(all -> log("tea: " + current.get("tea")));
+ * }</pre>
  */
 public final class Latest<T> {
   private final TableHandle<T> table;

@@ -15,6 +15,15 @@ import org.jspecify.annotations.Nullable;
  * per author and topic. While the stream is paused, the node retains messages up to its capacity; lost ones
  * are reported to the {@link #gapHandler}. The stream may be created before the node starts. All
  * handlers run on the context that created it.
+ *
+ * <p>This replays the ten newest messages, and then continues with live ones:
+ *
+ * <pre>{@code
+ * network.replay("prices", From.last(10))
+ *     .gapHandler(gap -> log("missed " + gap))
+ *     .caughtUpHandler(all -> log("the history is complete"))
+ *     .handler(price -> log("price: " + price.body()));
+ * }</pre>
  */
 public final class MessageStream<T> implements ReadStream<Message<T>> {
   private final MessageSubscription<T> subscription;

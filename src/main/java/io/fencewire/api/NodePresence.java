@@ -12,7 +12,7 @@ public final class NodePresence {
     ONLINE,
     /** It has left its witness, and no other that answers has it. */
     OFFLINE,
-    /** No witness has reported it, or its witness is silent or has just restarted. It may be running. */
+    /** No witness has reported it, or its witness is unreachable or has just restarted. It may be running. */
     UNKNOWN
   }
 

@@ -78,21 +78,21 @@ public final class OwnerOptions {
   }
 
   /**
-   * Lets a change succeed although a replica is silent, or although it revives void messages.
+   * Lets a change succeed although a replica is unreachable, or although it revives revoked messages.
    * It also lets {@code resume} bring back a removed member, with all its messages, and
-   * a recovery start from the folder's policy although the network has a newer one.
+   * a recovery start from the directory's policy although the network has a newer one.
    */
   public OwnerOptions setForce(boolean force) {
     isForced = force;
     return this;
   }
 
-  /** Whether silent replicas are passed over. */
+  /** Whether unreachable replicas are passed over. */
   public boolean isForce() {
     return isForced;
   }
 
-  /** Makes all messages void that lose their permission, also the earlier ones. */
+  /** Revokes all messages that lose their permission, also the earlier ones. */
   public OwnerOptions setPurge(boolean purge) {
     isPurging = purge;
     return this;

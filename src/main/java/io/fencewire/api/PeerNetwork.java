@@ -58,13 +58,24 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The messaging API of a node: publish/subscribe, replay, durable consumers, request/reply, streams
+ * The messaging API of a node: publish/subscribe, replay, durable readers, request/reply, streams
  * and peer management. Any verticle of the same Vert.x can get one by the node's name.
  *
- * <p>Subscriptions may be made before the node starts. Everything else fails with an
+ * <p>Subscriptions, replays, tables, validators and listeners may be set up before the node starts, so
+ * that they miss nothing. Everything else fails with an
  * {@link IllegalStateException} while the node is not running. An invalid argument is an
  * {@link IllegalArgumentException} that names the valid values. Methods that return a future fail
  * it; the others throw.
+ *
+ * <p>A subscription gets live messages, and a durable reader gets each message at least once. A request gets a reply:
+ *
+ * <pre>{@code
+ * PeerNetwork network = PeerNetwork.of(vertx, "shop");
+ * network.subscribe("prices").handler(price -> log("new price: " + price.body()));
+ * network.read("orders", "billing", order -> book(order));
+ * network.publish("orders", Buffer.buffer("tea")).onFailure(problem -> log("failed: " + problem));
+ * network.request("stock", Buffer.buffer("tea")).onSuccess(reply -> log("in stock: " + reply));
+ * }</pre>
  */
 public final class PeerNetwork {
   static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(5);
@@ -128,12 +139,12 @@ public final class PeerNetwork {
    * with {@code storage.directory}, after its fsync. A disk error is a {@link NotStoredException}.
    * A full retention rule that refuses new messages is a {@link RetentionFullException}.
    *
-   * <p>No other node need have the message yet. It is lost if this process exits without a folder,
+   * <p>No other node need have the message yet. It is lost if this process exits without a storage directory,
    * or if this disk is lost, before a peer has it. {@link #publish(String, Buffer, PublishOptions)}
    * and {@link #flush()} wait for replicas.
    *
    * <p>Backpressure: while peers can't keep up, the future waits for 5 s. Then it fails only
-   * if there is no room without evicting an own message that no peer has.
+   * if there is no space without evicting an own message that no peer has.
    *
    * @param topic 1 to 255 bytes of UTF-8
    * @param body at most 128 KiB
@@ -156,7 +167,10 @@ public final class PeerNetwork {
     return publishAndCount(topic, body, options).map(PublishResult::id);
   }
 
-  /** The same, and says how many copies exist. With {@link PublishOptions#setMinCopies} they may be fewer than asked for. */
+  /**
+   * Publishes, waits for copies, and returns how many exist. With {@link PublishOptions#setMinCopies}, they may be
+   * fewer than were asked for.
+   */
   public Future<PublishResult> publishAndCount(String topic, Buffer body, PublishOptions options) {
     return bus.call(() -> publish(
         given(topic, "topic"),
@@ -194,7 +208,7 @@ public final class PeerNetwork {
 
   /**
    * Waits for the copies of all that this node has published, in all its JVMs. That includes
-   * earlier runs in {@code storage.directory}, and the content of files.
+   * the stored messages from before a restart, and the content of files.
    *
    * @return fails with a {@link NotReplicatedException} at the timeout, or if a message was evicted
    *     without a copy
@@ -203,7 +217,10 @@ public final class PeerNetwork {
     return flushAndCount(options).mapEmpty();
   }
 
-  /** The same, and says how many copies each message has at least. See {@link PublishOptions#setMinCopies}. */
+  /**
+   * Like {@link #flush(PublishOptions)}, but returns the lowest number of copies that any message has. See {@link
+   * PublishOptions#setMinCopies}.
+   */
   public Future<Integer> flushAndCount(PublishOptions options) {
     return flush(null, options);
   }
@@ -230,14 +247,14 @@ public final class PeerNetwork {
 
   /**
    * Like {@link #subscribe}, but starts with history: from memory, from {@code storage.directory}, and
-   * from the folders of other nodes.
+   * from the disks of other nodes.
    */
   public MessageStream<Buffer> replay(String topic, From from) {
     return new MessageStream<>(stream(topic, given(from, "from"), BYTES));
   }
 
   /**
-   * Starts a durable consumer (a named reader), with at-least-once delivery. The node stores its
+   * Starts a durable reader, with at-least-once delivery. The node stores its
    * offsets, so it resumes after a restart or a crash. A message is acknowledged when the handler's
    * future succeeds. A failed message is redelivered after a backoff, and blocks only its own
    * author's later messages. {@link ReaderOptions} can limit the attempts; see {@link #reader} for dead
@@ -254,7 +271,7 @@ public final class PeerNetwork {
     return read(topic, name, new ReaderOptions(), handler);
   }
 
-  /** Starts a durable consumer with options: start position, attempts, backoff and timeout. */
+  /** Starts a durable reader with options: start position, attempts, backoff and timeout. */
   public Future<Subscription> read(
       String topic,
       String name,
@@ -263,7 +280,7 @@ public final class PeerNetwork {
     return read(topic, name, BYTES, (author, problem) -> {}, how, handler);
   }
 
-  /** The same, for the old name of {@link ReaderOptions}. */
+  /** Starts a durable reader. {@link Reading} is the old name of {@link ReaderOptions}. */
   public Future<Subscription> read(
       String topic, String name, Reading how, Function<Message<Buffer>, Future<Void>> handler) {
     return read(topic, name, (ReaderOptions) how, handler);
@@ -316,12 +333,12 @@ public final class PeerNetwork {
     return new Latest<>(vertx, bus, topic, name, codec, given(read, "key function"), rule);
   }
 
-  /** Administers the dead letters and the offsets of a durable consumer. */
+  /** Administers the dead letters and the offsets of a durable reader. */
   public ReaderAdmin reader(String topic, String name) {
     return new ReaderAdmin(topic, readers.admin(topic, name));
   }
 
-  /** Lists this node's durable consumers, running or not. */
+  /** Lists this node's durable readers, running or not. */
   public Future<List<ReaderStatus>> readers() {
     return readers.list();
   }
@@ -356,10 +373,10 @@ public final class PeerNetwork {
   }
 
   /**
-   * The gaps that a durable consumer has skipped, oldest first, with adjacent ones merged. The last
+   * The gaps that a durable reader has skipped, oldest first, with adjacent ones merged. The last
    * 10,000 are retained.
    *
-   * @return fails with an {@link IllegalArgumentException} if there is no such consumer
+   * @return fails with an {@link IllegalArgumentException} if there is no such reader
    */
   public Future<List<Gap>> skipped(String topic, String name) {
     return readers.skipped(topic, name);
@@ -382,9 +399,9 @@ public final class PeerNetwork {
   }
 
   /**
-   * Deletes a durable consumer's offsets and dead letters. Its name can be used for a new one.
+   * Deletes a durable reader's offsets and dead letters. Its name can be used for a new one.
    *
-   * @return fails with an {@link IllegalStateException} if the consumer is running, or the node is
+   * @return fails with an {@link IllegalStateException} if the reader is running, or the node is
    *     not
    */
   public Future<Void> deleteReader(String topic, String name) {
@@ -485,7 +502,7 @@ public final class PeerNetwork {
     return new Topics<>(this, pattern, topic(given(pattern, "topic pattern").name(), codec));
   }
 
-  /** The same for bytes. */
+  /** Returns all topics that match a pattern, with their bodies as bytes. */
   public Topics<Buffer> topics(TopicPattern pattern) {
     return topics(pattern, EnvelopeCodec.RAW);
   }
@@ -510,15 +527,15 @@ public final class PeerNetwork {
   }
 
   /**
-   * Like {@link #request(PeerId, String, Buffer)}, with headers in both directions. A peer with wire extensions
-   * before 5 gets the value alone.
+   * Like {@link #request(PeerId, String, Buffer)}, with headers in both directions. A peer of releases 1 to 3
+   * gets the value alone. The manual's upgrade page says how to recognize those releases.
    */
   public Future<Envelope<Buffer>> requestWithHeaders(
       PeerId peer, String topic, Envelope<Buffer> request) {
     return requestWithHeaders(peer, topic, request, REQUEST_TIMEOUT);
   }
 
-  /** The same with a timeout. */
+  /** Sends a request with headers to one peer, and waits for the reply until the timeout. */
   public Future<Envelope<Buffer>> requestWithHeaders(
       PeerId peer, String topic, Envelope<Buffer> request, Duration timeout) {
     return bus.call(
@@ -531,7 +548,7 @@ public final class PeerNetwork {
     return requestWithHeaders(topic, request, new PeerRequestOptions());
   }
 
-  /** The same with options. */
+  /** Like {@link #request(String, Buffer, PeerRequestOptions)}, with headers in both directions. */
   public Future<Envelope<Buffer>> requestWithHeaders(
       String topic, Envelope<Buffer> request, PeerRequestOptions how) {
     return bus.call(() -> requestEncoded(topic, EnvelopeCodec.ENVELOPES.encode(request), how)
@@ -569,7 +586,7 @@ public final class PeerNetwork {
         () -> requestEncoded(topic, BYTES.encode(given(body, "body")), how).map(BYTES::decode));
   }
 
-  /** The same, for the old name of {@link PeerRequestOptions}. */
+  /** Sends a load-balanced request. {@link Asking} is the old name of {@link PeerRequestOptions}. */
   public Future<Buffer> request(String topic, Buffer body, Asking how) {
     return request(topic, body, (PeerRequestOptions) how);
   }
@@ -605,7 +622,7 @@ public final class PeerNetwork {
     return handleWithHeaders(topic, Integer.MAX_VALUE, handler);
   }
 
-  /** The same with a concurrency limit, like {@link #handle(String, int, Function)}. */
+  /** Registers a request handler that gets headers, and runs at most {@code atOnce} requests at a time. */
   public Future<Subscription> handleWithHeaders(
       String topic,
       int atOnce,
@@ -755,7 +772,7 @@ public final class PeerNetwork {
     return blocks;
   }
 
-  /** The registration of a handler, listener, validator or durable consumer. */
+  /** The registration of a handler, listener, validator or durable reader. */
   @FunctionalInterface
   public interface Subscription {
     /** Cancels the registration. */

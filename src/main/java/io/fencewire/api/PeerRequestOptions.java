@@ -5,7 +5,18 @@ import io.fencewire.peer.PeerId;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** Options of a load-balanced request, which any node that handles the topic may answer. */
+/**
+ * Options of a load-balanced request, which any node that handles the topic may answer.
+ *
+ * <p>This job may take a minute, and may be repeated on another worker if the first does not answer:
+ *
+ * <pre>{@code
+ * PeerRequestOptions options = new PeerRequestOptions()
+ *     .setIdempotent(true)
+ *     .setTimeout(Duration.ofMinutes(1));
+ * network.request("resize", photo, options).onSuccess(small -> log(small.length() + " bytes"));
+ * }</pre>
+ */
 public sealed class PeerRequestOptions permits Asking {
   private Duration timeout = PeerNetwork.REQUEST_TIMEOUT;
   private boolean idempotent;

@@ -41,6 +41,21 @@ import org.jspecify.annotations.Nullable;
  * A bidirectional byte stream to a peer. It closes when both ends have called {@link #end}, when
  * one calls {@link #reset}, or when the connection closes. Pausing it applies backpressure to its
  * sender, and affects no other stream. All handlers run on the context that created it.
+ *
+ * <p>This copies a {@code ReadStream} on one node to a {@code WriteStream} on another. Each end resets the stream
+ * after a failure, so that the other does not wait, or take a part for the whole:
+ *
+ * <pre>{@code
+ * // on the receiver:
+ * network.onStream("logs", stream -> {
+ *   stream.end(); // this end sends nothing
+ *   stream.pipeTo(target).onFailure(problem -> stream.reset(1));
+ * });
+ * // on the sender:
+ * network.openStream(peer, "logs")
+ *     .compose(stream -> source.pipe().endOnFailure(false).to(stream).onFailure(problem -> stream.reset(1)))
+ *     .onFailure(problem -> log("not sent: " + problem));
+ * }</pre>
  */
 public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer> {
   /** The memory that all stream windows may grow by, in bytes: a sixteenth of the heap. */

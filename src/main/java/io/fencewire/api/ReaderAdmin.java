@@ -13,10 +13,17 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Administers the dead letters and the offsets of one durable consumer (a named reader). It works
+ * Administers the dead letters and the offsets of one durable reader. It works
  * from every JVM of a cluster, whether the reader runs or not. A change succeeds when it is
  * fsynced, and all running JVMs of the node have it. All methods fail with an
  * {@link IllegalArgumentException} if there is no such reader.
+ *
+ * <p>When the cause of the failures is fixed, deliver the dead letters again:
+ *
+ * <pre>{@code
+ * ReaderAdmin billing = network.reader("orders", "billing");
+ * billing.retryAll().onSuccess(count -> log(count + " orders will be retried"));
+ * }</pre>
  */
 public final class ReaderAdmin {
   private static final Instant LATEST = Instant.ofEpochMilli(Long.MAX_VALUE);

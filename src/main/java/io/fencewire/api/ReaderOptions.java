@@ -15,7 +15,18 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Options of a durable consumer (a named reader). By default it starts at the oldest message. */
+/**
+ * Options of a durable reader. By default it starts at the oldest message.
+ *
+ * <p>By default a failing message is retried forever. This reader makes it a {@link DeadLetter} after five attempts:
+ *
+ * <pre>{@code
+ * ReaderOptions options = new ReaderOptions()
+ *     .setMaxAttempts(5)
+ *     .setHandlerTimeout(Duration.ofSeconds(30));
+ * network.read("orders", "billing", options, order -> book(order));
+ * }</pre>
+ */
 public sealed class ReaderOptions permits Reading {
 
   private @Nullable Consumer<Predicate<Envelope<?>>> expiryDelegate;
@@ -38,7 +49,7 @@ public sealed class ReaderOptions permits Reading {
   /** Creates the defaults. */
   public ReaderOptions() {}
 
-  /** Whether a new consumer skips the history. It has no effect once the name has offsets. */
+  /** Whether a new reader skips the history. It has no effect once the name has offsets. */
   public ReaderOptions setFromNow(boolean fromNow) {
     isFromNow = fromNow;
     return this;
@@ -68,7 +79,7 @@ public sealed class ReaderOptions permits Reading {
   }
 
   /**
-   * Sets the handler for errors that stop the consumer for now: a failed disk read, or a lost right to read. It keeps its
+   * Sets the handler for errors that stop the reader for now: a failed disk read, or a lost right to read. It keeps its
    * offsets, and continues when it can. Without a handler, they are logged.
    */
   public ReaderOptions setExceptionHandler(Handler<Throwable> handler) {
@@ -76,14 +87,14 @@ public sealed class ReaderOptions permits Reading {
     return this;
   }
 
-  /** Sets a handler for the consumer's sync status. Called at the start, and with each change. */
+  /** Sets a handler for the reader's sync status. Called at the start, and with each change. */
   public ReaderOptions setStatusHandler(Handler<SyncStatus> handler) {
     statusHandler = ArgumentCheck.given(handler, "handler");
     return this;
   }
 
   /**
-   * After this many failed attempts a message becomes a {@link DeadLetter}, and the consumer
+   * After this many failed attempts a message becomes a {@link DeadLetter}, and the reader
    * continues. By default there is no limit. The count is saved. A crash is an attempt, and a shutdown is none.
    */
   public ReaderOptions setMaxAttempts(int attempts) {

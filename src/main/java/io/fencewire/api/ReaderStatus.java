@@ -4,7 +4,7 @@ import io.fencewire.protocol.wire.TopicSelector;
 import java.util.Optional;
 
 /**
- * The status of a durable consumer (a named reader).
+ * The status of a durable reader.
  *
  * @param topic the topic that it consumes. For a {@link #pattern} it is a reserved name, which
  *     {@link PeerNetwork#reader} and {@link PeerNetwork#deleteReader} accept

@@ -11,6 +11,13 @@ import org.jspecify.annotations.Nullable;
  * A role of a private network, with its right to read. A pattern is a topic, or a prefix and {@code *}. In it,
  * {@code {id}} stands for a node's identity, and {@code {name}} for its member name. What no pattern matches is denied.
  * Read lists and templates need policy format 2.
+ *
+ * <p>With this role, each till publishes on a topic of its own, and reads only the prices:
+ *
+ * <pre>{@code
+ * RoleOptions till = new RoleOptions("till").addPublish("orders/{id}").addRead("prices");
+ * owner.setRole(till).onFailure(problem -> log("failed: " + problem));
+ * }</pre>
  */
 public final class RoleOptions {
   private final String name;

@@ -14,7 +14,7 @@ public final class SilentReplicaException extends IllegalStateException {
     this.report = ArgumentCheck.given(report, "report");
   }
 
-  /** What was done, and who was silent. */
+  /** What was done, and who was unreachable. */
   public OwnerReport report() {
     return report;
   }

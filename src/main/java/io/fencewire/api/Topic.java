@@ -25,7 +25,15 @@ import org.slf4j.LoggerFactory;
  * A typed topic: its messages are encoded with a {@link Codec}. Any node can publish any bytes on
  * it. An undecodable message is rejected if there is a validator. For a subscriber it is a gap,
  * {@link Gap.Reason#UNREADABLE}; without a gap handler it is logged, once per author. A durable
- * consumer also keeps it as a {@link DeadLetter}.
+ * reader also keeps it as a {@link DeadLetter}.
+ *
+ * <p>This topic carries the record {@code Price} as JSON:
+ *
+ * <pre>{@code
+ * Topic<Price> prices = network.topic("prices", Codec.lenientJson(Price.class));
+ * prices.subscribe().handler(message -> log(message.body().cents() + " cents"));
+ * prices.publish(new Price("tea", 420)).onFailure(problem -> log("failed: " + problem));
+ * }</pre>
  */
 public final class Topic<T> {
   private static final Logger LOG = LoggerFactory.getLogger(Topic.class);
@@ -55,7 +63,8 @@ public final class Topic<T> {
 
   /**
    * Returns this topic with headers, keys and times to live. Its messages also carry the current trace.
-   * Consumers without headers get the values alone, but those of a release before wire extensions 5 see the envelope's bytes.
+   * Consumers without headers get the values alone, but those of releases 1 to 3 take the headers for a part of the body.
+   * The manual's upgrade page says how to recognize those releases.
    */
   public Topic<Envelope<T>> withHeaders() {
     if (values == null) {
@@ -124,14 +133,14 @@ public final class Topic<T> {
     return network.read(name, reader, codec, this::report, how, handler);
   }
 
-  /** The same, for the old name of {@link ReaderOptions}. */
+  /** Starts a durable reader. {@link Reading} is the old name of {@link ReaderOptions}. */
   public Future<Subscription> read(
       String reader, Reading how, Function<Message<T>, Future<Void>> handler) {
     return read(reader, (ReaderOptions) how, handler);
   }
 
   /**
-   * Starts a durable consumer whose handler gets many messages at once, of any authors. Its future acknowledges all of
+   * Starts a durable reader whose handler gets many messages at once, of any authors. Its future acknowledges all of
    * them. A failed batch is retried in halves, so one bad message becomes one dead letter.
    */
   public Future<Subscription> readBatch(

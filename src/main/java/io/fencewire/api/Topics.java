@@ -9,6 +9,13 @@ import java.util.function.Function;
 /**
  * All topics that match a {@link TopicPattern}, including those that appear later. {@link Message#topic} is a
  * message's own topic. Each author's messages on one topic come in order; there is no order between topics.
+ *
+ * <p>This handles {@code orders.eu}, {@code orders.us} and any later topic of that form:
+ *
+ * <pre>{@code
+ * Topics<JsonObject> orders = network.topics(TopicPattern.of("orders.*"), Codec.json());
+ * orders.read("billing", order -> book(order));
+ * }</pre>
  */
 public final class Topics<T> {
   private final PeerNetwork network;

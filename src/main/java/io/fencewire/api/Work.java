@@ -11,6 +11,17 @@ import java.util.function.Function;
 /**
  * A topic for typed, load-balanced requests, which any node that handles it may answer. A request
  * fails if the handler's codec can't decode it, or if the caller's codec can't decode the reply.
+ *
+ * <p>Workers and callers create it with the same codecs:
+ *
+ * <pre>{@code
+ * Work<JsonObject, Price> quotes =
+ *     network.topic("quotes", Codec.json()).answeredBy(Codec.lenientJson(Price.class));
+ * // on a worker, for up to four requests at a time:
+ * quotes.handle(4, query -> Future.succeededFuture(new Price(query.getString("article"), 420)));
+ * // on any node:
+ * quotes.request(JsonObject.of("article", "tea")).onSuccess(price -> log(price.cents() + " cents"));
+ * }</pre>
  */
 public final class Work<Q, A> {
   private final PeerNetwork network;
@@ -58,7 +69,7 @@ public final class Work<Q, A> {
         () -> network.requestEncoded(topic, question.encode(body), how).map(answer::decode));
   }
 
-  /** The same, for the old name of {@link PeerRequestOptions}. */
+  /** Sends a load-balanced request. {@link Asking} is the old name of {@link PeerRequestOptions}. */
   public Future<A> request(Q body, Asking how) {
     return request(body, (PeerRequestOptions) how);
   }

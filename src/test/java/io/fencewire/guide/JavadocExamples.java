@@ -1,0 +1,179 @@
+package io.fencewire.guide;
+
+import io.fencewire.Fencewire;
+import io.fencewire.FencewireOptions;
+import io.fencewire.NetworkOwner;
+import io.fencewire.Node;
+import io.fencewire.Preset;
+import io.fencewire.api.Codec;
+import io.fencewire.api.ConsumerOptions;
+import io.fencewire.api.Envelope;
+import io.fencewire.api.EventBusBridge;
+import io.fencewire.api.EventBusBridgeOptions;
+import io.fencewire.api.FileTopic;
+import io.fencewire.api.From;
+import io.fencewire.api.Key;
+import io.fencewire.api.Latest;
+import io.fencewire.api.Message;
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PeerRequestOptions;
+import io.fencewire.api.ReaderAdmin;
+import io.fencewire.api.ReaderOptions;
+import io.fencewire.api.RoleOptions;
+import io.fencewire.api.Topic;
+import io.fencewire.api.TopicPattern;
+import io.fencewire.api.Topics;
+import io.fencewire.api.Work;
+import io.fencewire.peer.PeerId;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import io.vertx.core.streams.ReadStream;
+import io.vertx.core.streams.WriteStream;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** The examples of the API's Javadoc, so that they compile. Each method is named after the type that shows it. */
+abstract class JavadocExamples {
+  record Price(String article, int cents) {}
+
+  abstract Future<Void> book(Message<?> order);
+
+  abstract void log(String line);
+
+  void fencewire(Vertx vertx, String invitation) {
+    FencewireOptions options = new FencewireOptions()
+        .setPreset(Preset.DEVICE)
+        .setDataDirectory("/var/lib/shop")
+        .setInvitation(invitation);
+    Fencewire.start(vertx, options)
+        .compose(node -> node.network().publish("orders", Buffer.buffer("tea")))
+        .onFailure(problem -> log("not published: " + problem));
+  }
+
+  void node(Vertx vertx, FencewireOptions options) {
+    Node node = Fencewire.start(vertx, options).await();
+    Runtime.getRuntime().addShutdownHook(new Thread(node::closeAndWait));
+    log(node.identity() + " listens at " + node.address());
+  }
+
+  void peerNetwork(Vertx vertx) {
+    PeerNetwork network = PeerNetwork.of(vertx, "shop");
+    network.subscribe("prices").handler(price -> log("new price: " + price.body()));
+    network.read("orders", "billing", order -> book(order));
+    network.publish("orders", Buffer.buffer("tea")).onFailure(problem -> log("failed: " + problem));
+    network.request("stock", Buffer.buffer("tea")).onSuccess(reply -> log("in stock: " + reply));
+  }
+
+  void topic(PeerNetwork network) {
+    Topic<Price> prices = network.topic("prices", Codec.lenientJson(Price.class));
+    prices.subscribe().handler(message -> log(message.body().cents() + " cents"));
+    prices.publish(new Price("tea", 420)).onFailure(problem -> log("failed: " + problem));
+  }
+
+  void topics(PeerNetwork network) {
+    Topics<JsonObject> orders = network.topics(TopicPattern.of("orders.*"), Codec.json());
+    orders.read("billing", order -> book(order));
+  }
+
+  void messageStream(PeerNetwork network) {
+    network
+        .replay("prices", From.last(10))
+        .gapHandler(gap -> log("missed " + gap))
+        .caughtUpHandler(all -> log("the history is complete"))
+        .handler(price -> log("price: " + price.body()));
+  }
+
+  void readerOptions(PeerNetwork network) {
+    ReaderOptions options =
+        new ReaderOptions().setMaxAttempts(5).setHandlerTimeout(Duration.ofSeconds(30));
+    network.read("orders", "billing", options, order -> book(order));
+  }
+
+  void readerAdmin(PeerNetwork network) {
+    ReaderAdmin billing = network.reader("orders", "billing");
+    billing.retryAll().onSuccess(count -> log(count + " orders will be retried"));
+  }
+
+  void latest(PeerNetwork network) {
+    Topic<Price> prices = network.topic("prices", Codec.lenientJson(Price.class));
+    Latest<Price> current = prices.latest(price -> Key.of(price.article()));
+    current.complete().onSuccess(all -> log("tea: " + current.get("tea")));
+  }
+
+  void consumerOptions(PeerNetwork network) {
+    ConsumerOptions options = new ConsumerOptions().setHubRole("hub").setConcurrency(4);
+    network
+        .topic("orders", Codec.json())
+        .consume("billing", options, order -> book(order))
+        .onFailure(problem -> log("the hubs have refused this instance: " + problem));
+  }
+
+  void envelope(PeerNetwork network) {
+    Envelope<Buffer> command = Envelope.of(Buffer.buffer("open"))
+        .addHeader("user", "anna")
+        .setKey("door/7")
+        .setTimeToLive(Duration.ofSeconds(30));
+    network.topic("doors").withHeaders().publish(command);
+  }
+
+  void peerRequest(PeerNetwork network) {
+    network.handle(
+        "greet", request -> Future.succeededFuture(Buffer.buffer("Hello, " + request.from())));
+  }
+
+  void peerRequestOptions(PeerNetwork network, Buffer photo) {
+    PeerRequestOptions options =
+        new PeerRequestOptions().setIdempotent(true).setTimeout(Duration.ofMinutes(1));
+    network.request("resize", photo, options).onSuccess(small -> log(small.length() + " bytes"));
+  }
+
+  void work(PeerNetwork network) {
+    Work<JsonObject, Price> quotes =
+        network.topic("quotes", Codec.json()).answeredBy(Codec.lenientJson(Price.class));
+    // on a worker, for up to four requests at a time:
+    quotes.handle(4, query -> Future.succeededFuture(new Price(query.getString("article"), 420)));
+    // on any node:
+    quotes
+        .request(JsonObject.of("article", "tea"))
+        .onSuccess(price -> log(price.cents() + " cents"));
+  }
+
+  void peerStream(
+      PeerNetwork network, PeerId peer, ReadStream<Buffer> source, WriteStream<Buffer> target) {
+    // on the receiver:
+    network.onStream("logs", stream -> {
+      stream.end(); // this end sends nothing
+      stream.pipeTo(target).onFailure(problem -> stream.reset(1));
+    });
+    // on the sender:
+    network
+        .openStream(peer, "logs")
+        .compose(stream ->
+            source.pipe().endOnFailure(false).to(stream).onFailure(problem -> stream.reset(1)))
+        .onFailure(problem -> log("not sent: " + problem));
+  }
+
+  void roleOptions(NetworkOwner owner) {
+    RoleOptions till = new RoleOptions("till").addPublish("orders/{id}").addRead("prices");
+    owner.setRole(till).onFailure(problem -> log("failed: " + problem));
+  }
+
+  void eventBusBridge(Node shop, Node office) {
+    EventBusBridge.start(shop.network(), new EventBusBridgeOptions().addInbound("stock"))
+        .await();
+    EventBusBridge.start(office.network(), new EventBusBridgeOptions().addOutbound("stock"))
+        .await();
+  }
+
+  void fileTopic(PeerNetwork network) {
+    FileTopic firmware = network.files("firmware");
+    firmware.publish(Path.of("charger-2.1.bin"));
+    firmware
+        .references()
+        .read(
+            "updater",
+            message -> firmware.fetch(message.body(), Path.of("next.bin")).future());
+  }
+}
