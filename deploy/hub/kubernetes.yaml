@@ -1,6 +1,6 @@
 # A hub in one pod. Edit hub.json first; docs/how-to/persistence.md explains it.
 #
-#   java -jar target/fencewire.jar network create shops --format 2 --bootstrap HOST:4130    (prints the invitation)
+#   java -jar target/fencewire.jar network create shops --format 2 --hub-role --bootstrap HOST:4130    (prints the invitation)
 #   kubectl create secret generic fencewire-hub --from-literal=invitation=fwinv1…
 #   kubectl create configmap fencewire-hub --from-file=deploy/hub/hub.json
 #   kubectl apply -f deploy/hub/kubernetes.yaml
