@@ -8,7 +8,7 @@ from websockets.exceptions import WebSocketException  # pip install websockets
 from websockets.sync.client import connect
 
 URL = sys.argv[1] if len(sys.argv) > 1 else "ws://127.0.0.1:4180/bus/text"
-TOKEN = os.environ.get("TOKEN")  # if the node has admin.tokenFile
+TOKEN = os.environ.get("TOKEN")  # from: fencewire token create shipping --read orders --group shipping
 HEADERS = {"Authorization": f"Bearer {TOKEN}"} if TOKEN else {}
 CONSUME = {"do": "consume", "topic": "orders", "group": "shipping", "maxBatchSize": 100}
 

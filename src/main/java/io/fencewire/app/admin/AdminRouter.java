@@ -8,6 +8,7 @@ import io.vertx.core.http.HttpConnection;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ final class AdminRouter {
   private final HealthEndpoints health;
   private final MetricsEndpoint metrics;
   private final WebSocketBridge bus;
+  private final TokenRegistry tokens;
 
   /** Serves these nodes. The configuration is shown as given, so mask it first. */
   AdminRouter(
@@ -42,6 +44,7 @@ final class AdminRouter {
       BridgeMemory memory,
       @Nullable AdminCertificateMonitor certificate) {
     this.vertx = vertx;
+    this.tokens = new TokenRegistry(vertx, options.tokenFile());
     this.connections = new AdminConnectionLimiter(timeout.toNanos());
     this.csrfGuard = new CsrfGuard(Set.copyOf(options.names()));
     List<NodeClient> views =
@@ -66,6 +69,7 @@ final class AdminRouter {
     rest.route(router);
     files.routeQueries(router);
     rest.routeMetrics(router, own);
+    rest.routeTokens(router, tokens);
     rest.routeLog(router, new LogLevels(LoggerFactory.getILoggerFactory()));
     Buffer description = Buffer.buffer(
         ClasspathResource.bytes("openapi.json")); // a test compares it with the routes
@@ -85,12 +89,16 @@ final class AdminRouter {
         .order(-1) // before all others
         .handler(routing -> {
           connections.onRequest(routing.request(), System.nanoTime());
-          csrfGuard.check(routing, tokenGuard.isInUrl(routing));
+          csrfGuard.check(routing, tokenGuard.mayCrossOrigins(routing));
         })
-        .handler(tokenGuard::check)
+        .handler(routing -> tokenGuard.check(routing, tokens))
         .handler(methods::check)
         .handler(CsrfGuard::checkType);
     return router;
+  }
+
+  TokenRegistry tokens() {
+    return tokens;
   }
 
   /** Registers a new connection. */
@@ -101,7 +109,7 @@ final class AdminRouter {
   /** Subscribes to the nodes' events, and starts the timers. */
   void begin() {
     streams.listen();
-    vertx.setPeriodic(SECOND_MILLIS, second -> everySecond());
+    vertx.setPeriodic(SECOND_MILLIS, second -> everySecond(Instant.now()));
     vertx.setPeriodic(KEEP_ALIVE_MILLIS, due -> {
       clients.keepAlive();
       bus.keepAlive();
@@ -115,7 +123,8 @@ final class AdminRouter {
     return streams.close();
   }
 
-  void everySecond() {
+  void everySecond(Instant now) {
+    tokens.everySecond(now);
     connections.closeTimedOut(System.nanoTime());
     bus.closeTimedOut(System.nanoTime());
     streams.everySecond();

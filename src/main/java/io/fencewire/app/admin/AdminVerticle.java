@@ -11,9 +11,11 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -99,11 +101,13 @@ public final class AdminVerticle extends VerticleBase {
     AdminCertificateMonitor monitor = certificate;
     if (monitor != null) {
       monitor.watch(listening);
-      nodes.forEach(node -> checkRemovers.add(new HealthRegistry(vertx, node)
-          .add(
-              HealthRegistry.Subject.CERTIFICATE,
-              () -> Future.succeededFuture(monitor.finding()))));
+      addHealthCheck(HealthRegistry.Subject.CERTIFICATE, monitor::finding);
     }
+  }
+
+  private void addHealthCheck(HealthRegistry.Subject subject, Supplier<String> finding) {
+    nodes.forEach(node -> checkRemovers.add(
+        new HealthRegistry(vertx, node).add(subject, () -> Future.succeededFuture(finding.get()))));
   }
 
   private TokenGuard tokenGuard() {
@@ -134,6 +138,10 @@ public final class AdminVerticle extends VerticleBase {
         BridgeMemory.forHeap(heapBytes),
         certificate);
     routes = built;
+    return built.tokens().reload().compose(loaded -> listen(transport, tokenGuard, built));
+  }
+
+  private Future<?> listen(HttpServerOptions transport, TokenGuard tokenGuard, AdminRouter built) {
     return vertx
         .createHttpServer(transport
             .setHttp2ClearTextEnabled(false)
@@ -151,6 +159,7 @@ public final class AdminVerticle extends VerticleBase {
           server = listening;
           built.begin();
           watchCertificate(listening);
+          addHealthCheck(HealthRegistry.Subject.DAMAGE, built.tokens()::problem);
           LOG.info("admin port of {} at {}:{}", nodes, options.listen().ip(), port());
         });
   }
@@ -163,9 +172,9 @@ public final class AdminVerticle extends VerticleBase {
   }
 
   /** Does the work of one second now. Tests move time with it. */
-  Future<Void> tick() {
+  Future<Void> tick(Instant now) {
     return Future.future(done -> context.runOnContext(turn -> {
-      Objects.requireNonNull(routes).everySecond();
+      Objects.requireNonNull(routes).everySecond(now);
       done.complete();
     }));
   }

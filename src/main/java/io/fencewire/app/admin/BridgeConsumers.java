@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
 import org.jspecify.annotations.Nullable;
 
@@ -89,11 +90,18 @@ final class BridgeConsumers {
     tidy(address, endpoint);
   }
 
+  /** Whether this client has registered at an address, or has a claim on it. */
+  boolean isUsedBy(String address, BridgeSession session) {
+    Endpoint endpoint = endpoints.get(address);
+    return endpoint != null
+        && (endpoint.registered.contains(session) || endpoint.claims.containsKey(session));
+  }
+
   /** Whether this client uses an address that another active client has a claim on. */
   boolean isShared(String address, BridgeSession session) {
     Endpoint endpoint = endpoints.get(address);
     return endpoint != null
-        && (endpoint.registered.contains(session) || endpoint.claims.containsKey(session))
+        && isUsedBy(address, session)
         && endpoint.active().stream()
             .anyMatch(other -> other != session && endpoint.claims.containsKey(other));
   }
@@ -154,11 +162,14 @@ final class BridgeConsumers {
   }
 
   private void dispatch(Endpoint endpoint, Message<Object> message) {
+    Predicate<BridgeSession> mayReceive = session -> session.mayReceive(bus.addresses(), message);
     if (!message.isSend()) {
-      List.copyOf(endpoint.registered).forEach(session -> session.deliver(message));
+      List.copyOf(endpoint.registered).stream()
+          .filter(mayReceive)
+          .forEach(session -> session.deliver(message));
       return;
     }
-    BridgeSession chosen = choose(endpoint, message.address());
+    BridgeSession chosen = choose(endpoint, message.address(), mayReceive);
     if (chosen == null) {
       NodeBus.fail(
           message,
@@ -174,9 +185,10 @@ final class BridgeConsumers {
   }
 
   /** A reader's owner, or else the client that uses the smallest part of its slots. */
-  private static @Nullable BridgeSession choose(Endpoint endpoint, String address) {
+  private static @Nullable BridgeSession choose(
+      Endpoint endpoint, String address, Predicate<BridgeSession> mayReceive) {
     BridgeSession owner = endpoint.owner;
-    List<BridgeSession> active = endpoint.active();
+    List<BridgeSession> active = endpoint.active().stream().filter(mayReceive).toList();
     int usual = endpoint.claims.values().stream().max(Integer::compare).orElse(Integer.MAX_VALUE);
     ToDoubleFunction<BridgeSession> load = session ->
         (double) session.unanswered(address) / endpoint.claims.getOrDefault(session, usual);

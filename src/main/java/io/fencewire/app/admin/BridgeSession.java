@@ -1,7 +1,9 @@
 package io.fencewire.app.admin;
 
+import io.fencewire.api.JsonCommands;
 import io.fencewire.bus.BusAddresses;
 import io.fencewire.bus.JsonBus;
+import io.fencewire.bus.JsonMapper;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -10,6 +12,8 @@ import io.vertx.core.eventbus.ReplyException;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,12 +28,19 @@ import org.jspecify.annotations.Nullable;
 final class BridgeSession {
   private static final int ADDRESSES_MAX = 4_096;
   private static final int ADDRESS_LENGTH_MAX = 2_048;
+
+  // With these limits, all clients of scoped tokens together stay below the gateway's limits.
+  private static final int SCOPED_ADDRESSES_MAX = 256;
+  private static final int SCOPED_INSTANCES_MAX = 16;
+
+  private static final Set<String> STARTS = Set.of("continue", "consume", "handle");
   private static final Set<String> PAGES =
       Set.of("read", "latest", "deadLetters", "readers", "groups", "presence");
 
   private final String id = UUID.randomUUID().toString();
   private final List<BridgeConsumers> nodes;
   private final BridgeSocket socket;
+  private final @Nullable TokenAccount account;
   private final BridgeCommandQueue commands;
   private final BridgeReplies replies;
   private final Runnable onOutput;
@@ -38,22 +49,28 @@ final class BridgeSession {
   /** The other addresses that it has registered at, or claimed. */
   private final Map<String, BridgeConsumers> addresses = new HashMap<>();
 
+  /** The verbs of a scoped client's running commands that will each add an address. */
+  private final List<String> starting = new ArrayList<>();
+
   private long subscriptionCount;
 
   /**
    * Creates a session that has not started.
    *
+   * @param account that of the client's scoped token; null for an administrator
    * @param onOutput is called after a message was queued
    * @param onFinished is called after a command has finished
    */
   BridgeSession(
       List<BridgeConsumers> nodes,
       BridgeSocket socket,
+      @Nullable TokenAccount account,
       BridgeMemory memory,
       Runnable onOutput,
       Runnable onFinished) {
     this.nodes = nodes;
     this.socket = socket;
+    this.account = account;
     this.commands = new BridgeCommandQueue(socket, memory, onFinished);
     this.replies = new BridgeReplies(memory.jobs());
     this.onOutput = onOutput;
@@ -115,14 +132,19 @@ final class BridgeSession {
 
   private void register(String address) {
     BridgeConsumers node = nodeOf(address);
-    String topic = node == null ? null : BridgeSubscription.topicOf(node.bus(), address);
+    String topic =
+        node == null ? null : BridgeSubscription.topicOf(node.bus().addresses(), address);
     boolean isNew = !addresses.containsKey(address) && !subscriptions.containsKey(address);
     if (node == null || (isNew && node.isInstance(address))) {
       error("access_denied", null);
-    } else if (isNew && addresses.size() + subscriptions.size() >= ADDRESSES_MAX) {
+    } else if (isNew
+        && account != null
+        && !account.authorizer().allowsAddress(node.bus().addresses(), address)) {
+      error("access_denied", account.authorizer().mayNot("register at " + address));
+    } else if (isNew && !hasRoomForAddress()) {
       error(
           "max_handlers_reached",
-          "can't register at " + address + ": a client has at most " + ADDRESSES_MAX
+          "can't register at " + address + ": a client has at most " + addressesMax()
               + " addresses");
     } else if (topic == null) {
       addresses.put(address, node);
@@ -134,6 +156,14 @@ final class BridgeSession {
               ? old
               : new BridgeSubscription(node, this, address, topic, id + "-" + ++subscriptionCount));
     }
+  }
+
+  private int addressesMax() {
+    return account == null ? ADDRESSES_MAX : SCOPED_ADDRESSES_MAX;
+  }
+
+  private boolean hasRoomForAddress() {
+    return addresses.size() + subscriptions.size() + starting.size() < addressesMax();
   }
 
   private void unregister(String address) {
@@ -160,7 +190,9 @@ final class BridgeSession {
         JsonObject command = body instanceof JsonObject json ? json : new JsonObject();
         String verb = String.valueOf(command.getValue("do"));
         commands.add(
-            () -> execute(node, verb, command, body)
+            () -> (account == null
+                    ? execute(node, verb, command, body)
+                    : executeScoped(account, node, verb, command))
                 .onComplete(
                     reply -> replied(replyAddress, reply),
                     problem -> failed(replyAddress, problem)),
@@ -172,11 +204,63 @@ final class BridgeSession {
     error("access_denied", null);
   }
 
+  /** The check comes when a command starts, because the token may have ended while it was queued. */
+  private Future<JsonObject> executeScoped(
+      TokenAccount scoped, BridgeConsumers node, String verb, JsonObject command) {
+    try {
+      String denial = scoped.admit(verb, command);
+      if (denial != null) {
+        return Future.succeededFuture(JsonObject.of("error", denial, "key", "", "isDenied", true));
+      }
+      if (verb.equals("subscribe") || verb.equals("unsubscribe")) {
+        return Future.succeededFuture(changeOwnSubscription(node, verb, command));
+      }
+    } catch (IllegalArgumentException malformed) {
+      return Future.succeededFuture(JsonCommands.error(malformed));
+    }
+    if (!STARTS.contains(verb)) {
+      return execute(node, verb, command, command);
+    }
+    long instances = addresses.keySet().stream().filter(node::isInstance).count()
+        + Collections.frequency(starting, "consume");
+    if (!hasRoomForAddress() || (verb.equals("consume") && instances >= SCOPED_INSTANCES_MAX)) {
+      return errorReply("a client with a scoped token has at most " + SCOPED_ADDRESSES_MAX
+          + " addresses, and " + SCOPED_INSTANCES_MAX + " instances of groups");
+    }
+    starting.add(verb);
+    return execute(node, verb, command, command).andThen(reply -> starting.remove(verb));
+  }
+
+  /** The gateway's shared subscription would outlive the socket. Registering at the address starts one for this client alone. */
+  private JsonObject changeOwnSubscription(BridgeConsumers node, String verb, JsonObject command) {
+    String topic = JsonCommands.selector(command);
+    if (command.size() != 2) {
+      throw new IllegalArgumentException(
+          verb + " takes only topic or pattern, but the command has " + command.fieldNames());
+    }
+    if (verb.equals("unsubscribe")) {
+      stopSubscriptions(node, topic);
+      return JsonMapper.ofSelector(topic);
+    }
+    String address = node.bus().addresses().jsonTopic(topic) + "." + id;
+    JsonObject reply = JsonObject.of("address", address);
+    started(node, address, reply);
+    return reply;
+  }
+
+  private static Future<JsonObject> errorReply(String error) {
+    return Future.succeededFuture(JsonObject.of("error", error, "key", ""));
+  }
+
   private Future<JsonObject> execute(
       BridgeConsumers node, String verb, JsonObject command, @Nullable Object body) {
     String topic = String.valueOf(selector(command));
     String ending = endedAddress(node.bus().addresses(), verb, command);
-    if (ending != null && node.isShared(ending, this)) {
+    if (ending != null && account != null && !node.isUsedBy(ending, this)) {
+      return errorReply(
+          "can't " + verb + ": a client with a scoped token ends only what it runs itself");
+    }
+    if (ending != null && (account != null || node.isShared(ending, this))) {
       JsonObject reply = command.copy();
       reply.remove("do");
       return node.leave(
@@ -189,9 +273,7 @@ final class BridgeSession {
       node.drainAll(ending);
     }
     if (verb.equals("unsubscribe") && !command.containsKey("as")) {
-      subscriptions.values().stream()
-          .filter(one -> one.isFor(node, topic))
-          .forEach(BridgeSubscription::stop);
+      stopSubscriptions(node, topic);
     }
     return node.json().command(body, id).andThen(reply -> {
       if (reply.succeeded() && reply.result().getValue("address") instanceof String address) {
@@ -203,6 +285,12 @@ final class BridgeSession {
         node.remove(command.getString("address"));
       }
     });
+  }
+
+  private void stopSubscriptions(BridgeConsumers node, String topic) {
+    subscriptions.values().stream()
+        .filter(one -> one.isFor(node, topic))
+        .forEach(BridgeSubscription::stop);
   }
 
   private static @Nullable Object selector(JsonObject command) {
@@ -229,7 +317,7 @@ final class BridgeSession {
 
   /** The gateway has started a subscription, a reader or a handler at this address. */
   private void started(BridgeConsumers node, String address, JsonObject reply) {
-    if (BridgeSubscription.topicOf(node.bus(), address) == null) {
+    if (BridgeSubscription.topicOf(node.bus().addresses(), address) == null) {
       if (!isEnded()) {
         addresses.put(address, node);
         if (node.isInstance(address)) {
@@ -264,6 +352,11 @@ final class BridgeSession {
             problem instanceof ReplyException reply ? reply.failureType().name() : "ERROR")
         .put("message", problem.getMessage())
         .toBuffer());
+  }
+
+  boolean mayReceive(BusAddresses ofNode, Message<Object> message) {
+    return account == null
+        || account.authorizer().allowsDelivery(ofNode, message.address(), message.body());
   }
 
   /** Sends a bus message, and keeps it if it waits for a reply. */

@@ -1,5 +1,6 @@
 package io.fencewire.app.admin;
 
+import io.fencewire.bus.BusAddresses;
 import io.fencewire.bus.JsonMapper;
 import io.fencewire.bus.NodeBus;
 import io.vertx.core.eventbus.Message;
@@ -47,8 +48,8 @@ final class BridgeSubscription {
   }
 
   /** The topic of a shared address, which ends with its gateway's id; null for other addresses. */
-  static @Nullable String topicOf(NodeBus bus, String address) {
-    return bus.addresses().selectorOf(address.substring(0, Math.max(0, address.lastIndexOf('.'))));
+  static @Nullable String topicOf(BusAddresses addresses, String address) {
+    return addresses.selectorOf(address.substring(0, Math.max(0, address.lastIndexOf('.'))));
   }
 
   private void forward(Message<Object> message) {

@@ -29,7 +29,7 @@ record CsrfGuard(Set<String> names) {
   /**
    * Lets a request pass, or fails it.
    *
-   * @param mayCrossOrigins whether it proves that its page knows the token
+   * @param mayCrossOrigins whether its page, and not the browser, has supplied the token
    */
   void check(RoutingContext routing, boolean mayCrossOrigins) {
     routing
@@ -44,6 +44,7 @@ record CsrfGuard(Set<String> names) {
       routing
           .response()
           .putHeader("Access-Control-Allow-Origin", origin)
+          .putHeader("Access-Control-Expose-Headers", "Content-Disposition, Content-Range, ETag")
           .putHeader("Access-Control-Allow-Credentials", "true");
     }
     HttpProblem problem = isProbe(routing) ? null : fault(routing.request(), mayCrossOrigins);
@@ -92,7 +93,7 @@ record CsrfGuard(Set<String> names) {
     }
   }
 
-  private static boolean isRead(HttpServerRequest request) {
+  static boolean isRead(HttpServerRequest request) {
     return request.method().equals(HttpMethod.GET) || request.method().equals(HttpMethod.HEAD);
   }
 

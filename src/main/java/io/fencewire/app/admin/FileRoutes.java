@@ -59,8 +59,14 @@ final class FileRoutes {
         : usual;
   }
 
+  /** The topic of a request, if its client has the right to it. */
   private FileTopic topic(RoutingContext routing) {
-    return new QueryParameters(routing).parse(TOPIC, rest.node(routing).network()::files);
+    QueryParameters query = new QueryParameters(routing);
+    ScopedTokenGuard.require(
+        routing,
+        CsrfGuard.isRead(routing.request()) ? "read" : "publish",
+        JsonObject.of(TOPIC, query.text(TOPIC)));
+    return query.parse(TOPIC, rest.node(routing).network()::files);
   }
 
   private void upload(RoutingContext routing) {
@@ -117,12 +123,17 @@ final class FileRoutes {
   }
 
   private Future<JsonObject> list(NodeClient node, RoutingContext routing) {
+    boolean isScoped = ScopedTokenGuard.account(routing) != null;
+    if (isScoped && !new QueryParameters(routing).has(TOPIC)) {
+      throw QueryParameters.invalid(
+          TOPIC, "name a topic; only the admin token lists the files of all topics");
+    }
     return page(node, routing)
         .compose(page -> node.fileUsage()
             .map(usage -> page.put("known", usage.files())
                 .put("usedBytes", usage.usedBytes())
                 .put("maxBytes", usage.maxBytes())
-                .put("uploads", uploadsTo(node))));
+                .put("uploads", isScoped ? new JsonArray() : uploadsTo(node))));
   }
 
   private Future<JsonObject> page(NodeClient node, RoutingContext routing) {

@@ -13,6 +13,7 @@ import io.vertx.ext.web.Route;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
 import io.vertx.ext.web.handler.BodyHandler;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -37,6 +38,9 @@ final class RestRoutes {
   /** The limit of uploads, downloads and replays of references, which may take hours. */
   static final int FILE_REQUESTS_MAX = 32;
 
+  /** The part of those that wait for a peer which scoped tokens may have. A call goes on after its client has left. */
+  private static final int ASKING_OF_TOKENS_MAX = ASKING_MAX * 3 / 4;
+
   private static final String ROOT = "/api/v1";
   private static final String NODE = "node";
   private static final String TOPIC = "topic";
@@ -54,6 +58,7 @@ final class RestRoutes {
   private final JsonObject version;
   private int inFlight;
   private int asking;
+  private int askingOfTokens;
   private int fileRequests;
   private long refused;
 
@@ -90,9 +95,15 @@ final class RestRoutes {
     routeData(router);
     ofNode(router.get(ROOT + "/book"), (node, routing) -> node.book());
     router.get(ROOT + "/flight").handler(this::flight);
-    ofNode(router.post(ROOT + "/publish"), (node, routing) -> publish(node, body(routing)));
-    ofNode(router.post(ROOT + "/flush"), (node, routing) -> ask(node, "flush", body(routing)));
-    ofNode(router.post(ROOT + "/request"), (node, routing) -> ask(node, "request", body(routing)));
+    ofNode(
+        router.post(ROOT + "/publish"),
+        (node, routing) -> publish(node, routing, arguments(routing, "publish")));
+    ofNode(
+        router.post(ROOT + "/flush"),
+        (node, routing) -> ask(node, routing, "flush", arguments(routing, "flush")));
+    ofNode(
+        router.post(ROOT + "/request"),
+        (node, routing) -> ask(node, routing, "request", arguments(routing, "request")));
     command(router, "/peers/connect", "connect");
     command(router, "/peers/disconnect", "disconnect");
     command(router, "/peers/ban", "ban");
@@ -141,11 +152,10 @@ final class RestRoutes {
 
   private Future<JsonObject> presence(NodeClient node, RoutingContext routing) {
     List<String> witnesses = new QueryParameters(routing).all("witnesses", text -> text);
-    return ask(
-        node,
-        "presence",
-        parameters(routing, "peer", "after", MOST, "cursor", "seconds")
-            .put("witnesses", new JsonArray(witnesses)));
+    JsonObject query = parameters(routing, "peer", "after", MOST, "cursor", "seconds")
+        .put("witnesses", new JsonArray(witnesses));
+    ScopedTokenGuard.require(routing, "presence", query);
+    return ask(node, routing, "presence", query);
   }
 
   private StoreClient store(NodeClient node, RoutingContext routing) {
@@ -153,10 +163,10 @@ final class RestRoutes {
   }
 
   private static Future<JsonObject> deadLetters(NodeClient node, RoutingContext routing) {
+    JsonObject query = parameters(routing, TOPIC, "pattern", "as", "group", "after");
+    ScopedTokenGuard.require(routing, "deadLetters", query);
     return node.command(
-        "deadLetters",
-        parameters(routing, TOPIC, "pattern", "as", "group", "after")
-            .put(MOST, most(routing, DEAD_LETTERS_PAGE, DEAD_LETTERS_MAX)));
+        "deadLetters", query.put(MOST, most(routing, DEAD_LETTERS_PAGE, DEAD_LETTERS_MAX)));
   }
 
   /** Those of these query parameters that are given. */
@@ -182,6 +192,13 @@ final class RestRoutes {
         router.get(ROOT + "/figures"),
         (node, routing) -> node.figures()
             .map(figures -> figures.toJson().put("admin", NodeMetrics.json(own.read()))));
+  }
+
+  /** Adds the routes that manage the scoped tokens. */
+  void routeTokens(Router router, TokenRegistry tokens) {
+    question(router.get(ROOT + "/tokens"), routing -> tokens.list(Instant.now()));
+    question(router.post(ROOT + "/tokens"), routing -> tokens.create(body(routing), Instant.now()));
+    question(router.post(ROOT + "/tokens/revoke"), routing -> tokens.revoke(body(routing)));
   }
 
   /** Adds the routes of the log. */
@@ -247,29 +264,35 @@ final class RestRoutes {
             routing, HttpResponder.LINES, Buffer.buffer(String.join("\n", lines) + "\n")));
   }
 
-  private Future<JsonObject> publish(NodeClient node, JsonObject message) {
+  private Future<JsonObject> publish(NodeClient node, RoutingContext routing, JsonObject message) {
     return message.containsKey("copies")
             || message.containsKey("replicas")
             || message.containsKey("replicaRole")
-        ? ask(node, "publish", message)
+        ? ask(node, routing, "publish", message)
         : node.command("publish", message);
   }
 
   /** A command that waits for other nodes. */
-  private Future<JsonObject> ask(NodeClient node, String what, JsonObject request) {
-    if (asking >= ASKING_MAX) {
+  private Future<JsonObject> ask(
+      NodeClient node, RoutingContext routing, String what, JsonObject request) {
+    int scoped = ScopedTokenGuard.account(routing) == null ? 0 : 1;
+    if (asking >= ASKING_MAX || askingOfTokens + scoped > ASKING_OF_TOKENS_MAX) {
       refused++;
       throw HttpProblem.of(
-          503, ASKING_MAX + " requests are waiting for peers, which is the limit; retry later");
+          503, asking + " requests are waiting for peers, which is the limit; retry later");
     }
     asking++;
-    return node.command(what, request).onComplete(end -> asking--);
+    askingOfTokens += scoped;
+    return node.command(what, request).onComplete(end -> {
+      asking--;
+      askingOfTokens -= scoped;
+    });
   }
 
   private void command(Router router, String path, String what) {
     ofNode(
         router.post(ROOT + path),
-        (node, routing) -> node.command(what, body(routing)).map(RestRoutes::done));
+        (node, routing) -> node.command(what, arguments(routing, what)).map(RestRoutes::done));
   }
 
   /** Serves a route with the JSON that the requested node gives. */
@@ -284,7 +307,13 @@ final class RestRoutes {
         .onSuccess(json -> HttpResponder.send(routing, HttpResponder.JSON, json.toBuffer())));
   }
 
-  /** The arguments of a command. */
+  /** The arguments of a command, if the client may run it. */
+  private static JsonObject arguments(RoutingContext routing, String verb) {
+    JsonObject arguments = body(routing);
+    ScopedTokenGuard.require(routing, verb, arguments);
+    return arguments;
+  }
+
   private static JsonObject body(RoutingContext routing) {
     try {
       Buffer body = routing.body().buffer();

@@ -130,6 +130,7 @@ final class SseRoutes {
   }
 
   private void messages(RoutingContext routing, NodeClient node, String topic) {
+    ScopedTokenGuard.require(routing, "read", JsonMapper.ofSelector(topic));
     From from = resumeFrom(routing.request(), from(routing.request()));
     MessageStream<Envelope<Buffer>> messages =
         JsonCommands.streamWithHeaders(node.network(), topic, from);

@@ -3,6 +3,7 @@ package io.fencewire.app.admin;
 import io.vertx.ext.web.RoutingContext;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
@@ -10,9 +11,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requires the admin token on every route but the health checks. It is accepted as a Bearer token,
+ * Requires a token on every route but the health checks. It is accepted as a Bearer token,
  * and from browsers as the Basic password. WebSocket clients often can't set a header, so below
- * {@code /bus} it may be a query parameter.
+ * {@code /bus} it may be a query parameter. A scoped token may be one in every GET, for an
+ * {@code EventSource} or a link.
  */
 final class TokenGuard {
   private static final Set<String> OPEN = Set.of("/health/live", "/health/ready");
@@ -28,13 +30,24 @@ final class TokenGuard {
   }
 
   /** Lets a request pass, or fails it with 401. */
-  void check(RoutingContext routing) {
-    String path = routing.normalizedPath().replaceFirst("/$", "");
+  void check(RoutingContext routing, TokenRegistry scoped) {
+    String path = path(routing);
     if (token == null || OPEN.contains(path)) {
       routing.next();
       return;
     }
+    if (ScopedTokenGuard.isPreflight(routing.request(), path)) {
+      ScopedTokenGuard.answerPreflight(routing);
+      return;
+    }
     String given = given(routing);
+    if (given != null && isScoped(given)) {
+      routing.response().putHeader("WWW-Authenticate", "Bearer realm=\"Fencewire\"");
+      TokenAccount account = scoped.authenticate(given, Instant.now());
+      routing.response().headers().remove("WWW-Authenticate");
+      ScopedTokenGuard.admit(routing, path, account);
+      return;
+    }
     boolean isForMetrics = matches(given, metricsToken);
     if (matches(given, token) || (isForMetrics && path.equals("/metrics"))) {
       routing.next();
@@ -54,22 +67,46 @@ final class TokenGuard {
             + "; send the content of admin.tokenFile as a Bearer token, or as the Basic password"));
   }
 
-  /** Whether the request has the right token in its URL. No browser adds that by itself. */
-  boolean isInUrl(RoutingContext routing) {
-    return token != null && parameter(routing) != null && matches(given(routing), token);
+  /**
+   * Whether a page of another origin may make this request. Its token must be where no browser adds one by
+   * itself. A scoped token need not be valid, so that the page can read why it is refused.
+   */
+  boolean mayCrossOrigins(RoutingContext routing) {
+    if (token == null || OPEN.contains(path(routing))) {
+      return false;
+    }
+    String given = given(routing);
+    boolean isInUrl = parameter(routing) != null;
+    boolean isBearer =
+        String.valueOf(routing.request().getHeader("Authorization")).matches("(?i)bearer .*");
+    return ScopedTokenGuard.isPreflight(routing.request(), path(routing))
+        || (isScoped(given) ? isInUrl || isBearer : isInUrl && matches(given, token));
+  }
+
+  private boolean isScoped(@Nullable String given) {
+    return given != null
+        && given.startsWith(ScopedTokenFile.SECRET_PREFIX)
+        && !matches(given, token)
+        && !matches(given, metricsToken);
+  }
+
+  private static String path(RoutingContext routing) {
+    return routing.normalizedPath().replaceFirst("/$", "");
   }
 
   private static boolean matches(@Nullable String given, byte @Nullable [] token) {
     return given != null && MessageDigest.isEqual(given.getBytes(StandardCharsets.UTF_8), token);
   }
 
-  private static @Nullable String parameter(RoutingContext routing) {
+  private @Nullable String parameter(RoutingContext routing) {
+    String value = routing.request().getParam(PARAMETER);
     return routing.normalizedPath().startsWith("/bus/")
-        ? routing.request().getParam(PARAMETER)
+            || (CsrfGuard.isRead(routing.request()) && isScoped(value))
+        ? value
         : null;
   }
 
-  private static @Nullable String given(RoutingContext routing) {
+  private @Nullable String given(RoutingContext routing) {
     String parameter = parameter(routing);
     if (parameter != null) {
       return parameter.replace(' ', '+').strip(); // of base64 that was pasted unescaped

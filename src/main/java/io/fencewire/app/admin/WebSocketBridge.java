@@ -1,9 +1,9 @@
 package io.fencewire.app.admin;
 
 import io.netty.channel.Channel;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpConnection;
-import io.vertx.core.http.ServerWebSocket;
 import io.vertx.core.json.JsonObject;
 import io.vertx.ext.web.Router;
 import io.vertx.ext.web.RoutingContext;
@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Bridges the JSON addresses of the event bus to WebSockets, for other languages. It admits the
@@ -73,13 +74,22 @@ final class WebSocketBridge {
     }
     HttpConnection connection = routing.request().connection();
     Channel channel = AdminConnectionLimiter.channel(connection).channel();
+    TokenAccount account = ScopedTokenGuard.account(routing);
+    Promise<String> tokenEnd = Promise.promise();
+    Runnable release = account == null
+        ? () -> {}
+        : account.acquire(TokenAccount.Use.SOCKET, tokenEnd::tryComplete);
     slots++;
     routing.request().toWebSocket().onComplete(upgraded -> {
       if (upgraded.succeeded()) {
         connections.upgraded(connection);
-        opened(upgraded.result(), framing, channel);
+        BridgeSocket socket =
+            new BridgeSocket(upgraded.result(), channel, framing, memory.output());
+        opened(socket, channel, account, release);
+        tokenEnd.future().onSuccess(reason -> socket.close(BridgeSocket.POLICY_VIOLATION, reason));
       } else {
         slots--;
+        release.run();
         routing.fail(
             HttpProblem.of(400, "the upgrade has failed: " + upgraded.cause().getMessage()));
       }
@@ -87,10 +97,10 @@ final class WebSocketBridge {
   }
 
   /** The channel reports every close. Vert.x's handler does not if it is cut. */
-  private void opened(ServerWebSocket webSocket, BridgeFraming framing, Channel channel) {
-    BridgeSocket socket = new BridgeSocket(webSocket, channel, framing, memory.output());
+  private void opened(
+      BridgeSocket socket, Channel channel, @Nullable TokenAccount account, Runnable release) {
     BridgeSession session =
-        new BridgeSession(nodes, socket, memory, this::limitOutput, this::pumpAll);
+        new BridgeSession(nodes, socket, account, memory, this::limitOutput, this::pumpAll);
     sessions.add(session);
     session.start();
     var context = vertx.getOrCreateContext();
@@ -98,6 +108,7 @@ final class WebSocketBridge {
         .closeFuture()
         .addListener(closed -> context.runOnContext(turn -> {
           slots--;
+          release.run();
           sessions.remove(session);
           socket.end();
           lingering.add(session);

@@ -47,8 +47,8 @@ final class AdminPortMixin {
       names = AdminToken.OPTION,
       scope = ScopeType.INHERIT,
       paramLabel = "FILE",
-      description =
-          "The node's admin.tokenFile, if it has one. Default: " + AdminToken.VARIABLE + ".")
+      description = "The node's admin.tokenFile, or a file with a scoped token. Default: "
+          + AdminToken.VARIABLE + ".")
   private @Nullable Path tokenFile;
 
   @Option(

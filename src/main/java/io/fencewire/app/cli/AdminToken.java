@@ -1,6 +1,7 @@
 package io.fencewire.app.cli;
 
 import io.fencewire.app.admin.AdminTokenFile;
+import io.fencewire.app.admin.ScopedTokenFile;
 import io.fencewire.options.NodeSettings;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -67,8 +68,11 @@ final class AdminToken {
     return "Bearer " + secret;
   }
 
-  /** The file and what named it; never the token. */
-  String origin() {
-    return origin;
+  /** Says that a node has refused it, and what to do. It names the file, and never the token. */
+  String refusal() {
+    return "refused the token in " + origin
+        + (secret.startsWith(ScopedTokenFile.SECRET_PREFIX)
+            ? "; it has expired, is revoked, or was created at another admin port"
+            : "; use the node's admin.tokenFile, and restart the node if that has changed");
   }
 }

@@ -24,6 +24,7 @@ final class CommandHelp {
         rules                               What the refusing retention rules wait for
         peers, connect, disconnect, ban     Connections
         log, record, replay                 Log levels and flight records
+        token                               Limited rights for scripts and web pages
       Own a private network:
         network, member, role               Create it, invite members, set rights
       Tools:
@@ -68,6 +69,9 @@ final class CommandHelp {
       connect 192.168.1.10:4130
       disconnect 3b6a27bc
       ban 3b6a27bc 1h
+      token create billing --read 'orders.*' --reader billing --expires 30d
+      token list --data node
+      token revoke billing
       log io.fencewire.server debug
       record flight.jsonl
       replay flight.jsonl

@@ -74,6 +74,7 @@ public final class CommandParser implements Callable<Integer> {
       ConnectCommand.class,
       DisconnectCommand.class,
       BanCommand.class,
+      TokenCommand.class,
       LogCommand.class,
       RecordCommand.class,
       ReplayCommand.class,
@@ -408,6 +409,7 @@ public final class CommandParser implements Callable<Integer> {
         entry(ConnectCommand.class, ConnectCommand::new),
         entry(DisconnectCommand.class, DisconnectCommand::new),
         entry(BanCommand.class, BanCommand::new),
+        entry(TokenCommand.class, TokenCommand::new),
         entry(LogCommand.class, LogCommand::new),
         entry(RecordCommand.class, RecordCommand::new));
 

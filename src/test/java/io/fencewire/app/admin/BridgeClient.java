@@ -35,8 +35,12 @@ final class BridgeClient implements WebSocket.Listener {
   private volatile boolean isPaused;
 
   BridgeClient(int port) {
+    this(port, "");
+  }
+
+  BridgeClient(int port, String query) {
     written = HTTP.newWebSocketBuilder()
-        .buildAsync(URI.create("ws://127.0.0.1:" + port + "/bus/text"), this);
+        .buildAsync(URI.create("ws://127.0.0.1:" + port + "/bus/text" + query), this);
     socket = written.join();
   }
 

@@ -12,6 +12,7 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -48,7 +49,7 @@ final class BridgeFixture implements AutoCloseable {
 
   void passSeconds(int seconds) {
     for (int left = seconds; left > 0; left--) {
-      await(admin.tick());
+      await(admin.tick(Instant.now()));
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,6 +66,28 @@ class AdminTokenTest {
     assertThat(CommandRun.of(environment, "peers", admin).err())
         .contains("refused the token in " + wrong + " (" + VARIABLE + ")")
         .doesNotContain(WRONG);
+  }
+
+  @Test
+  @Tag("slow")
+  void aScopedTokenWorksWithinItsRightsUntilItIsRevoked() throws IOException {
+    String secret =
+        run(file, "token create job --publish a* --read a --expires 30d").out();
+    String scoped = Files.writeString(folder.resolve("job.token"), secret).toString();
+
+    assertThat(run(file, "token list").out())
+        .contains("job", "publish [a*]; read [a]")
+        .doesNotContain(secret.strip());
+    assertThat(run(scoped, "publish a tea").err()).isEmpty();
+    assertThat(run(scoped, "subscribe a --last 1 --once").out()).contains("tea");
+    assertThat(run(scoped, "publish b tea").err()).contains("token 'job' may not publish on 'b'");
+    assertThat(run(scoped, "token create more --read *").err()).contains("needs the admin token");
+    assertThat(run(file, "token revoke job").code()).isZero();
+    assertThat(run(scoped, "publish a tea").err()).contains("is revoked");
+  }
+
+  private CommandRun run(String tokenFile, String line) {
+    return CommandRun.of(Map.of(VARIABLE, tokenFile), (line + " " + admin).split(" "));
   }
 
   @Test

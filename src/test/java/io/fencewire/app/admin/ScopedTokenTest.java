@@ -1,0 +1,503 @@
+package io.fencewire.app.admin;
+
+import static io.fencewire.Ear.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.fencewire.Fencewire;
+import io.fencewire.FencewireOptions;
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.common.PrivateFiles;
+import io.fencewire.options.AdminOptions;
+import io.fencewire.storm.Patience;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.http.HttpMethod;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Clients with scoped tokens at the admin port of a hub. */
+@Tag("slow")
+class ScopedTokenTest {
+  private static final String ADMIN = "the-token-of-the-administrator";
+  private static final String JSON = BridgeClient.COMMANDS;
+  private static final String EVERYTHING =
+      "'publish':'*','read':'*','request':'*','handle':'*','readers':'r','groups':'g','presence':true";
+
+  private final Vertx vertx = Vertx.vertx();
+  private final List<BridgeClient> clients = new ArrayList<>();
+
+  @TempDir
+  private Path directory;
+
+  private PeerNetwork network;
+  private AdminVerticle admin;
+  private Http http;
+
+  @BeforeEach
+  void start() throws IOException {
+    Files.writeString(directory.resolve("admin.token"), ADMIN);
+    JsonArray instances = JsonArray.of("ab".repeat(32));
+    network = await(Fencewire.start(
+            vertx,
+            new FencewireOptions()
+                .setName("alpha")
+                .setKeyFile(directory.resolve("key").toString())
+                .set("storage.directory", directory.resolve("messages").toString())
+                .set(
+                    "groups",
+                    JsonArray.of(
+                        json("'name':'g','topic':'a.g'").put("instances", instances),
+                        json("'name':'pay','topic':'wages'").put("instances", instances)))))
+        .network();
+    admin = openPort();
+    http = new Http(vertx, admin.port());
+  }
+
+  @AfterEach
+  void stop() {
+    await(vertx.close());
+    clients.forEach(BridgeClient::abort);
+  }
+
+  @Test
+  void everyRouteIsDeniedUnlessItsRightIsGranted() {
+    String all = create("all", EVERYTHING);
+    String other = create("other", "'publish':'x','read':'x','request':'x','readers':'r'");
+    JsonObject paths = Buffer.buffer(ClasspathResource.bytes("openapi.json"))
+        .toJsonObject()
+        .getJsonObject("paths");
+    List<String> open = new ArrayList<>();
+    for (String path : paths.fieldNames()) {
+      for (String method : paths.getJsonObject(path).fieldNames()) {
+        String route = method.toUpperCase(Locale.ROOT) + " " + path.replaceAll("[{}]", "");
+        if (!path.matches("/(health|bus)/.*")) {
+          assertThat(ask(other, route + "?topic=a&as=r", "'topic':'a','as':'r'").status())
+              .as(route)
+              .isEqualTo(403);
+        }
+        if (ask(all, route + "?node=absent", "").status() != 403) {
+          open.add(route.replace("/api/v1/", ""));
+        }
+      }
+    }
+    assertThat(open)
+        .containsExactlyInAnyOrder(
+            "POST publish",
+            "POST flush",
+            "POST request",
+            "POST files",
+            "POST readers/retry",
+            "GET messages",
+            "GET topics/topic/messages",
+            "GET presence",
+            "GET readers/dead-letters",
+            "GET files",
+            "GET files/content",
+            "GET files/reference",
+            "GET /bus/text",
+            "GET /bus/websocket",
+            "GET /bus/info",
+            "GET /bus/server/session/websocket",
+            "GET /health/live",
+            "GET /health/ready");
+  }
+
+  @Test
+  void everyCommandIsDeniedUnlessItsRightIsGranted() {
+    String known = call(connect(ADMIN), "'do':'future'")
+        .getString("error")
+        .replaceAll("do must be |, not .*", "");
+    BridgeClient all = connect(create("all", EVERYTHING));
+    BridgeClient other = connect(
+        create("other", "'publish':'x','read':'x','request':'x','handle':'x','readers':'r'"));
+    List<String> open = new ArrayList<>();
+    for (String verb : (known + ", release, future").split(", | or ", -1)) {
+      for (String more : List.of("", ",'as':'r'", ",'group':'g'")) {
+        String command = "'do':'" + verb + "','topic':'a','unknown':1" + more;
+        assertDenied(other, command);
+        if (!call(all, command).containsKey("isDenied")) {
+          open.add(verb);
+        }
+      }
+    }
+    assertThat(open)
+        .containsOnly(
+            "publish",
+            "flush",
+            "subscribe",
+            "unsubscribe",
+            "read",
+            "latest",
+            "continue",
+            "cancel",
+            "deadLetters",
+            "retry",
+            "consume",
+            "leave",
+            "request",
+            "handle",
+            "drain",
+            "presence");
+    assertDenied(all, "'do':'read','topic':'\\u0000fencewire.cards'");
+    assertDenied(all, "'do':'publish','topic':'\\u0000fencewire.cards','text':''");
+    assertDenied(all, "'do':'continue','topic':'a','as':'unlisted'");
+    assertDenied(all, "'do':'consume','topic':'wages','group':'pay'");
+    assertDenied(all, "'do':'deadLetters','topic':'a','as':'r','group':'pay'");
+    assertDenied(all, "'do':'subscribe','topic':'a','as':'theirs'");
+    assertDenied(all, "'do':'latest','topic':'a','key':'k','dismissMissing':true");
+    assertDenied(all, "'do':'latest','topic':'a','key':'k','table':'theirs'");
+  }
+
+  @Test
+  void aClientSubscribesWithinItsRightAndRegistersNowhereElse() {
+    String token = create("job", "'publish':'a.*','read':['a.*','b'],'readers':'r'");
+    BridgeClient client = connect(token);
+    for (String wider : List.of("*", "a*", "b*", "*a.")) {
+      assertDenied(client, "'do':'subscribe','pattern':'" + wider + "'");
+    }
+    for (String address : List.of(
+        "events",
+        "validate.b",
+        "handle.b",
+        "topic.c.1",
+        "pattern.topic.*.1",
+        "continue.b.s",
+        "continue.c.r",
+        "subscription.b.r",
+        "reader.b.s",
+        "consume.1")) {
+      client.register(JSON + "." + address);
+      assertThat(client.at("").poll()).as(address).asString().contains("access_denied");
+    }
+    String address = client.start(json("'do':'subscribe','pattern':'a.*.x'"));
+    call(client, "'do':'read','topic':'b'"); // it follows the subscription through the gateway
+
+    assertThat(
+            ask(token, "POST /api/v1/publish", "'topic':'a.1.x','text':'tea'").status())
+        .isEqualTo(200);
+    assertThat(client.nextBody(address).getString("text")).isEqualTo("tea");
+  }
+
+  @Test
+  void aReaderGetsItsMessagesButNotThoseOfAnotherReaderWithTheSameAddress() {
+    BridgeClient client = connect(create("job", "'read':'a.*','readers':'r'"));
+    String address = JSON + ".continue.a.b.r";
+    client.register(address);
+    assertThatThrownBy(() ->
+            await(vertx.eventBus().request(address, json("'topic':'a','text':'for reader b.r'"))))
+        .hasMessageContaining("clients");
+
+    call(client, "'do':'continue','topic':'a.b','as':'r'");
+    await(network.publish("a.b", Buffer.buffer("own")));
+
+    JsonObject message = client.next(address);
+    assertThat(message.getJsonObject("body").getString("text")).isEqualTo("own");
+    client.reply(message, new JsonObject());
+    assertThat(call(client, "'do':'cancel','topic':'a.b','as':'r'").getString("error"))
+        .isNull();
+    await(network.deleteReader("a.b", "r"));
+  }
+
+  @Test
+  void aGroupDeliversOnlyIfTheTokenMayReadItsRealTopic() {
+    BridgeClient client = connect(create("job", "'read':'a.*','groups':['g','pay']"));
+    await(network.publish("wages", Buffer.buffer("secret")));
+    await(network.publish("a.g", Buffer.buffer("own")));
+
+    assertThat(client
+            .nextBody(client.start(json("'do':'consume','topic':'a.g','group':'g'")))
+            .getString("text"))
+        .isEqualTo("own");
+    JsonObject reply = call(client, "'do':'consume','topic':'a.g','group':'pay'");
+    assertThat((reply.containsKey("error") ? reply : client.nextBody(reply.getString("address")))
+            .getString("error"))
+        .contains("pay");
+  }
+
+  @Test
+  void aClientCannotDrainOrAnswerForAnotherWorker() {
+    String token = create("job", "'handle':'work','request':'work'");
+    BridgeClient worker = connect(token);
+    BridgeClient other = connect(token);
+    String address = worker.start(json("'do':'handle','topic':'work'"));
+
+    assertThat(call(other, "'do':'drain','topic':'work'").getString("error"))
+        .contains("only what it runs");
+    other.send("result", json("'do':'request','topic':'work','text':'','seconds':30"));
+    JsonObject job = worker.next(address);
+    other.reply(job, json("'text':'forged'"));
+    assertThat(other.next("").getString("body")).isEqualTo("access_denied");
+    worker.reply(job, json("'text':'done'"));
+    assertThat(other.nextBody("result").getString("text")).isEqualTo("done");
+    assertThat(call(worker, "'do':'drain','topic':'work'").getString("error")).isNull();
+  }
+
+  @Test
+  @Timeout(120)
+  void aRevocationClosesSocketsStreamsAndUploads() throws Exception {
+    String token = create("job", "'read':'a','publish':'a'");
+    BridgeClient client = connect(token);
+    BridgeClient other = connect(create("other", "'publish':'a'"));
+    InputStream stream = stream(token).body();
+    var uploader = vertx.createHttpClient();
+    var upload = uploader
+        .request(HttpMethod.POST, admin.port(), "127.0.0.1", "/api/v1/files?topic=a&seconds=600")
+        .compose(request -> request
+            .putHeader("Authorization", "Bearer " + token)
+            .putHeader("Content-Type", HttpResponder.BYTES)
+            .setChunked(true)
+            .write("part")
+            .compose(sent -> request.response()));
+    Patience.until(() -> uploads(ADMIN) == 1, () -> "no upload has started");
+    assertThat(uploads(token)).isZero();
+
+    ask(ADMIN, "POST /api/v1/tokens/revoke", "'name':'job'");
+
+    assertThat(client.closeReason()).isEqualTo("1008 the token is revoked");
+    assertThatThrownBy(stream::readAllBytes).isInstanceOf(IOException.class);
+    Patience.until(() -> upload.failed() && uploads(ADMIN) == 0, () -> "the upload goes on");
+    assertThat(ask(token, "GET /bus/info", "").status()).isEqualTo(401);
+    assertThat(call(other, "'do':'publish','topic':'a','text':''").getString("id"))
+        .isNotNull();
+    await(uploader.close());
+  }
+
+  @Test
+  void anExpiryClosesSocketsAndFreesTheName() {
+    BridgeClient client = connect(create("job", "'read':'a','expires':'1h'"));
+    await(admin.tick(Instant.now().plus(Duration.ofHours(2))));
+    assertThat(client.closeReason()).isEqualTo("1008 the token has expired");
+
+    String old = await(new TokenRegistry(vertx, directory.resolve("admin.token").toString())
+            .create(json("'name':'old','read':'a','expires':60"), Instant.EPOCH))
+        .getString("token");
+    assertThat(ask(ADMIN, "GET /api/v1/tokens", "").text())
+        .contains("\"isExpired\":true")
+        .doesNotContain("hash");
+    assertThat(ask(old, "GET /bus/info", "").text())
+        .contains("401", "expired at 1970-01-01T00:01:00Z");
+    create("old", "'read':'a'");
+  }
+
+  @Test
+  void aLaterPortHasTheTokensAndFollowsARevocation() throws IOException {
+    String token = create("job", "'read':'a'");
+    Path file = directory.resolve("admin.token.scoped");
+    assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
+        .doesNotContain(token.substring(20));
+    if (PrivateFiles.isPosix(file)) {
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+          .isEqualTo("rw-------");
+    }
+    admin = openPort();
+    BridgeClient atSecond = connect(token);
+
+    ask(ADMIN, "POST /api/v1/tokens/revoke", "'name':'job'");
+
+    assertThat(atSecond.closeReason()).contains("revoked");
+  }
+
+  @Test
+  void aDamagedFileAdmitsOnlyTheAdministrator() throws IOException {
+    String token = create("job", "'read':'a'");
+    Path file = directory.resolve("admin.token.scoped");
+    Files.writeString(
+        file,
+        Files.readString(file, StandardCharsets.ISO_8859_1).replace("\"a\"", "\"*\""),
+        StandardCharsets.ISO_8859_1);
+    http = new Http(vertx, openPort().port());
+
+    assertThat(ask(token, "GET /bus/info", "").status()).isEqualTo(503);
+    assertThat(ask(ADMIN, "GET /api/v1/version", "").status()).isEqualTo(200);
+    assertThat(ask(ADMIN, "GET /api/v1/tokens", "").text()).contains("checksum", "delete it");
+    assertThat(http.get("/health/ready").text()).contains("damage", "no scoped token");
+    Files.delete(file);
+    assertThat(ask(create("job", "'read':'a'"), "GET /bus/info", "").status()).isEqualTo(200);
+  }
+
+  @Test
+  void tokensLeaveConnectionsToTheAdministratorAndGetTheirPermitsBack() throws Exception {
+    String one = create("one", "'read':'a'");
+    String two = create("two", "'read':'a'");
+    for (int i = 0; i < 48; i++) {
+      connect(i < 32 ? one : two);
+    }
+    assertThatThrownBy(() -> connect(two)).hasMessageContaining("WebSocketHandshake");
+    connect(ADMIN);
+    List<InputStream> streams = new ArrayList<>();
+    for (int i = 0; i < 16; i++) {
+      streams.add(stream(one).body());
+    }
+    assertThat(stream(one).statusCode()).isEqualTo(503);
+    for (InputStream stream : streams) {
+      stream.close();
+    }
+    Patience.until(
+        () -> ask(one, "HEAD /api/v1/messages?topic=a", "").status() == 200,
+        () -> "no permit is released");
+  }
+
+  @Test
+  void aTokenCreatesOnlySoManyReadersAndTablesAndRunsNothingAfterItsEnd() {
+    TokenAccount account = new TokenAccount(
+        ScopedToken.create(json("'name':'job'," + EVERYTHING), "", Instant.EPOCH), new HashMap<>());
+    Map.of("continue", TokenAccount.READERS_MAX, "latest", TokenAccount.TABLES_MAX)
+        .forEach((verb, max) -> {
+          for (int i = 0; i < 2 * max; i++) {
+            assertThat(account.admit(verb, json("'as':'r','topic':'t" + i % max + "'")))
+                .isNull();
+          }
+          assertThat(account.admit(verb, json("'as':'r','topic':'more'")))
+              .contains("more than " + max);
+        });
+    account.end("revoked");
+    assertThat(account.admit("publish", json("'topic':'a'"))).isEqualTo("revoked");
+  }
+
+  @Test
+  void aPageOfAnotherOriginUsesRestOnlyWithAScopedToken() {
+    String token = create("page", "'publish':'a'");
+    String origin = "https://shop.example";
+    String allowed = "Access-Control-Allow-Origin";
+    Map<String, String> preflight =
+        Map.of("Origin", origin, "Access-Control-Request-Method", "POST");
+    assertThat(http.ask(HttpMethod.OPTIONS, "/api/v1/publish", preflight, "")
+            .header("Access-Control-Allow-Headers"))
+        .contains("Authorization");
+    assertThat(http.ask(HttpMethod.OPTIONS, "/api/v1/peers/ban", preflight, "").status())
+        .isEqualTo(403);
+    assertThat(http.ask(HttpMethod.GET, "/health/ready?access_token=" + token, preflight, "")
+            .header(allowed))
+        .isNull();
+    String basic = "Basic "
+        + Base64.getEncoder().encodeToString((":" + token).getBytes(StandardCharsets.UTF_8));
+    Map.of("Bearer " + token, 200, "Bearer " + token + "0", 401, "Bearer " + ADMIN, 403, basic, 403)
+        .forEach((header, status) -> {
+          Http.Answer answer = http.ask(
+              HttpMethod.POST,
+              "/api/v1/publish",
+              Map.of("Origin", origin, "Authorization", header, "Content-Type", HttpResponder.JSON),
+              json("'topic':'a','text':''").encode());
+          assertThat(answer.status()).isEqualTo(status);
+          assertThat(answer.header(allowed)).isEqualTo(status == 403 ? null : origin);
+        });
+  }
+
+  @Test
+  void aWrongRequestForATokenNamesItsCause() {
+    create("job", "'read':'a'");
+    Map.of(
+            "'read':'a'",
+            "already",
+            "'read':[]",
+            "at least one",
+            "'readers':'r'",
+            "right to read",
+            "'reed':'a'",
+            "no field",
+            "'read':'a.>'",
+            "only wildcard",
+            "'read':'a/{name}'",
+            "templates",
+            "'read':'a','groups':'*'",
+            "without a wildcard",
+            "'read':'a','expires':'6M'",
+            "minutes",
+            "'read':'a','expires':'2030-01-01'",
+            "such as 30d",
+            "'read':[1]",
+            "strings")
+        .forEach((fields, cause) -> assertThat(
+                ask(ADMIN, "POST /api/v1/tokens", "'name':'job'," + fields)
+                    .json()
+                    .getString("detail"))
+            .contains(cause));
+  }
+
+  private AdminVerticle openPort() {
+    AdminVerticle port = new AdminVerticle(
+        AdminOptions.at(0).withTokenFile(directory.resolve("admin.token").toString()),
+        List.of("alpha"),
+        new JsonObject());
+    await(vertx.deployVerticle(port));
+    return port;
+  }
+
+  private int uploads(String token) {
+    return ask(token, "GET /api/v1/files?topic=a&seconds=1", "")
+        .json()
+        .getJsonArray("uploads")
+        .size();
+  }
+
+  private HttpResponse<InputStream> stream(String token) throws IOException, InterruptedException {
+    return HttpClient.newHttpClient()
+        .send(
+            HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + admin.port()
+                    + "/api/v1/messages?topic=a&access_token=" + token))
+                .build(),
+            HttpResponse.BodyHandlers.ofInputStream());
+  }
+
+  private String create(String name, String fields) {
+    Http.Answer answer = ask(ADMIN, "POST /api/v1/tokens", "'name':'" + name + "'," + fields);
+    assertThat(answer.status()).as(answer.text()).isEqualTo(200);
+    return answer.json().getString("token");
+  }
+
+  private Http.Answer ask(String token, String route, String fields) {
+    String[] parts = route.split(" ", 2);
+    return http.ask(
+        HttpMethod.valueOf(parts[0]),
+        parts[1],
+        Map.of(
+            "Authorization",
+            "Bearer " + token,
+            "Content-Type",
+            route.contains("/files") ? HttpResponder.BYTES : HttpResponder.JSON),
+        route.startsWith("P") ? json(fields).encode() : "");
+  }
+
+  private BridgeClient connect(String token) {
+    BridgeClient client = new BridgeClient(admin.port(), "?access_token=" + token);
+    clients.add(client);
+    return client;
+  }
+
+  private static void assertDenied(BridgeClient client, String fields) {
+    assertThat(call(client, fields).getBoolean("isDenied")).as(fields).isTrue();
+  }
+
+  private static JsonObject call(BridgeClient client, String fields) {
+    return client.call(json(fields));
+  }
+
+  private static JsonObject json(String fields) {
+    return new JsonObject("{" + fields.replace('\'', '"') + "}");
+  }
+}
