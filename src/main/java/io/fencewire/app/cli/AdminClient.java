@@ -402,9 +402,8 @@ final class AdminClient {
       throw new IOException(
           token == null
               ? target + " needs a token; name the node's admin.tokenFile with " + AdminToken.OPTION
-                  + " or " + AdminToken.VARIABLE
-              : target + " refused the token in " + token.origin()
-                  + "; use the node's admin.tokenFile, and restart the node if that has changed");
+                  + " or " + AdminToken.VARIABLE + ", or its directory with --data"
+              : target + " " + token.refusal());
     }
     if (json == null || !(json.getValue("detail") instanceof String detail)) {
       throw new IOException("the server at " + target + " is not a node's admin port: HTTP status "

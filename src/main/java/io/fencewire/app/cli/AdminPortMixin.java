@@ -1,5 +1,6 @@
 package io.fencewire.app.cli;
 
+import picocli.CommandLine.Model.OptionSpec;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.peer.ListenAddress;
 import io.vertx.core.json.JsonObject;
@@ -20,7 +21,8 @@ import picocli.CommandLine.Spec;
 
 /** Options shared by the commands that use a running node: its address and the output format. */
 final class AdminPortMixin {
-  private static final Duration TIMEOUT_MIN = Duration.ofMillis(100);
+  private static final String DATA = "--data";
+private static final Duration TIMEOUT_MIN = Duration.ofMillis(100);
   private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
 
   private final Map<String, String> environment;
@@ -90,10 +92,21 @@ final class AdminPortMixin {
   AdminClient client(Duration grace) {
     checkTimeout();
     return new AdminClient(
-        address(), caFile, node, AdminToken.find(tokenFile, environment), timeout.plus(grace));
+        address(), caFile, node, AdminToken.find(tokenFile, data(), environment), timeout.plus(grace));
   }
 
-  /** The variables of the process. */
+  /** The options of this command; null if it uses no running node. */
+static @Nullable AdminPortMixin of(CommandSpec command) {
+return command.mixins().values().stream().map(CommandSpec::userObject).filter(AdminPortMixin.class::isInstance).map(AdminPortMixin.class::cast).findFirst().orElse(null); }
+
+/** Adds {@code --data} to a command that uses a running node. It is no field here, because some commands declare it themselves. */
+static void addDataOption(CommandSpec command) {
+if (of(command) != null && command.findOption(DATA) == null) {
+command.addOption(OptionSpec.builder(DATA).type(Path.class).paramLabel("DIR").scopeType(ScopeType.INHERIT).description("The running node's data directory, which has its admin.token.").build()); } }
+
+private @Nullable Path data() { return Objects.requireNonNull(spec).findOption(DATA).getValue(); }
+
+/** The variables of the process. */
   Map<String, String> environment() {
     return environment;
   }
@@ -102,7 +115,7 @@ final class AdminPortMixin {
   boolean isConfigured() {
     return target != null
         || caFile != null
-        || tokenFile != null
+        || tokenFile != null || data() != null
         || node != null
         || !environment.getOrDefault(AdminToken.VARIABLE, "").isEmpty();
   }
@@ -126,7 +139,7 @@ final class AdminPortMixin {
 
   /** Which of the options that lead to a running node were given. */
   List<String> given() {
-    return given("--admin", AdminTrustStore.OPTION, AdminToken.OPTION, "--node", "--timeout");
+    return given("--admin", AdminTrustStore.OPTION, AdminToken.OPTION, DATA, "--node", "--timeout");
   }
 
   /** Which of these options were given. */

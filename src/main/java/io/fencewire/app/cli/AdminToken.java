@@ -1,7 +1,9 @@
 package io.fencewire.app.cli;
 
+import io.fencewire.options.PathParser;
 import io.fencewire.app.admin.AdminTokenFile;
 import io.fencewire.app.admin.ScopedTokenFile;
+import io.fencewire.options.DataDirectory;
 import io.fencewire.options.NodeSettings;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
@@ -19,7 +21,9 @@ final class AdminToken {
   /** The environment variable of {@code admin.tokenFile}. */
   static final String VARIABLE = "FENCEWIRE_ADMIN_TOKEN_FILE";
 
-  private final String secret;
+  private static final String DATA_VARIABLE = "FENCEWIRE_DATA";
+
+private final String secret;
   private final String origin;
 
   private AdminToken(String secret, String origin) {
@@ -28,20 +32,26 @@ final class AdminToken {
   }
 
   /**
-   * Reads the file of the option, else that of the environment. Null if neither names one.
+   * Reads the file of the option, else that in the data directory, else that of the environment. Null if there is none.
    *
    * @throws IllegalArgumentException if the file has no token
    */
-  static @Nullable AdminToken find(@Nullable Path option, Map<String, String> environment) {
+  static @Nullable AdminToken find(@Nullable Path option, @Nullable Path data, Map<String, String> environment) {
     if (option != null) {
       return read(option, OPTION);
     }
-    String value = environment.get(VARIABLE);
+    if (data != null && !Files.isDirectory(data)) { throw new IllegalArgumentException("--data names no directory; it takes the data directory of the running node"); }
+if (data != null && isIn(data)) { return read(data.resolve(DataDirectory.ADMIN_TOKEN), "--data"); }
+String value = environment.get(VARIABLE);
     String file = value == null
         ? ""
         : NodeSettings.read(new JsonObject(), Map.of(VARIABLE, value)).admin().tokenFile();
-    return file.isEmpty() ? null : read(Path.of(file), VARIABLE);
-  }
+    if (!file.isEmpty()) { return read(Path.of(file), VARIABLE); }
+Path inherited = PathParser.local().parse(environment.getOrDefault(DATA_VARIABLE, ""));
+return data == null && !inherited.toString().isEmpty() && isIn(inherited) ? read(inherited.resolve(DataDirectory.ADMIN_TOKEN), DATA_VARIABLE) : null; }
+
+/** Whether a data directory has an admin token. A directory that this user can't read counts, so that the error names the permission. */
+static boolean isIn(Path data) { return Files.isDirectory(data) && !Files.notExists(data.resolve(DataDirectory.ADMIN_TOKEN)); }
 
   private static AdminToken read(Path file, String source) {
     String origin = file + " (" + source + ")";

@@ -1,5 +1,6 @@
 package io.fencewire.app.cli;
 
+import io.fencewire.app.launcher.OptionSuggester;
 import io.fencewire.app.launcher.CommandSuggester;
 import io.fencewire.app.launcher.LaunchCheck;
 import io.fencewire.app.launcher.LaunchCheck.Launch;
@@ -182,7 +183,9 @@ public final class CommandParser implements Callable<Integer> {
       launcherOptions().forEach(option -> run.getCommandSpec().addOption(option));
       line.addSubcommand(run);
     }
-    CommandHelp.install(line);
+    for (CommandLine command : line.getSubcommands().values()) {
+AdminPortMixin.addDataOption(command.getCommandSpec()); }
+CommandHelp.install(line);
     ArgumentConverters.register(line);
     for (String name : List.of("publish", "request")) {
       CommandLine speaking = line.getSubcommands().get(name);
@@ -245,7 +248,7 @@ public final class CommandParser implements Callable<Integer> {
           && last.commandSpec().positionalParameters().stream()
               .anyMatch(said -> text.equals(said.getValue()))) {
         throw new ParameterException(
-            command, "Unknown option: '" + text + "'; to pass it as text, put it after --");
+            command, "Unknown option: '" + text + "'" + OptionSuggester.hint(text, last.commandSpec()) + "; to pass it as text, put it after --");
       }
     }
     listener.accept(command.getCommand());
@@ -348,7 +351,8 @@ public final class CommandParser implements Callable<Integer> {
         message = "there is no command '" + word + "'"
             + CommandSuggester.hint(word, problem.getCommandLine().getCommandSpec())
             + InvisibleCharacters.hint(word);
-      }
+      } else {
+message += unmatched.getUnmatched().stream().map(typed -> OptionSuggester.hint(typed, problem.getCommandLine().getCommandSpec())).filter(hint -> !hint.isEmpty()).findFirst().orElse(""); }
       String command = problem.getCommandLine().getCommandSpec().qualifiedName();
       message += "; see '" + command + " --help'";
     }

@@ -17,14 +17,18 @@ import io.fencewire.service.members.MembershipStore;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * The options with which {@code publish} and {@code subscribe} join a network themselves. Their node is
@@ -52,7 +56,7 @@ final class JoinMixin extends DialMixin {
       names = "--data",
       paramLabel = "DIR",
       description =
-          "Keep the command's identity and membership here. Default: a new identity for each run.")
+          "Keep the command's identity and membership here. Default: a new identity for each run. A running node's directory gives its admin.token instead.")
   private @Nullable Path data;
 
   @Option(
@@ -60,6 +64,9 @@ final class JoinMixin extends DialMixin {
       paramLabel = "NAME",
       description = "The network.name of an open network. Default: fencewire.")
   private @Nullable String name;
+
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec spec;
 
   private List<DialTarget> targets = List.of();
   private Duration timeout = Duration.ZERO;
@@ -69,7 +76,7 @@ final class JoinMixin extends DialMixin {
     return lan
         || bootstrap != null
         || invitation != null
-        || data != null
+        || (data != null && !isOfRunningNode(data))
         || name != null
         || hasDialOption();
   }
@@ -117,6 +124,15 @@ final class JoinMixin extends DialMixin {
     return key == null
         ? new TemporaryNode(options, identity)
         : new TemporaryNode(options.withKey(key), null);
+  }
+
+  /** A node's directory leads to its admin port, unless the command has a membership or an invitation of its own. */
+  private boolean isOfRunningNode(Path directory) {
+    AdminPortMixin admin = Objects.requireNonNull(AdminPortMixin.of(Objects.requireNonNull(spec)));
+    return !admin.given("--admin").isEmpty()
+        || (AdminToken.isIn(directory)
+            && Files.notExists(directory.resolve(NodeFlags.COMMAND_KEY + ".network"))
+            && !admin.environment().containsKey(MembershipOptions.VARIABLE));
   }
 
   private NodeOptions options(AdminPortMixin admin, @Nullable Invitation invited) {

@@ -163,6 +163,7 @@ public final class RequestCommand implements Callable<Integer> {
           "--admin",
           AdminTrustStore.OPTION,
           AdminToken.OPTION,
+          "--data",
           "--node");
       DialTarget address = DialTarget.parse(first);
       print(askFromHere(address, null, second, request(third)));

@@ -45,7 +45,7 @@ public final class CommandSuggester {
   }
 
   /** The edit distance. A swap of two neighbours is one edit. */
-  private static int edits(String a, String b) {
+  static int edits(String a, String b) {
     int[][] edits = new int[a.length() + 1][b.length() + 1];
     for (int i = 0; i <= a.length(); i++) {
       for (int j = 0; j <= b.length(); j++) {

@@ -80,7 +80,8 @@ class RequestCommandTest {
     await(beta.handle("echo", asked -> Future.succeededFuture(asked.body())));
 
     assertThat(request("echo", "--jsn").err())
-        .isEqualTo("fencewire: Unknown option: '--jsn'; to pass it as text, put it after --\n");
+        .isEqualTo(
+            "fencewire: Unknown option: '--jsn' (did you mean '--json'?); to pass it as text, put it after --\n");
     assertThat(request("echo", "--", "--jsn").out()).isEqualTo("--jsn\n");
   }
 
