@@ -28,6 +28,8 @@ public final class HealthRegistry {
     CERTIFICATE,
     /** A machine that stands in for this one is missing, which degrades the node. */
     REDUNDANCY,
+    /** Another node's clock is ahead. That may be its own fault, so it does not degrade this node. */
+    CLOCK,
     /** Strangers can join. The operator may want that, so it does not degrade the node. */
     EXPOSURE
   }
@@ -46,6 +48,12 @@ public final class HealthRegistry {
     Check check = new Check(subject, finding);
     checks.put(check, node);
     return () -> checks.remove(check);
+  }
+
+  /** Whether any part has added a check of this subject. */
+  public boolean has(Subject subject) {
+    return checks.entrySet().stream()
+        .anyMatch(one -> one.getValue().equals(node) && one.getKey().subject == subject);
   }
 
   /** Runs the checks of a subject, and sorts what they find. */

@@ -1,5 +1,6 @@
 package io.fencewire.gossip;
 
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import org.jspecify.annotations.Nullable;
 
@@ -14,18 +15,33 @@ final class ClockSkewDetector {
   /** One warning in this interval. If our own clock is wrong, all authors would cause one. */
   private static final long PAUSE_MILLIS = 600_000;
 
+  private record Skew(PeerId author, long aheadMillis, long seenAt) {}
+
   private @Nullable Long warnedAt;
+  private volatile @Nullable Skew latest;
 
   /** A warning about the author of a batch that has just arrived; usually null. */
   @Nullable
   String compare(Batch batch, long wallMillis) {
     long ahead = batch.time() + batch.age() - wallMillis;
+    if (ahead >= TOLERATED_MILLIS) {
+      latest = new Skew(batch.log().author(), ahead, wallMillis);
+    }
     boolean hasWarned = warnedAt != null && Math.abs(wallMillis - warnedAt) < PAUSE_MILLIS;
     if (ahead < TOLERATED_MILLIS || hasWarned) {
       return null;
     }
     warnedAt = wallMillis;
-    return "the clock of " + batch.log().author() + " is " + ahead / 1_000
-        + " s ahead of this machine's; synchronize the clocks, because the later timestamp wins in tables";
+    return finding(wallMillis)
+        + "; synchronize the clocks, because the later timestamp wins in tables";
+  }
+
+  /** The latest skew of the last ten minutes; empty if there was none. Any thread may call this. */
+  String finding(long wallMillis) {
+    Skew skew = latest;
+    return skew == null || Math.abs(wallMillis - skew.seenAt) >= PAUSE_MILLIS
+        ? ""
+        : "the clock of " + skew.author + " is " + skew.aheadMillis / 1_000
+            + " s ahead of this machine's";
   }
 }

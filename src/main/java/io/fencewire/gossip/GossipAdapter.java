@@ -1,6 +1,7 @@
 package io.fencewire.gossip;
 
 import io.fencewire.bus.CompletionQueue;
+import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.message.ApplicationQuestion.Judge;
@@ -82,6 +83,7 @@ final class GossipAdapter implements GossipPort {
   private final Runnable onSigningFailure;
   private final CompletionQueue checkTasks = new CompletionQueue();
   private int openChecks;
+  private @Nullable Runnable removeClockCheck;
 
   /** {@code turns} runs an event at once, as a turn of gossip at the given time. */
   GossipAdapter(
@@ -132,6 +134,10 @@ final class GossipAdapter implements GossipPort {
   }
 
   Future<Void> close() {
+    if (removeClockCheck != null) {
+      removeClockCheck.run();
+    }
+    removeClockCheck = () -> {}; // a late batch must not add the check again
     return workers.close();
   }
 
@@ -311,6 +317,12 @@ final class GossipAdapter implements GossipPort {
 
   @Override
   public void accepted(Batch batch) {
+    if (removeClockCheck == null && !batch.log().author().equals(identity.peerId())) {
+      removeClockCheck = bus.health()
+          .add(
+              HealthRegistry.Subject.CLOCK,
+              () -> Future.succeededFuture(clockSkew.finding(wallMillis.getAsLong())));
+    }
     String wrong = clockSkew.compare(batch, wallMillis.getAsLong());
     if (wrong != null) {
       LOG.warn("{}: {}", node, wrong);

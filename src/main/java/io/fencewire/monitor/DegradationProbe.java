@@ -39,7 +39,7 @@ public final class DegradationProbe {
   }
 
   /** A description for each possible cause; empty if it is absent, failed if that is unknown. */
-  static Map<String, Future<String>> checks(NodeBus bus) {
+  public static Map<String, Future<String>> checks(NodeBus bus) {
     Future<Map<String, Long>> gossip =
         gauges(bus, bus.addresses().role(Role.GOSSIP), new RoleQuestion.AskStats());
     Future<Map<String, Long>> member =

@@ -20,6 +20,13 @@ class ClockSkewDetectorTest {
   }
 
   @Test
+  void aSkewIsAFindingForTenMinutesAfterItsLastBatch() {
+    assertThat(clocks.compare(BATCH, SENT - 45_000)).isNotNull();
+    assertThat(clocks.finding(SENT)).contains("45 s ahead");
+    assertThat(clocks.finding(SENT + 555_000)).isEmpty();
+  }
+
+  @Test
   void theTimeOnTheWayCountsAndSmallDifferencesDoNot() {
     assertThat(clocks.compare(BATCH, SENT - 20_000)).isNull();
     assertThat(clocks.compare(BATCH, SENT + 500_000)).isNull();

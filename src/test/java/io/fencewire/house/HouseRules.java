@@ -84,6 +84,7 @@ final class HouseRules {
       "io.fencewire.service.blob.TemporaryDirectory",
       "io.fencewire.service.table.TableReader",
       "io.fencewire.service.members.MembershipReader",
+      "io.fencewire.service.members.StoredPolicyReader",
       "io.fencewire.storage.journal.ActiveSegments",
       "io.fencewire.storage.journal.SegmentWriter",
       "io.fencewire.storage.journal.SegmentReader",
@@ -220,7 +221,7 @@ final class HouseRules {
       room("monitor", "bus bus.message peer policy"),
       // These ask over the bus, so that they can be in another JVM than what they ask.
       room("app.crawl", "bus bus.message peer protocol.wire"),
-      room("app.admin", "api bus bus.message monitor options peer policy protocol.wire"),
+      room("app.admin", "api app.doctor bus bus.message monitor options peer policy protocol.wire"),
       // What a node can be told is known before anything of it is there.
       room(
           "options",
@@ -267,6 +268,7 @@ final class HouseRules {
       "app.check",
       "app.cli",
       "app.devnet",
+      "app.doctor",
       "app.launcher",
       "server.net",
       "cli",

@@ -33,8 +33,9 @@ final class AdminRouter {
   private final MetricsEndpoint metrics;
   private final WebSocketBridge bus;
   private final TokenRegistry tokens;
+  private final DoctorEndpoint doctor;
 
-  /** Serves these nodes. The configuration is shown as given, so mask it first. */
+  /** Serves these nodes. The configuration is that of the first. */
   AdminRouter(
       Vertx vertx,
       AdminOptions options,
@@ -52,7 +53,11 @@ final class AdminRouter {
     EventHistory history = new EventHistory(System.currentTimeMillis());
     this.streams = new SseRoutes(views, history, clients);
     this.rest = new RestRoutes(
-        views, new ConnectionHistoryReport(history), configuration, VersionInfo.json());
+        views,
+        new ConnectionHistoryReport(history),
+        SecretMasker.of(configuration),
+        VersionInfo.json());
+    this.doctor = new DoctorEndpoint(vertx, views.get(0), configuration);
     this.files = new FileRoutes(rest, connections, timeout);
     this.bus = new WebSocketBridge(vertx, nodes, connections, timeout.toNanos(), memory);
     this.own = new AdminMetrics(connections, clients, bus, rest, history, certificate);
@@ -70,6 +75,7 @@ final class AdminRouter {
     files.routeQueries(router);
     rest.routeMetrics(router, own);
     rest.routeTokens(router, tokens);
+    rest.ofNode(router.get("/api/v1/doctor"), (node, routing) -> doctor.report(node));
     rest.routeLog(router, new LogLevels(LoggerFactory.getILoggerFactory()));
     Buffer description = Buffer.buffer(
         ClasspathResource.bytes("openapi.json")); // a test compares it with the routes

@@ -65,7 +65,7 @@ public final class AdminVerticle extends VerticleBase {
     this.heapBytes = heapBytes;
     this.options = options;
     this.nodes = List.copyOf(nodes);
-    this.configuration = SecretMasker.of(configuration);
+    this.configuration = configuration;
     this.timeout = timeout;
   }
 

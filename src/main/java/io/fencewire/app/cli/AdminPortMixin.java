@@ -1,7 +1,7 @@
 package io.fencewire.app.cli;
 
-import picocli.CommandLine.Model.OptionSpec;
 import io.fencewire.options.NodeSettings;
+import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.ScopeType;
@@ -22,7 +23,7 @@ import picocli.CommandLine.Spec;
 /** Options shared by the commands that use a running node: its address and the output format. */
 final class AdminPortMixin {
   private static final String DATA = "--data";
-private static final Duration TIMEOUT_MIN = Duration.ofMillis(100);
+  private static final Duration TIMEOUT_MIN = Duration.ofMillis(100);
   private static final Duration TIMEOUT_MAX = Duration.ofHours(1);
 
   private final Map<String, String> environment;
@@ -92,21 +93,40 @@ private static final Duration TIMEOUT_MIN = Duration.ofMillis(100);
   AdminClient client(Duration grace) {
     checkTimeout();
     return new AdminClient(
-        address(), caFile, node, AdminToken.find(tokenFile, data(), environment), timeout.plus(grace));
+        address(),
+        caFile,
+        node,
+        AdminToken.find(tokenFile, data(), environment),
+        timeout.plus(grace));
   }
 
   /** The options of this command; null if it uses no running node. */
-static @Nullable AdminPortMixin of(CommandSpec command) {
-return command.mixins().values().stream().map(CommandSpec::userObject).filter(AdminPortMixin.class::isInstance).map(AdminPortMixin.class::cast).findFirst().orElse(null); }
+  static @Nullable AdminPortMixin of(CommandSpec command) {
+    return command.mixins().values().stream()
+        .map(CommandSpec::userObject)
+        .filter(AdminPortMixin.class::isInstance)
+        .map(AdminPortMixin.class::cast)
+        .findFirst()
+        .orElse(null);
+  }
 
-/** Adds {@code --data} to a command that uses a running node. It is no field here, because some commands declare it themselves. */
-static void addDataOption(CommandSpec command) {
-if (of(command) != null && command.findOption(DATA) == null) {
-command.addOption(OptionSpec.builder(DATA).type(Path.class).paramLabel("DIR").scopeType(ScopeType.INHERIT).description("The running node's data directory, which has its admin.token.").build()); } }
+  /** Adds {@code --data} to a command that uses a running node. It is no field here, because some commands declare it themselves. */
+  static void addDataOption(CommandSpec command) {
+    if (of(command) != null && command.findOption(DATA) == null) {
+      command.addOption(OptionSpec.builder(DATA)
+          .type(Path.class)
+          .paramLabel("DIR")
+          .scopeType(ScopeType.INHERIT)
+          .description("The running node's data directory, which has its admin.token.")
+          .build());
+    }
+  }
 
-private @Nullable Path data() { return Objects.requireNonNull(spec).findOption(DATA).getValue(); }
+  private @Nullable Path data() {
+    return Objects.requireNonNull(spec).findOption(DATA).getValue();
+  }
 
-/** The variables of the process. */
+  /** The variables of the process. */
   Map<String, String> environment() {
     return environment;
   }
@@ -115,9 +135,18 @@ private @Nullable Path data() { return Objects.requireNonNull(spec).findOption(D
   boolean isConfigured() {
     return target != null
         || caFile != null
-        || tokenFile != null || data() != null
+        || tokenFile != null
+        || data() != null
         || node != null
         || !environment.getOrDefault(AdminToken.VARIABLE, "").isEmpty();
+  }
+
+  /** Whether the admin port is on loopback. */
+  boolean isLocal() {
+    DialTarget port = address().target();
+    return port instanceof ListenAddress ip
+        ? ip.inetAddress().isLoopbackAddress()
+        : port.toString().startsWith("localhost:");
   }
 
   /** The request timeout. */

@@ -1,10 +1,10 @@
 package io.fencewire.app.cli;
 
-import io.fencewire.options.PathParser;
 import io.fencewire.app.admin.AdminTokenFile;
 import io.fencewire.app.admin.ScopedTokenFile;
 import io.fencewire.options.DataDirectory;
 import io.fencewire.options.NodeSettings;
+import io.fencewire.options.PathParser;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
@@ -23,7 +23,7 @@ final class AdminToken {
 
   private static final String DATA_VARIABLE = "FENCEWIRE_DATA";
 
-private final String secret;
+  private final String secret;
   private final String origin;
 
   private AdminToken(String secret, String origin) {
@@ -36,22 +36,35 @@ private final String secret;
    *
    * @throws IllegalArgumentException if the file has no token
    */
-  static @Nullable AdminToken find(@Nullable Path option, @Nullable Path data, Map<String, String> environment) {
+  static @Nullable AdminToken find(
+      @Nullable Path option, @Nullable Path data, Map<String, String> environment) {
     if (option != null) {
       return read(option, OPTION);
     }
-    if (data != null && !Files.isDirectory(data)) { throw new IllegalArgumentException("--data names no directory; it takes the data directory of the running node"); }
-if (data != null && isIn(data)) { return read(data.resolve(DataDirectory.ADMIN_TOKEN), "--data"); }
-String value = environment.get(VARIABLE);
+    if (data != null && !Files.isDirectory(data)) {
+      throw new IllegalArgumentException(
+          "--data names no directory; it takes the data directory of the running node");
+    }
+    if (data != null && isIn(data)) {
+      return read(data.resolve(DataDirectory.ADMIN_TOKEN), "--data");
+    }
+    String value = environment.get(VARIABLE);
     String file = value == null
         ? ""
         : NodeSettings.read(new JsonObject(), Map.of(VARIABLE, value)).admin().tokenFile();
-    if (!file.isEmpty()) { return read(Path.of(file), VARIABLE); }
-Path inherited = PathParser.local().parse(environment.getOrDefault(DATA_VARIABLE, ""));
-return data == null && !inherited.toString().isEmpty() && isIn(inherited) ? read(inherited.resolve(DataDirectory.ADMIN_TOKEN), DATA_VARIABLE) : null; }
+    if (!file.isEmpty()) {
+      return read(Path.of(file), VARIABLE);
+    }
+    Path inherited = PathParser.local().parse(environment.getOrDefault(DATA_VARIABLE, ""));
+    return data == null && !inherited.toString().isEmpty() && isIn(inherited)
+        ? read(inherited.resolve(DataDirectory.ADMIN_TOKEN), DATA_VARIABLE)
+        : null;
+  }
 
-/** Whether a data directory has an admin token. A directory that this user can't read counts, so that the error names the permission. */
-static boolean isIn(Path data) { return Files.isDirectory(data) && !Files.notExists(data.resolve(DataDirectory.ADMIN_TOKEN)); }
+  /** Whether a data directory has an admin token. A directory that this user can't read counts, so that the error names the permission. */
+  static boolean isIn(Path data) {
+    return Files.isDirectory(data) && !Files.notExists(data.resolve(DataDirectory.ADMIN_TOKEN));
+  }
 
   private static AdminToken read(Path file, String source) {
     String origin = file + " (" + source + ")";

@@ -28,6 +28,7 @@ final class CommandHelp {
       Own a private network:
         network, member, role               Create it, invite members, set rights
       Tools:
+        doctor                              Find what a node lacks for production
         config, keygen                      Check a configuration, create a key
         check                               Verify a stopped node's files
         send-file, receive                  Copy a file to another machine
@@ -86,6 +87,9 @@ final class CommandHelp {
       role list
       config --conf node.json --validate
       config --explain peers.inbound
+      doctor --data node
+      doctor --conf hub.json --preset hub --data hub
+      doctor --folder shops --accept one-hub
       check /var/lib/fencewire
       keygen --out node.key
       devnet --nodes 20 --hidden 10 --rotate-every 1s --late 2%

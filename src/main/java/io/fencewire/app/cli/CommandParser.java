@@ -1,12 +1,12 @@
 package io.fencewire.app.cli;
 
-import io.fencewire.app.launcher.OptionSuggester;
 import io.fencewire.app.launcher.CommandSuggester;
 import io.fencewire.app.launcher.LaunchCheck;
 import io.fencewire.app.launcher.LaunchCheck.Launch;
 import io.fencewire.app.launcher.LaunchCheck.Surroundings;
 import io.fencewire.app.launcher.LaunchException;
 import io.fencewire.app.launcher.NodeFlags;
+import io.fencewire.app.launcher.OptionSuggester;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.options.InvitationMasker;
@@ -85,6 +85,7 @@ public final class CommandParser implements Callable<Integer> {
       MemberCommand.class,
       RoleCommand.class,
       ConfigCommand.class,
+      DoctorCommand.class,
       CheckCommand.class,
       KeygenCommand.class,
       DevnetCommand.class);
@@ -184,8 +185,12 @@ public final class CommandParser implements Callable<Integer> {
       line.addSubcommand(run);
     }
     for (CommandLine command : line.getSubcommands().values()) {
-AdminPortMixin.addDataOption(command.getCommandSpec()); }
-CommandHelp.install(line);
+      if (command.getCommand() instanceof DoctorCommand doctor) {
+        doctor.addNodeFlags(command.getCommandSpec());
+      }
+      AdminPortMixin.addDataOption(command.getCommandSpec());
+    }
+    CommandHelp.install(line);
     ArgumentConverters.register(line);
     for (String name : List.of("publish", "request")) {
       CommandLine speaking = line.getSubcommands().get(name);
@@ -248,7 +253,9 @@ CommandHelp.install(line);
           && last.commandSpec().positionalParameters().stream()
               .anyMatch(said -> text.equals(said.getValue()))) {
         throw new ParameterException(
-            command, "Unknown option: '" + text + "'" + OptionSuggester.hint(text, last.commandSpec()) + "; to pass it as text, put it after --");
+            command,
+            "Unknown option: '" + text + "'" + OptionSuggester.hint(text, last.commandSpec())
+                + "; to pass it as text, put it after --");
       }
     }
     listener.accept(command.getCommand());
@@ -313,7 +320,7 @@ CommandHelp.install(line);
         .filter(InvisibleCharacters::areLost)
         .findFirst()
         .map(lost -> "'" + lost + "' " + InvisibleCharacters.LOST)
-        .orElseGet(() -> message(problem));
+        .orElseGet(() -> message(problem, args));
     return usageError(problem.getCommandLine(), InvitationMasker.mask(message, List.of(args)));
   }
 
@@ -325,7 +332,7 @@ CommandHelp.install(line);
     return CommandLine.ExitCode.USAGE;
   }
 
-  private static String message(ParameterException problem) {
+  private static String message(ParameterException problem, String[] args) {
     for (var number : LaunchCheck.numbers().entrySet()) {
       if (problem.getArgSpec() instanceof OptionSpec option
           && problem.getValue() != null
@@ -346,13 +353,21 @@ CommandHelp.install(line);
           + CommandSuggester.hint(unknown.group(1), problem.getCommandLine().getCommandSpec());
     }
     if (problem instanceof UnmatchedArgumentException unmatched) {
-      String word = mistypedCommand(unmatched);
+      String option = unmatched.getUnmatched().stream()
+          .map(typed -> OptionSuggester.hint(typed, problem.getCommandLine().getCommandSpec()))
+          .filter(hint -> !hint.isEmpty())
+          .findFirst()
+          .orElse("");
+      // After a mistyped option, its value stands in the place of a command.
+      String word =
+          option.isEmpty() || !args[0].startsWith("-") ? mistypedCommand(unmatched) : null;
       if (word != null) {
         message = "there is no command '" + word + "'"
             + CommandSuggester.hint(word, problem.getCommandLine().getCommandSpec())
             + InvisibleCharacters.hint(word);
       } else {
-message += unmatched.getUnmatched().stream().map(typed -> OptionSuggester.hint(typed, problem.getCommandLine().getCommandSpec())).filter(hint -> !hint.isEmpty()).findFirst().orElse(""); }
+        message += option;
+      }
       String command = problem.getCommandLine().getCommandSpec().qualifiedName();
       message += "; see '" + command + " --help'";
     }
@@ -414,6 +429,7 @@ message += unmatched.getUnmatched().stream().map(typed -> OptionSuggester.hint(t
         entry(DisconnectCommand.class, DisconnectCommand::new),
         entry(BanCommand.class, BanCommand::new),
         entry(TokenCommand.class, TokenCommand::new),
+        entry(DoctorCommand.class, DoctorCommand::new),
         entry(LogCommand.class, LogCommand::new),
         entry(RecordCommand.class, RecordCommand::new));
 

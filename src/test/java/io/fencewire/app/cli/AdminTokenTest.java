@@ -1,6 +1,5 @@
 package io.fencewire.app.cli;
 
-import java.util.stream.Stream;
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -13,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -91,17 +91,32 @@ class AdminTokenTest {
     return CommandRun.of(Map.of(VARIABLE, tokenFile), (line + " " + admin).split(" "));
   }
 
-  @Test void theDataDirectoryGivesTheToken() {
-for (String line : List.of("topics", "token list", "file list", "publish a b", "subscribe a --last 1 --once")) {
-String[] args = Stream.concat(Stream.of(line.split(" ")), Stream.of(admin, "--data=" + folder)).toArray(String[]::new);
-CommandRun run = CommandRun.of(Map.of(), args);
-assertThat(run.code()).as(line + ": " + run.err()).isZero(); }
-assertThat(CommandRun.of(Map.of("FENCEWIRE_DATA", folder.toString()), "topics", admin).err()).isEmpty();
-assertThat(CommandRun.of(Map.of("FENCEWIRE_ADMIN_PORT", admin.replaceAll(".*:", "")), "publish", "a", "b", "--data=" + folder).err()).isEmpty();
-assertThat(CommandRun.of(Map.of(), "topics", admin, "--data", file).err()).contains("--data names no directory");
-}
+  @Test
+  void theDataDirectoryGivesTheToken() {
+    for (String line : List.of(
+        "topics", "token list", "file list", "publish a b", "subscribe a --last 1 --once")) {
+      String[] args = Stream.concat(
+              Stream.of(line.split(" ")), Stream.of(admin, "--data=" + folder))
+          .toArray(String[]::new);
+      CommandRun run = CommandRun.of(Map.of(), args);
+      assertThat(run.code()).as(line + ": " + run.err()).isZero();
+    }
+    assertThat(CommandRun.of(Map.of("FENCEWIRE_DATA", folder.toString()), "topics", admin)
+            .err())
+        .isEmpty();
+    assertThat(CommandRun.of(
+                Map.of("FENCEWIRE_ADMIN_PORT", admin.replaceAll(".*:", "")),
+                "publish",
+                "a",
+                "b",
+                "--data=" + folder)
+            .err())
+        .isEmpty();
+    assertThat(CommandRun.of(Map.of(), "topics", admin, "--data", file).err())
+        .contains("--data names no directory");
+  }
 
-@Test
+  @Test
   void aTokenInThePlaceOfItsFileIsNotPrinted() throws IOException {
     Path twoWords = Files.writeString(folder.resolve("other"), "Bearer " + WRONG);
     for (CommandRun run : List.of(

@@ -36,8 +36,16 @@ class CommandHelpTest {
     "roles list, role",
     "invite anna, member invite",
     "member invte anna, invite",
-"run --config hub.json, --conf", "--config hub.json, --conf", "config --config=hub.json, --conf", "run --data-dir hub, --data", "--data-dir hub, --data", "topics --datadir hub, --data",
-"run --port 4130, --listen", "publish a --boostrap, --bootstrap", "publish a b --boostrap hub, --bootstrap", "token create job --readers r, --reader",
+    "run --config hub.json, --conf",
+    "--config hub.json, --conf",
+    "config --config=hub.json, --conf",
+    "run --data-dir hub, --data",
+    "--data-dir hub, --data",
+    "topics --datadir hub, --data",
+    "run --port 4130, --listen",
+    "publish a --boostrap, --bootstrap",
+    "publish a b --boostrap hub, --bootstrap",
+    "token create job --readers r, --reader",
   })
   void aMistypedCommandOrOptionGetsASuggestion(String line, String meant) {
     CommandRun run = CommandRun.of(Map.of(), line.split(" "));

@@ -1,0 +1,159 @@
+package io.fencewire.app.doctor;
+
+import static io.fencewire.app.doctor.FindingKind.CLOCK_SKEW;
+import static io.fencewire.app.doctor.FindingKind.COMPONENT_DOWN;
+import static io.fencewire.app.doctor.FindingKind.DEGRADED;
+import static io.fencewire.app.doctor.FindingKind.DISK_TOO_SMALL;
+import static io.fencewire.app.doctor.FindingKind.DISK_VOLATILE;
+import static io.fencewire.app.doctor.FindingKind.HEAP_TOO_SMALL;
+import static io.fencewire.app.doctor.FindingKind.MACHINE_MISSING;
+import static io.fencewire.app.doctor.FindingKind.NO_PEERS;
+import static io.fencewire.app.doctor.FindingKind.SLOTS_FULL;
+
+import io.fencewire.bus.message.RoleAnswer;
+import io.fencewire.gossip.GossipOptions;
+import io.fencewire.options.NodeOptions;
+import io.fencewire.service.reach.ReachOptions;
+import io.fencewire.storage.journal.JournalOptions;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The checks of a node's disk, heap, clock, connections and health. They do no I/O. */
+public final class MachineChecks {
+  private static final long MIB = 1 << 20;
+  private static final Duration SKEW_MAX = Duration.ofSeconds(30);
+  private static final String SYNCHRONIZE =
+      "Turn on NTP on both machines, for example with 'timedatectl set-ntp true'.";
+
+  /** The fix for each cause of a degraded node. */
+  private static final Map<String, String> FIXES = Map.of(
+      "redundancy",
+          "Start the missing machine, or replace it as in docs/how-to/failover.md. A new hub only needs time to catch up.",
+      "disk", "Free space on the disk, or repair it. The node's log has the system's error.",
+      "damage", "Restore or delete the named file, as in docs/how-to/damaged-files.md.",
+      "reader",
+          "Fix or start the named reader or group. 'fencewire readers' and 'fencewire groups' show their lag and dead letters.",
+      "backlog", "Start the reader or the hub that the rule waits for. 'fencewire rules' names it.",
+      "bridge", "Start the node that consumes the bridged address.",
+      "certificate",
+          "Renew the files of admin.certificateFile and admin.keyFile. The node loads them without a restart.",
+      "membership",
+          "As the owner, look the node up with 'fencewire member list', and resume it or give it a new invitation.");
+
+  private MachineChecks() {}
+
+  /** {@code capacity} is the free space of the file system, plus what the node has stored there. */
+  static CheckOutcome disk(JournalOptions storage, String fileSystem, long capacity) {
+    long needed = storage.keepBytes() + storage.fileBytes();
+    // The suggestion leaves a tenth for indexes, tables and other programs.
+    long forFiles = (capacity / 10 * 9 - storage.keepBytes()) / MIB;
+    return new CheckOutcome("disk")
+        .addIf(
+            Set.of("tmpfs", "ramfs").contains(fileSystem),
+            DISK_VOLATILE,
+            storage.folder() + " is on " + fileSystem + ", so a reboot deletes all messages.",
+            "Stop the node, and move its directory to a persistent volume.")
+        .addIf(
+            needed > capacity,
+            DISK_TOO_SMALL,
+            "storage.maxBytes and files.maxBytes allow " + needed / MIB + " MiB, but the disk of "
+                + storage.folder() + " has room for " + capacity / MIB + " MiB.",
+            "Add " + ((needed - capacity) / MIB + 1) + " MiB to the disk, or "
+                + (forFiles > 0 ? "set files.maxBytes to " + forFiles + "MiB" : "lower both limits")
+                + ". A lower limit deletes what exceeds it.");
+  }
+
+  /** Compares the heap with what the settings allow for this many connections. */
+  public static CheckOutcome heap(ConfigurationFacts node, long heapBytes, long connections) {
+    NodeOptions options = node.options();
+    long queues = Math.min(
+        options.server().queues().totalBytes(),
+        connections * options.server().queues().outboundBytes());
+    long needed = options.gossip().journalBytes()
+        + queues
+        + 2
+            * options.journal().tableBytes()
+            * options.journal().rules().tables().size();
+    return new CheckOutcome("heap")
+        .addIf(
+            needed > heapBytes,
+            HEAP_TOO_SMALL,
+            "The cache, the send queues and the configured tables may take " + needed / MIB
+                + " MiB, but the heap has " + heapBytes / MIB + " MiB.",
+            "Start the node with -Xmx" + 2 * needed / MIB
+                + "m, or lower cache.maxBytes and tables.maxBytes.");
+  }
+
+  /** Checks that the node reaches its network, and has slots for more peers. */
+  public static CheckOutcome connections(
+      ConfigurationFacts node, RoleAnswer.UplinkAnswer uplink, long inbound, long slots) {
+    int doubled = 2 * node.options().server().inboundMax();
+    return new CheckOutcome("connections")
+        .addIf(
+            uplink.via().equals("none") && (node.isEdge() || inbound == 0),
+            NO_PEERS,
+            (node.isEdge() ? "The node reaches no hub or gateway" : "The node has no peer")
+                + (uplink.problem().isEmpty() ? "." : ": " + uplink.problem()),
+            "Start the other nodes, and open the hubs' listen.port in their firewalls. 'fencewire connect HOST:PORT' says why a dial fails.")
+        .addIf(
+            slots > 0 && inbound * 10 >= slots * 9L,
+            SLOTS_FULL,
+            inbound + " of " + slots
+                + " inbound slots are taken. A node behind NAT that gets no slot receives no messages.",
+            node.options().gossip().carry() == GossipOptions.Carry.SITE
+                    && doubled > ReachOptions.DEVICES_MAX
+                ? "Add another gateway to the site."
+                : "Set peers.inbound to " + doubled + ".");
+  }
+
+  /**
+   * Reports what the node's health checks have found.
+   *
+   * @param down why each component is down
+   * @param causes the description of each cause that degrades the node
+   * @param failure why some health checks have no result; null if all have one
+   */
+  public static CheckOutcome health(
+      Map<String, String> down, Map<String, String> causes, @Nullable Throwable failure) {
+    CheckOutcome outcome =
+        failure == null ? new CheckOutcome("health") : CheckOutcome.unknown("health", failure);
+    down.forEach((part, why) -> outcome.addIf(
+        true,
+        COMPONENT_DOWN,
+        "The component " + part + " is down: " + why,
+        "Look for the cause in the log, and restart the JVM that runs it."));
+    causes.forEach((cause, detail) -> outcome.addIf(
+        !detail.isEmpty(),
+        cause.equals("redundancy") ? MACHINE_MISSING : DEGRADED,
+        "The node is degraded (" + cause + "): " + detail,
+        FIXES.getOrDefault(cause, "See docs/how-to/monitor.md.")));
+    return outcome;
+  }
+
+  /** Reports the authors whose timestamps were ahead of the node's clock. */
+  public static CheckOutcome peerClocks(List<String> skews) {
+    return new CheckOutcome("peer-clocks")
+        .addIf(
+            !skews.isEmpty(),
+            CLOCK_SKEW,
+            "A recent message shows that " + String.join("; ", skews) + ".",
+            SYNCHRONIZE);
+  }
+
+  /** Compares the node's time with the times at which this machine has sent its request and received the reply. */
+  public static CheckOutcome clock(Instant sent, Instant ofNode, Instant received) {
+    boolean isAhead = ofNode.isAfter(received);
+    Duration skew = isAhead ? Duration.between(received, ofNode) : Duration.between(ofNode, sent);
+    return new CheckOutcome("clock")
+        .addIf(
+            skew.compareTo(SKEW_MAX) >= 0,
+            CLOCK_SKEW,
+            "The node's clock is " + skew.toSeconds() + " s " + (isAhead ? "ahead of" : "behind")
+                + " this machine's. In tables, the later timestamp wins.",
+            SYNCHRONIZE);
+  }
+}

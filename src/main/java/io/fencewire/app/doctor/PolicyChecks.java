@@ -1,0 +1,140 @@
+package io.fencewire.app.doctor;
+
+import static io.fencewire.app.doctor.FindingKind.HUB_NEVER_SEEN;
+import static io.fencewire.app.doctor.FindingKind.NO_HUB_ROLE;
+import static io.fencewire.app.doctor.FindingKind.ONE_HUB;
+import static io.fencewire.app.doctor.FindingKind.OPEN_INVITATION;
+import static io.fencewire.app.doctor.FindingKind.POLICY_FORMAT;
+import static io.fencewire.app.doctor.FindingKind.ROLE_ALL_RIGHTS;
+import static io.fencewire.app.doctor.FindingKind.ROLE_READS_ALL;
+
+import io.fencewire.peer.MemberStatus;
+import io.fencewire.peer.RoleRights;
+import io.fencewire.policy.Policy;
+import io.fencewire.policy.PolicyEditor;
+import io.fencewire.policy.PolicyEntry;
+import io.fencewire.policy.Right;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The checks of a private network's policy. They do no I/O. */
+final class PolicyChecks {
+  private static final int NAMED_MAX = 10;
+
+  private PolicyChecks() {}
+
+  static CheckOutcome rights(Policy policy, String hubRole) {
+    List<String> unpinned = members(policy, PolicyEntry::isInvitation);
+    CheckOutcome outcome = new CheckOutcome("policy")
+        .addIf(
+            policy.format() == 1,
+            POLICY_FORMAT,
+            "The policy has format 1, so every member can read every topic.",
+            "As the owner, upgrade it while all nodes are online.",
+            "fencewire network upgrade")
+        .addIf(
+            !unpinned.isEmpty(),
+            OPEN_INVITATION,
+            "Anybody who has the invitation of one of these members can still join: "
+                + shown(unpinned) + ".",
+            "As the owner, pin each member once its nodes have joined.",
+            unpinned.stream().map(name -> "fencewire member pin " + name).toArray(String[]::new));
+    for (RoleRights role : policy.content().roles()) {
+      List<String> holders = members(policy, entry -> entry.member().role().equals(role.name()));
+      boolean readsAll = !holders.isEmpty() && policy.reads(role.name()).contains("*");
+      boolean hasAll = readsAll
+          && Stream.of(Right.values()).allMatch(right -> right.patterns(role).contains("*"));
+      boolean isForHubs =
+          role.name().equals(hubRole) || role.name().equals(PolicyEditor.RELAY_ROLE);
+      outcome
+          .addIf(
+              hasAll,
+              ROLE_ALL_RIGHTS,
+              "Role '" + role.name()
+                  + "' has all rights, so one stolen key can read and forge every topic. Its members are: "
+                  + shown(holders) + ".",
+              "As the owner, give each member a role with only the topics that it needs. A hub needs only to read everything.",
+              "fencewire role set ROLE --publish 'PATTERN'"
+                  + (policy.format() == 1 ? "" : " --read 'PATTERN'"),
+              "fencewire member role MEMBER ROLE")
+          .addIf(
+              readsAll && !hasAll && !isForHubs && policy.format() > 1,
+              ROLE_READS_ALL,
+              "Role '" + role.name() + "' reads every topic.",
+              "Unless its nodes must store every topic, as peers without a hub do, repeat its 'fencewire role set' with --read for each topic that it needs.");
+    }
+    return outcome;
+  }
+
+  /**
+   * Checks a network that depends on hubs.
+   *
+   * @param hub the member of the checked node, if that is a hub
+   * @param metHubs how many hubs a running node knows, with itself; null for a node that does not run
+   */
+  static CheckOutcome hubs(
+      Policy policy, String role, @Nullable MemberStatus hub, @Nullable Integer metHubs) {
+    long listed = hubCount(policy, role);
+    List<String> commands = new ArrayList<>();
+    if (policy.content().roles().stream().noneMatch(one -> one.name().equals(role))) {
+      commands.add("fencewire role set " + role + (policy.format() == 1 ? "" : " --read '*'"));
+    }
+    commands.add("fencewire member role " + (hub == null ? "MEMBER" : hub.name()) + " " + role);
+    String freeName = IntStream.iterate(2, number -> number + 1)
+        .mapToObj(number -> "hub" + number)
+        .filter(name -> policy.content().entries().stream()
+            .noneMatch(entry -> entry.member().name().equals(name)))
+        .findFirst()
+        .orElseThrow();
+    return new CheckOutcome("hubs")
+        .addIf(
+            listed == 0 || (hub != null && !hub.role().equals(role)),
+            NO_HUB_ROLE,
+            (listed == 0 ? "No member has" : "This hub lacks") + " the role '" + role
+                + "', by which devices find their hubs and count copies.",
+            "As the owner, give each hub that role. If a hub also publishes or handles requests, add those rights to the role first.",
+            commands.toArray(String[]::new))
+        .addIf(
+            listed == 1 && (metHubs == null || metHubs < 2),
+            ONE_HUB,
+            "Only one hub is known, so the network stops while it is down, and its messages may have no other copy.",
+            "As the owner, invite a second hub. Start it on another machine, with the first hub's configuration.",
+            "fencewire member invite " + freeName + " --role " + role + " > " + freeName + ".txt")
+        .addIf(
+            hub != null && metHubs != null && metHubs < listed,
+            HUB_NEVER_SEEN,
+            "The policy has " + listed + " keys with the role '" + role
+                + "', but this node knows a hub for only " + metHubs + " of them.",
+            "Start the missing hub with its invitation, or remove its member. This command shows which member has no node.",
+            "fencewire member list");
+  }
+
+  /** The number of active keys with a role. Several hubs may share the key of one invitation. */
+  static long hubCount(Policy policy, String role) {
+    return policy.content().entries().stream()
+        .map(PolicyEntry::member)
+        .filter(member -> member.isActive() && member.role().equals(role))
+        .count();
+  }
+
+  private static List<String> members(Policy policy, Predicate<PolicyEntry> condition) {
+    return policy.content().entries().stream()
+        .filter(condition)
+        .map(PolicyEntry::member)
+        .filter(MemberStatus::isActive)
+        .map(MemberStatus::name)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
+  private static String shown(List<String> names) {
+    return names.stream().limit(NAMED_MAX).collect(Collectors.joining(", "))
+        + (names.size() > NAMED_MAX ? " and " + (names.size() - NAMED_MAX) + " more" : "");
+  }
+}

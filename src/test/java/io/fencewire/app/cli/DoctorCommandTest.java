@@ -1,0 +1,251 @@
+package io.fencewire.app.cli;
+
+import static io.fencewire.Ear.await;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.PortAllocator;
+import io.fencewire.api.PeerNetwork;
+import io.fencewire.options.DataDirectory;
+import io.fencewire.options.NodeOptions;
+import io.fencewire.options.NodeSettings;
+import io.fencewire.storm.Patience;
+import io.vertx.core.DeploymentOptions;
+import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.json.JsonObject;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The doctor on configurations, and on a network that follows its advice. */
+class DoctorCommandTest {
+  /** The test's nodes listen on loopback, and its directory may be on any disk. */
+  private static final List<String> OF_THIS_MACHINE =
+      List.of("loopback-only", "disk-too-small", "disk-volatile");
+
+  private final int hubPort = PortAllocator.reserve();
+
+  @TempDir
+  private Path directory;
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "no-preset | 'preset':null",
+        "open-network | 'preset':'hub'",
+        "loopback-only | 'preset':'hub'",
+        "no-bootstrap | 'preset':'device'",
+        "no-storage | 'preset':'hub','storage':{'directory':''}",
+        "memory-only | 'preset':'device','storage':{'directory':''}",
+        "plain-transport | 'listen':{'transport':'plain'}",
+        "unsafe-setting | 'preset':'device','storage':{'outbox':false}",
+        "short-retention | 'storage':{'maxAge':'6m'}",
+        "disk-too-small | 'storage':{'maxBytes':'900TiB'}",
+        "unlimited-attempts | 'groups':[{'name':'g','topic':'a'}]",
+        "group-no-standby | 'groups':[{'name':'g','topic':'a'}]",
+        "no-author-limit | 'gossip':{'retention':[{'topic':'a','keep':'9MiB','whenFull':'refuse','readers':[]}]}",
+        "default-name | 'admin':{'metricsTokenFile':'m'}",
+        "insecure-cluster | 'cluster':{'insecure':true}",
+        "admin-no-token | 'admin':{'enabled':true}",
+        "admin-no-tls | 'admin':{'enabled':true,'exposed':true,'host':'0.0.0.0'}"
+      })
+  void aConfigurationIsCheckedWithoutWritingAnything(String id, String fields) {
+    JsonObject conf =
+        new JsonObject("{" + fields.replace('\'', '"') + "}").put("data", path("node"));
+
+    CommandRun run = CommandRun.of(Map.of(), "doctor", "-conf", conf.encode());
+
+    assertThat(run.out())
+        .as(run.err())
+        .contains(" " + id + ": ", "  fix: ", "skipped: connections, heap, health");
+    assertThat(run.code()).isEqualTo(1);
+    assertThat(directory).isEmptyDirectory();
+  }
+
+  @Test
+  void theEnvironmentAndTheFlagsCountAndWrongInputIsAUsageError() {
+    assertThat(CommandRun.of(
+                Map.of("FENCEWIRE_CLUSTER_INSECURE", "true"),
+                "doctor",
+                "--offline",
+                "--admin",
+                "4180")
+            .out())
+        .contains("insecure-cluster", "admin-no-token");
+    assertThat(CommandRun.of(Map.of(), "doctor", "--offline", "--accept", "one-hob")
+            .err())
+        .contains("one-hub");
+    assertThat(CommandRun.of(Map.of(), "doctor", "--folder", path("")).err())
+        .contains("no owner.key");
+    assertThat(CommandRun.of(Map.of(), "doctor", "-conf", "{\"pears\":1}").code())
+        .isEqualTo(2);
+  }
+
+  @Test
+  void aPolicyThatCannotBeReadIsNotAPass() throws IOException {
+    Files.writeString(
+        Files.createDirectories(directory.resolve("fencewire.key.network")).resolve("membership"),
+        "damaged");
+
+    JsonObject report = doctor("--preset", "hub", "--data", path(""));
+
+    assertThat(ids(report)).isEmpty();
+    assertThat(report.getBoolean("isReady")).isFalse();
+    assertThat(report.encode()).contains("\"check\":\"policy\",\"status\":\"unknown\"");
+  }
+
+  @Test
+  @Tag("slow")
+  void aNetworkIsCleanAfterThePrintedFixes() throws IOException {
+    Vertx vertx = Vertx.vertx();
+    try {
+      String invitation = succeed("network create shops --bootstrap 127.0.0.1:" + hubPort);
+      for (String preset : List.of("hub", "gateway", "device", "peer")) {
+        assertThat(
+                ids(doctor("--preset", preset, "--data", path("new"), "--invitation", invitation)))
+            .isEmpty();
+      }
+      MainVerticle first = start(vertx, "hub1", "hub", invitation);
+      String[] hub = {
+        "--admin",
+        "127.0.0.1:" + first.adminPort(),
+        "--data",
+        path("hub1"),
+        "--folder",
+        path("shops")
+      };
+      expect(
+          hub,
+          "no-peers",
+          "policy-format",
+          "open-invitation",
+          "role-all-rights",
+          "no-hub-role",
+          "root-key-online");
+      assertThat(ids(doctor("--folder", path("shops"))))
+          .contains("policy-format", "root-key-online");
+
+      fix(hub, "policy-format");
+      fix(hub, "no-hub-role");
+      Files.move(directory.resolve("shops/root.key"), directory.resolve("offline.key"));
+      String second = fix(hub, "one-hub");
+      expect(hub, "no-peers", "open-invitation", "hub-never-seen");
+      MainVerticle standby = start(vertx, "hub2", "hub", second);
+      succeed("role set till --publish orders");
+      MainVerticle device =
+          start(vertx, "anna", "device", succeed("member invite anna --role till"));
+      String[] till = {"--admin", "127.0.0.1:" + device.adminPort(), "--data", path("anna")};
+      expect(till, "open-invitation", "role-reads-all");
+      expect(hub, "open-invitation", "role-reads-all");
+      succeed("role set till --publish orders --read prices");
+      fix(hub, "open-invitation");
+
+      expect(hub);
+      expect(till);
+      assertThat(doctor("--preset", "hub", "--data", path("hub1")).getBoolean("isReady"))
+          .isTrue();
+      await(PeerNetwork.of(vertx, "anna").publish("orders", Buffer.buffer("tea")));
+      Patience.until(
+          () -> doctor(hub).encode().contains("\"peer-clocks\",\"status\":\"passed\""),
+          () -> doctor(hub).encode());
+      await(vertx.undeploy(standby.deploymentID()));
+      expect(hub, "machine-missing");
+    } finally {
+      await(vertx.close());
+    }
+  }
+
+  private MainVerticle start(Vertx vertx, String name, String preset, String invitation) {
+    NodeSettings settings = NodeSettings.read(JsonObject.of(
+        "node",
+        name,
+        "preset",
+        preset,
+        "data",
+        path(name),
+        "network",
+        JsonObject.of("invitation", invitation),
+        "listen",
+        JsonObject.of("host", "127.0.0.1", "port", name.equals("hub1") ? hubPort : 0),
+        "peers",
+        JsonObject.of("preferGateway", false),
+        "discovery",
+        JsonObject.of("lan", false, "direct", false),
+        "admin",
+        JsonObject.of("enabled", true, "port", 0)));
+    DataDirectory.create(settings);
+    MainVerticle node = new MainVerticle(NodeOptions.of(settings), settings.admin(), false);
+    await(
+        vertx.deployVerticle(node, new DeploymentOptions().setConfig(settings.toConfiguration())));
+    return node;
+  }
+
+  /** Runs the commands of a finding as a shell would, and returns what the last one prints. */
+  private String fix(String[] node, String id) {
+    String printed = "";
+    for (Object command : findings(doctor(node))
+        .filter(one -> one.getString("id").equals(id))
+        .findFirst()
+        .orElseThrow()
+        .getJsonArray("commands")) {
+      printed = succeed(command.toString().replaceAll("^fencewire |'| > .*", ""));
+    }
+    return printed;
+  }
+
+  private String succeed(String line) {
+    CommandRun run = CommandRun.in(directory, line.split(" ", -1));
+    assertThat(run.code()).as(line + ": " + run.err()).isZero();
+    return run.out().strip();
+  }
+
+  private String path(String name) {
+    return directory.resolve(name).toString();
+  }
+
+  private static void expect(String[] node, String... ids) {
+    Patience.until(
+        () -> {
+          JsonObject report = doctor(node);
+          return ids(report).equals(Set.of(ids))
+              && report.getBoolean("isReady") == (ids.length == 0);
+        },
+        () -> List.of(ids) + " are not the findings of " + doctor(node));
+  }
+
+  private static JsonObject doctor(String... options) {
+    CommandRun run = CommandRun.of(
+        Map.of(),
+        Stream.concat(
+                Stream.of("doctor", "--json", "--accept", String.join(",", OF_THIS_MACHINE)),
+                Stream.of(options))
+            .toArray(String[]::new));
+    assertThat(run.err()).isEmpty();
+    JsonObject report = new JsonObject(run.out());
+    assertThat(run.code()).isEqualTo(report.getBoolean("isReady") ? 0 : 1);
+    return report;
+  }
+
+  private static Set<String> ids(JsonObject report) {
+    return findings(report)
+        .filter(one -> !one.getBoolean("isAccepted"))
+        .map(one -> one.getString("id"))
+        .collect(Collectors.toSet());
+  }
+
+  private static Stream<JsonObject> findings(JsonObject report) {
+    return report.getJsonArray("findings").stream().map(JsonObject.class::cast);
+  }
+}
