@@ -1,6 +1,7 @@
 package io.fencewire.app.admin;
 
 import io.fencewire.api.FileReference;
+import io.fencewire.api.FileStatus;
 import io.fencewire.api.FileTopic;
 import io.fencewire.app.admin.ReferenceReplay.Outcome;
 import io.fencewire.peer.PeerId;
@@ -12,6 +13,7 @@ import io.vertx.ext.web.RoutingContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 
@@ -124,10 +126,7 @@ final class FileRoutes {
 
   private Future<JsonObject> list(NodeClient node, RoutingContext routing) {
     boolean isScoped = ScopedTokenGuard.account(routing) != null;
-    if (isScoped && !new QueryParameters(routing).has(TOPIC)) {
-      throw QueryParameters.invalid(
-          TOPIC, "name a topic; only the admin token lists the files of all topics");
-    }
+
     return page(node, routing)
         .compose(page -> node.fileUsage()
             .map(usage -> page.put("known", usage.files())
@@ -144,11 +143,11 @@ final class FileRoutes {
         throw QueryParameters.invalid(
             "activeFirst", "activeFirst can't be combined with topic or after");
       }
-      return node.network().files().map(all -> FileListPage.activeFirst(all, most));
+      return readableFiles(node, routing).map(all -> FileListPage.activeFirst(all, most));
     }
     FileListPage page = new FileListPage(query.text("after", ""), most);
     if (!query.has(TOPIC)) {
-      return node.network().files().map(page::merge);
+      return readableFiles(node, routing).map(page::merge);
     }
     FileTopic topic = topic(routing);
     rest.takeFilePermit(routing);
@@ -157,6 +156,17 @@ final class FileRoutes {
         .compose(local -> replay(
                 routing, topic, (file, time) -> page.add(query.text(TOPIC), file, time))
             .map(outcome -> page.merge(local).put("problem", outcome.problem())));
+  }
+
+  /** The files that the node knows, on the topics that the client may read. */
+  private static Future<List<FileStatus>> readableFiles(NodeClient node, RoutingContext routing) {
+    TokenAccount account = ScopedTokenGuard.account(routing);
+    return node.network()
+        .files()
+        .map(all -> all.stream()
+            .filter(file -> account == null
+                || account.authorizer().denial("read", JsonObject.of(TOPIC, file.topic())) == null)
+            .toList());
   }
 
   private JsonArray uploadsTo(NodeClient node) {

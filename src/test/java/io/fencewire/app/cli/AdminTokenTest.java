@@ -83,6 +83,17 @@ class AdminTokenTest {
     assertThat(run(scoped, "subscribe a --last 1 --once").out()).contains("tea");
     assertThat(run(scoped, "publish b tea").err()).contains("token 'job' may not publish on 'b'");
     assertThat(run(scoped, "token create more --read *").err()).contains("needs the admin token");
+    String content = Files.writeString(folder.resolve("content"), "tea").toString();
+    for (String topic : List.of("a", "archive")) {
+      CommandRun put = CommandRun.of(
+          Map.of(VARIABLE, scoped), "file", "put", topic, content, "--name=of-" + topic, admin);
+      assertThat(put.code()).as(put.err()).isZero();
+    }
+    assertThat(run(scoped, "file list").out()).contains("of-a").doesNotContain("archive");
+    assertThat(CommandRun.of(
+                Map.of(VARIABLE, scoped), "file", "get", "a", "of-a", content + ".copy", admin)
+            .code())
+        .isZero();
     assertThat(run(file, "token revoke job").code()).isZero();
     assertThat(run(scoped, "publish a tea").err()).contains("is revoked");
   }
