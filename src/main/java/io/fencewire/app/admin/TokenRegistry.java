@@ -12,10 +12,12 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -34,6 +36,8 @@ final class TokenRegistry {
   private final Map<String, ScopedToken> byHash = new HashMap<>();
   private final Map<ScopedToken, TokenAccount> accounts = new HashMap<>();
   private final Map<TokenAccount.Use, Integer> totals = new EnumMap<>(TokenAccount.Use.class);
+  // The hashes of the tokens that are revoked, although the file still has them.
+  private final Set<String> unsavedRevocations = new HashSet<>();
   private Future<?> lastAccess = Future.succeededFuture();
   private volatile String problem = "";
 
@@ -56,7 +60,7 @@ final class TokenRegistry {
           503, "the node can't read its scoped tokens, so it accepts none; see its log");
     }
     ScopedToken token = byHash.get(ScopedToken.hashOf(secret));
-    if (token == null) {
+    if (token == null || unsavedRevocations.contains(token.hash())) {
       throw HttpProblem.of(401, "the token is revoked, or was not created at this admin port");
     }
     if (token.isExpired(now)) {
@@ -92,11 +96,16 @@ final class TokenRegistry {
         });
   }
 
-  /** Deletes a token, and closes its connections. */
+  /** Deletes a token, and closes its connections. If that can't be saved, it fails, but this port refuses the token until it restarts. */
   Future<JsonObject> revoke(JsonObject request) {
     if (request.size() != 1 || !(request.getValue("name") instanceof String name)) {
       throw QueryParameters.invalid("name", "the body must have one field, the token's name");
     }
+    // A full disk must not keep a stolen token alive.
+    byHash.values().stream()
+        .filter(token -> token.name().equals(name))
+        .forEach(token -> unsavedRevocations.add(token.hash()));
+    end(token -> token.name().equals(name), "the token is revoked");
     return update(tokens -> {
           if (!tokens.removeIf(token -> token.name().equals(name))) {
             // The text is not repeated, because it may be the secret.
@@ -188,6 +197,9 @@ final class TokenRegistry {
   private Future<Void> apply(List<ScopedToken> tokens) {
     byHash.clear();
     tokens.forEach(token -> byHash.put(token.hash(), token));
+    if (problem.isEmpty()) {
+      unsavedRevocations.retainAll(byHash.keySet());
+    }
     end(
         token -> !token.equals(byHash.get(token.hash())),
         problem.isEmpty() ? "the token is revoked" : "the node can't read its scoped tokens");

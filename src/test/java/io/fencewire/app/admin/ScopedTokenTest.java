@@ -288,6 +288,67 @@ class ScopedTokenTest {
   }
 
   @Test
+  void aRevocationThatCannotBeSavedFailsButTakesEffect() throws IOException {
+    String token = create("job", "'read':'a'");
+    Path lock = directory.resolve("admin.token.scoped.lock");
+    Files.delete(lock);
+    Files.createDirectory(lock);
+
+    assertThat(ask(ADMIN, "POST /api/v1/tokens/revoke", "'name':'job'").status())
+        .isEqualTo(503);
+
+    assertThat(ask(token, "GET /bus/info", "").status()).isEqualTo(401);
+    Files.delete(lock);
+    assertThat(ask(ADMIN, "POST /api/v1/tokens/revoke", "'name':'job'").status())
+        .isEqualTo(200);
+  }
+
+  @Test
+  void aPermittedRouteCarriesNoOtherCommandPathOrTopic() throws IOException {
+    String token = create("thief", "'publish':'a','read':'a','request':'a','readers':'r'");
+    await(network.publish("a", Buffer.buffer("kept")));
+    await(network.publish("wages", Buffer.buffer("confidential")));
+    JsonObject file = ask(ADMIN, "POST /api/v1/files?topic=wages&name=list", "'confidential':1")
+        .json()
+        .getJsonObject("reference");
+    String content = "&seconds=1&hash=" + file.getString("hash") + "&size=" + file.getLong("size")
+        + "&author=" + file.getString("author");
+    assertThat(ask(ADMIN, "GET /api/v1/files/content?topic=wages" + content, "").text())
+        .contains("confidential");
+    // A reference on the thief's own topic names the other topic's content.
+    http.ask(
+        HttpMethod.POST,
+        "/api/v1/publish",
+        Map.of("Authorization", "Bearer " + token, "Content-Type", HttpResponder.JSON),
+        JsonObject.of("topic", "a", "text", file.encode()).encode());
+
+    for (String route : List.of("publish", "flush", "request", "readers/retry")) {
+      assertThat(ask(token, "POST /api/v1/" + route, "'do':'purge','topic':'a','seconds':1")
+              .status())
+          .as(route)
+          .isGreaterThanOrEqualTo(400);
+    }
+    for (String path : List.of(
+        "files/content?topic=a" + content,
+        "files/content?topic=a&topic=wages" + content,
+        "files/content?topic=wages&topic=a" + content,
+        "files/content?topic=a;topic=wages" + content,
+        "topics/wages/messages?topic=a",
+        "topics/%77ages/messages",
+        "messages?pattern=a*",
+        "topics/a/messages/../../../tokens",
+        "topics/%2e%2e/tokens",
+        "files/..%2Ftokens",
+        "/tokens",
+        "files;/../config")) {
+      Http.Answer answer = ask(token, "GET /api/v1/" + path, "");
+      assertThat(answer.status()).as("%s: %s", path, answer.text()).isGreaterThanOrEqualTo(400);
+      assertThat(answer.text()).as(path).doesNotContain("confidential");
+    }
+    assertThat(call(connect(token), "'do':'read','topic':'a'").encode()).contains("kept");
+  }
+
+  @Test
   void anExpiryClosesSocketsAndFreesTheName() {
     BridgeClient client = connect(create("job", "'read':'a','expires':'1h'"));
     await(admin.tick(Instant.now().plus(Duration.ofHours(2))));
