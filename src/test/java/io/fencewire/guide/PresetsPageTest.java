@@ -231,6 +231,21 @@ class PresetsPageTest {
   }
 
   @Test
+  void aFullNodeWithoutTheRoleIsNoHub() {
+    startNetwork(true);
+    Node office = start(member(Preset.PEER, "office"));
+    Node device = start(member(Preset.DEVICE, "anna").setBootstrap(office.address()));
+    await(office.network().publish("hello", LARGE, new PublishOptions()));
+    await(device.network().publish("hello", LARGE, new PublishOptions()));
+    await(hub.close());
+    fill(device, ORDERS);
+
+    await(device.network().flush(new PublishOptions().setReplicas(office.identity())));
+
+    assertThat(fill(device, ORDERS)).hasSizeLessThan(5);
+  }
+
+  @Test
   void inAnOpenNetworkOnlyAConfiguredHubCounts() {
     Node device = start(options(Preset.DEVICE, "device").setBootstrap(address));
     Node stranger = start(options(Preset.PEER, "stranger").set("storage.retainAll", true));
