@@ -77,5 +77,5 @@ spec:
     - metadata: { name: data }
       spec:
         accessModes: [ReadWriteOnce]
-        # 1.5 times storage.maxBytes: index files and tables come on top of the messages.
+        # 1.5 times storage.maxBytes: index files and tables come on top of the messages. Plus files.maxBytes.
         resources: { requests: { storage: 16Gi } }

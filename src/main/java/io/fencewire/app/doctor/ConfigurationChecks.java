@@ -13,17 +13,21 @@ import static io.fencewire.app.doctor.FindingKind.NO_PRESET;
 import static io.fencewire.app.doctor.FindingKind.NO_STORAGE;
 import static io.fencewire.app.doctor.FindingKind.OPEN_NETWORK;
 import static io.fencewire.app.doctor.FindingKind.PLAIN_TRANSPORT;
+import static io.fencewire.app.doctor.FindingKind.RULE_BYPASSES_OUTBOX;
+import static io.fencewire.app.doctor.FindingKind.RULE_IGNORES_GROUP;
 import static io.fencewire.app.doctor.FindingKind.SHORT_RETENTION;
 import static io.fencewire.app.doctor.FindingKind.UNLIMITED_ATTEMPTS;
 import static io.fencewire.app.doctor.FindingKind.UNSAFE_SETTING;
 
 import io.fencewire.options.AdminOptions;
+import io.fencewire.options.GroupSpec;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.Transport;
-import io.vertx.core.json.JsonArray;
-import io.vertx.core.json.JsonObject;
+import io.fencewire.protocol.wire.TopicSelector;
+import io.fencewire.storage.journal.Backpressure;
+import io.fencewire.storage.journal.RetentionRule;
 import java.time.Duration;
 
 /** The checks that need only a node's settings. They do no I/O. */
@@ -117,17 +121,43 @@ final class ConfigurationChecks {
         "All messages expire after " + node.settings().text("storage.maxAge")
             + ", even if they are unread or have no copy.",
         "Set storage.maxAge to more than the longest outage, such as 30d. The unit M means minutes, not months.");
-    for (Object each : new JsonArray(node.settings().text("gossip.retention"))) {
-      JsonObject rule = (JsonObject) each;
+    for (RetentionRule rule : node.options().journal().rules().retention()) {
+      Backpressure backpressure = rule.backpressure();
       outcome.addIf(
           !node.isDevice()
-              && "refuse".equals(rule.getValue("whenFull"))
-              && !rule.containsKey("keepPerAuthor"),
+              && backpressure != null
+              && backpressure.authorBytes() == Backpressure.NO_SHARE,
           NO_AUTHOR_LIMIT,
-          "One author whose messages keep failing can fill the rule for '" + rule.getValue("topic")
+          "One author whose messages keep failing can fill the rule for '" + rule.topic()
               + "', which then refuses all authors.",
           "Add keepPerAuthor to the rule, with a part of its size.");
+      outcome.addIf(
+          backpressure == null && node.options().journal().rules().hasOutbox(),
+          RULE_BYPASSES_OUTBOX,
+          "The rule for '" + rule.topic()
+              + "' wins over the outbox, so it may evict this node's messages before a hub has them.",
+          "If this node publishes there and must lose nothing, remove the rule.");
+      node.options()
+          .groups()
+          .forEach(group -> outcome.addIf(
+              ignores(rule, group),
+              RULE_IGNORES_GROUP,
+              "The rule for '" + rule.topic() + "' may evict messages that group '" + group.name()
+                  + "' has not handled.",
+              "Give the rule \"whenFull\": \"refuse\", and add {\"name\": \"" + group.name()
+                  + "\"} to its list \"readers\"."));
     }
+  }
+
+  /** Whether a rule applies to topics of a group, and does not wait for it. */
+  private static boolean ignores(RetentionRule rule, GroupSpec group) {
+    Backpressure backpressure = rule.backpressure();
+    TopicSelector topics =
+        TopicSelector.of(TopicSelector.MARK + rule.topic().replace("\\", "\\\\"));
+    return topics.overlaps(TopicSelector.of(group.selector()))
+        && (backpressure == null
+            || backpressure.readers().stream()
+                .noneMatch(reader -> reader.name().equals(group.name())));
   }
 
   static CheckOutcome access(ConfigurationFacts node, boolean isMember) {

@@ -22,6 +22,10 @@ public enum FindingKind {
   UNLIMITED_ATTEMPTS(Severity.NOTE),
   /** One author can fill a refusing rule. */
   NO_AUTHOR_LIMIT(Severity.NOTE),
+  /** An evicting rule takes its topics out of the outbox. */
+  RULE_BYPASSES_OUTBOX(Severity.NOTE),
+  /** A rule may evict messages that a group has not handled. */
+  RULE_IGNORES_GROUP(Severity.WARNING),
   /** A node with a token for metrics has the default name. */
   DEFAULT_NAME(Severity.NOTE),
   /** A clustered event bus may run without mutual TLS. */

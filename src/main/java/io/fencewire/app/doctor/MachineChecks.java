@@ -48,9 +48,10 @@ public final class MachineChecks {
 
   /** {@code capacity} is the free space of the file system, plus what the node has stored there. */
   static CheckOutcome disk(JournalOptions storage, String fileSystem, long capacity) {
-    long needed = storage.keepBytes() + storage.fileBytes();
-    // The suggestion leaves a tenth for indexes, tables and other programs.
-    long forFiles = (capacity / 10 * 9 - storage.keepBytes()) / MIB;
+    // Indexes, tables and open segments take up to half as much as the messages.
+    long forMessages = storage.keepBytes() + storage.keepBytes() / 2;
+    long needed = forMessages + storage.fileBytes();
+    long forFiles = (capacity / 10 * 9 - forMessages) / MIB;
     return new CheckOutcome("disk")
         .addIf(
             Set.of("tmpfs", "ramfs").contains(fileSystem),
@@ -60,8 +61,9 @@ public final class MachineChecks {
         .addIf(
             needed > capacity,
             DISK_TOO_SMALL,
-            "storage.maxBytes and files.maxBytes allow " + needed / MIB + " MiB, but the disk of "
-                + storage.folder() + " has room for " + capacity / MIB + " MiB.",
+            "With its indexes, storage.maxBytes and files.maxBytes need up to " + needed / MIB
+                + " MiB, but the disk of " + storage.folder() + " has room for " + capacity / MIB
+                + " MiB.",
             "Add " + ((needed - capacity) / MIB + 1) + " MiB to the disk, or "
                 + (forFiles > 0 ? "set files.maxBytes to " + forFiles + "MiB" : "lower both limits")
                 + ". A lower limit deletes what exceeds it.");

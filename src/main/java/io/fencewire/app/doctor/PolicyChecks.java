@@ -82,7 +82,8 @@ final class PolicyChecks {
     long listed = hubCount(policy, role);
     List<String> commands = new ArrayList<>();
     if (policy.content().roles().stream().noneMatch(one -> one.name().equals(role))) {
-      commands.add("fencewire role set " + role + (policy.format() == 1 ? "" : " --read '*'"));
+      commands.add("fencewire role set " + role + (policy.format() == 1 ? "" : " --read '*'")
+          + " --handle fencewire.presence --request fencewire.presence");
     }
     commands.add("fencewire member role " + (hub == null ? "MEMBER" : hub.name()) + " " + role);
     String freeName = IntStream.iterate(2, number -> number + 1)

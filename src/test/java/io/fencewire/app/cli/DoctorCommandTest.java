@@ -56,6 +56,8 @@ class DoctorCommandTest {
         "unlimited-attempts | 'groups':[{'name':'g','topic':'a'}]",
         "group-no-standby | 'groups':[{'name':'g','topic':'a'}]",
         "no-author-limit | 'gossip':{'retention':[{'topic':'a','keep':'9MiB','whenFull':'refuse','readers':[]}]}",
+        "rule-bypasses-outbox | 'preset':'device','gossip':{'retention':[{'topic':'a','keep':'9MiB'}]}",
+        "rule-ignores-group | 'groups':[{'name':'g','topic':'*/b'}],'gossip':{'retention':[{'topic':'a*','keep':'9MiB'}]}",
         "default-name | 'admin':{'metricsTokenFile':'m'}",
         "insecure-cluster | 'cluster':{'insecure':true}",
         "admin-no-token | 'admin':{'enabled':true}",

@@ -23,9 +23,9 @@ class MachineChecksTest {
   @Test
   void theSuggestedQuotaFitsTheDisk() {
     assertThat(text(MachineChecks.disk(JournalOptions.NONE, "ext4", 2_000 * MIB)))
-        .contains("disk-too-small", "files.maxBytes to 776MiB");
+        .contains("disk-too-small", "files.maxBytes to 264MiB");
     assertThat(text(
-            MachineChecks.disk(JournalOptions.NONE.withFileBytes(776 * MIB), "ext4", 2_000 * MIB)))
+            MachineChecks.disk(JournalOptions.NONE.withFileBytes(264 * MIB), "ext4", 2_000 * MIB)))
         .contains("passed");
     assertThat(text(MachineChecks.disk(JournalOptions.NONE, "tmpfs", 9_000 * MIB)))
         .contains("disk-volatile");
