@@ -23,7 +23,7 @@ import java.util.function.Consumer;
 
 /** A node's membership in a private network. Listeners may be added before the node starts. */
 public final class Membership {
-  /** A listener remembers the void messages of this many logs, so that it gets each id once. */
+  /** A listener remembers the revoked messages of this many logs, so that it gets each id once. */
   private static final int LOGS_MAX = 65_536;
 
   /** A listener gets this many ids in one event-loop task. */
@@ -51,13 +51,16 @@ public final class Membership {
     return state == null ? MemberStatus.UNKNOWN : state.status();
   }
 
-  /** That of a peer, a pinned node, or the author of a recent message that did not come through a group. */
+  /**
+   * The name, role and state of another node: a peer, a pinned node, or the author of a message that a subscriber, a reader
+   * or a group's instance has recently received here. For any other node it is {@link MemberStatus#UNKNOWN}.
+   */
   public MemberStatus status(PeerId node) {
     ArgumentCheck.given(node, "node");
     PolicyState state = bus.policy();
     return state == null
         ? MemberStatus.UNKNOWN
-        : state.current().member(node, state.issuerOf(node));
+        : state.current().member(node, state.namingIssuerOf(node));
   }
 
   /** Adds a listener for this node's {@link #status}, once it is known, and for each change. */
@@ -89,7 +92,7 @@ public final class Membership {
   }
 
   /**
-   * Adds a listener for messages that this node had accepted, and that a new policy has made void.
+   * Adds a listener for messages that this node had accepted, and that a new policy has revoked.
    * It gets those that memory, the disk or an open table held at that moment. They may or may not
    * have been delivered. After a restart, only {@link #repeatInvalidated} repeats them.
    *
@@ -112,7 +115,7 @@ public final class Membership {
   }
 
   /**
-   * Sends the {@link #onInvalidated} listeners the void messages that this JVM's directory and tables
+   * Sends the {@link #onInvalidated} listeners the revoked messages that this JVM's directory and tables
    * still have, and those of the groups that this node consumes. Call it after each start, so that a crash loses no notice.
    *
    * @return fails if the node does not run in this JVM, or lacks its policy or a manifest

@@ -36,6 +36,7 @@ public final class PolicyState {
   private final Map<PeerId, MemberNode> nodes = new BoundedMap<>(NODES_MAX);
   private final Map<PeerId, PeerId> owners = new BoundedMap<>(OWNERS_MAX);
   private final Map<PeerId, NodeProfile> profiles = new BoundedMap<>(NODES_MAX, true);
+  private final Map<PeerId, PeerId> authors = new BoundedMap<>(NODES_MAX, true);
   private final HubDirectory hubs = new HubDirectory(this::current);
   private final List<Runnable> listeners = new ArrayList<>();
   private volatile Authorizer current = Authorizer.JOINING;
@@ -361,5 +362,25 @@ public final class PolicyState {
     }
     MemberNode hub = hubs.find(node);
     return hub == null ? null : hub.certificate().issuer();
+  }
+
+  /**
+   * Remembers the invitation key of a message's author, as the disk or a group's hub has named it. Its certificate was not
+   * verified in this run, so the key gives the author a name, and never a right.
+   */
+  public void addAuthor(PeerId author, @Nullable PeerId issuer) {
+    if (issuer != null) {
+      synchronized (authors) {
+        authors.put(author, issuer);
+      }
+    }
+  }
+
+  /** The invitation key that gives a node its name: that of {@link #issuerOf}, or else that of {@link #addAuthor}. */
+  public @Nullable PeerId namingIssuerOf(PeerId node) {
+    PeerId verified = issuerOf(node);
+    synchronized (authors) {
+      return verified != null ? verified : authors.get(node);
+    }
   }
 }

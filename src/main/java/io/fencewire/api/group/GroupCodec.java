@@ -7,6 +7,7 @@ import io.fencewire.api.client.LogText;
 import io.fencewire.api.reader.DispatchPolicy;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
@@ -32,7 +33,9 @@ import io.vertx.core.buffer.Buffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** The bytes of a {@link GroupMessage}, and of the calls in a session's chunks. */
@@ -44,8 +47,12 @@ final class GroupCodec {
 
   private GroupCodec() {}
 
-  /** The messages for one call of a handler. */
-  record GroupCall(long id, List<Message<Buffer>> messages) {}
+  /**
+   * The messages for one call of a handler.
+   *
+   * @param issuers the invitation keys of the authors, by which the instance finds their names in its policy
+   */
+  record GroupCall(long id, List<Message<Buffer>> messages, Map<PeerId, PeerId> issuers) {}
 
   static Bytes encode(GroupMessage message) {
     ByteWriter out = new ByteWriter(64);
@@ -186,6 +193,8 @@ final class GroupCodec {
           .u32(message.body().length())
           .bytes(message.body().getBytes());
     }
+    // Release 4 ignores what follows the messages.
+    call.issuers.forEach((author, issuer) -> out.bytes(author.toBytes()).bytes(issuer.toBytes()));
     return Bytes.wrap(out.u32At(0, out.size() - Integer.BYTES).toArray());
   }
 
@@ -252,7 +261,12 @@ final class GroupCodec {
           Instant.ofEpochMilli(in.u64("time")),
           Buffer.buffer(in.array(in.u32("length"), "body"))));
     }
-    return new GroupCall(id, messages);
+    Map<PeerId, PeerId> issuers = new LinkedHashMap<>();
+    while (in.remaining() > 0) {
+      issuers.put(
+          PeerId.of(in.array(PeerId.SIZE, "author")), PeerId.of(in.array(PeerId.SIZE, "issuer")));
+    }
+    return new GroupCall(id, messages, issuers);
   }
 
   private static void writeText(ByteWriter out, String text) {

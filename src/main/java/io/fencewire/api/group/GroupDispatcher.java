@@ -305,6 +305,25 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
     return member == null ? null : member.limit;
   }
 
+  /** The invitation keys of the authors that the policy does not list by their own keys. */
+  private Map<PeerId, PeerId> issuersOf(List<Message<Buffer>> messages) {
+    Map<PeerId, PeerId> issuers = new LinkedHashMap<>();
+    PolicyState state = bus.policy();
+    if (state != null) {
+      for (Message<Buffer> message : messages) {
+        PeerId author = message.id().log().author();
+        PeerId issuer =
+            issuers.containsKey(author) || state.current().member(author, null).isActive()
+                ? null
+                : state.namingIssuerOf(author);
+        if (issuer != null) {
+          issuers.put(author, issuer);
+        }
+      }
+    }
+    return issuers;
+  }
+
   private Future<Void> call(List<Message<Buffer>> messages) {
     applyPolicy();
     Seat member = isDelivering() ? roster.choose(messages.size(), now()) : null;
@@ -316,7 +335,7 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
     roster.assign(
         member,
         messages.size(),
-        id -> GroupCodec.encodeCall(new GroupCodec.GroupCall(id, messages)),
+        id -> GroupCodec.encodeCall(new GroupCodec.GroupCall(id, messages, issuersOf(messages))),
         result -> {
           done.complete(null, problem(member, messages, result));
           job.end();

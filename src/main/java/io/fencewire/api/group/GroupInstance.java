@@ -19,7 +19,9 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
+import io.fencewire.common.OutageTimer;
 import io.fencewire.peer.Failure;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.GroupMessage;
 import io.fencewire.protocol.wire.GroupMessage.CallEnd;
 import io.fencewire.protocol.wire.GroupMessage.CallResult;
@@ -270,7 +272,11 @@ public final class GroupInstance<T> implements Subscription {
         List<GroupCall> arrived = new ArrayList<>();
         open.partial =
             GroupCodec.decodeCalls(open.partial, chunk.bytes(), arrived, revocations::received);
+        PolicyState policy = bus.policy();
         for (GroupCall content : arrived) {
+          if (policy != null) {
+            content.issuers().forEach(policy::addAuthor);
+          }
           add(new HandlerCall(open, content, now()));
         }
         unconfirmed.forEach(call -> bus.run(application, () -> run(call)));

@@ -359,8 +359,12 @@ public final class MessageSubscription<T> {
   /** Decodes only on delivery, so that a queued message takes no more memory than its bytes. */
   private void deliver(QueuedMessage next) {
     feed.took(next.bytes());
+    Batch from = next.source();
+    if (policy != null && from != null && (source == null || !source.log().equals(from.log()))) {
+      policy.addAuthor(from.log().author(), from.issuer());
+    }
     batch = next.batch();
-    source = next.source();
+    source = from;
     publishedAt = next.publishedAt();
     if (reader != null) {
       reader.accept(new Message<>(next.name(), next.topic(), next.time(), next.body()));

@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -63,7 +64,10 @@ class GroupCodecFuzzTest {
                 Instant.ofEpochMilli(random.nextLong()),
                 Buffer.buffer("x".repeat(random.nextInt(9)))))
             .limit(1 + random.nextInt(5))
-            .toList());
+            .toList(),
+        random.nextBoolean()
+            ? Map.of()
+            : Map.of(PeerId.of(new byte[PeerId.SIZE]), PeerId.parse("ab".repeat(PeerId.SIZE))));
   }
 
   private static Bytes damage(Bytes bytes, Random random) {

@@ -30,6 +30,7 @@ import io.vertx.core.json.JsonObject;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
@@ -108,7 +109,7 @@ class GroupStrangerTest {
     // It poses as a hub, and pushes a call.
     List<String> seen = new CopyOnWriteArrayList<>();
     Chunk forged = new Chunk(GroupCodec.encodeCall(new GroupCodec.GroupCall(
-        1, List.of(new Message<>(id, "orders", Instant.EPOCH, Buffer.buffer("gold"))))));
+        1, List.of(new Message<>(id, "orders", Instant.EPOCH, Buffer.buffer("gold"))), Map.of())));
     await(stranger.network().handle(GroupMessage.TOPIC, request -> {
       seen.add("the stranger was asked");
       return Future.succeededFuture(bytes(forged));
