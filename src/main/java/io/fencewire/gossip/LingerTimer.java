@@ -13,6 +13,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Delays a stop until a peer has received what was published here, for {@code gossip.linger} at most. */
 final class LingerTimer {
@@ -131,15 +132,18 @@ final class LingerTimer {
       }
       return;
     }
+    // A sole hub, or the last peer of a LAN, is itself the place where its messages are stored.
+    Level level = hasFolder && options.carry() == GossipOptions.Carry.ALL ? Level.INFO : Level.WARN;
     List<String> logs = gossip.replication().copies().unreceived();
     for (int from = 0; from < logs.size(); from += LOGS_PER_LINE) {
-      LOG.warn(
-          "{}: closing, and no other node has acknowledged messages {}. {}",
-          node,
-          String.join("; ", logs.subList(from, Math.min(logs.size(), from + LOGS_PER_LINE))),
-          hasFolder
-              ? "Those in storage.directory are replicated after the next start"
-              : "They may be lost");
+      LOG.atLevel(level)
+          .log(
+              "{}: closing, and no other node has acknowledged messages {}. {}",
+              node,
+              String.join("; ", logs.subList(from, Math.min(logs.size(), from + LOGS_PER_LINE))),
+              hasFolder
+                  ? "Those in storage.directory are replicated after the next start"
+                  : "They may be lost");
     }
   }
 }

@@ -185,6 +185,17 @@ final class LanPeerTable {
     return NoPeerReporter.describeLan(size(now), hasHeardOtherNetwork, lastFailure);
   }
 
+  /** Whether the last dial of an announced node has failed. */
+  boolean hasFailedDial() {
+    return !lastFailure.isEmpty();
+  }
+
+  /** Whether beacons announce a gateway at this address. */
+  boolean hasGatewayAt(DialTarget address) {
+    Entry entry = address instanceof ListenAddress listener ? entries.get(listener) : null;
+    return entry != null && entry.peer.kind() == LanPeer.Kind.GATEWAY;
+  }
+
   private boolean isUsable(Entry entry, long now) {
     return entry.isVerified
         || (entry.failures < FAILURES_MAX

@@ -1,5 +1,6 @@
 package io.fencewire.refresh;
 
+import io.fencewire.common.OutageTimer;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
 import java.util.LinkedHashMap;
@@ -11,6 +12,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Explains why a node has no peer, once per outage. Otherwise a node whose dials all fail would
  * look like one that no peer has found yet.
+ *
+ * <p>Being alone is not always trouble: a new hub waits to be dialled, some node is the first on its LAN, and peers restart.
+ * Those cases get an explanation, but no warning.
  */
 final class NoPeerReporter {
   /** A node should have a peer this long after its first chance to dial, or its last peer. */
@@ -24,16 +28,63 @@ final class NoPeerReporter {
   private boolean hadPeers;
   private long start;
   private boolean told;
+  private boolean hasWarned;
+  private boolean isBootstrap;
+  private boolean isPrivate;
+  private boolean hasLostPeer;
+  private boolean hasUnreachablePeer;
+  private boolean hasFault;
 
-  /** A dial has failed. */
-  void failed(DialTarget address, CloseReason reason, String detail) {
-    if (!told && (failures.containsKey(address) || failures.size() < TOLD_MAX)) {
-      failures.put(address, address + ": " + cause(reason, detail));
+  /** A line for the log. */
+  record Explanation(String text, boolean isWarning) {}
+
+  /**
+   * A dial has failed.
+   *
+   * @param isRequired whether a node should always run there, as a hub does
+   */
+  void failed(DialTarget address, CloseReason reason, String detail, boolean isRequired) {
+    if (reason == CloseReason.SELF_CONNECTION) {
+      isBootstrap = true;
+    } else {
+      hasUnreachablePeer = true;
+      hasFault |= isRequired || !isAbsence(reason);
+    }
+    if (failures.containsKey(address) || failures.size() < TOLD_MAX) {
+      failures.put(address, address + ": " + cause(reason, detail) + transportHint(reason));
     }
   }
 
+  /** The network is private, so all its nodes use TLS. */
+  void setPrivate() {
+    isPrivate = true;
+  }
+
+  /** A node that has had a peer uses the right transport. */
+  private String transportHint(CloseReason reason) {
+    return switch (reason) {
+      case SOCKET_CLOSED, SOCKET_FAILED, TLS_FAILED ->
+        isPrivate || hadPeers ? "" : ", or use another listen.transport";
+      default -> "";
+    };
+  }
+
+  private static boolean isAbsence(CloseReason reason) {
+    return switch (reason) {
+      case DIAL_FAILED, DIAL_TIMEOUT, SHUTDOWN -> true;
+      default -> false;
+    };
+  }
+
+  /** A connection has ended. A peer that stops cleanly says so. */
+  void ended(CloseReason reason) {
+    hasLostPeer = reason != CloseReason.SHUTDOWN;
+  }
+
   /** Sets what LAN discovery has found, as {@link #describeLan} says it. */
-  void lanSearched(String result) {
+  void lanSearched(String result, boolean hasFailedDial) {
+    // The beacon of a peer that has stopped is remembered for a while.
+    hasFault |= hasFailedDial && !hadPeers;
     onLan = result;
   }
 
@@ -62,12 +113,13 @@ final class NoPeerReporter {
   }
 
   /**
-   * The warning to log now; usually null. The first call marks when the node could dial.
+   * What to log now; usually null. The first call marks when the node could dial.
    *
    * @param peers how many there are
+   * @param needsPeer whether this node can't work alone, as a device or a node that no member has admitted yet
    */
   @Nullable
-  String explain(int peers, long now) {
+  Explanation explain(int peers, boolean needsPeer, long now) {
     if (!begun || peers > 0) {
       begun = true;
       start = now;
@@ -75,14 +127,34 @@ final class NoPeerReporter {
     if (peers > 0) {
       hadPeers = true;
       told = false;
+      hasWarned = false;
+      hasUnreachablePeer = false;
+      hasFault = false;
       failures.clear();
     }
     // A node that dials no peer, and whose inbound peers have left, is healthy.
     boolean isWell = peers > 0 || (hadPeers && failures.isEmpty());
-    if (told || isWell || now - start < TIMEOUT_NANOS) {
+    if (isWell || now - start < TIMEOUT_NANOS) {
+      return null;
+    }
+    // Two hubs that name each other don't start at the same moment.
+    boolean awaitsStart =
+        (hadPeers || isBootstrap) && (now - start) / 1_000_000 < OutageTimer.RESTART_MILLIS;
+    boolean isWarning = !awaitsStart && (needsPeer || isTrouble());
+    if (isWarning ? hasWarned : told) {
       return null;
     }
     told = true;
+    hasWarned |= isWarning;
+    return new Explanation(describe(), isWarning);
+  }
+
+  private boolean isTrouble() {
+    boolean isFoundByOthers = isBootstrap || searchesLan();
+    return hasFault || (hasUnreachablePeer && (hasLostPeer || !isFoundByOthers));
+  }
+
+  private String describe() {
     if (failures.isEmpty() && onLan.isEmpty()) {
       return "no peer yet, and no address to dial: set one in peers.bootstrap, or let others dial"
           + " this node";
@@ -106,8 +178,7 @@ final class NoPeerReporter {
         "connected, but the handshake timed out; the peer may be overloaded or not a"
             + " node, or the path drops large packets: try a smaller MTU";
       case SOCKET_CLOSED, SOCKET_FAILED, TLS_FAILED ->
-        "connected, but the handshake failed; the peer may use another"
-            + " listen.transport, or not be a node";
+        "connected, but the handshake failed; the peer may be restarting, overloaded or not a node";
       case DIAL_TIMEOUT ->
         "connect timed out; "
             + (detail.isEmpty() || detail.endsWith(reason.name())

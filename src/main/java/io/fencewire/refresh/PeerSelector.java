@@ -124,7 +124,7 @@ final class PeerSelector {
     this.cooldownNanos = Math.min(COOLDOWN_NANOS, 2 * options.interval().toNanos());
     this.peers = new ConnectedPeers(options.prefersGateway());
     this.gateways = new GatewaySelector(peers, id -> configuredPeers().contains(id));
-    this.uplinkReporter = new UplinkReporter(options, peers, gateways);
+    this.uplinkReporter = new UplinkReporter(options, peers, gateways, lan);
     this.rules = new AddressRules(options);
     this.backoff = new DialBackoff(random);
     this.exchange = new AddressExchange(book, rules, peers, random);
@@ -190,6 +190,7 @@ final class PeerSelector {
   /** The network has a policy, or a new one. Any refusal may end with the next version. */
   void policyChanged() {
     isPrivate = true;
+    noPeerReporter.setPrivate();
     backoff.retryNotAdmitted();
   }
 
@@ -254,16 +255,16 @@ final class PeerSelector {
   }
 
   /** Why the node has no peer, if it is time to say so; null most of the time. */
-  @Nullable
-  String explainNoPeer(long now) {
+  NoPeerReporter.@Nullable Explanation explainNoPeer(boolean isAdmitted, long now) {
     return options.dialled() == 0 && !noPeerReporter.searchesLan()
         ? null
-        : noPeerReporter.explain(peers.size(), now);
+        : noPeerReporter.explain(
+            peers.size(), !isAdmitted || isLanEdge() || options.prefersGateway(), now);
   }
 
   /** Sets why LAN discovery has brought no peer, for {@link #explainNoPeer}. */
   void lanSearched(String result) {
-    noPeerReporter.lanSearched(result);
+    noPeerReporter.lanSearched(result, lan.hasFailedDial());
   }
 
   boolean isEdge() {
@@ -741,9 +742,16 @@ final class PeerSelector {
       dials.refused(now);
     }
     bootstrapTracker.ended(address, answer.refusal(), now);
-    noPeerReporter.failed(address, answer.refusal(), answer.detail());
+    noPeerReporter.failed(address, answer.refusal(), answer.detail(), isRequired(address));
     uplinkReporter.failed(address, answer.refusal(), answer.detail());
     refused(address, answer.refusal(), now);
+  }
+
+  /** Every invitation has an address. On a LAN without hubs that is any peer's, which may be switched off. */
+  private boolean isRequired(DialTarget address) {
+    return isTrustedAddress(address)
+        || options.bootstrap().contains(address)
+        || (configured.contains(address) && (!roleHubs.isEmpty() || !noPeerReporter.searchesLan()));
   }
 
   private void refused(DialTarget address, CloseReason refusal, long now) {
@@ -776,6 +784,7 @@ final class PeerSelector {
     if (peer == null) {
       return;
     }
+    noPeerReporter.ended(reason);
     // We never rotate a trusted peer away: it did that, and has a slot for an inbound peer.
     // A device that has left a hub for its gateway may need it again at any time.
     boolean wanted = reason == CloseReason.ROTATION && (isTrusted(peer) || gateways.usesGateway());

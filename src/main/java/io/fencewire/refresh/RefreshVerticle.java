@@ -51,6 +51,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * The refresh role. On every tick it collects the connections of all servers, gives them to {@link
@@ -493,9 +494,11 @@ public final class RefreshVerticle extends VerticleBase {
   }
 
   private void explainNoPeer() {
-    String why = selector.explainNoPeer(nanoTime.getAsLong());
+    PolicyState policy = bus.policy();
+    NoPeerReporter.Explanation why =
+        selector.explainNoPeer(policy == null || policy.status().isActive(), nanoTime.getAsLong());
     if (why != null) {
-      LOG.warn("{}: {}", node, why);
+      LOG.atLevel(why.isWarning() ? Level.WARN : Level.INFO).log("{}: {}", node, why.text());
     }
     String problem = selector.explainUplink(nanoTime.getAsLong());
     if (problem != null) {

@@ -2,6 +2,7 @@ package io.fencewire.refresh;
 
 import io.fencewire.bus.message.RoleAnswer.UplinkAnswer;
 import io.fencewire.common.BoundedMap;
+import io.fencewire.common.OutageTimer;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.refresh.ConnectedPeers.Peer;
@@ -16,10 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Says how a node reaches its network, and what has failed. It serves health, metrics and the log. */
 final class UplinkReporter {
-  /** A problem is logged when it has lasted this long, and again after the second time. */
-  private static final long WARNING_NANOS = 10_000_000_000L;
+  /** A node that has never had an uplink warns this early, because its configuration may be wrong. */
+  private static final long FIRST_WARNING_MILLIS = 10_000;
 
-  private static final long REPEAT_NANOS = 600_000_000_000L;
   private static final int FAILURES_MAX = 8;
 
   /** More discovered gateways than these add no redundancy that would be missed. */
@@ -28,15 +28,18 @@ final class UplinkReporter {
   private final RefreshOptions options;
   private final ConnectedPeers peers;
   private final GatewaySelector gateways;
+  private final LanPeerTable lan;
+  private final OutageTimer outage = new OutageTimer();
   private final Map<DialTarget, String> failures = new BoundedMap<>(FAILURES_MAX);
   private final Set<DialTarget> metGateways =
       Collections.newSetFromMap(new BoundedMap<>(FAILURES_MAX));
   private UplinkAnswer status = new UplinkAnswer("none", false, 0, 0, "");
-  private int mostGateways = 1; // also if the only one was dead when this device started
-  private String summary = "";
-  private long warningAt;
+  private int mostGateways;
+  private boolean hadUplink;
 
-  UplinkReporter(RefreshOptions options, ConnectedPeers peers, GatewaySelector gateways) {
+  UplinkReporter(
+      RefreshOptions options, ConnectedPeers peers, GatewaySelector gateways, LanPeerTable lan) {
+    this.lan = lan;
     this.options = options;
     this.peers = peers;
     this.gateways = gateways;
@@ -69,10 +72,12 @@ final class UplinkReporter {
             .count();
     String via = via(responsive, isHub, usable);
     mostGateways = Math.max(mostGateways, Math.min(DISCOVERED_MAX, gateways.lastingCount(now)));
-    int lost = options.prefersGateway() && !gateways.isStarting()
-        ? Math.max(0, Math.max(configuredGateways, mostGateways) - usable)
-        : 0;
-    boolean isFallback = options.prefersGateway() && via.equals("hubs");
+    // A site need not have a gateway, so a device misses only those of which it knows.
+    int expected =
+        Math.max(Math.max(configuredGateways, mostGateways), seesFaultyGateway() ? 1 : 0);
+    int lost =
+        options.prefersGateway() && !gateways.isStarting() ? Math.max(0, expected - usable) : 0;
+    boolean isFallback = options.prefersGateway() && via.equals("hubs") && expected + usable > 0;
     if (!via.equals(status.via()) && !via.equals("none")) {
       failures.keySet().retainAll(metGateways); // the others may not be dialled again
     }
@@ -94,22 +99,31 @@ final class UplinkReporter {
           : causes.isEmpty() ? "" : "this node has no peer";
     } else if (isFallback) {
       next = "this device uses the hubs in place of a gateway";
-      causes = causes.isEmpty() && usable == 0
-          ? "it knows no gateway; name one in peers.trusted, or set discovery.lan"
-          : causes;
+
     } else {
       next = lost == 0
           ? ""
           : "this device has lost " + lost + " of its " + (usable + lost) + " gateways";
     }
-    warningAt = next.equals(summary) ? warningAt : now + WARNING_NANOS;
-    summary = next;
+    boolean hasUplink = !via.equals("none");
+    if (next.isEmpty() || hasUplink == status.via().equals("none")) {
+      outage.end(); // the loss of the last uplink is another outage than that of one gateway
+    }
+    hadUplink |= hasUplink;
+    if (!next.isEmpty()) {
+      outage.begin(now / 1_000_000, hadUplink ? OutageTimer.RESTART_MILLIS : FIRST_WARNING_MILLIS);
+    }
     status = new UplinkAnswer(
         via,
         isFallback,
         usable,
         lost,
         next.isEmpty() || causes.isEmpty() ? next : next + ". " + causes);
+  }
+
+  private boolean seesFaultyGateway() {
+    return failures.keySet().stream().anyMatch(lan::hasGatewayAt)
+        || gateways.gateways().stream().anyMatch(one -> !gateways.faultOf(one).isEmpty());
   }
 
   private String via(List<Peer> responsive, Predicate<Peer> isHub, int usable) {
@@ -145,10 +159,8 @@ final class UplinkReporter {
   /** The warning to log now; usually null. {@link NoPeerReporter} speaks for a node without any peer. */
   @Nullable
   String warning(long now) {
-    if (summary.isEmpty() || !peers.isEdge() || peers.size() == 0 || now - warningAt < 0) {
-      return null;
-    }
-    warningAt = now + REPEAT_NANOS;
-    return status.problem();
+    return peers.isEdge() && peers.size() > 0 && outage.takeWarning(now / 1_000_000)
+        ? status.problem()
+        : null;
   }
 }

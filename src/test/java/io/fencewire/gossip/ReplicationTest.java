@@ -973,6 +973,19 @@ class ReplicationTest {
   }
 
   @Test
+  void laterWaitsWithTheSameReasonAreNotLogged() {
+    store(author, 3, "");
+    author.sync.answers = (request, reply) -> reply instanceof PullReply ? null : reply;
+    connect(author, shop);
+    shop.subscribe(TOPIC, true);
+    world.run(5_000);
+    shop.subscribe(TOPIC, true);
+    world.run(15_000);
+
+    assertThat(shop.sync.waits).hasSize(1);
+  }
+
+  @Test
   void aBusyAuthorDoesNotHideAStalledOne() {
     store(author, 3, "");
     author.sync.answers = (request, reply) -> reply instanceof PullReply ? null : reply;

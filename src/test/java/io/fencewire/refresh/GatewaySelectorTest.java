@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.bus.message.DirectMessage.CloseDeadCircuits;
 import io.fencewire.bus.message.DirectMessage.Reached;
 import io.fencewire.bus.message.LanPeer;
+import io.fencewire.bus.message.RoleAnswer.UplinkAnswer;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
@@ -151,11 +152,38 @@ class GatewaySelectorTest {
   }
 
   @Test
-  void aDeviceThatStartsWithoutAGatewayLacksOne() {
+  void aDeviceAtASiteWithoutAGatewayIsHealthyAndSoonAtItsHub() {
     stage = device(List.of(HUB), List.of());
-    run(15);
+    stage.refresh.setLanKind(LanPeer.Kind.EDGE);
+    run(4);
+    assertThat(peers()).containsExactly(HUB);
+    run(600);
+    assertThat(stage.refresh.uplink()).isEqualTo(new UplinkAnswer("hubs", false, 0, 0, ""));
+    assertThat(stage.refresh.explainUplink(stage.now)).isNull();
+  }
 
+  @Test
+  void aGatewayThatSendsBeaconsAndCannotBeDialledIsMissed() {
+    stage = device(List.of(HUB), List.of());
+    stage.refresh.setLanKind(LanPeer.Kind.EDGE);
+    down.add(FIRST);
+    for (int beacon = 0; beacon < 4; beacon++) {
+      stage.lan.heard(new LanPeer(id(FIRST), address(FIRST), LanPeer.Kind.GATEWAY), stage.now);
+      run(30);
+    }
     assertThat(stage.refresh.uplink().lostGateways()).isOne();
+    assertThat(stage.refresh.explainUplink(stage.now)).contains(address(FIRST).toString());
+  }
+
+  @Test
+  void aLostGatewayGetsTimeToRestartBeforeTheWarning() {
+    run(10);
+    down.add(FIRST);
+    run(50);
+    assertThat(stage.refresh.explainUplink(stage.now)).isNull();
+    run(20);
+    assertThat(stage.refresh.explainUplink(stage.now)).contains("lost 1 of its 2 gateways");
+    assertThat(stage.refresh.explainUplink(stage.now)).isNull();
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ListenAddress;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.IntStream;
 import org.assertj.core.data.Offset;
 import org.junit.jupiter.api.Test;
@@ -128,9 +129,10 @@ class LanPeerTableTest {
   @Test
   void aNodeWithoutPeersSaysWhatItHasHeard() {
     NoPeerReporter reporter = new NoPeerReporter();
-    reporter.lanSearched(table.explain(0));
-    assertThat(reporter.explain(0, 0)).isNull();
-    assertThat(reporter.explain(0, NoPeerReporter.TIMEOUT_NANOS))
+    reporter.lanSearched(table.explain(0), table.hasFailedDial());
+    assertThat(reporter.explain(0, false, 0)).isNull();
+    assertThat(Objects.requireNonNull(reporter.explain(0, false, NoPeerReporter.TIMEOUT_NANOS))
+            .text())
         .startsWith("no peer yet. No beacon was heard on the LAN");
 
     table.heardOtherNetwork();

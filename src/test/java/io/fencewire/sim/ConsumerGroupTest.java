@@ -6,6 +6,7 @@ import static io.fencewire.sim.ReplicaNetwork.SECOND;
 import static io.fencewire.sim.SiteNetwork.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.LoggedWarnings;
 import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.GroupHub;
@@ -118,6 +119,27 @@ class ConsumerGroupTest {
         .containsExactly("one1", "two0");
     net.run(4);
     assertThat(begun).containsExactly("one 1", "two 1");
+  }
+
+  @Test
+  void anInstanceWarnsOnlyWhenItsHubIsAwayForLongerThanARestart() {
+    start();
+    net.get(
+        one,
+        peers -> peers
+            .topic("jobs")
+            .consume(
+                "db", new ConsumerOptions().setHubs(id(hub)), message -> Future.succeededFuture()));
+    silence.close();
+    try (LoggedWarnings log = new LoggedWarnings()) {
+      hub.crash(true);
+      net.run(50);
+      assertThat(log.lines()).isEmpty();
+      net.run(60);
+      assertThat(log.lines())
+          .filteredOn(line -> line.contains("can't join group 'db'"))
+          .hasSize(1);
+    }
   }
 
   @Test

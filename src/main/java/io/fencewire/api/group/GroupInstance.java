@@ -79,6 +79,7 @@ public final class GroupInstance<T> implements Subscription {
   // With those of earlier sessions, which still take a slot.
   private final Set<HandlerCall> calls = new LinkedHashSet<>();
   private final List<HandlerCall> unconfirmed = new ArrayList<>();
+  private final OutageTimer outage = new OutageTimer();
   private int sessionCalls;
   private @Nullable GroupSession session;
   // A drain waits for it, and so for the leave.
@@ -218,12 +219,23 @@ public final class GroupInstance<T> implements Subscription {
             sessionJob = jobs.begin(context);
             isDraining = sessionJob == null;
             reportedKind = null;
+            outage.end();
             advance();
+          } else if (end.cause() instanceof PeerException && exceptionHandler == null) {
+            logOutage(end.cause());
           } else if (end.cause() instanceof PeerException || !started.tryFail(end.cause())) {
             report(end.cause());
           }
           started.tryComplete(this);
         }));
+  }
+
+  private void logOutage(Throwable problem) {
+    if (outage.begin(now())) {
+      LOG.info("{}: {}; retrying", bus.addresses().node(), problem.getMessage());
+    } else if (outage.takeWarning(now())) {
+      report(problem);
+    }
   }
 
   private void report(Throwable problem) {

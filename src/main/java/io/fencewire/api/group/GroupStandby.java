@@ -8,6 +8,7 @@ import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.ReaderCommand;
 import io.fencewire.bus.message.ReaderMessage;
 import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.common.OutageTimer;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.policy.HubRole;
@@ -51,6 +52,7 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
   private final LongSupplier millis;
   private final Function<Supplier<ReaderCommand>, Future<ReaderMessage>> reader;
   private final GroupFailover failover;
+  private final OutageTimer outage = new OutageTimer();
   private final GroupReplicator replicator;
   private final MessageConsumer<?> seeks;
   private final Runnable removeCheck;
@@ -283,13 +285,16 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
     String next = problems.isEmpty()
         ? ""
         : "group '" + access.name() + "': " + String.join(", and ", problems);
-    if (next.isEmpty() != finding.isEmpty()) {
-      if (next.isEmpty()) {
+    long now = millis.getAsLong();
+    if (next.isEmpty()) {
+      if (outage.end()) {
         LOG.info(
             "{}: all hubs of group '{}' replicate it again", bus.addresses().node(), access.name());
-      } else {
-        LOG.warn("{}: {}", bus.addresses().node(), next);
       }
+    } else if (outage.begin(now)) {
+      LOG.info("{}: {}", bus.addresses().node(), next);
+    } else if (outage.takeWarning(now)) {
+      LOG.warn("{}: {}", bus.addresses().node(), next);
     }
     finding = next;
   }

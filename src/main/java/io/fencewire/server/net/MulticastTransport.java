@@ -7,6 +7,7 @@ import io.vertx.core.WorkerExecutor;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.datagram.DatagramSocket;
 import io.vertx.core.datagram.DatagramSocketOptions;
+import java.net.BindException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InterfaceAddress;
@@ -25,6 +26,7 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Multicasts beacons over IPv4, with a pair of UDP sockets for each local address. It names the
@@ -199,18 +201,22 @@ public final class MulticastTransport implements BeaconTransport {
     });
   }
 
-  /** Once for each link. Some systems have no multicast on loopback. */
+  /**
+   * Logs a failure once for each link. Many containers, and the loopback of some systems, have no multicast, and their
+   * nodes work without it. So only a port that another program holds is worth a warning.
+   */
   private void report(Link link, String action, Throwable problem) {
     boolean isNeeded = !link.isLoopback() || !listen.isAnyLocalAddress();
     if (isNeeded && !isClosed && failed.add(link)) {
-      LOG.warn(
-          "{}: can't {} beacons on {} ({}, UDP port {}), retrying: {}",
-          node,
-          action,
-          link.name,
-          link.address.ip(),
-          PORT,
-          problem.toString());
+      LOG.atLevel(problem instanceof BindException ? Level.WARN : Level.INFO)
+          .log(
+              "{}: can't {} beacons on {} ({}, UDP port {}), retrying: {}",
+              node,
+              action,
+              link.name,
+              link.address.ip(),
+              PORT,
+              problem.toString());
     }
   }
 

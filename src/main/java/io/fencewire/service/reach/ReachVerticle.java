@@ -190,6 +190,8 @@ public final class ReachVerticle extends VerticleBase {
     network
         .subscribe(RECORDS)
         .exceptionHandler(this::failed)
+        // A lookup that got no reply is repeated, so a missed message does no harm.
+        .gapHandler(gap -> LOG.debug("{}: missed the lookup messages {}", node, gap))
         .handler(message -> lookups.published(
             new LookupMessage(message.id(), Bytes.wrap(message.body().getBytes()))));
     network.onEvent(event -> {

@@ -19,10 +19,12 @@ import java.util.Set;
 final class WaitMonitor {
   private static final long LONG_MILLIS = 10_000;
   private static final long SAMPLE_MILLIS = 1_000;
+  private static final long REPEAT_MILLIS = 600_000;
   private static final int LISTED_MAX = 100;
 
   private final ReplicaContext node;
   private final Collection<StoreCursor> cursors;
+  private final Map<WaitReason, Long> quietUntil = new EnumMap<>(WaitReason.class);
   private Map<StoreCursor, Stall> stalls = Map.of();
   private long sampleAt;
 
@@ -79,13 +81,19 @@ final class WaitMonitor {
     return all;
   }
 
+  /** A slow link causes one wait after another, so a reason is not repeated soon. An application may pause at will. */
   private void log(List<WaitSummary> waits) {
     WaitSummary first = waits.get(0);
+    long now = node.clock().now();
+    if (first.reason() == WaitReason.SUBSCRIBER
+        || now < quietUntil.getOrDefault(first.reason(), now)) {
+      return;
+    }
+    quietUntil.put(first.reason(), now + REPEAT_MILLIS);
     node.port()
-        .reportWait(
-            "reading '" + first.topic() + "' has made no progress for " + first.millis() / 1_000
-                + " s; it waits for " + first.reason().text()
-                + (first.replica() == null ? "" : " (" + first.replica().brief() + ")")
-                + (waits.size() == 1 ? "" : "; waits with this reason: " + waits.size()));
+        .reportWait("reading '" + first.topic() + "' has waited " + first.millis() / 1_000
+            + " s for " + first.reason().text()
+            + (first.replica() == null ? "" : " (" + first.replica().brief() + ")")
+            + (waits.size() == 1 ? "" : "; waits with this reason: " + waits.size()));
   }
 }
