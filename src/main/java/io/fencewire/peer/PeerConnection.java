@@ -19,4 +19,9 @@ public record PeerConnection(
     ListenAddress address,
     Direction direction,
     PeerTraits traits,
-    long session) {}
+    long session) {
+  /** Whether the connection is a circuit through another node. A node opens those for requests, and closes them when they are idle. */
+  public boolean isRelayed() {
+    return address.isThrough();
+  }
+}
