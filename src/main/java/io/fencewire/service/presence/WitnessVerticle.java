@@ -6,12 +6,14 @@ import io.fencewire.api.PermissionDeniedException;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.PresenceQuery;
 import io.fencewire.protocol.wire.WireException;
@@ -21,12 +23,15 @@ import io.vertx.core.VerticleBase;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +46,7 @@ public final class WitnessVerticle extends VerticleBase {
   /** The bus can lose events, so it also reads the connections this often. */
   private static final long REFRESH_MILLIS = 5_000;
 
+  private static final Duration ISSUER_TIMEOUT = Duration.ofSeconds(1);
   private static final int HELD_MAX = 4_096;
   private static final int WITNESSES_MAX = 4_096;
 
@@ -53,6 +59,8 @@ public final class WitnessVerticle extends VerticleBase {
   // For each dialled connection: in how many refreshes it was; 0 once its peer knows of this
   // witness.
   private Map<ConnectionToken, Integer> greetings = new HashMap<>();
+  // For each connected peer: whether it runs a command of the owner.
+  private Map<PeerId, Future<Boolean>> owners = Map.of();
   private PeerNetwork network;
   private NodeBus bus;
   private PresenceLedger ledger;
@@ -72,8 +80,9 @@ public final class WitnessVerticle extends VerticleBase {
     bus = new NodeBus(vertx, node);
     ledger = new PresenceLedger(RuntimeEnvironment.of(vertx).random().nextLong());
     network.onEvent(event -> refreshAt = now());
+    // Presets make every hub and gateway a witness, and the roles decide whether presence is used.
     registration = register()
-        .onFailure(problem -> LOG.warn(
+        .onFailure(problem -> LOG.info(
             "{}: presence.witness answers no other node yet: {}", node, problem.getMessage()));
     refresh = refresh();
     vertx.setPeriodic(TICK_MILLIS, timer -> tick());
@@ -161,20 +170,47 @@ public final class WitnessVerticle extends VerticleBase {
     if (registration.failed()) { // a new policy may permit it
       registration = register();
     }
-    return network.peers().map(peers -> {
+    return network.peers().compose(peers -> {
       List<PeerConnection> direct = peers.stream()
           .filter(peer -> peer.state() == ConnectionState.LIVE)
           .map(PeerStatus::connection)
-          .filter(connection -> !connection.address().isThrough())
+          .filter(connection -> !connection.isRelayed())
           .toList();
-      Set<PeerId> connected = new LinkedHashSet<>(List.of(self));
-      direct.forEach(connection -> connected.add(connection.peer()));
-      ledger.update(connected, witnesses::contains, now());
+      Map<PeerId, Future<Boolean>> before = owners;
+      owners = new LinkedHashMap<>();
+      direct.forEach(connection -> owners.computeIfAbsent(
+          connection.peer(),
+          peer -> Objects.requireNonNullElseGet(before.get(peer), () -> isOwner(peer))));
       if (bus.policy() != null) {
         greet(direct);
       }
-      return connected;
+      return Future.all(List.copyOf(owners.values())).map(known -> {
+        Set<PeerId> connected = new LinkedHashSet<>(List.of(self));
+        owners.forEach((peer, isOwner) -> {
+          if (!isOwner.result()) {
+            connected.add(peer);
+          }
+        });
+        ledger.update(connected, witnesses::contains, now());
+        return connected;
+      });
     });
+  }
+
+  /**
+   * Each command of the owner runs a node with a new identity, which would stay listed as offline. If another JVM holds the
+   * connection, its server knows the certificate. Without its reply the peer is listed, so that no device is hidden.
+   */
+  private Future<Boolean> isOwner(PeerId peer) {
+    PolicyState policy = bus.policy();
+    if (policy == null || !bus.isClustered()) {
+      return Future.succeededFuture(policy != null && policy.isOwner(peer));
+    }
+    return network
+        .request(peer, DirectMessage.ISSUER_TOPIC, Buffer.buffer(), ISSUER_TIMEOUT)
+        .map(key -> key.length() > 0
+            && policy.current().member(peer, PeerId.of(key.getBytes())).equals(Policy.OWNER))
+        .otherwise(problem -> policy.isOwner(peer));
   }
 
   /** Tells dialled peers of this witness, with a backoff. So watchers find it through them. */
@@ -193,7 +229,9 @@ public final class WitnessVerticle extends VerticleBase {
                 metWitness(connection.peer());
               })
               .onFailure(problem -> LOG.atLevel(
-                      problem instanceof PermissionDeniedException ? Level.WARN : Level.DEBUG)
+                      problem instanceof PermissionDeniedException && count == 1
+                          ? Level.INFO
+                          : Level.DEBUG)
                   .log(
                       "{}: can't tell {} of this witness: {}",
                       node,
