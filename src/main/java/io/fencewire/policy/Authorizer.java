@@ -141,8 +141,8 @@ public final class Authorizer {
     return switch (member.state()) {
       case ACTIVE -> "role '" + member.role() + "' of member '" + member.name() + "' " + action;
       case SUSPENDED, REMOVED ->
-        "member '" + member.name() + "' with role '" + member.role() + "' is "
-            + EnumNames.of(member.state()) + ", and " + action;
+        "node " + node.brief() + " of member '" + member.name() + "' with role '" + member.role()
+            + "' is " + EnumNames.of(member.state()) + ", and " + action;
       case UNKNOWN ->
         "node " + node.brief() + " " + action + ": "
             + (policy == null

@@ -175,7 +175,8 @@ final class MemberGate {
     return switch (member.state()) {
       case ACTIVE -> null;
       case SUSPENDED, REMOVED ->
-        "member '" + member.name() + "' is " + EnumNames.of(member.state());
+        "node " + proven.peer().brief() + " of member '" + member.name() + "' is "
+            + EnumNames.of(member.state());
       case UNKNOWN ->
         policy == null
             ? "this node has no policy yet, and the peer has none that knows our invitation"

@@ -18,7 +18,6 @@ import io.fencewire.bus.message.MemberMessage.AskNotices;
 import io.fencewire.bus.message.MemberMessage.Document;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.ServerCommand.AskStats;
-import io.fencewire.common.EnumNames;
 import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.Direction;
@@ -160,21 +159,25 @@ public final class MembershipVerticle extends VerticleBase {
       logged = version;
       MemberStatus self = state.status();
       LOG.atLevel(self.isActive() ? Level.INFO : Level.WARN)
-          .log(
-              "{}: policy {} of network {}: {}",
-              node,
-              version,
-              state.network(),
-              self.equals(MemberStatus.UNKNOWN)
-                  ? "it has neither this node's key nor its invitation"
-                  : "this node is member '" + self.name() + "' with role '" + self.role()
-                      + "', and is " + EnumNames.of(self.state()));
+          .log("{}: policy {} of network {}: {}", node, version, state.network(), describe(self));
     }
     PolicyRegistry.announce(vertx, bus);
     notifyOtherJvms();
     manifests.poll();
     hubs.changed();
     saving = FutureLoops.inNewTask(context, saving).compose(done -> save());
+  }
+
+  /** A removal begins with a suspension, and the node gets no later policy. Its member's other nodes may stay active. */
+  private static String describe(MemberStatus self) {
+    String member = "member '" + self.name() + "' with role '" + self.role() + "'";
+    return switch (self.state()) {
+      case UNKNOWN -> "it has neither this node's key nor its invitation";
+      case ACTIVE -> "this node is " + member + ", and is active";
+      case SUSPENDED ->
+        "the owner has suspended or is removing this node, which belongs to " + member;
+      case REMOVED -> "the owner has removed this node, which belonged to " + member;
+    };
   }
 
   private void hubsChanged() {
