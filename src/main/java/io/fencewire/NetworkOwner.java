@@ -19,6 +19,7 @@ import io.fencewire.policy.PrivateNetwork;
 import io.fencewire.policy.RightPattern;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.PresenceQuery;
 import io.fencewire.refresh.RefreshOptions;
 import io.fencewire.service.members.OwnerSession;
 import io.vertx.core.Future;
@@ -74,7 +75,7 @@ public final class NetworkOwner {
 
   /**
    * The same, with the role {@code hub}, by which applications can name their hubs. It reads every
-   * topic and has no other right, which is enough to store, to forward and to run groups.
+   * topic, which is enough to store, to forward and to run groups. Its only other rights are those of a witness of presence.
    *
    * @return the invitation of the first hub: member {@code first}, with the role {@code hub}
    */
@@ -103,7 +104,10 @@ public final class NetworkOwner {
               PolicyEditor.name("the network name", given(name, "name")), root.peerId());
           PolicyEditor draft = PolicyEditor.first(network, root, owner.peerId());
           if (hasHubRole) {
-            draft.setRole(new RoleOptions(HubRole.USUAL_NAME).getRights());
+            draft.setRole(new RoleOptions(HubRole.USUAL_NAME)
+                .addHandle(PresenceQuery.TOPIC)
+                .addRequest(PresenceQuery.TOPIC)
+                .getRights());
           }
           Policy policy = (format == 1 ? draft : draft.upgrade(addresses))
               .add(

@@ -68,7 +68,7 @@ public final class NetworkCommand {
       @Option(
               names = "--hub-role",
               description =
-                  "Add the role 'hub', by which applications can name their hubs, and give it to 'first'. It reads everything, and has no other right.")
+                  "Add the role 'hub', by which applications can name their hubs, and give it to 'first'. It reads everything, reports presence, and has no other right.")
           boolean hasHubRole)
       throws IOException {
     CommandLine line = Objects.requireNonNull(spec).commandLine();
