@@ -18,6 +18,8 @@ public final class BadStarts {
       -conf ! . ! there is no such file
       -conf ! {'a' ! this is not valid JSON (line 1, column 5)
       -conf ! {\u201cpeers\u201d:{}} ! this is not valid JSON (line 1, column 2; it has U+201C (LEFT DOUBLE
+      -conf ! {'peers':{'inbound':3,}} ! remove the comma after the last entry
+      -conf ! {'groups':[{},/**/]} ! remove the comma after the last entry
       -conf ! {'peers':{'maxx':3}} ! peers.maxx = 3 is wrong: there is no such key; known are
       -conf ! {'peers':{'inbound':'x'}} ! peers.inbound = x is wrong: a whole number from 0 to 10000
       -conf ! {'server':{'loops':17}} ! server.loops = 17 is wrong: a whole number from 1 to 16

@@ -33,6 +33,11 @@ public final class JsonArgument {
       .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
       .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
       .build();
+  private static final JsonFactory STRICT =
+      JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
+  private static final JsonFactory TRAILING_COMMAS = JsonFactory.builder()
+      .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS, JsonReadFeature.ALLOW_TRAILING_COMMA)
+      .build();
   private static final Pattern PLACE = Pattern.compile("line: (\\d+), column: (\\d+)");
 
   /** A string that is an invitation. JSON forbids the line breaks that a mail may have added. */
@@ -129,6 +134,26 @@ public final class JsonArgument {
         .limit(1)
         .collect(StringBuilder::new, StringBuilder::appendCodePoint, StringBuilder::append)
         .toString();
-    return " (line " + line + ", column " + column + InvisibleCharacters.hint(letter) + ")";
+    String cause = stopsAtTrailingComma(content)
+        ? "; remove the comma after the last entry"
+        : InvisibleCharacters.hint(letter);
+    return " (line " + line + ", column " + column + cause + ")";
+  }
+
+  /** A trailing comma is the first error if a parser that accepts those gets further. */
+  private static boolean stopsAtTrailingComma(String content) {
+    return validTokens(TRAILING_COMMAS, content) > validTokens(STRICT, content);
+  }
+
+  private static int validTokens(JsonFactory factory, String content) {
+    int count = 0;
+    try (JsonParser parser = factory.createParser(content)) {
+      while (parser.nextToken() != null) {
+        count++;
+      }
+      return count;
+    } catch (IOException firstError) {
+      return count;
+    }
   }
 }
