@@ -17,6 +17,7 @@ import io.fencewire.service.members.MembershipStore;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.net.ConnectException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
@@ -79,6 +80,16 @@ final class JoinMixin extends DialMixin {
         || (data != null && !isOfRunningNode(data))
         || name != null
         || hasDialOption();
+  }
+
+  /** Adds the way without a running node to the error of a command that has found none. */
+  static IOException suggestJoining(IOException problem) {
+    return problem.getCause() instanceof ConnectException
+        ? new IOException(
+            problem.getMessage()
+                + ". Without a node on this machine, join the network with --bootstrap HOST:PORT, --invitation or --lan",
+            problem)
+        : problem;
   }
 
   /** Starts the node. It has no peer before {@link #connect}. */

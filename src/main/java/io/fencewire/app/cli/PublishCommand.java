@@ -108,12 +108,19 @@ public final class PublishCommand implements Callable<Integer> {
     if (waits) {
       item.put("seconds", Math.max(1, admin.timeout().toSeconds()));
     }
-    JsonObject result = join.isGiven()
-        ? publishFromHere(item)
-        : admin.client(waits ? GRACE : Duration.ZERO).post("/publish", item);
+    JsonObject result =
+        join.isGiven() ? publishFromHere(item) : publishAtNode(item, waits ? GRACE : Duration.ZERO);
     admin.print(result, answer -> answer.getString("id"));
     copies.noteShortfall("message", result, admin.line().getErr());
     return 0;
+  }
+
+  private JsonObject publishAtNode(JsonObject item, Duration grace) throws IOException {
+    try {
+      return admin.client(grace).post("/publish", item);
+    } catch (IOException problem) {
+      throw JoinMixin.suggestJoining(problem);
+    }
   }
 
   private JsonObject publishFromHere(JsonObject item) throws IOException {

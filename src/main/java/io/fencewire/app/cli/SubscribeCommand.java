@@ -102,7 +102,11 @@ public final class SubscribeCommand implements Callable<Integer> {
         new TemporarySubscription(node, join, admin, once).run(selector, from, printer);
       }
     } else {
-      admin.client().events(path(), printer);
+      try {
+        admin.client().events(path(), printer);
+      } catch (IOException problem) {
+        throw JoinMixin.suggestJoining(problem);
+      }
     }
     return 0;
   }

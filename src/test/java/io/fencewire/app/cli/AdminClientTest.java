@@ -31,6 +31,8 @@ class AdminClientTest {
       assertThat(failure(bound.getLocalPort(), "peers"))
           .contains("nobody listens at 127.0.0.1:" + bound.getLocalPort())
           .contains("admin.enabled = true (FENCEWIRE_ADMIN_ENABLED=true)");
+      assertThat(failure(bound.getLocalPort(), "publish", "news", "hello")).contains("--bootstrap");
+      assertThat(failure(bound.getLocalPort(), "subscribe", "news")).contains("--bootstrap");
     }
   }
 
