@@ -156,8 +156,8 @@ class DataBrowserTest {
     publish(hub, "orders", 1, DataBrowserTest::order);
     BROWSER.open("http://127.0.0.1:" + openAdmin(AdminOptions.at(0)) + "/", 1280, 900);
 
-    awaitText("#t-sync", "no replica");
-    awaitText("#topics tbody", "no replica");
+    awaitText("#t-sync", "local");
+    awaitText("#topics tbody", "local");
   }
 
   @Test

@@ -3,6 +3,7 @@ package io.fencewire.app.admin;
 import io.fencewire.api.JsonCommands;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.bus.FileService;
+import io.fencewire.bus.JsonBus;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.Holding;
@@ -20,12 +21,14 @@ import io.fencewire.bus.message.ServerAnswer.Refusal;
 import io.fencewire.bus.message.ServerAnswer.RefusalsAnswer;
 import io.fencewire.bus.message.ServerAnswer.ServerStats;
 import io.fencewire.bus.message.ServerCommand;
+import io.fencewire.common.EnumNames;
 import io.fencewire.monitor.CoalescingQuery;
 import io.fencewire.monitor.MetricsCollector;
 import io.fencewire.monitor.PartClient;
 import io.fencewire.monitor.PartStats;
 import io.fencewire.monitor.SampleList;
 import io.fencewire.peer.MemberStatus;
+import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
@@ -122,7 +125,16 @@ final class NodeClient {
                 ANSWER_MILLIS,
                 RoleAnswer.Identified.class)
             .compose(node -> vertx.executeBlocking(
-                () -> NodeDescription.of(node, servers.values(), bus.jvm()), false)));
+                () -> NodeDescription.of(node, servers.values(), bus.jvm()), false)))
+        .compose(json -> isWitness().map(isWitness -> json.put("isWitness", isWitness)));
+  }
+
+  /** Whether a witness of presence replies. One in a JVM that hangs must not hide the node's description. */
+  private Future<Boolean> isWitness() {
+    return new JsonBus(vertx, bus)
+        .askNear(bus.addresses().presence(), new JsonObject(), ANSWER_MILLIS)
+        .map(true)
+        .otherwise(false);
   }
 
   /** Its address book. */
@@ -199,6 +211,14 @@ final class NodeClient {
           return list;
         }))
         .compose(list -> bus.policy() == null ? Future.succeededFuture(list) : withMembers(list));
+  }
+
+  /** Adds the name and the state of a member to an event or a message, if they are known for the identity in this field. */
+  JsonObject withMember(JsonObject json, String field) {
+    MemberStatus member = network.membership().status(PeerId.parse(json.getString(field)));
+    return member.equals(MemberStatus.UNKNOWN)
+        ? json
+        : json.put("member", member.name()).put("memberState", EnumNames.of(member.state()));
   }
 
   /** Adds each peer's name and role, where its server reports them. */

@@ -22,7 +22,7 @@ function join({ bootstrap, isLoopback, isPrivate }, { network = {}, listen = {},
     + (listen.transport ? '' : ' Transport and network name must match.')
     + (peers.trustedOnly || (peers.admit ?? 'anyone') !== 'anyone' ? ' This node admits only the peers that it lists.' : '');
   return isPrivate
-    ? [`fencewire member invite node2 > node2.invitation\n${run} --invitation node2.invitation`, `The owner runs the first line. ${note}`]
+    ? [`fencewire member invite node2 --role ROLE > node2.invitation\n${run} --invitation node2.invitation`, `The owner runs the first line. ROLE limits the node's rights; 'fencewire role list' shows the roles. ${note}`]
     : [run, note];
 }
 
@@ -36,6 +36,11 @@ function verticles(jvms) {
 }
 
 export class About {
+  /** The callback runs when the shown node is a witness of presence. */
+  constructor(onWitness) {
+    this.onWitness = onWitness;
+  }
+
   show(node) {
     if (node !== this.node) {
       this.node = node;
@@ -69,6 +74,9 @@ export class About {
     const [commands, note] = join(self, config);
     set(find('join'), commands);
     set(find('join-note'), note);
+    if (self.isWitness) {
+      this.onWitness();
+    }
   }
 
   /** A 503 has the causes and warnings too. */

@@ -16,7 +16,7 @@ const status = find('status');
 const network = new Network(find('network'), find('network-words'));
 const items = new Chart(find('c-items'), ['delivered', 'duplicates']);
 const bytes = new Chart(find('c-bytes'), ['in', 'out']);
-const about = new About();
+const about = new About(() => data.watchPresence());
 const story = new Story();
 const tail = new Tail();
 const reader = new ReaderDialog(() => data.refresh());

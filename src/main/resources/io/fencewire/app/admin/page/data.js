@@ -15,9 +15,9 @@ const MEMBER_TONES = { active: 'good', suspended: 'warn', removed: 'plain' };
 
 const count = number => number?.toLocaleString() ?? '–';
 
-// With peers but no replica, the state is in_sync: there is nothing to compare with.
+// With peers but no replica, the state is in_sync: there is nothing to compare with. That is normal for a sole hub.
 const describe = ({ state, replicas }) =>
-  state === 'in_sync' && replicas === 0 ? ['no replica', 'warn'] : SYNC[state] ?? [state, 'plain'];
+  state === 'in_sync' && replicas === 0 ? ['local', 'plain'] : SYNC[state] ?? [state, 'plain'];
 
 function sync(cell, status) {
   const { missingBatches } = status;
@@ -54,7 +54,14 @@ async function loadFiles(node) {
   return { ...page, files: [...storing, ...page.files] };
 }
 
-const LOADERS = { presence: loadPresence, files: loadFiles };
+/** A group has a reader of its name, which only the list of groups shows. If that list fails, all readers are shown. */
+async function loadReaders(node) {
+  const [{ readers }, { groups }] = await Promise.all([call('readers', { node }), call('groups', { node }).catch(() => ({ groups: [] }))]);
+  const isOfGroup = ({ as, topic, pattern }) => groups.some(one => one.group === as && (pattern ? one.pattern === pattern : one.topic === topic));
+  return { readers: readers.filter(reader => !isOfGroup(reader)), withGroups: readers };
+}
+
+const LOADERS = { presence: loadPresence, files: loadFiles, readers: loadReaders };
 
 export class Data {
   /** The callbacks get the topic or the reader that the user opens. */
@@ -67,13 +74,20 @@ export class Data {
     find('topics-previous').addEventListener('click', () => this.turn(() => this.starts.pop()));
     ['rules', 'groups', 'readers', 'tables', 'files', 'members', 'presence']
       .forEach(list => find(`${list}-filter`).addEventListener('input', () => this.load(list)));
-    find('presence-watch').addEventListener('click', () => { // a watcher causes traffic, so the user starts it
+    find('presence-watch').addEventListener('click', () => {
+      this.watchPresence();
+      find('presence-filter').focus();
+    });
+  }
+
+  /** A witness has the list at hand. On any other node a watcher causes traffic, so the user starts it. */
+  watchPresence() {
+    if (!find('presence-watch').hidden) {
       find('presence-watch').hidden = true;
       find('presence-filter').hidden = false;
-      find('presence-filter').focus();
       set(find('presence-note'), 'asking the witnesses');
       this.refresh();
-    });
+    }
   }
 
   /** Sets the node, and its time. The browser's clock may differ. */
@@ -131,7 +145,8 @@ export class Data {
 
   topics(all, { sync: status, isAll = true }) {
     set(find('t-sync'), status ? describe(status)[0] : '–');
-    set(find('t-replicas'), status?.replicas > 0 ? `with ${words.count(status.replicas, 'replica')}` : 'sync status');
+    set(find('t-replicas'), status?.replicas > 0 ? `with ${words.count(status.replicas, 'replica')}`
+      : status?.state === 'in_sync' ? 'no other replica to sync with' : 'sync status');
     this.last = all.at(-1)?.topic;
     find('topics-next').disabled = isAll;
     find('topics-previous').disabled = this.starts.length === 0;
@@ -194,13 +209,13 @@ export class Data {
       set(cells[3], count(deadLetters));
       cells[3].classList.toggle('error', deadLetters > 0);
       set(cells[4], count(members.reduce((sum, member) => sum + member.inFlight, 0)));
-      badge(cells[5], words.count(members.length, 'member'), members.length > 0 ? 'good' : lag > 0 && !active ? 'warn' : 'plain');
+      badge(cells[5], words.count(members.length, 'instance'), members.length > 0 ? 'good' : lag > 0 && !active ? 'warn' : 'plain');
       name(cells[6], [...new Set(members.map(member => member.name ?? member.peer.slice(0, 12)))].join(', ') || '–');
     });
   }
 
-  readers(all, { readers }) {
-    const total = field => readers?.reduce((sum, reader) => sum + reader[field], 0);
+  readers(all, { withGroups }) {
+    const total = field => withGroups?.reduce((sum, reader) => sum + reader[field], 0);
     set(find('t-lag'), count(total('lag')));
     set(find('t-letters'), count(total('deadLetters')));
     find('t-letters').classList.toggle('error', total('deadLetters') > 0);
@@ -304,7 +319,7 @@ export class Data {
       set(cells[3], words.bytes(table.bytes));
       const [state, tone] = !table.isOpen ? ['closed', 'plain']
         : !table.isComplete ? ['incomplete', 'warn']
-          : status.replicas === 0 ? ['local data only', 'warn']
+          : status.replicas === 0 ? ['local data only', status.state === 'in_sync' ? 'plain' : 'warn']
             : status.state === 'in_sync' ? ['complete', 'good'] : describe(status);
       badge(cells[4], state + (table.isConfigured ? ', configured' : ''), tone);
     });

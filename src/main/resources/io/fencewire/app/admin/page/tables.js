@@ -21,6 +21,7 @@ export const words = {
   time: millis => new Date(millis).toLocaleTimeString(),
   /** As the log shows it, and as `fencewire disconnect` takes it. */
   token: token => token.slice(0, token.indexOf('@') + 9),
+  member: ({ member, memberState }) => !member ? '' : ` ${visible(member)}${memberState === 'active' ? '' : ` (${memberState})`}`,
   through: ({ through }) => through ? `, through ${through.slice(0, 8)}` : '',
   /** A direct connection is the usual one, and a relayed one is known by its relay. */
   path: ({ path, pathReason }) =>
@@ -152,7 +153,7 @@ export function ended(table, events, open) {
   byId.forEach((event, id) => {
     const cells = made.get(id).cells;
     set(cells[0], words.time(event.at));
-    set(cells[1], event.peer.slice(0, 12));
+    set(cells[1], event.peer.slice(0, 12) + words.member(event));
     set(cells[2], event.token ? words.token(event.token) : '–');
     set(cells[3], event.reason);
     set(cells[4], event.why);

@@ -76,13 +76,13 @@ export class Tail {
     });
     on('failed', ({ error }) => reconnect(visible(error)));
     on('complete', () => set(find('tail-note'), `live, newest first, up to ${LINES_MAX}`));
-    on('message', message => this.add(message.time, message.author, `${message.number}`, prefix(message) + payload(message)));
-    on('expired', ({ expired }) => this.add(null, expired.author, `${expired.number}`, `${prefix(expired)}expired: ${payload(expired)}`));
-    on('gap', gap => this.add(null, gap.author, `${gap.from}–${gap.to}`, `${prefix(gap)}gap: ${gap.reason}`));
+    on('message', message => this.add(message.time, message, `${message.number}`, prefix(message) + payload(message)));
+    on('expired', ({ expired }) => this.add(null, expired, `${expired.number}`, `${prefix(expired)}expired: ${payload(expired)}`));
+    on('gap', gap => this.add(null, gap, `${gap.from}–${gap.to}`, `${prefix(gap)}gap: ${gap.reason}`));
   }
 
-  add(time, author, number, text) {
-    this.lines.push({ key: `${++this.added}`, time, author, number, text });
+  add(time, origin, number, text) {
+    this.lines.push({ key: `${++this.added}`, time, author: origin.author, member: words.member(origin), number, text });
     if (this.lines.length > LINES_MAX) {
       this.lines.shift();
     }
@@ -101,9 +101,9 @@ export class Tail {
   draw() {
     const byKey = new Map(this.lines.map(line => [line.key, line]));
     rows(find('tail-lines'), [...byKey.keys()].reverse(), key => {
-      const { time, author, number, text } = byKey.get(key);
+      const { time, author, member, number, text } = byKey.get(key);
       const made = row(4);
-      [time ? words.time(time) : '', author.slice(0, 8), number, text].forEach((one, i) => set(made.cells[i], one));
+      [time ? words.time(time) : '', author.slice(0, 8) + member, number, text].forEach((one, i) => set(made.cells[i], one));
       made.cells[1].title = author;
       made.cells[3].className = time ? 'body' : 'error';
       return made;
