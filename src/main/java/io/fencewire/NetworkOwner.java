@@ -195,7 +195,7 @@ public final class NetworkOwner {
             options
                 .getWarningHandler()
                 .handle(
-                    "if this folder is an old copy, this invitation can undo later changes. To have members refuse that, upgrade the network");
+                    "if this directory is an old copy, this invitation can undo later changes. To have members refuse that, upgrade the network");
           }
           return new Invitation(
                   policy.network(),

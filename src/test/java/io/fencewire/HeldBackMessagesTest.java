@@ -206,7 +206,7 @@ class HeldBackMessagesTest {
           .with(new OwnerOptions().setPurge(true))
           .remove(meter.identity().toString()));
       assertThat(letters.get()).isZero();
-      assertThat(warningsOfList(net)).anyMatch(text -> text.contains("void dead letters"));
+      assertThat(warningsOfList(net)).anyMatch(text -> text.contains("revoked dead letters"));
     }
   }
 

@@ -204,7 +204,7 @@ public final class GossipVerticle extends VerticleBase {
       voided = disk.takeVoided();
       if (voided.stream().anyMatch(range -> !TopicMessage.isInternal(range.topic()))) {
         LOG.warn(
-            "{}: its directory has void messages, which may have been delivered; Membership.repeatInvalidated() names them",
+            "{}: its directory has revoked messages, which may have been delivered; Membership.repeatInvalidated() names them",
             node);
       }
     }

@@ -170,7 +170,7 @@ final class MemberGate {
         && (peer.hasSentFork || state.isFork(peer.version))) {
       state.sawFork(peer.version);
       return "its policy " + peer.version + " and our policy " + authorizer.version()
-          + " were signed by different copies of the owner's folder";
+          + " were signed by different copies of the owner's directory";
     }
     return switch (member.state()) {
       case ACTIVE -> null;

@@ -48,7 +48,7 @@ class OwnerTimingTest {
   void inFormat1ASecondManifestKeepsWhatWasPublishedMeanwhile() {
     start(1);
     publishDuringRoleChange();
-    assertThat(fleet.warnings).anyMatch(text -> text.contains("void for a moment"));
+    assertThat(fleet.warnings).anyMatch(text -> text.contains("revoked for a moment"));
   }
 
   @Test

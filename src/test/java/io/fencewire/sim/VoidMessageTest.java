@@ -92,7 +92,7 @@ class VoidMessageTest {
       hub.start();
       fleet.run(3);
       assertThat(log.lines())
-          .filteredOn(line -> line.contains("has void messages"))
+          .filteredOn(line -> line.contains("has revoked messages"))
           .hasSize(isInTable ? 0 : 1);
     }
     assertThat(named).containsExactly(order);

@@ -100,7 +100,7 @@ public final class MemberCommand {
       mixinStandardHelpOptions = true)
   void list(
       @Mixin OwnerPeersMixin owner,
-      @Option(names = "--offline", description = "Dial nobody, and list what the folder knows.")
+      @Option(names = "--offline", description = "Dial nobody, and list what the directory knows.")
           boolean offline,
       @Option(names = "--json", description = "Print it as JSON.") boolean json)
       throws IOException {
@@ -180,13 +180,13 @@ public final class MemberCommand {
   @Command(
       name = "remove",
       description =
-          "Removes a member. Its messages that other nodes hold stay valid, and all others are void.",
+          "Removes a member. Its messages that other nodes hold stay valid, and all others are revoked.",
       mixinStandardHelpOptions = true)
   void remove(
       @Mixin OwnerPeersMixin owner,
       @Parameters(index = "0", paramLabel = "NAME|IDENTITY", description = WHO) String who,
       @Option(names = "--force", description = OwnerPeersMixin.FORCE) boolean force,
-      @Option(names = "--purge", description = "Make all its messages void, also the earlier ones.")
+      @Option(names = "--purge", description = "Revoke all its messages, also the earlier ones.")
           boolean purge)
       throws IOException {
     owner.change(
@@ -198,7 +198,7 @@ public final class MemberCommand {
   @Command(
       name = "held",
       description =
-          "Lists the void messages that replicas hold back. It exits with 1 if the list may be incomplete.",
+          "Lists the revoked messages that replicas hold back. It exits with 1 if the list may be incomplete.",
       mixinStandardHelpOptions = true)
   int held(
       @Mixin OwnerPeersMixin owner,

@@ -94,7 +94,7 @@ record MembershipOptions(MemberOptions member, @Nullable Path key) {
     if (store == null) {
       throw new IllegalArgumentException(
           "--key = " + key + " is a member of a private network, but " + folder
-              + " has no membership; name its folder with " + FOLDER_VARIABLE + ", or give "
+              + " has no membership; name its directory with " + FOLDER_VARIABLE + ", or give "
               + OPTION + ". To leave the network on purpose, delete the line '" + MemberMarker.LINE
               + "' in the key file");
     }

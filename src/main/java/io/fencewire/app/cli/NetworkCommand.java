@@ -40,7 +40,7 @@ public final class NetworkCommand {
   @Command(
       name = "create",
       description =
-          "Creates a network and its owner's folder, and prints the invitation of the member 'first'. Without --hub-role it has all rights.",
+          "Creates a network and its owner's directory, and prints the invitation of the member 'first'. Without --hub-role it has all rights.",
       mixinStandardHelpOptions = true)
   void create(
       @Parameters(index = "0", paramLabel = "NAME", description = "The network's name.")
@@ -55,7 +55,7 @@ public final class NetworkCommand {
       @Option(
               names = "--folder",
               paramLabel = "DIR",
-              description = "The folder to create. Default: ./NAME.")
+              description = "The directory to create. Default: ./NAME.")
           @Nullable
           Path named,
       @Option(
@@ -82,9 +82,9 @@ public final class NetworkCommand {
             : NetworkOwner.create(vertx, absolute, name, format, OwnerRunner.texts(bootstrap)));
     line.getOut().println(invitation);
     line.getErr()
-        .println(
-            "Created the owner's folder " + folder + ". Move " + folder.resolve(OwnerStore.ROOT_KEY)
-                + " to a safe place offline: only a recovery needs it.");
+        .println("Created the owner's directory " + folder + ". Move "
+            + folder.resolve(OwnerStore.ROOT_KEY)
+            + " to a safe place offline: only a recovery needs it.");
     line.getErr()
         .println("Start a node at " + bootstrap.get(0) + " with this invitation in --invitation or "
             + MembershipOptions.VARIABLE + ".");
@@ -117,7 +117,8 @@ public final class NetworkCommand {
           String approval,
       @Option(
               names = "--force",
-              description = "Start from the folder's policy, although the network has a newer one.")
+              description =
+                  "Start from the directory's policy, although the network has a newer one.")
           boolean force)
       throws IOException {
     String folder = owner.folder().toString();
@@ -142,7 +143,7 @@ public final class NetworkCommand {
               paramLabel = "N",
               defaultValue = "0",
               description =
-                  "Also drop the N oldest manifests. The messages that they have kept valid become void.")
+                  "Also drop the N oldest manifests. The messages that they have kept valid are revoked.")
           int manifests)
       throws IOException {
     owner.change("pruned", owner.options(), network -> network.prune(manifests));

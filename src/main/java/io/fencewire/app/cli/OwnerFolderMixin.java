@@ -33,7 +33,7 @@ class OwnerFolderMixin {
       names = "--folder",
       paramLabel = "DIR",
       description =
-          "The owner's folder. Default: the current directory if it has owner.key, else its only subdirectory that has one.")
+          "The owner's directory. Default: the current directory if it has owner.key, else its only subdirectory that has one.")
   private @Nullable Path folder;
 
   /** The search starts in this directory. */
@@ -55,7 +55,7 @@ class OwnerFolderMixin {
       found = entries.filter(OwnerFolderMixin::hasKey).sorted().toList();
     } catch (IOException | UncheckedIOException problem) {
       throw new IOException(
-          "can't search " + here + " (" + problem + "); name the owner's folder with --folder",
+          "can't search " + here + " (" + problem + "); name the owner's directory with --folder",
           problem);
     }
     if (found.size() > 1) {
@@ -64,7 +64,7 @@ class OwnerFolderMixin {
     }
     if (found.isEmpty()) {
       throw new IllegalArgumentException("there is no " + OwnerStore.OWNER_KEY + " in " + here
-          + " or its subdirectories; name the owner's folder with --folder"
+          + " or its subdirectories; name the owner's directory with --folder"
           + (line().getCommandName().equals("recover")
               ? ", or a new one if it is lost"
               : ", or make one with 'fencewire network create'"));

@@ -14,8 +14,8 @@ import picocli.CommandLine.Option;
 final class OwnerPeersMixin extends OwnerFolderMixin {
   static final String FORCE =
       "Exit with 0 although a replica is silent. Messages that only it has are held back.";
-  static final String REVIVE = "Proceed although void messages of that key become valid again.";
-  static final String PURGE = "Also make the earlier messages void that lose their permission.";
+  static final String REVIVE = "Proceed although revoked messages of that key become valid again.";
+  static final String PURGE = "Also revoke the earlier messages that lose their permission.";
   static final String OFFLINE =
       "Dial nobody. The next command or invitation takes the change to the members.";
 

@@ -250,7 +250,7 @@ public final class KeyFile {
   /** A file that can be private: in the home directory, if that is a place for it. */
   private static String elsewhere() {
     Path home = Path.of(System.getProperty("user.home", "")).toAbsolutePath();
-    return (Boolean.TRUE.equals(keepsPermissions(home)) ? home : Path.of("FOLDER"))
+    return (Boolean.TRUE.equals(keepsPermissions(home)) ? home : Path.of("DIRECTORY"))
         .resolve("fencewire.key")
         .toString();
   }

@@ -330,7 +330,7 @@ public final class HistoryVerticle extends VerticleBase {
           .executeBlocking(held::voidMessages, false)
           .onSuccess(messages -> NodeBus.answer(message, new MemberMessage.Invalidated(messages)))
           .onFailure(problem ->
-              NodeBus.fail(message, 0, "can't list the void messages: " + problem.getMessage()));
+              NodeBus.fail(message, 0, "can't list the revoked messages: " + problem.getMessage()));
     } else if (record instanceof Forget forget) {
       forget(forget).onSuccess(done -> NodeBus.answer(message, new Taken())).onFailure(problem -> {
         failures.report("delete a topic", problem);

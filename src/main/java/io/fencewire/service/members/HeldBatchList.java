@@ -86,7 +86,7 @@ final class HeldBatchList {
           warnOfEvicted(kept.evicted(), isMeant, warnings);
           int gone = letters.without(listed.keySet()).size();
           if (gone > 0) {
-            warnings.accept("readers have void dead letters of " + gone
+            warnings.accept("readers have revoked dead letters of " + gone
                 + " batches that this list lacks, so they can't be approved");
           }
           return new HeldBackReport(
@@ -166,7 +166,7 @@ final class HeldBatchList {
       if (named == null) {
         throw new IllegalArgumentException(
             InvisibleCharacters.quoted(hash)
-                + " is neither the fingerprint of this folder's last list nor a hash in it; list the held-back messages again");
+                + " is neither the fingerprint of this directory's last list nor a hash in it; list the held-back messages again");
       }
       chosen.addAll(named);
     }

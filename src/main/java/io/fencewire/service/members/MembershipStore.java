@@ -79,7 +79,7 @@ public final class MembershipStore {
       if (stored != null && !stored.network().equals(invitation.network())) {
         throw new IOException("the invitation is for network " + invitation.network() + ", but "
             + folder + " belongs to network " + stored.network()
-            + "; use an invitation of that network, or delete the folder to leave it");
+            + "; use an invitation of that network, or delete the directory to leave it");
       }
       MemberCertificate certificate = invitation.seed() == null
           ? MemberCertificate.NONE

@@ -206,7 +206,7 @@ public final class MembershipVerticle extends VerticleBase {
     if (fork != null && !fork.equals(loggedFork)) {
       loggedFork = fork;
       LOG.warn(
-          "{}: refused a peer whose policy {} is from another copy of the owner's folder. A recovery with the root key ends the fork",
+          "{}: refused a peer whose policy {} is from another copy of the owner's directory. A recovery with the root key ends the fork",
           node,
           fork);
     }

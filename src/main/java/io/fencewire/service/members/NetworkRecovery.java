@@ -116,7 +116,7 @@ public final class NetworkRecovery {
     }
     NetworkReport report = NetworkReporter.report(newest, List.of(), Map.of());
     StringBuilder text = new StringBuilder(
-        "the network has policy " + newest.version() + ", which this folder has not signed:");
+        "the network has policy " + newest.version() + ", which this directory has not signed:");
     report
         .roles()
         .forEach(role -> text.append("\n  role " + role.name() + ": publish " + role.publish()
@@ -132,7 +132,7 @@ public final class NetworkRecovery {
     text.append("\nIf that is yours, repeat the recovery, and approve " + fingerprint);
     if (last != null) {
       text.append(
-          "\nIf it is a thief's, force the recovery. It then starts from this folder's policy "
+          "\nIf it is a thief's, force the recovery. It then starts from this directory's policy "
               + last.policy().version() + ", and undoes all later changes");
     }
     throw new IllegalStateException(text.toString());

@@ -126,7 +126,7 @@ public final class OwnerSession {
                       .onSuccess(
                           none -> warn(
                               node
-                                  + " was a member before. No hub has void messages of it, but those on the device itself or on edge nodes are valid again"));
+                                  + " was a member before. No hub has revoked messages of it, but those on the device itself or on edge nodes are valid again"));
                 }
                 validity.allowRevival(node + " was a member before");
               }
@@ -185,7 +185,7 @@ public final class OwnerSession {
                   /* before= */ after, /* after= */ before, survey::issuerOf, node -> false)
               .isEmpty()) {
             warn(
-                "a new right to publish also covers earlier messages: void ones on its topics are valid again");
+                "a new right to publish also covers earlier messages: revoked ones on its topics are valid again");
           }
           return finishChange("the change is in force");
         });
@@ -218,7 +218,7 @@ public final class OwnerSession {
         })
         .compose(wasRemoved -> {
           if (wasRemoved) {
-            warn("'" + member + "' was removed: its void messages are valid again");
+            warn("'" + member + "' was removed: its revoked messages are valid again");
           }
           return finishChange("'" + member + "' is active");
         });
@@ -314,7 +314,7 @@ public final class OwnerSession {
         .compose(done -> validity.keep(writer.draft(), digests, null, false))
         .compose(done -> {
           warn(validity.keptBatches()
-              + " void batches are valid again, and reach readers, replays and tables");
+              + " revoked batches are valid again, and reach readers, replays and tables");
           return finish();
         });
   }
@@ -539,7 +539,7 @@ public final class OwnerSession {
       String text = done + ", but " + poll.describe()
           + (options.isPurge()
               ? ". An earlier manifest may keep messages valid that were not seen. Repeat the command later"
-              : ". Messages that were not collected are void until you approve them: list the held-back messages later");
+              : ". Messages that were not collected are revoked until you approve them: list the held-back messages later");
       if (!options.isForce()) {
         throw new SilentReplicaException(text, report);
       }
@@ -560,7 +560,7 @@ public final class OwnerSession {
         })
         .otherwise(problem -> {
           warn(
-              "the owner's folder can't save which nodes and batches this command has seen, so later commands may not know them: "
+              "the owner's directory can't save which nodes and batches this command has seen, so later commands may not know them: "
                   + problem.getMessage());
           return nodes;
         });
@@ -570,7 +570,7 @@ public final class OwnerSession {
     if (state.lastFork() != null) {
       warn(
           "a node claims policy " + state.lastFork()
-              + " from another copy of this folder, and was refused. To end the fork, recover with the root key");
+              + " from another copy of this directory, and was refused. To end the fork, recover with the root key");
     }
     return remember()
         .map(done -> new OwnerReport(

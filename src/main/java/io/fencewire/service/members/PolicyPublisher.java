@@ -100,7 +100,7 @@ public final class PolicyPublisher {
     return (problem instanceof DialException ? "" : address + ": ")
         + problem.getMessage()
         + (problem instanceof DialException failed && failed.reason() == CloseReason.NOT_ADMITTED
-            ? " (a recovery may have replaced this owner key, or this folder is an old copy)"
+            ? " (a recovery may have replaced this owner key, or this directory is an old copy)"
             : "");
   }
 

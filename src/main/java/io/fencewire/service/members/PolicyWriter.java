@@ -96,9 +96,9 @@ final class PolicyWriter {
                 "the network has policy "
                     + Objects.requireNonNullElse(
                         state.lastFork(), state.current().version())
-                    + ", which this folder has not signed; its last is "
+                    + ", which this directory has not signed; its last is "
                     + store.policy().version()
-                    + ". Use the newest copy of the folder. If there is none, the owner key has leaked: recover with the root key"));
+                    + ". Use the newest copy of the directory. If there is none, the owner key has leaked: recover with the root key"));
   }
 
   Future<Void> connect() {

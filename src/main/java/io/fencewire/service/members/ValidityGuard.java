@@ -106,7 +106,8 @@ final class ValidityGuard {
         .compose(done -> holders.readEach(admitted, read))
         .compose(done -> {
           if (!revived.isEmpty()) {
-            allowRevival(revived + " signed messages that are void, under an earlier invitation");
+            allowRevival(
+                revived + " signed messages that are revoked, under an earlier invitation");
           } else if (!holders.isComplete()) {
             allowRevival(rejoined + " had an earlier invitation, and " + holders.describe());
           }
@@ -118,9 +119,9 @@ final class ValidityGuard {
     if (!options.isForce()) {
       throw new IllegalStateException(
           "nothing was changed: " + cause
-              + ". Listing its key would revive its void messages. Give the node a new key, or force it");
+              + ". Listing its key would revive its revoked messages. Give the node a new key, or force it");
     }
-    warn(cause + ": its void messages are valid again, as far as its role permits them");
+    warn(cause + ": its revoked messages are valid again, as far as its role permits them");
   }
 
   /**
@@ -176,7 +177,7 @@ final class ValidityGuard {
     int early = collector.digests().size();
     if (poll.answered.stream().anyMatch(survey::isOutdated)) {
       warn(
-          "some nodes run an older release. Messages that reached only them during this command are void");
+          "some nodes run an older release. Messages that reached only them during this command are revoked");
     }
     return poll.readAgain((node, deadline) -> survey.isOutdated(node)
             ? Future.succeededFuture()
@@ -188,7 +189,7 @@ final class ValidityGuard {
           }
           warn(
               late
-                  + " batches were published during this command. They were void for a moment, and stay valid");
+                  + " batches were published during this command. They were revoked for a moment, and stay valid");
           return keep(writer.draft(), collector, true);
         });
   }

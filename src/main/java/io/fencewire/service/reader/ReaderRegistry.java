@@ -565,7 +565,7 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
     int hidden = store.withLetters(letters -> letters.size() - letters.valid().size());
     if (hidden > 0) {
       LOG.warn(
-          "{}: reader '{}' of '{}' has {} void dead letters, which are neither listed nor retried",
+          "{}: reader '{}' of '{}' has {} revoked dead letters, which are neither listed nor retried",
           bus.addresses().node(),
           store.name(),
           TopicSelector.text(store.topic()),

@@ -402,7 +402,7 @@ final class ReaderStore {
     }
     if (filter.isComplete() && letters.evictVoid(letter.body())) {
       failures.report(
-          "keep void dead letters",
+          "keep revoked dead letters",
           "reader '" + name + "' needs their space, so the oldest are deleted");
     }
     boolean expires =
