@@ -2,6 +2,10 @@ import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.NetworkOwner;
 import io.fencewire.Node;
+import io.fencewire.api.ConsumerOptions;
+import io.fencewire.api.TopicPattern;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.monitor.DegradationProbe;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -14,6 +18,7 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,6 +30,10 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <pre>
  * create DIR            creates a private network, and answers with an invitation
+ * hubs DIR ADDRESS...   creates one with the role for hubs, and answers with the hubs' invitation
+ * invite DIR NAME       invites a member, and answers with its invitation
+ * read GROUP            each node reads its topic, watches presence, and joins this group
+ * degraded all          answers with the causes for which nodes are degraded
  * start JSON            starts a node, and answers with its identity
  * close all             closes the nodes
  * exchange ROUND ID...  each node sends each of these a message and a request. It answers with the number
@@ -50,12 +59,25 @@ public final class LanNodes {
   }
 
   private Future<?> run(String command, String argument) {
+    String[] words = argument.split(" ");
     return switch (command) {
       case "create" ->
         NetworkOwner.create(vertx, argument, "check", "10.99.0.1:4130"); // no route leads there
+      case "hubs" ->
+        NetworkOwner.createWithHubRole(
+            vertx, words[0], "site", 2, Arrays.copyOfRange(words, 1, words.length));
+      case "invite" ->
+        NetworkOwner.open(vertx, words[0]).compose(owner -> owner.invite(words[1], "member"));
+      case "read" ->
+        Future.all(nodes.stream().map(node -> read(node, argument)).toList()).map("reading");
+      case "degraded" ->
+        Future.all(nodes.stream()
+                .map(node -> DegradationProbe.causes(new NodeBus(vertx, node.name())))
+                .toList())
+            .map(all -> all.list());
       case "start" -> start(new JsonObject(argument));
       case "close" -> close();
-      case "exchange" -> exchange(List.of(argument.split(" ")));
+      case "exchange" -> exchange(List.of(words));
       default -> Future.failedFuture("there is no command " + command);
     };
   }
@@ -64,6 +86,9 @@ public final class LanNodes {
   private Future<PeerId> start(JsonObject configuration) {
     return Fencewire.start(vertx, new FencewireOptions(configuration)).compose(node -> {
       nodes.add(node);
+      if (configuration.getString("preset", "").equals("hub")) {
+        return Future.succeededFuture(node.identity()); // its role may handle no requests
+      }
       node.network()
           .subscribe("to." + node.identity())
           .handler(message -> arrival(message.body() + " to " + node.identity()).tryComplete());
@@ -71,6 +96,20 @@ public final class LanNodes {
           .handle("echo", request -> Future.succeededFuture(request.body()))
           .map(node.identity());
     });
+  }
+
+  private Future<?> read(Node node, String group) {
+    return Future.all(
+        node.network()
+            .topic("to." + node.identity())
+            .read("archive", message -> Future.succeededFuture()),
+        node.network().presence().ready(),
+        node.network()
+            .topics(TopicPattern.of("to.*"))
+            .consume(
+                group,
+                new ConsumerOptions().setHubRole("hub"),
+                message -> Future.succeededFuture()));
   }
 
   private Future<Integer> close() {
