@@ -11,7 +11,7 @@ const quoted = word => /^[\w.:-]+$/.test(word) ? word : `'${word.replaceAll('\''
 const warningsOf = check => [check.data?.warning ?? [], ...(check.checks ?? []).map(warningsOf)].flat();
 
 /** The commands, and a note. An invitation is only named: the admin port never sends one. */
-function join({ bootstrap, isLoopback, isPrivate }, { network = {}, listen = {}, peers = {} }) {
+function join({ bootstrap, isLoopback, isPrivate }, { preset, network = {}, listen = {}, peers = {} }) {
   if ((network.protocol ?? 'fencewire') !== 'fencewire') {
     return [bootstrap, 'Give this address to a node of the same Aleo network.'];
   }
@@ -22,7 +22,7 @@ function join({ bootstrap, isLoopback, isPrivate }, { network = {}, listen = {},
     + (listen.transport ? '' : ' Transport and network name must match.')
     + (peers.trustedOnly || (peers.admit ?? 'anyone') !== 'anyone' ? ' This node admits only the peers that it lists.' : '');
   return isPrivate
-    ? [`fencewire member invite node2 --role ROLE > node2.invitation\n${run} --invitation node2.invitation`, `The owner runs the first line. ROLE limits the node's rights; 'fencewire role list' shows the roles. ${note}`]
+    ? [`fencewire member invite node2 --role ROLE > node2.invitation\n${run} --preset ${preset === 'peer' ? 'peer' : 'device'} --invitation node2.invitation`, `The owner runs the first line. ROLE limits the node's rights; 'fencewire role list' shows the roles. ${note}`]
     : [run, note];
 }
 
