@@ -184,7 +184,9 @@ public final class WitnessVerticle extends VerticleBase {
       if (bus.policy() != null) {
         greet(direct);
       }
-      return Future.all(List.copyOf(owners.values())).map(known -> {
+      return Future.join(List.copyOf(owners.values())).transform(asked -> {
+        // Such a peer has just left, or its JVM hangs. The next refresh asks again.
+        owners.values().removeIf(Future::failed);
         Set<PeerId> connected = new LinkedHashSet<>(List.of(self));
         owners.forEach((peer, isOwner) -> {
           if (!isOwner.result()) {
@@ -192,14 +194,14 @@ public final class WitnessVerticle extends VerticleBase {
           }
         });
         ledger.update(connected, witnesses::contains, now());
-        return connected;
+        return Future.succeededFuture();
       });
     });
   }
 
   /**
    * Each command of the owner runs a node with a new identity, which would stay listed as offline. If another JVM holds the
-   * connection, its server knows the certificate. Without its reply the peer is listed, so that no device is hidden.
+   * connection, its server knows the certificate.
    */
   private Future<Boolean> isOwner(PeerId peer) {
     PolicyState policy = bus.policy();
@@ -209,8 +211,7 @@ public final class WitnessVerticle extends VerticleBase {
     return network
         .request(peer, DirectMessage.ISSUER_TOPIC, Buffer.buffer(), ISSUER_TIMEOUT)
         .map(key -> key.length() > 0
-            && policy.current().member(peer, PeerId.of(key.getBytes())).equals(Policy.OWNER))
-        .otherwise(problem -> policy.isOwner(peer));
+            && policy.current().member(peer, PeerId.of(key.getBytes())).equals(Policy.OWNER));
   }
 
   /** Tells dialled peers of this witness, with a backoff. So watchers find it through them. */
