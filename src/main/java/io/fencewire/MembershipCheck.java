@@ -64,7 +64,7 @@ final class MembershipCheck {
     if (!marked.isEmpty()) {
       throw new ConfigurationException(
           "this node is a member of a private network, but network.folder = " + node.memberFolder()
-              + " has no membership; restore that folder, or set network.invitation."
+              + " has no membership; restore that directory, or set network.invitation."
               + " To leave the network on purpose, delete the line '" + MemberMarker.LINE + "' in "
               + marked);
     }

@@ -309,7 +309,7 @@ public final class NodeVerticle extends VerticleBase {
         if (store == null) { // else a member whose volume is missing would serve strangers
           throw new ConfigurationException(
               "network.folder = " + given.memberFolder()
-                  + " has no membership; set network.invitation, or for an open network have no such folder");
+                  + " has no membership; set network.invitation, or for an open network have no such directory");
         }
         if (hasKeyFile) {
           MembershipCheck.markKey(given);

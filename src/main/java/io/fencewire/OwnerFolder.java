@@ -176,7 +176,7 @@ final class OwnerFolder {
               List.of(OwnerStore.ROOT_KEY, OwnerStore.OWNER_KEY, MembershipFile.NAME)) {
             if (Files.exists(path.resolve(name))) {
               throw new IllegalArgumentException(
-                  path + " has a network already (" + name + "); choose another folder");
+                  path + " has a network already (" + name + "); choose another directory");
             }
           }
           saveKey(
@@ -232,7 +232,7 @@ final class OwnerFolder {
           if (Files.notExists(path.resolve(MembershipFile.NAME))) {
             throw new IllegalArgumentException(
                 path.toAbsolutePath().normalize()
-                    + " is not the folder of a network's owner; name the folder that 'network create' has made");
+                    + " is not the directory of a network's owner; name the directory that 'network create' has made");
           }
           MembershipReader.refuseNewer(StorageDirectory.readOnly(path));
           if (Files.notExists(path.resolve(OwnerStore.OWNER_KEY))) {
@@ -318,7 +318,7 @@ final class OwnerFolder {
     try {
       store = OwnerStore.open(files, key::verify);
     } catch (IOException damaged) {
-      throw new IOException(damaged.getMessage() + " into a new folder", damaged);
+      throw new IOException(damaged.getMessage() + " into a new directory", damaged);
     }
     if (store != null && !store.policy().network().equals(root.network())) {
       throw new IllegalArgumentException("the root key is that of network " + root.network()

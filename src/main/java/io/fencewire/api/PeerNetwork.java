@@ -679,7 +679,8 @@ public final class PeerNetwork {
 
   /**
    * Lists the LIVE and PREPARING connections of all the node's servers. An unresponsive JVM shows
-   * its last known connections, until the other JVMs have taken over its peers.
+   * its last known connections, until the other JVMs have taken over its peers. The list includes the relayed connections
+   * that requests open; {@link PeerConnection#isRelayed} tells them apart.
    */
   public Future<List<PeerStatus>> peers() {
     return bus.call(() -> servers.with(client -> servers

@@ -122,7 +122,7 @@ final class JsonDelivery {
       return;
     }
     if (isVoid.getAsBoolean()) {
-      reply.fail(ApiAccess.get().permissionDenied("the message has become void"));
+      reply.fail(ApiAccess.get().permissionDenied("the message was revoked"));
       return;
     }
     JsonObject notice = expiry.get();

@@ -90,8 +90,10 @@ final class SseRoutes {
   }
 
   private void onEvent(NodeClient node, PeerEvent event) {
-    EventHistory.Entry entry =
-        history.add(node.name(), ConnectionHistoryReport.of(event), System.currentTimeMillis());
+    EventHistory.Entry entry = history.add(
+        node.name(),
+        node.withMember(ConnectionHistoryReport.of(event), "peer"),
+        System.currentTimeMillis());
     String kind = entry.json().getString("event");
     streams.send(
         kind, SseClientRegistry.event(kind, Long.toString(entry.sequence()), entry.json()));
@@ -144,7 +146,12 @@ final class SseRoutes {
     messages.caughtUpHandler(all ->
         client.send(SseClientRegistry.event("complete", JsonMapper.ofSelector(topic)), messages));
     messages.handler(message -> client.send(
-        event("message", topic, message, JsonCommands.messageWithHeaders(message)), messages));
+        event(
+            "message",
+            topic,
+            message,
+            node.withMember(JsonCommands.messageWithHeaders(message), "author")),
+        messages));
     messages.expiredHandler(message ->
         client.send(event("expired", topic, message, JsonCommands.expired(message)), messages));
     messages.topicGapHandler((gapTopic, gap) ->

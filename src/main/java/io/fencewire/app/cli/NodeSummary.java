@@ -6,6 +6,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Transport;
 import io.fencewire.peer.WebSocketUrl;
+import io.fencewire.storage.journal.StorageRules;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -81,10 +82,19 @@ record NodeSummary(
   private String join(String way) {
     String name = node.server().profile().network();
     return (node.server().transport() == Transport.TLS ? "" : "FENCEWIRE_LISTEN_TRANSPORT=plain ")
-        + "fencewire run " + way
+        + "fencewire run " + preset() + way
         + (privateName != null || name.equals("fencewire") ? "" : " --network-name " + quoted(name))
         + (node.key().startsWith("peer-data") ? " --data peer-data-2" : " --data peer-data")
         + (privateName == null ? "" : " --invitation FILE");
+  }
+
+  /** The preset of a node that joins this one, if this one stores messages as a preset does. */
+  private String preset() {
+    StorageRules rules = node.journal().rules();
+    if (rules.retainsAll() && node.reach().usesLan()) {
+      return "--preset peer ";
+    }
+    return rules.retainsAll() || rules.hasOutbox() ? "--preset device " : "";
   }
 
   private static String quoted(String word) {

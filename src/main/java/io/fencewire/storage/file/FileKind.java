@@ -137,7 +137,10 @@ public enum FileKind {
       "the node dials only its bootstrap addresses until a peer has reported the hubs again"),
   /** What an owner has signed. */
   HISTORY(
-      "history", "fwsigned", Layout.SNAPSHOT, "restore the folder, or recover with the root key");
+      "history",
+      "fwsigned",
+      Layout.SNAPSHOT,
+      "restore the directory, or recover with the root key");
 
   /** How the bytes of a file are checked. */
   public enum Layout {

@@ -181,8 +181,6 @@ class DoctorCommandTest {
         JsonObject.of("invitation", invitation),
         "listen",
         JsonObject.of("host", "127.0.0.1", "port", name.equals("hub1") ? hubPort : 0),
-        "peers",
-        JsonObject.of("preferGateway", false),
         "discovery",
         JsonObject.of("lan", false, "direct", false),
         "admin",
