@@ -18,7 +18,11 @@ import java.util.TreeSet;
  *
  * <pre>
  * order SERIAL                 serials are unique, and rise for each node
- * ack SERIAL LOG NUMBER        the hub has a copy
+ * ack SERIAL LOG NUMBER        a hub has a copy
+ * accepted SERIAL LOG NUMBER   a plain publish has succeeded, so the outbox has the order
+ * refused SERIAL               the outbox was full, so the order does not exist
+ * file SERIAL                  the publish of a file has succeeded
+ * fetched SERIAL IS_CORRECT
  * book SERIAL LOG NUMBER
  * ship SERIAL                  an instance of the group has handled it
  * margins                      the node has a margin, on its disk or in a handler
@@ -37,17 +41,21 @@ final class ChainChecker {
   private static final long TAKEOVER_MILLIS = 10_000;
 
   enum Rule {
-    /** An acknowledged order is neither booked nor in a gap. */
+    /** An acknowledged or accepted order is neither booked nor in a gap. */
     LOST_ORDER,
-    /** No instance of the group has handled an acknowledged order. */
+    /** No instance of the group has handled such an order. */
     NOT_SHIPPED,
+    /** Head office or a till has not fetched a published file. */
+    LOST_FILE,
+    /** A fetched file differs from the published one. */
+    WRONG_FILE,
     /** A till has a message that it may not read. */
     READ_DENIED,
     /** A gap has an acknowledged order that the hub's retention still covers. */
     WRONG_GAP,
     /** An order is first booked after a later one of its till. */
     OUT_OF_ORDER,
-    /** An order is booked again without a takeover, or a request is handled twice. */
+    /** An order is booked or shipped again without a takeover, or a request is handled twice. */
     DUPLICATE,
     /** A reply is not that of its request. */
     WRONG_REPLY,
@@ -72,7 +80,9 @@ final class ChainChecker {
   private final Map<Long, HistoryEvent> orders = new HashMap<>();
   private final Map<Long, HistoryEvent> acks = new TreeMap<>();
   private final Map<Long, HistoryEvent> bookings = new HashMap<>();
-  private final Set<Long> shipped = new HashSet<>();
+  private final Map<Long, HistoryEvent> shipments = new HashMap<>();
+  private final Map<Long, HistoryEvent> files = new TreeMap<>();
+  private final Map<Long, Set<String>> fetchers = new HashMap<>();
   private final Set<Long> handled = new HashSet<>();
 
   // By log, till or article.
@@ -90,6 +100,9 @@ final class ChainChecker {
 
   /** How many of billing's JVMs are killed or paused, from each time on. */
   private final NavigableMap<Long, Integer> outages = new TreeMap<>(Map.of(Long.MIN_VALUE, 0));
+
+  /** How many hubs and instances of the group have a fault, from each time on. */
+  private final NavigableMap<Long, Integer> groupOutages = new TreeMap<>(Map.of(Long.MIN_VALUE, 0));
 
   /** When a merge of billing's cluster began or ended. It shows a pause that was not planned. */
   private final NavigableSet<Long> merges = new TreeSet<>();
@@ -113,13 +126,18 @@ final class ChainChecker {
   private void index(HistoryEvent event) {
     switch (event.kind()) {
       case "order" -> orders.put(event.number(0), event);
-      case "ack" -> acks.put(event.number(0), event);
+      case "ack", "accepted" -> acks.put(event.number(0), event);
+      case "refused" -> orders.remove(event.number(0));
+      case "file" -> files.put(event.number(0), event);
       case "gap" -> gaps.add(event);
       case "removed" -> removals.put(event.node(), event.millis());
       case "price" -> prices.merge(event.text(0), event.number(1), Math::max);
       case "fault", "repaired" -> {
+        int change = event.kind().equals("fault") ? 1 : -1;
+        if (Set.of("hub", "office", "billing").contains(RetailChain.role(event.node()))) {
+          groupOutages.put(event.millis(), groupOutages.lastEntry().getValue() + change);
+        }
         if (event.node().startsWith("billing") && Set.of("kill", "pause").contains(event.text(0))) {
-          int change = event.kind().equals("fault") ? 1 : -1;
           outages.put(event.millis(), outages.lastEntry().getValue() + change);
         }
       }
@@ -139,7 +157,15 @@ final class ChainChecker {
       case "book" -> booked(event);
       case "ship" -> {
         checkRemoval(event);
-        shipped.add(event.number(0));
+        HistoryEvent first = shipments.putIfAbsent(event.number(0), event);
+        require(
+            first == null || isNear(groupOutages, first.millis()),
+            Rule.DUPLICATE,
+            event + ": also " + first);
+      }
+      case "fetched" -> {
+        require(event.text(1).equals("true"), Rule.WRONG_FILE, event);
+        fetchers.computeIfAbsent(event.number(0), serial -> new HashSet<>()).add(event.node());
       }
       case "margins" -> require(!event.node().startsWith("till"), Rule.READ_DENIED, event);
       case "handled" -> require(handled.add(event.number(0)), Rule.DUPLICATE, event);
@@ -165,7 +191,7 @@ final class ChainChecker {
     long serial = event.number(0);
     HistoryEvent previous = bookings.put(serial, event);
     if (previous != null) {
-      require(isNearOutage(previous.millis()), Rule.DUPLICATE, event + ": also " + previous);
+      require(isNear(outages, previous.millis()), Rule.DUPLICATE, event + ": also " + previous);
       return;
     }
     long number = event.number(2);
@@ -176,9 +202,9 @@ final class ChainChecker {
     require(leadsLog && (leadsTill || !acks.containsKey(serial)), Rule.OUT_OF_ORDER, event);
   }
 
-  private boolean isNearOutage(long millis) {
-    long from = outages.floorKey(millis - TAKEOVER_MILLIS);
-    return outages.subMap(from, millis + TAKEOVER_MILLIS).values().stream()
+  private boolean isNear(NavigableMap<Long, Integer> counts, long millis) {
+    long from = counts.floorKey(millis - TAKEOVER_MILLIS);
+    return counts.subMap(from, millis + TAKEOVER_MILLIS).values().stream()
             .anyMatch(count -> count > 0)
         || !merges.subSet(millis - TAKEOVER_MILLIS, millis + TAKEOVER_MILLIS).isEmpty();
   }
@@ -194,7 +220,7 @@ final class ChainChecker {
   private void checkAcknowledged() {
     Map<HistoryEvent, HistoryEvent> newestByGap = new HashMap<>();
     acks.forEach((serial, ack) -> {
-      require(shipped.contains(serial), Rule.NOT_SHIPPED, ack);
+      require(shipments.containsKey(serial), Rule.NOT_SHIPPED, ack);
       if (!bookings.containsKey(serial)) {
         gaps.stream()
             .filter(gap -> gap.text(0).equals(ack.text(1))
@@ -208,11 +234,17 @@ final class ChainChecker {
     });
     newestByGap.forEach((gap, newest) -> {
       long later = orders.values().stream()
-          .filter(order -> order.millis() <= gap.millis()
-              && acks.getOrDefault(order.number(0), order).millis() > newest.millis())
+          .filter(order -> order.millis() <= gap.millis() && arrivalMillis(order) > newest.millis())
           .count();
       require(later >= retainedOrders, Rule.WRONG_GAP, gap + ": " + later + " later orders");
     });
+  }
+
+  /** A plain publish succeeds before a hub has the order, so its shipment is the first sign of that. */
+  private long arrivalMillis(HistoryEvent order) {
+    HistoryEvent ack = acks.getOrDefault(order.number(0), order);
+    return (ack.kind().equals("accepted") ? shipments.getOrDefault(order.number(0), ack) : ack)
+        .millis();
   }
 
   private void checkEnd(String node) {
@@ -222,6 +254,10 @@ final class ChainChecker {
     } else if (!node.equals("office")) {
       return;
     }
+    files.forEach((serial, file) -> require(
+        fetchers.getOrDefault(serial, Set.of()).contains(node),
+        Rule.LOST_FILE,
+        node + " lacks " + file));
     Map<String, Long> table = contents(node);
     Set<String> old = new TreeSet<>(prices.keySet());
     old.removeIf(sku -> table.getOrDefault(sku, -1L) >= prices.getOrDefault(sku, 0L));

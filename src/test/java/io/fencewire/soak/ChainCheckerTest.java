@@ -31,6 +31,9 @@ class ChainCheckerTest {
       17 billing-a ship 2
       18 office ship 3
       19 hub margins
+      20 office file 8
+      21 office fetched 8 true
+      22 till fetched 8 true
       20000 till order 4
       20001 billing-b book 4 t/1 4
       20002 test faults-ended
@@ -53,7 +56,10 @@ class ChainCheckerTest {
       LOST_ORDER,    gap t/1 1 1,              gap t/2 1 1
       WRONG_GAP,     book 2 t/1 2,             gap t/1 2 2
       DUPLICATE,     fault kill,               fault partition
+      WRONG_GAP,     hub margins,              till refused 3
       NOT_SHIPPED,   ship 2,                   ship 1
+      LOST_FILE,     till fetched 8,           stolen fetched 8
+      WRONG_FILE,    till fetched 8 true,      till fetched 8 false
       READ_DENIED,   hub margins,              till margins
       WRONG_REPLY,   reply 9 9,                reply 9 8
       NOT_CONVERGED, reply 9 9,                unanswered 9
@@ -77,6 +83,21 @@ class ChainCheckerTest {
       """)
   void aFurtherEventIsAViolation(Rule rule, String event) {
     assertThat(rules(HISTORY + "30000 " + event)).containsOnly(rule);
+  }
+
+  @Test
+  void anOrderInAnOutboxMustArriveUnlessItWasRefused() {
+    assertThat(rules(HISTORY + "30000 till refused 5")).isEmpty();
+    assertThat(rules(HISTORY + "30000 till accepted 5 t/1 5"))
+        .containsOnly(Rule.LOST_ORDER, Rule.NOT_SHIPPED);
+  }
+
+  @Test
+  void aFailoverOfAHubMayRepeatOnlyRecentShipments() {
+    String repeat = HISTORY + "30000 office ship 4\n%d %s fault kill\n50000 billing-a ship 4";
+    assertThat(rules(repeat.formatted(31_000, "hub-a"))).isEmpty();
+    assertThat(rules(repeat.formatted(41_000, "hub-a"))).containsOnly(Rule.DUPLICATE);
+    assertThat(rules(repeat.formatted(31_000, "gateway"))).containsOnly(Rule.DUPLICATE);
   }
 
   @Test

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 final class ChainMonitor {
   private static final Pattern DISK_FAILING =
       Pattern.compile("^fencewire_gossip_disk_failing\\S* 1", Pattern.MULTILINE);
+  private static final Pattern UPLINK = Pattern.compile("\"via\"\\s*:\\s*\"(gateway|hubs)\"");
 
   private final RetailChain chain;
   private final HistoryRecorder history;
@@ -29,7 +30,10 @@ final class ChainMonitor {
       if (DISK_FAILING.matcher(metrics).find()) {
         history.record(node, "disk-failing");
       }
-      chain.get(node, "/health/ready");
+      UPLINK
+          .matcher(chain.get(node, "/health/ready"))
+          .results()
+          .forEach(via -> history.record(node, "uplink " + via.group(1)));
       boolean hasMetrics = metrics.contains("fencewire_gossip_");
       history.record(node, hasMetrics ? "healthy" : "unhealthy without metrics");
       return hasMetrics;

@@ -9,15 +9,19 @@ import io.fencewire.Node;
 import io.fencewire.NodeMeterBinder;
 import io.fencewire.api.Codec;
 import io.fencewire.api.ConsumerOptions;
+import io.fencewire.api.FilePublishOptions;
+import io.fencewire.api.FileTopic;
 import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PublishOptions;
+import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.Reading;
+import io.fencewire.api.RetentionFullException;
 import io.fencewire.api.Topic;
 import io.fencewire.api.TopicPattern;
 import io.fencewire.launcher.Clustering;
-import io.fencewire.peer.PeerId;
+import io.fencewire.peer.MessageId;
 import io.micrometer.prometheusmetrics.PrometheusConfig;
 import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import io.vertx.core.Future;
@@ -30,8 +34,10 @@ import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Random;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 
 /** The application of a till, of head office or of billing. {@link ChainChecker} lists its output. */
 public final class ChainProgram {
@@ -41,6 +47,10 @@ public final class ChainProgram {
   /** The body of the messages that tills may not read. */
   static final String MARGIN = "a confidential margin";
 
+  /** This till waits for no copy, so only its outbox protects its orders and files. */
+  static final String OUTBOX_TILL = "till-b";
+
+  private static final int FILE_BYTES = 300_000;
   private static final Codec<Buffer> BYTES = Codec.of(body -> body, body -> body);
   private static final int ARTICLES = 500;
   private static final int PENDING_MAX = 100;
@@ -48,19 +58,23 @@ public final class ChainProgram {
   private final Vertx vertx;
   private final PeerNetwork network;
   private final Topic<JsonObject> prices;
-  private long serial;
+  private final FileTopic documents;
+  private final Path directory;
+  private final AtomicLong serial;
   private int pending;
   private long ticks;
   private volatile boolean isPublishing;
 
-  private ChainProgram(Vertx vertx, PeerNetwork network, long firstSerial) {
+  private ChainProgram(Vertx vertx, PeerNetwork network, Path directory, long firstSerial) {
     this.vertx = vertx;
     this.network = network;
     this.prices = network.topic("prices", Codec.json());
-    this.serial = firstSerial;
+    this.documents = network.files("documents");
+    this.directory = directory;
+    this.serial = new AtomicLong(firstSerial);
   }
 
-  /** Takes a role, a configuration file, a host, the first serial number and the hub's identity. */
+  /** Takes the process's name, a configuration file, a host and the first serial number. */
   public static void main(String[] args) {
     try {
       run(args);
@@ -73,17 +87,17 @@ public final class ChainProgram {
   private static void run(String[] args) throws Exception {
     VertxOptions threads = new VertxOptions().setEventLoopPoolSize(2);
     threads.getEventBusOptions().setHost("127.0.0.1");
-    Vertx vertx = args[0].equals("billing")
+    Vertx vertx = args[0].startsWith("billing")
         ? Clustering.with(Vertx.builder().with(threads)).buildClustered().await()
         : Vertx.vertx(threads);
     JsonObject configuration = new JsonObject(Files.readString(Path.of(args[1])));
     Node node = Fencewire.start(vertx, new FencewireOptions(configuration)).await();
-    ChainProgram program = new ChainProgram(vertx, node.network(), Long.parseLong(args[3]));
-    PeerId hub = PeerId.parse(args[4]);
+    ChainProgram program = new ChainProgram(
+        vertx, node.network(), Path.of(args[1]).resolveSibling("."), Long.parseLong(args[3]));
     switch (args[0]) {
-      case "till" -> program.runTill(hub);
-      case "office" -> program.runOffice(hub);
-      default -> program.runBilling(hub);
+      case "office" -> program.runOffice();
+      case "billing-a", "billing-b" -> program.runBilling();
+      default -> program.runTill(args[0].equals(OUTBOX_TILL));
     }
     serveMonitoring(vertx, node, args[2]);
     new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8))
@@ -111,36 +125,89 @@ public final class ChainProgram {
         .await();
   }
 
-  private void runTill(PeerId hub) {
+  private void runTill(boolean isPlain) {
+    if (isPlain) {
+      publishFiles();
+    }
     followPrices();
+    fetchFiles();
     network.topics(TopicPattern.of("*"), BYTES).subscribe().handler(message -> {
       if (message.topic().equals("margins")) {
         record("margins");
       }
     });
-    PublishOptions copy = new PublishOptions().setReplicas(hub);
     vertx.setPeriodic(200, timer -> {
       if (isPublishing && pending < PENDING_MAX) {
-        order(serial++, copy);
+        order(serial.getAndIncrement(), isPlain);
       }
       if (++ticks % 5 == 0) {
-        request(serial++);
+        request(serial.getAndIncrement());
       }
     });
   }
 
-  private void order(long own, PublishOptions copy) {
-    byte[] body = new byte[ORDER_BYTES];
-    new Random(own).nextBytes(body);
+  private void order(long own, boolean isPlain) {
+    Buffer body = content(own, ORDER_BYTES);
     record("order " + own);
     pending++;
-    network.publish("orders", Buffer.buffer(body).setLong(0, own), copy).onComplete(id -> {
+    Future<MessageId> published = isPlain
+        ? network.publish("orders", body)
+        : network.publish("orders", body, new PublishOptions());
+    published.onComplete(id -> {
       pending--;
       record(
           id.succeeded()
-              ? "ack " + own + " " + id.result().log() + " " + id.result().number()
-              : "failed " + own + " " + id.cause());
+              ? (isPlain ? "accepted " : "ack ") + own + " " + id.result().log() + " "
+                  + id.result().number()
+              : (id.cause() instanceof RetentionFullException ? "refused " : "failed ") + own + " "
+                  + id.cause());
     });
+  }
+
+  private void publishFiles() {
+    vertx.setPeriodic(20_000, timer -> {
+      if (isPublishing) {
+        long own = serial.getAndIncrement();
+        Path source = directory.resolve(own + ".out");
+        FilePublishOptions named = new FilePublishOptions().setName(Long.toString(own));
+        vertx
+            .fileSystem()
+            .writeFile(source.toString(), content(own, FILE_BYTES))
+            .compose(written -> documents.publish(source, named).future())
+            .eventually(() -> vertx.fileSystem().delete(source.toString()))
+            .onSuccess(file -> record("file " + own))
+            .onFailure(problem -> record("failed " + own + " " + problem));
+      }
+    });
+  }
+
+  private void fetchFiles() {
+    // The default backoff grows beyond the time that the chain has to recover.
+    ReaderOptions how =
+        new ReaderOptions().setBackoff(Duration.ofSeconds(1), Duration.ofSeconds(5));
+    documents
+        .references()
+        .read("archive", how, message -> {
+          long own = Long.parseLong(message.body().name());
+          Path target = directory.resolve(own + ".in");
+          return documents
+              .fetch(message.body(), target)
+              .future()
+              .compose(fetched -> vertx.fileSystem().readFile(target.toString()))
+              .compose(bytes -> {
+                record("fetched " + own + " " + bytes.equals(content(own, FILE_BYTES)));
+                return vertx.fileSystem().delete(target.toString());
+              })
+              .onFailure(problem -> record("unfetched " + own + " " + problem));
+        })
+        .await();
+  }
+
+  /** The serial number decides all bytes, so a receiver can check them without the product's hash. */
+  private static Buffer content(long own, int size) {
+    byte[] bytes = new byte[size];
+    new Random(own).nextBytes(bytes);
+    return Buffer.buffer(bytes).setLong(0, own);
   }
 
   private void request(long own) {
@@ -150,20 +217,22 @@ public final class ChainProgram {
         .onFailure(problem -> record("unanswered " + own + " " + problem));
   }
 
-  private void runOffice(PeerId hub) {
-    ship(hub);
+  private void runOffice() {
+    publishFiles();
+    ship();
     followPrices();
+    fetchFiles();
     network
         .handle("stock", request -> {
           record("handled " + request.body());
           return Future.succeededFuture(request.body());
         })
         .await();
-    Random random = new Random(serial);
+    Random random = new Random(serial.get());
     vertx.setPeriodic(500, timer -> {
       if (isPublishing) {
         String sku = "a" + random.nextInt(ARTICLES);
-        long own = serial++;
+        long own = serial.getAndIncrement();
         network
             .publish("margins", Buffer.buffer(MARGIN))
             .onFailure(problem -> record("failed " + own + " " + problem));
@@ -191,8 +260,8 @@ public final class ChainProgram {
     });
   }
 
-  private void ship(PeerId hub) {
-    ConsumerOptions how = new ConsumerOptions().setHubs(hub).setMaxBatchSize(20);
+  private void ship() {
+    ConsumerOptions how = new ConsumerOptions().setHubRole("hub").setMaxBatchSize(20);
     network
         .topic("orders", BYTES)
         .consumeBatch("shipping", how, orders -> {
@@ -202,8 +271,8 @@ public final class ChainProgram {
         .await();
   }
 
-  private void runBilling(PeerId hub) {
-    ship(hub);
+  private void runBilling() {
+    ship();
     for (HazelcastInstance member : Hazelcast.getAllHazelcastInstances()) {
       member.getLifecycleService().addLifecycleListener(event -> {
         if (event.getState() == LifecycleState.MERGED) {

@@ -21,18 +21,29 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
 
 /** The chain's processes, links and disks, in a namespace of their own. So fixed ports are free. */
 final class RetailChain {
-  static final List<String> NODES =
-      List.of("hub", "office", "billing-a", "billing-b", "till-a", "till-b", "till-c");
+  static final List<String> NODES = List.of(
+      "hub-a",
+      "hub-b",
+      "gateway",
+      "office",
+      "billing-a",
+      "billing-b",
+      "till-a",
+      "till-b",
+      "till-c");
 
   /** These are killed only early in a run, so that a leak has time to show. */
-  static final List<String> LONG_LIVED = List.of("hub", "office", "billing-a", "till-a");
+  static final List<String> LONG_LIVED =
+      List.of("hub-a", "gateway", "office", "billing-a", "till-a");
 
+  /** This till is removed during the run. It is the only one without a gateway. */
   static final String STOLEN = "till-c";
+
+  /** The storage of the till that relies on its outbox. The outbox gets 2 MiB, which orders fill in 26 s. */
+  private static final long TILL_BYTES = 3 << 20;
 
   // A dial without a route is repeated from 127.0.0.1, which would get around a partition.
   private static final String DETOUR = " pref 10 to 127.0.0.1 ipproto tcp sport 4130 blackhole";
@@ -44,7 +55,6 @@ final class RetailChain {
   private final Path folder;
   private final long keepBytes;
   private final HistoryRecorder history;
-  private String hubIdentity = "";
   private long starts;
 
   RetailChain(Path jar, Path folder, long keepBytes, HistoryRecorder history) throws IOException {
@@ -54,9 +64,9 @@ final class RetailChain {
     this.history = history;
   }
 
-  /** The share of the retention that is reserved for orders. */
+  /** The share of a hub's retention that {@code storage.retainAll} gives to the group. */
   static long orderBytes(long keepBytes) {
-    return keepBytes / 3 * 2;
+    return keepBytes - Math.max(1 << 20, keepBytes / 4);
   }
 
   void install() throws IOException, InterruptedException {
@@ -74,7 +84,7 @@ final class RetailChain {
     for (String node : NODES) {
       Files.createDirectories(file(node, "disk"));
       network.run(
-          "mount", "-t", "tmpfs", "-o", "size=" + (2 * keepBytes + (8 << 20)), "none", disk(node));
+          "mount", "-t", "tmpfs", "-o", "size=" + (3 * keepBytes + (8 << 20)), "none", disk(node));
       Files.writeString(
           file(node, "node.json"),
           configuration(node, requireNonNull(invitations.get(member(node)))).encodePrettily());
@@ -82,35 +92,31 @@ final class RetailChain {
         putBehindSlowNat(node);
       }
     }
-    hubIdentity = Pattern.compile("[0-9a-f]{64}")
-        .matcher(fencewire("keygen", "--out", file("hub", "key").toString()))
-        .results()
-        .map(MatchResult::group)
-        .findFirst()
-        .orElseThrow();
-    fencewire("keygen", "--out", file("billing-a", "key").toString());
-    network.run(
-        "cp",
-        "-p",
-        file("billing-a", "key").toString(),
-        file("billing-b", "key").toString());
+    String key = disk("billing-a") + "/fencewire.key";
+    fencewire("keygen", "--out", key);
+    network.run("cp", "-p", key, disk("billing-b"));
   }
 
   private Map<String, String> invite() {
     Vertx vertx = Vertx.vertx();
     try {
       String path = folder.resolve("owner").toString();
-      NetworkOwner.create(vertx, path, "shops", 2, host("hub") + ":4130").await();
+      String first = NetworkOwner.createWithHubRole(
+              vertx, path, "shops", 2, host("hub-a") + ":4130", host("hub-b") + ":4130")
+          .await();
       NetworkOwner owner =
           NetworkOwner.open(vertx, path).await().with(new OwnerOptions().setOffline(true));
       owner
-          .setRole(
-              new RoleOptions("till").addPublish("orders").addRequest("stock").addRead("prices"))
+          .setRole(new RoleOptions("till")
+              .addPublish("orders", "documents")
+              .addRequest("stock")
+              .addRead("prices", "documents"))
           .await();
-      Map<String, String> invitations = new HashMap<>();
-      // The hub is last, so that its invitation carries the whole policy.
+      Map<String, String> invitations = new HashMap<>(Map.of("hub-a", first));
+      // The second hub is last, so that its invitation carries the whole policy.
       for (int i = NODES.size() - 1; i >= 0; i--) {
-        String role = role(NODES.get(i)).equals("till") ? "till" : "member";
+        String role = Map.of("hub", "hub", "gateway", "relay", "till", "till")
+            .getOrDefault(role(NODES.get(i)), "member");
         invitations.computeIfAbsent(
             member(NODES.get(i)), name -> owner.invite(name, role).await());
       }
@@ -121,27 +127,31 @@ final class RetailChain {
   }
 
   private JsonObject configuration(String node, String invitation) {
-    JsonObject orders = JsonObject.of("topic", "orders", "keep", orderBytes(keepBytes))
-        .put("whenFull", "refuse")
-        .put("readers", JsonArray.of(JsonObject.of("name", "shipping")));
-    JsonObject gossip =
-        JsonObject.of("folder", disk(node) + "/messages", "keep", keepBytes, "journal", "2MiB");
-    JsonObject peers = JsonObject.of("book", file(node, "book.json").toString());
     JsonObject all = JsonObject.of(
-        "node", member(node),
-        "key", file(node, "key").toString(),
+        "preset", isPlainProgram(node) ? role(node) : "device",
+        "data", disk(node),
         "network", JsonObject.of("invitation", invitation),
-        "listen", JsonObject.of("host", host(node), "port", 4130),
-        "peers", peers,
-        "gossip", gossip);
-    // The default takes hours to fill, and could hide a leak.
-    all.put("flight", JsonObject.of("entries", 256));
-    if (role(node).equals("till")) {
-      gossip.put("carry", "wanted");
-    } else if (node.equals("hub")) {
-      all.put("groups", JsonArray.of(JsonObject.of("name", "shipping", "topic", "orders")));
-      gossip.put("retention", JsonArray.of(orders));
-      gossip.put("latest", JsonArray.of(JsonObject.of("topic", "prices", "key", "sku")));
+        "node", member(node),
+        "listen", JsonObject.of("host", host(node), "port", 4130));
+    // The default sizes take hours to fill, and could hide a leak.
+    all.put(
+            "storage",
+            JsonObject.of(
+                "maxBytes", node.equals(ChainProgram.OUTBOX_TILL) ? TILL_BYTES : keepBytes))
+        .put("files", JsonObject.of("maxBytes", keepBytes))
+        .put("cache", JsonObject.of("maxBytes", "2MiB"))
+        .put("flight", JsonObject.of("entries", 256));
+    if (role(node).equals("till") && !node.equals(STOLEN)) {
+      // A preset leaves LAN discovery off on a loopback address.
+      all.put("peers", JsonObject.of("trusted", JsonArray.of(host("gateway") + ":4130")));
+    }
+    if (role(node).equals("hub")) {
+      JsonObject shipping = JsonObject.of("name", "shipping", "topic", "orders", "hubRole", "hub");
+      JsonObject prices = JsonObject.of("topic", "prices", "key", "sku");
+      all.put("groups", JsonArray.of(shipping));
+      all.put("tables", JsonObject.of("definitions", JsonArray.of(prices)));
+    }
+    if (isPlainProgram(node)) {
       all.put(
           "admin",
           JsonObject.of(
@@ -152,9 +162,7 @@ final class RetailChain {
               "host",
               host(node),
               "port",
-              ChainProgram.ADMIN_PORT,
-              "tokenFile",
-              file(node, "token").toString()));
+              ChainProgram.ADMIN_PORT));
     }
     return all;
   }
@@ -174,17 +182,16 @@ final class RetailChain {
     String configuration = file(node, "node.json").toString();
     starts++;
     words.addAll(
-        node.equals("hub")
+        isPlainProgram(node)
             ? List.of("-jar", jar.toString(), "-conf", configuration)
             : List.of(
                 "-cp",
                 jar + ":" + folder.resolve("classes"),
                 ChainProgram.class.getName(),
-                role(node),
+                node,
                 configuration,
                 host(node),
-                Long.toString(starts * 1_000_000_000),
-                hubIdentity));
+                Long.toString(starts * 1_000_000_000)));
     NodeProcess process = new NodeProcess(network.command(words));
     process.recordTo(line -> history.record(node, line));
     processes.put(node, process);
@@ -192,7 +199,7 @@ final class RetailChain {
 
   /** Tills and head office publish after "publish". After "quiet" they report their tables. */
   void send(String node, String command) throws IOException {
-    if (!node.equals("hub")) {
+    if (!isPlainProgram(node)) {
       requireNonNull(processes.get(node)).send(command);
     }
   }
@@ -227,19 +234,22 @@ final class RetailChain {
     network.run("sh", "-c", command, disk(node) + "/filler");
   }
 
-  /** Runs the owner's command, which dials from 127.0.0.1. */
+  /** Runs the owner's command, which dials from 127.0.0.1. The node is paused, or it would leave its partition that way too. */
   void remove(String node) throws IOException, InterruptedException {
+    setPaused(node, true);
     shell("ip rule del" + DETOUR);
     try {
       fencewire("member", "remove", node, "--folder", folder.resolve("owner").toString());
     } finally {
       shell("ip rule add" + DETOUR);
+      setPaused(node, false);
     }
   }
 
   /** Fails unless the node answers with 200. */
   String get(String node, String path) throws IOException, InterruptedException {
-    String token = node.equals("hub") ? Files.readString(file(node, "token")).strip() : "none";
+    String token =
+        isPlainProgram(node) ? network.run("cat", disk(node) + "/admin.token").strip() : "none";
     return network.run(
         "curl",
         "-sSf",
@@ -325,6 +335,10 @@ final class RetailChain {
 
   private static String tool(String name) {
     return Path.of(System.getProperty("java.home"), "bin", name).toString();
+  }
+
+  private static boolean isPlainProgram(String node) {
+    return role(node).equals("hub") || node.equals("gateway");
   }
 
   static String role(String node) {

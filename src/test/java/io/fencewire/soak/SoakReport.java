@@ -5,6 +5,7 @@ import io.fencewire.soak.ChainChecker.Rule;
 import io.fencewire.soak.ChainChecker.Violation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -19,7 +20,9 @@ final class SoakReport {
     this.history = history;
     this.violations = new ArrayList<>(found);
     addTraffic(keepBytes);
+    addFiles();
     addFaults();
+    addFailovers();
     for (String node : RetailChain.LONG_LIVED) {
       text.append("%-10s".formatted(node));
       addLevel(node, "heap", 1 << 20, 1_024);
@@ -48,6 +51,11 @@ final class SoakReport {
     long times = booked * ChainProgram.ORDER_BYTES / keepBytes;
     text.append("orders: %d acknowledged, %d booked (%d times the retention), %d again, %d gaps%n"
         .formatted(count("ack"), booked, times, count("book") - booked, count("gap")));
+    long refused = events("refused")
+        .filter(event -> event.node().equals(ChainProgram.OUTBOX_TILL))
+        .count();
+    text.append("outbox: %d orders accepted, %d refused while it was full%n"
+        .formatted(count("accepted"), refused));
     long shipped = events("ship").map(event -> event.text(0)).distinct().count();
     long instances = events("ship").map(HistoryEvent::node).distinct().count();
     text.append("group: %d shipped by %d instances, %d again%n"
@@ -60,10 +68,28 @@ final class SoakReport {
             count("healthy"),
             count("unhealthy")));
     requireDone(times >= 10, "the traffic is less than ten times the retention");
-    requireDone(count("ack") > booked / 2, "most orders have no acknowledgement");
+    requireDone(
+        count("ack") > (booked - count("accepted")) / 2,
+        "most orders that wait for copies have no acknowledgement");
+    requireDone(count("accepted") > 0 && refused > 0, "the outbox was never full");
     requireDone(instances > 1, "the group was not shared");
     requireDone(count("margins") > 0, "no disk has a margin");
     requireDone(count("price") > 0, "no price was published");
+  }
+
+  private void addFiles() {
+    long authors = events("file").map(HistoryEvent::node).distinct().count();
+    text.append("files: %d published by %d nodes; fetches: %d complete, %d failed%n"
+        .formatted(count("file"), authors, count("fetched"), count("unfetched")));
+    requireDone(authors > 1, "head office or the till has published no file");
+  }
+
+  private void addFailovers() {
+    FailoverCounter failovers = FailoverCounter.of(history);
+    text.append("failovers: %d of a hub, %d of the gateway%n"
+        .formatted(failovers.count("hub"), failovers.count("gateway")));
+    requireDone(failovers.count("hub") > 0, "no failover of a hub");
+    requireDone(failovers.count("gateway") > 0, "no failover of the gateway");
   }
 
   private void addFaults() {
@@ -73,9 +99,11 @@ final class SoakReport {
       text.append(" %d %s,".formatted(count, fault));
       requireDone(count > 0, "no " + fault);
     }
+    Set<String> refused = events("refused").map(event -> event.text(0)).collect(Collectors.toSet());
     long voided = history.stream()
         .dropWhile(event -> !event.kind().equals("removed"))
         .filter(event -> event.kind().equals("order") && event.node().equals(RetailChain.STOLEN))
+        .filter(event -> !refused.contains(event.text(0)))
         .count();
     text.append(" %d removal, and %d orders after it%n".formatted(count("removed"), voided));
     requireDone(voided > 0, "no order of a removed till");

@@ -39,7 +39,8 @@ public final class SoakRunner {
               () -> ChainChecker.check(history.events(), RetailChain.NODES, retainedOrders).stream()
                   .map(Violation::rule)
                   .noneMatch(
-                      Set.of(Rule.NOT_CONVERGED, Rule.LOST_ORDER, Rule.NOT_SHIPPED)::contains));
+                      Set.of(Rule.NOT_CONVERGED, Rule.LOST_ORDER, Rule.NOT_SHIPPED, Rule.LOST_FILE)
+                          ::contains));
     } catch (IOException problem) {
       history.record("test", "crashed " + problem);
     } finally {

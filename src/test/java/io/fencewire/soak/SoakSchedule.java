@@ -19,10 +19,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
-/** Rounds of one or two faults, and one removal. The seed decides the faults, but not the timing. */
+/** Rounds of random faults, planned outages, and one removal. The seed decides the faults, but not the timing. */
 final class SoakSchedule {
   static final List<String> FAULTS = List.of("kill", "pause", "partition", "full-disk");
   private static final long RECOVERY_MILLIS = 120_000;
+
+  /** This is long enough for a failover, and for a till to fill its outbox. */
+  private static final long OUTAGE_MILLIS = 30_000;
 
   private interface NodeAction {
     void run(String node) throws InterruptedException;
@@ -46,11 +49,15 @@ final class SoakSchedule {
 
   /** After the faults it waits until the history has converged, or for the recovery timeout. */
   void run(BooleanSupplier hasConverged) throws IOException, InterruptedException {
-    for (String node : NODES) {
-      chain.start(node);
-    }
-    for (String node : NODES) {
-      awaitReady(node);
+    // The hubs and the gateway go first, because nine JVMs that start together can starve two
+    // cores.
+    for (List<String> wave : List.of(NODES.subList(0, 3), NODES.subList(3, NODES.size()))) {
+      for (String node : wave) {
+        chain.start(node);
+      }
+      for (String node : wave) {
+        awaitReady(node);
+      }
     }
     for (String node : NODES) {
       chain.send(node, "publish");
@@ -100,15 +107,32 @@ final class SoakSchedule {
   private void runFaults() throws IOException, InterruptedException {
     long begun = history.millis();
     List<String> members = new ArrayList<>(NODES);
-    runFor(10_000);
+    runFor(30_000); // cold JVMs need this time before a failover can show
+    int round = 0;
     for (long age = 0; age < millis; age = history.millis() - begun) {
       if (age > millis / 3 && members.remove(STOLEN)) {
         removeStolenTill();
+      } else if (round++ % 3 == 0) {
+        runOutage(round / 3, age < millis / 4);
       } else {
         runRound(members, age < millis / 4);
       }
       runFor(5_000 + random.nextInt(10_000));
     }
+  }
+
+  /** Takes out the active hub, the gateway and a till's link in turn, because most random faults are too short for a failover. */
+  private void runOutage(int number, boolean isEarly) throws IOException, InterruptedException {
+    String node = List.of(
+            FailoverCounter.of(history.events()).activeHub(), "gateway", ChainProgram.OUTBOX_TILL)
+        .get(number % 3);
+    String fault = FAULTS.get(number / 3 % 3);
+    boolean fits = !node.equals(ChainProgram.OUTBOX_TILL) && isAllowed(node, fault, isEarly);
+    inject(Map.of(node, fits ? fault : "partition"), OUTAGE_MILLIS);
+  }
+
+  private static boolean isAllowed(String node, String fault, boolean isEarly) {
+    return isEarly || !fault.equals("kill") || !LONG_LIVED.contains(node);
   }
 
   private void runRound(List<String> members, boolean isEarly)
@@ -122,16 +146,23 @@ final class SoakSchedule {
       String fault = deck.remove(0);
       List<String> targets = members.stream()
           .filter(node -> !faults.containsKey(node))
-          .filter(node -> isEarly || !fault.equals("kill") || !LONG_LIVED.contains(node))
+          .filter(node -> isAllowed(node, fault, isEarly))
           .toList();
       faults.put(targets.get(random.nextInt(targets.size())), fault);
     }
+    // Some outlast the grace period of a gap, or the idle timeout. Monitoring must see a full disk.
+    int duration = random.nextInt(random.nextInt(6) == 0 ? 80_000 : 15_000);
+    inject(
+        faults,
+        (faults.containsValue("full-disk") ? 12_000 : 1_000) + Math.min(duration, millis / 10));
+  }
+
+  private void inject(Map<String, String> faults, long duration)
+      throws IOException, InterruptedException {
     for (Map.Entry<String, String> fault : faults.entrySet()) {
       set(fault.getKey(), fault.getValue(), true);
     }
-    // Some outlast the grace period of a gap, or the idle timeout. Monitoring must see a full disk.
-    int duration = random.nextInt(random.nextInt(6) == 0 ? 80_000 : 15_000);
-    runFor((faults.containsValue("full-disk") ? 12_000 : 1_000) + Math.min(duration, millis / 10));
+    runFor(duration);
     for (Map.Entry<String, String> fault : faults.entrySet()) {
       set(fault.getKey(), fault.getValue(), false);
     }
@@ -143,9 +174,7 @@ final class SoakSchedule {
 
   private void set(String node, String fault, boolean isOn)
       throws IOException, InterruptedException {
-    if (isOn) {
-      history.record(node, "fault " + fault);
-    }
+    history.record(node, (isOn ? "fault " : "lifted ") + fault);
     switch (fault) {
       case "partition" -> chain.setCut(node, isOn);
       case "full-disk" -> chain.setDiskFull(node, isOn);
