@@ -32,10 +32,9 @@ final class PresetTable {
   private record Row(
       String key, Object value, Predicate<NodeSettings> condition, Set<Name> presets) {}
 
-  private static final Predicate<NodeSettings> ALWAYS = all -> true;
+  private static final Predicate<NodeSettings> ALWAYS = NodeSettings::hasPreset;
   private static final Predicate<NodeSettings> PRIVATE = NodeSettings::isMember;
-  private static final Predicate<NodeSettings> STORES =
-      all -> !all.get(OptionKeys.STORAGE_DIRECTORY).isEmpty();
+  private static final Predicate<NodeSettings> STORES = PresetTable::hasStorage;
 
   private static final List<Row> ROWS = List.of(
       row(OptionKeys.LISTEN_HOST, "0.0.0.0", PRIVATE, HUB, GATEWAY, PEER),
@@ -57,7 +56,7 @@ final class PresetTable {
       row(OptionKeys.PRESENCE_WITNESS, true, PRIVATE, HUB, GATEWAY, PEER),
       row(StorageKeys.OUTBOX, true, STORES, GATEWAY, DEVICE),
       row(StorageKeys.RETAIN_ALL, true, PRIVATE.and(STORES), HUB, PEER),
-      row(PublishKeys.REPLICA_ROLE, HubRole.USUAL_NAME, PRIVATE, HUB, GATEWAY, DEVICE),
+      row(PublishKeys.REPLICA_ROLE, HubRole.USUAL_NAME, PRIVATE, GATEWAY, DEVICE),
       row(PublishKeys.COPIES, 2, ALWAYS, GATEWAY, DEVICE),
       row(PublishKeys.ACCEPT_LOSS, false, ALWAYS, HUB, GATEWAY, DEVICE, PEER),
       row(OptionKeys.GOSSIP_DEDUPLICATE, false, ALWAYS, HUB, GATEWAY, DEVICE, PEER),
@@ -87,12 +86,16 @@ final class PresetTable {
     if (NetworkKeys.isAleo(all)) {
       throw all.wrong(OptionKeys.PRESET, "an Aleo network has no presets; leave it out");
     }
-    if (!STORES.test(all) && !all.isGiven(OptionKeys.STORAGE_DIRECTORY)) {
+    if (!hasStorage(all) && !all.isGiven(OptionKeys.STORAGE_DIRECTORY)) {
       throw all.wrong(
           OptionKeys.PRESET,
           "a preset needs a directory for the node's key and messages; set the key data, --data or"
               + " setDataDirectory. For a node without a disk, set storage.directory to an empty string");
     }
+  }
+
+  private static boolean hasStorage(NodeSettings all) {
+    return !all.get(OptionKeys.STORAGE_DIRECTORY).isEmpty();
   }
 
   private static boolean mayUseGateway(NodeSettings all) {
