@@ -26,6 +26,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -110,9 +112,9 @@ class PresetsPageTest {
     return new PublishOptions().setTimeout(Duration.ofSeconds(2));
   }
 
-  private static void awaitSpace(Node device, String topic) {
+  private static void awaitSpace(PeerNetwork network, String topic) {
     until(
-        () -> await(device.network().publish(topic, LARGE).map(true).otherwise(false)),
+        () -> await(network.publish(topic, LARGE).map(true).otherwise(false)),
         () -> "the outbox stays full");
   }
 
@@ -184,7 +186,7 @@ class PresetsPageTest {
     assertThat(ids).hasSizeBetween(75, 105);
 
     hub = start(hubOptions);
-    awaitSpace(anna, "hello");
+    awaitSpace(anna.network(), "hello");
     ids.addAll(fill(anna, ORDERS));
     Set<MessageId> billed = ConcurrentHashMap.newKeySet();
     await(start(member(Preset.DEVICE, "office"))
@@ -224,10 +226,49 @@ class PresetsPageTest {
     until(
         () -> stored.contains(allowed) && revoked.containsAll(forbidden),
         () -> stored + " and " + revoked.size());
-    awaitSpace(anna, ORDERS);
+    awaitSpace(anna.network(), ORDERS);
     assertThatThrownBy(() -> anna.network().flush().await())
         .isInstanceOf(NotReplicatedException.class);
     await(anna.network().flush(new PublishOptions().setAcceptLoss(true)));
+  }
+
+  @Test
+  void aSoleHubKeepsHandledMessagesWhileItHasSpaceAndAFailedFlushBlocksNothing() {
+    startNetwork(true);
+    await(owner.setRole(new RoleOptions("hub").addPublish("*").addHandle("*")));
+    await(hub.close());
+    PeerNetwork network = start(hubOptions
+            .set("storage.maxBytes", "8MiB")
+            .set(
+                "groups",
+                new JsonArray(Stream.of("a", "b", "c", "d")
+                    .map(name -> JsonObject.of("name", name, "topic", name))
+                    .toList())))
+        .network();
+    await(network
+        .topic("a")
+        .consume("a", new ConsumerOptions().setHubRole("hub"), job -> Future.succeededFuture()));
+    await(network.publish("a", LARGE));
+    assertThatThrownBy(() -> network.flush(briefly()).await())
+        .isInstanceOf(NotReplicatedException.class);
+
+    for (int i = 0; i < 150; i++) {
+      awaitSpace(network, "a");
+    }
+    until(
+        () -> storedBytes() > 150L * LARGE.length(),
+        () -> "the hub stores " + storedBytes() + " bytes");
+
+    for (int i = 0; i < 300; i++) {
+      await(network.publish("other", LARGE));
+    }
+    until(() -> storedBytes() < 9 << 20, () -> "the hub stores " + storedBytes() + " bytes");
+  }
+
+  private long storedBytes() {
+    return Stream.of(folder.resolve("hub/messages").toFile().listFiles())
+        .mapToLong(File::length)
+        .sum();
   }
 
   @Test
@@ -256,7 +297,7 @@ class PresetsPageTest {
 
     start(options(Preset.HUB, "hub"));
 
-    awaitSpace(device, ORDERS);
+    awaitSpace(device.network(), ORDERS);
     await(device.network().flush());
   }
 
@@ -295,7 +336,7 @@ class PresetsPageTest {
     Node device = start(options(Preset.DEVICE, "device").setBootstrap(address));
 
     for (int i = 0; i < 150; i++) {
-      awaitSpace(device, ORDERS);
+      awaitSpace(device.network(), ORDERS);
     }
 
     assertThatThrownBy(() -> device.network().flush(briefly()).await())

@@ -25,6 +25,7 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.service.members.MembershipFolder;
 import io.fencewire.service.members.MembershipStore;
 import io.fencewire.storage.journal.Backpressure;
+import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.RetentionRule;
 import io.fencewire.storage.journal.StorageRules;
 import io.vertx.core.Future;
@@ -73,6 +74,9 @@ final class HubRoleNetwork {
   /** The rules of the hubs that are added next. */
   StorageRules hubRules = StorageRules.NONE;
 
+  /** Their {@code storage.maxBytes}. */
+  long hubBytes = JournalOptions.NONE.keepBytes();
+
   private final SigningIdentity root = new ToyIdentity(100);
   private final PrivateNetwork network = new PrivateNetwork("simulated", root.peerId());
   private final Map<ReplicaHost, PolicyState> states = new HashMap<>();
@@ -107,7 +111,7 @@ final class HubRoleNetwork {
   ReplicaHost startHub(int address) {
     List<Integer> running = runningHubs().stream().map(hub -> hub.address).toList();
     ReplicaHost hub = add("hub" + hubs.size(), address, HUB_INVITATION, List.of(), running);
-    hub.configure(hub.journal.with(hubRules));
+    hub.configure(hub.journal.with(hubRules).keeping(hubBytes));
     hubs.add(hub);
     hub.start();
     run(1);

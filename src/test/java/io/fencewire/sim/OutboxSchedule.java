@@ -12,6 +12,7 @@ import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.Backpressure;
 import io.fencewire.storage.journal.CopyDefaults;
 import io.fencewire.storage.journal.GroupRule;
+import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.RetentionRule;
 import io.fencewire.storage.journal.StorageRules;
 import io.vertx.core.Future;
@@ -78,6 +79,7 @@ public final class OutboxSchedule implements Schedule {
     private void start() {
       Backpressure group = new Backpressure(
           List.of(new Backpressure.AwaitedReader("billing", "")), GROUP_BYTES / 2, false);
+      net.hubBytes = choices.oneIn(2) ? GROUP_BYTES * 3 / 2 : net.hubBytes;
       net.hubRules = StorageRules.NONE.retainingAll(List.of(new GroupRule(
           new RetentionRule("groups/billing", GROUP_BYTES, null, group),
           List.of(choices.oneIn(2) ? ORDERS : TopicSelector.ofPattern("b*y").name()))));
@@ -159,11 +161,16 @@ public final class OutboxSchedule implements Schedule {
     /** The devices stay connected to the hub that is full. */
     private void addRoomyHub() {
       if (namesRole && choices.oneIn(2)) {
-        net.hubRules = StorageRules.NONE.retainingAll(List.of());
-        net.startHub(2);
+        startRoomyHub(2);
         net.run(120);
         net.devices.forEach(device -> expectSpace("OB6", device));
       }
+    }
+
+    private void startRoomyHub(int address) {
+      net.hubBytes = JournalOptions.NONE.keepBytes();
+      net.hubRules = StorageRules.NONE.retainingAll(List.of());
+      net.startHub(address);
     }
 
     private void startGroup() {
@@ -189,8 +196,7 @@ public final class OutboxSchedule implements Schedule {
 
     private void awaitCopies() {
       expectCopies(net.runningHubs().size());
-      net.hubRules = StorageRules.NONE.retainingAll(List.of());
-      net.startHub(1);
+      startRoomyHub(1);
       net.run(60);
       expectCopies(namesRole ? 2 : 1);
     }

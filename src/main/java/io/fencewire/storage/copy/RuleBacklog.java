@@ -15,7 +15,6 @@ import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.LogBacklog;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.journal.RetentionRule;
-import io.fencewire.storage.journal.StorageRules;
 import io.fencewire.storage.replica.LocalStore;
 import io.fencewire.storage.replica.LogIndex;
 import io.fencewire.storage.replica.ReplicaContext;
@@ -49,7 +48,7 @@ final class RuleBacklog {
   private final BatchStore disk;
   private final CopyTracker copies;
   private final RetentionClass retentionClass;
-  private final StorageRules rules;
+  private final JournalOptions options;
   private final RetentionRule rule;
   private final RuleQuota quota;
   private final RuleWaitResolver waits;
@@ -71,6 +70,8 @@ final class RuleBacklog {
   private long sweptAt = TaskScheduler.NEVER;
   private long sweptBytes;
   private long pauseMillis;
+  // The space beside its own in which it may leave handled messages.
+  private long spareBytes;
 
   RuleBacklog(
       PeerId self,
@@ -86,7 +87,7 @@ final class RuleBacklog {
     this.disk = Objects.requireNonNull(store.disk());
     this.copies = copies;
     this.retentionClass = retentionClass;
-    this.rules = options.rules();
+    this.options = options;
     this.onOffset = onOffset;
     this.rule = Objects.requireNonNull(retentionClass.rule());
     Backpressure backpressure = Objects.requireNonNull(rule.backpressure());
@@ -126,11 +127,24 @@ final class RuleBacklog {
   private boolean covers(String topic) {
     return retentionClass.origin() == RetentionClass.Origin.CONFIGURED
         ? rule.matches(topic)
-        : retentionClass.equals(rules.retentionClass(topic, true));
+        : retentionClass.equals(options.rules().retentionClass(topic, true));
   }
 
   private long usedBytes() {
-    return disk.usedBytes(retentionClass) - quota.exemptBytes();
+    long stored = disk.usedBytes(retentionClass) - quota.exemptBytes();
+    return stored - Math.min(spareBytes, Math.max(0, stored - quota.backlogBytes()));
+  }
+
+  /** Nobody has chosen the size of a group's share, so it evicts no history while the directory has space. */
+  private long measureSpareBytes() {
+    if (retentionClass.origin() != RetentionClass.Origin.GROUPS) {
+      return 0;
+    }
+    long others = options.retentionClasses().stream()
+        .filter(other -> !other.equals(retentionClass))
+        .mapToLong(disk::usedBytes)
+        .sum();
+    return Math.max(0, options.keepBytes() - others - rule.keepBytes());
   }
 
   // Admission.
@@ -271,6 +285,7 @@ final class RuleBacklog {
 
   private void sweep() {
     isUrgent = false;
+    spareBytes = measureSpareBytes();
     if (node.clock().now() - observedAt >= SWEEP_MILLIS) {
       observedAt = node.clock().now();
       reporter.observe(waitingLogs());
@@ -296,8 +311,9 @@ final class RuleBacklog {
     }
     long begunAt = node.clock().now();
     long largest = deferred.values().stream().mapToLong(Long::longValue).max().orElse(0);
-    long targetBytes =
-        Math.min(quota.targetBytes(), quota.limitBytes() - largest) + quota.exemptBytes();
+    long targetBytes = Math.min(quota.targetBytes(), quota.limitBytes() - largest)
+        + quota.exemptBytes()
+        + spareBytes;
     quota.beginMeasuring();
     node.port()
         .readDisk(
