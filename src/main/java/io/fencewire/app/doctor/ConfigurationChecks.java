@@ -123,6 +123,16 @@ final class ConfigurationChecks {
         "Set storage.maxAge to more than the longest outage, such as 30d. The unit M means minutes, not months.");
     for (RetentionRule rule : node.options().journal().rules().retention()) {
       Backpressure backpressure = rule.backpressure();
+      Duration ofRule = rule.keepFor();
+      outcome.addIf(
+          backpressure != null
+              && ofRule != null
+              && !ofRule.isZero()
+              && ofRule.compareTo(RETENTION_MIN) < 0,
+          SHORT_RETENTION,
+          "The rule for '" + rule.topic()
+              + "' waits for its readers, but its keepFor expires their messages in less than an hour.",
+          "Set its keepFor to more than the longest outage, such as 30d. The unit M means minutes, not months.");
       outcome.addIf(
           !node.isDevice()
               && backpressure != null
@@ -157,7 +167,8 @@ final class ConfigurationChecks {
     return topics.overlaps(TopicSelector.of(group.selector()))
         && (backpressure == null
             || backpressure.readers().stream()
-                .noneMatch(reader -> reader.name().equals(group.name())));
+                .noneMatch(reader -> reader.name().equals(group.name())
+                    && (reader.node().isEmpty() || !reader.hubs().isEmpty())));
   }
 
   static CheckOutcome access(ConfigurationFacts node, boolean isMember) {

@@ -40,12 +40,14 @@ public record ConfigurationFacts(NodeSettings settings, NodeOptions options) {
 
   /** The role by which this node names its hubs. */
   String hubRole() {
+    String ofCopies = settings.text("publish.replicaRole");
+    if (!ofCopies.isEmpty()) {
+      return ofCopies;
+    }
     return options.groups().stream()
         .flatMap(group -> Stream.ofNullable(group.hubs().role()))
         .map(HubRole::name)
         .findFirst()
-        .orElseGet(() -> settings.text("publish.replicaRole").isEmpty()
-            ? HubRole.USUAL_NAME
-            : settings.text("publish.replicaRole"));
+        .orElse(HubRole.USUAL_NAME);
   }
 }

@@ -58,6 +58,8 @@ class DoctorCommandTest {
         "no-author-limit | 'gossip':{'retention':[{'topic':'a','keep':'9MiB','whenFull':'refuse','readers':[]}]}",
         "rule-bypasses-outbox | 'preset':'device','gossip':{'retention':[{'topic':'a','keep':'9MiB'}]}",
         "rule-ignores-group | 'groups':[{'name':'g','topic':'*/b'}],'gossip':{'retention':[{'topic':'a*','keep':'9MiB'}]}",
+        "short-retention | 'gossip':{'retention':[{'topic':'a','keep':'9MiB','keepFor':'5m','whenFull':'refuse','readers':[]}]}",
+        "rule-ignores-group | 'groups':[{'name':'g','topic':'a'}],'gossip':{'retention':[{'topic':'a','keep':'9MiB','whenFull':'refuse','readers':[{'name':'g','node':'e'}]}]}",
         "default-name | 'admin':{'metricsTokenFile':'m'}",
         "insecure-cluster | 'cluster':{'insecure':true}",
         "admin-no-token | 'admin':{'enabled':true}",
