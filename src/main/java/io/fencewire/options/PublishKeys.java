@@ -18,7 +18,7 @@ final class PublishKeys {
       OptionType.text("the name of a role, or an empty string for none", "\\S{0,255}"),
       all -> "",
       "none",
-      "the role of the hubs. If a member has it, only their copies count by default, and only they empty the outbox");
+      "the role of the hubs. Only their copies count by default, and only they empty the outbox");
 
   static final OptionKey<Boolean> ACCEPT_LOSS = OptionKey.of(
       "publish.acceptLoss",

@@ -272,6 +272,16 @@ class PresetsPageTest {
   }
 
   @Test
+  void aMisspelledRoleIsNamed() {
+    startNetwork(true);
+    Node device = start(member(Preset.DEVICE, "anna").set("publish.replicaRole", "hubs"));
+    until(() -> device.network().membership().status().isActive(), () -> "it is not admitted");
+
+    assertThatThrownBy(() -> device.network().flush().await())
+        .hasMessageContaining("has no role 'hubs'");
+  }
+
+  @Test
   void aFullNodeWithoutTheRoleIsNoHub() {
     startNetwork(true);
     Node office = start(member(Preset.PEER, "office"));
@@ -302,14 +312,28 @@ class PresetsPageTest {
   }
 
   @Test
-  void anOutboxTakesOverTheMessagesOfAnEarlierStart() {
-    Node before = start(options(Preset.DEVICE, "device").set("storage.outbox", false));
+  void aNewOutboxKeepsEarlierMessagesThatOnlyANeighbourHasAndRemembersAHubsCopies() {
+    Node neighbour = start(options(Preset.PEER, "neighbour").set("storage.retainAll", true));
+    FencewireOptions options = options(Preset.DEVICE, "device").setBootstrap(address);
+    Node before = start(new FencewireOptions(options)
+        .set("storage.outbox", false)
+        .setBootstrap(neighbour.address()));
     for (int i = 0; i < 60; i++) {
       await(before.network().publish(ORDERS, LARGE));
     }
+    await(before.network().flush());
     await(before.close());
+    await(neighbour.close());
 
-    assertThat(fill(start(options(Preset.DEVICE, "device")), "other")).hasSizeBetween(15, 45);
+    Node device = start(options);
+    assertThat(fill(device, "other")).hasSizeBetween(15, 45);
+
+    hub = start(options(Preset.HUB, "hub").set("storage.maxBytes", "32MiB"));
+    awaitSpace(device.network(), "other");
+    await(device.network().flush());
+    await(device.close());
+    await(hub.close());
+    assertThat(fill(start(options), "other")).hasSizeGreaterThan(70);
   }
 
   @Test

@@ -42,7 +42,8 @@ public final class CopyFile {
         write(out, copy.fsynced);
       });
     }
-    boolean hasRoles = logs.stream().anyMatch(log -> log.named.role() != null);
+    boolean hasOutbox = logs.stream().anyMatch(log -> log.isInOutbox);
+    boolean hasRoles = hasOutbox || logs.stream().anyMatch(log -> log.named.role() != null);
     if (hasRoles || logs.stream().anyMatch(log -> !log.lost.isEmpty())) {
       logs.forEach(log -> write(out, log.lost));
     }
@@ -52,6 +53,9 @@ public final class CopyFile {
       if (role != null) {
         TopicMessage.encode(role.name(), out);
       }
+    }
+    if (hasOutbox) {
+      logs.forEach(log -> out.u8(log.isInOutbox ? 1 : 0));
     }
     return StateFileCodec.finish(out);
   }
@@ -90,6 +94,11 @@ public final class CopyFile {
     if (in.remaining() > 0) {
       for (OwnLogCopies log : logs) {
         log.named = in.flag("role") ? roles.apply(TopicMessage.decode(in)) : log.named;
+      }
+    }
+    if (in.remaining() > 0) {
+      for (OwnLogCopies log : logs) {
+        log.isInOutbox = in.flag("outbox");
       }
     }
     return logs;

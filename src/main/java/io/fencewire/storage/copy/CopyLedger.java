@@ -128,7 +128,11 @@ final class CopyLedger {
   private OwnLogCopies obtain(LogIndex index) {
     OwnLogCopies log =
         logs.computeIfAbsent(index.id(), id -> new OwnLogCopies(id, index.topic().name));
-    log.isInOutbox = store.backlogs().outboxOf(log.topic) != null;
+    boolean isInOutbox = store.backlogs().outboxOf(log.topic) != null;
+    if (isInOutbox && !log.isInOutbox) {
+      log.enterOutbox(store.messages(log.id));
+    }
+    log.isInOutbox = isInOutbox;
     log.lastBatch = Math.max(log.lastBatch, index.highest());
     return log;
   }

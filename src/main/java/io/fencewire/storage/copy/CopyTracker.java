@@ -250,13 +250,15 @@ public final class CopyTracker {
   }
 
   public void await(AwaitCopies given, Consumer<CopyResult> result) {
-    String problem =
-        given.replicas().contains(self) ? "a node can't be its own replica" : refusal(given.role());
+    AwaitCopies command = refusal(given.role()) == null ? policy.complete(given) : given;
+    String problem = command.replicas().contains(self)
+        ? "a node can't be its own replica"
+        : refusal(command.role());
     if (problem != null) {
       result.accept(new CopyResult(problem, 0, 0, 0, List.of()));
       return;
     }
-    AwaitCopies command = policy.complete(given);
+
     NamedReplicas named = named(command.replicas(), command.role());
     ledger.expectCopies();
     if (command.messages() != null) {

@@ -167,6 +167,15 @@ final class OwnLogCopies {
     this.topic = topic;
   }
 
+  /**
+   * The node has got an outbox. An earlier copy may be a neighbour's, so it counts again only when its node has answered as a hub.
+   * What was evicted with such a copy was no loss, and does not become one.
+   */
+  void enterOutbox(RangeSet stored) {
+    tracked.removeAll(tracked.minus(stored).minus(uncopied()));
+    copies.values().forEach(copy -> copy.isRetained = false);
+  }
+
   /** Takes in a peer's answer. It can't acknowledge what was not published. */
   PeerCopy acknowledge(PeerId peer, long store, LogAck ack) {
     PeerCopy copy = copies.get(peer);

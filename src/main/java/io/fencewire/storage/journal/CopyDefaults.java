@@ -17,9 +17,12 @@ public record CopyDefaults(int copies, @Nullable HubRole role, boolean acceptsLo
   /** One copy at any node that retains the topic. */
   public static final CopyDefaults NONE = new CopyDefaults(1, null, true);
 
-  /** The role of the hubs under this policy. It is null if the owner has given it to nobody. */
+  /** The role of the hubs under this policy. A preset names the usual role before the policy is known, so that one is null if the owner has given
+   * it to nobody. Any other always applies, so that a misspelled role causes an error. */
   public @Nullable HubRole roleIn(Authorizer policy) {
-    return role != null && role.isAssignedIn(policy) ? role : null;
+    return role == null || (role.name().equals(HubRole.USUAL_NAME) && !role.isAssignedIn(policy))
+        ? null
+        : role;
   }
 
   /**
