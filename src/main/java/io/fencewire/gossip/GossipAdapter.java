@@ -17,6 +17,7 @@ import io.fencewire.peer.Judgement;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.peer.ServerId;
 import io.fencewire.policy.PolicyState;
+import io.fencewire.policy.PolicyVersion;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Batch;
@@ -83,6 +84,7 @@ final class GossipAdapter implements GossipPort {
   private final Runnable onSigningFailure;
   private final CompletionQueue checkTasks = new CompletionQueue();
   private int openChecks;
+  private PolicyVersion revokedOwnUnder = PolicyVersion.NONE;
   private @Nullable Runnable removeClockCheck;
 
   /** {@code turns} runs an event at once, as a turn of gossip at the given time. */
@@ -280,15 +282,15 @@ final class GossipAdapter implements GossipPort {
 
   @Override
   public void invalidated(List<LogRange> messages) {
-    long own = messages.stream()
-        .filter(range -> range.log().author().equals(identity.peerId()))
-        .mapToLong(range -> range.to() - range.from() + 1)
-        .sum();
-    if (own > 0) {
+    PolicyState policy = bus.policy();
+    if (policy != null
+        && !policy.current().version().equals(revokedOwnUnder)
+        && messages.stream().anyMatch(range -> range.log().author().equals(identity.peerId()))) {
+      revokedOwnUnder = policy.current().version();
       LOG.warn(
-          "{}: the policy revokes {} messages that this node has published, so they are not delivered; compare their topics with 'fencewire role list'",
+          "{}: policy {} revokes messages that this node has published, so they are not delivered; compare their topics with 'fencewire role list'",
           node,
-          own);
+          revokedOwnUnder);
     }
     bus.publish(bus.addresses().membership(), new Invalidated(messages));
   }
