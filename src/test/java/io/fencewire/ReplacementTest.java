@@ -167,8 +167,8 @@ class ReplacementTest {
       assertThatThrownBy(() -> new PublishOptions().setReplicaRole(shared))
           .hasMessageContaining("other nodes have it too");
     }
-    assertThatThrownBy(() ->
-            await(open.network().publish("news", ORDER, new PublishOptions().setMinCopies(2))))
+    assertThatThrownBy(() -> await(open.network()
+            .publish("news", ORDER, new PublishOptions().setCopies(1).setMinCopies(2))))
         .hasMessageContaining("must not exceed copies");
     assertThatThrownBy(() ->
             await(open.network().publish("news", ORDER, misspelt.setReplicas(net.hub.identity()))))

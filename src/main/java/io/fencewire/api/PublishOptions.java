@@ -121,9 +121,9 @@ public final class PublishOptions {
     return acceptsLoss == null || acceptsLoss;
   }
 
-  /** The number of copies. If it was not set, this is 1, and the node applies its own default. */
+  /** The number of copies. If it was not set, this is the minimum or 1, and the node applies its own default. */
   public int getCopies() {
-    return copies == null ? 1 : copies;
+    return copies != null ? copies : minCopies != null ? minCopies : 1;
   }
 
   /** The fewest copies that are accepted. By default it is the number of copies. */

@@ -38,7 +38,7 @@ public record CopyDefaults(int copies, @Nullable HubRole role, boolean acceptsLo
     if (given.usesDefaultCopies() && copies > 1) {
       int replicas =
           named.isEmpty() ? given.replicas().size() : hubCount.applyAsInt(new HubRole(named));
-      wanted = Math.max(1, Math.min(copies, replicas));
+      wanted = Math.max(wanted, Math.min(copies, replicas));
     }
     return new AwaitCopies(
         given.messages(),
