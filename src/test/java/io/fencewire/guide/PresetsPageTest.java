@@ -272,6 +272,53 @@ class PresetsPageTest {
   }
 
   @Test
+  void aSecondHubGivesASecondCopyAndAnUnsharedGroupIsReported() {
+    startNetwork(true);
+    assertThat(await(hub.health()).toString()).doesNotContain("billing]");
+
+    start(options(Preset.HUB, "second")
+        .setListen("127.0.0.1", 0)
+        .setInvitation(await(owner.invite("second", "hub"))));
+
+    until(
+        () -> await(hub.health()).toString().contains("don't share the groups [billing]"),
+        () -> await(hub.health()).toString());
+    PeerNetwork anna = start(member(Preset.DEVICE, "anna")).network();
+    until(() -> anna.membership().status().isActive(), () -> "it is not admitted");
+    assertThat(await(anna.publishAndCount(ORDERS, LARGE, new PublishOptions().setMinCopies(2)))
+            .copies())
+        .isEqualTo(2);
+  }
+
+  @Test
+  void theFilesOfAStoppedGroupLeaveSpaceForOthers() throws IOException {
+    startNetwork(true);
+    await(hub.close());
+    hub = start(hubOptions.set("files.maxBytes", "2MiB"));
+    PeerNetwork anna = start(member(Preset.DEVICE, "anna")).network();
+    FilePublishOptions copied = new FilePublishOptions().setCopies(new PublishOptions());
+    for (int i = 0; i < 6; i++) {
+      Path scan = Files.write(folder.resolve("scan"), new byte[500_000 + i]);
+      await(anna.files(ORDERS)
+          .publish(scan, i == 0 ? copied : new FilePublishOptions())
+          .future());
+    }
+    assertThatThrownBy(() -> anna.files(ORDERS)
+            .flush(new PublishOptions().setTimeout(Duration.ofSeconds(6)))
+            .await())
+        .isInstanceOf(NotReplicatedException.class);
+
+    await(anna.files("firmware").publish(folder.resolve("scan"), copied).future());
+
+    await(anna.topics(TopicPattern.of("orders/*"))
+        .consume(
+            "billing", new ConsumerOptions().setHubRole("hub"), scan -> Future.succeededFuture()));
+    until(
+        () -> await(anna.files(ORDERS).flush(briefly()).map(true).otherwise(false)),
+        () -> "the hub does not take the other files");
+  }
+
+  @Test
   void aMisspelledRoleIsNamed() {
     startNetwork(true);
     Node device = start(member(Preset.DEVICE, "anna").set("publish.replicaRole", "hubs"));

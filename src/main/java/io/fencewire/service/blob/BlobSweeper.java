@@ -7,6 +7,8 @@ import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.service.blob.BlobRetentionPolicy.Claim;
 import io.fencewire.storage.journal.DiskJournal;
+import io.fencewire.storage.journal.JournalOptions;
+import io.fencewire.storage.journal.RetentionClass;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -91,13 +93,51 @@ final class BlobSweeper {
       if (reservation.unlistedBytes + bytes > quota()) {
         return Future.failedFuture(tooLarge(reservation.unlistedBytes + bytes));
       }
-      return node.onDisk(() -> store.disk().freeBytes())
+      return checkGroupShare(bytes == 0 || claim == Claim.APPLICATION ? null : entry)
+          .compose(fits -> node.onDisk(() -> store.disk().freeBytes()))
           .compose(free -> makeRoom(bytes, free, entry, claim))
           .map(freed -> {
             reservation.unlistedBytes += bytes;
             reservation.unwrittenBytes += bytes;
             return null;
           });
+    });
+  }
+
+  /**
+   * A stopped group must not hold all the space for files. So its unhandled files get the part of the quota that its messages
+   * have of the directory, and one author gets half of that. A single file may be larger.
+   */
+  private Future<Void> checkGroupShare(@Nullable BlobEntry entry) {
+    JournalOptions storage = node.settings().storage();
+    RetentionClass rule = entry == null ? null : storage.rules().retentionClass(entry.id.topic());
+    if (entry == null || rule == null || rule.origin() != RetentionClass.Origin.GROUPS) {
+      return Future.succeededFuture();
+    }
+    long share = (long) ((double) quota() * storage.keepBytes(rule) / storage.keepBytes());
+    if (usedBytes() + entry.id.size() <= share / 2) {
+      return Future.succeededFuture();
+    }
+    List<BlobEntry> others = store.all().stream()
+        .filter(one -> one.content != BlobEntry.Content.NONE
+            && !one.equals(entry)
+            && rule.equals(storage.rules().retentionClass(one.id.topic())))
+        .toList();
+    if (others.stream().anyMatch(entry::precedes)) {
+      return Future.succeededFuture(); // the group needs it before it can free those
+    }
+    return references.needs(others).compose(needs -> {
+      List<BlobEntry> backlog =
+          others.stream().filter(one -> needs.backlog().contains(one.id)).toList();
+      long ofAll = sizeOf(backlog.stream());
+      long ofAuthor =
+          sizeOf(backlog.stream().filter(one -> one.id.author().equals(entry.id.author())));
+      return (ofAll > 0 && ofAll + entry.id.size() > share)
+              || (ofAuthor > 0 && ofAuthor + entry.id.size() > share / 2)
+          ? Future.failedFuture(
+              refusal("no room for " + entry.id.size() + " bytes: the unhandled files of '" + rule
+                  + "' have used their share of files.maxBytes"))
+          : Future.succeededFuture();
     });
   }
 
