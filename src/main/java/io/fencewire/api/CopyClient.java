@@ -56,7 +56,7 @@ record CopyClient(NodeBus bus, ServerDirectory servers) {
             + " copies: " + result.problem()
             + (result.abandoned() > 0
                 ? ""
-                : ". Replication continues, so call flush instead of publishing it again"),
+                : ". Don't publish it again, but call flush to wait longer"),
         id,
         copies,
         1,
