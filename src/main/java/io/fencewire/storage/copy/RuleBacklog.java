@@ -38,6 +38,7 @@ final class RuleBacklog {
   /** A refusal rests on a sweep that is no older. */
   private static final long FRESH_MILLIS = 50;
 
+  private static final long ASK_MILLIS_PER_LOG = 5;
   private static final int FORGOTTEN_MAX = 4_096;
 
   final List<OffsetClient> readers;
@@ -70,6 +71,7 @@ final class RuleBacklog {
   private long sweptAt = TaskScheduler.NEVER;
   private long sweptBytes;
   private long pauseMillis;
+  private long askAgainAt = TaskScheduler.NEVER;
   // The space beside its own in which it may leave handled messages.
   private long spareBytes;
 
@@ -299,16 +301,18 @@ final class RuleBacklog {
     isOutdated = false;
     long seenOwnBatches = ownBatches;
     Map<LogId, LogBacklog> backlogs = new HashMap<>();
+    List<LogId> uncopied = new ArrayList<>();
     for (LogIndex log : logs()) {
       if (!log.onDisk().isEmpty()) {
         LogBacklog backlog = waits.backlog(log);
         backlogs.put(log.id(), backlog);
         if (!backlog.uncopied().isEmpty()) {
           isOutdated = true;
-          copies.askAgain(log.id(), isHalfFull());
+          uncopied.add(log.id());
         }
       }
     }
+    askAgain(uncopied);
     long begunAt = node.clock().now();
     long largest = deferred.values().stream().mapToLong(Long::longValue).max().orElse(0);
     long targetBytes = Math.min(quota.targetBytes(), quota.limitBytes() - largest)
@@ -331,6 +335,15 @@ final class RuleBacklog {
               isOutdated = true;
               swept(SWEEP_MILLIS);
             });
+  }
+
+  /** The pause grows with the number of logs, so that a long wait of many topics costs both nodes little. */
+  private void askAgain(List<LogId> uncopied) {
+    if (node.clock().now() >= askAgainAt) {
+      askAgainAt = node.clock().now() + uncopied.size() * ASK_MILLIS_PER_LOG;
+      boolean isShortOfSpace = isHalfFull();
+      uncopied.forEach(log -> copies.askAgain(log, isShortOfSpace));
+    }
   }
 
   private void swept(long pause) {
