@@ -56,6 +56,8 @@ class NodeDescriptionTest {
             address,
             "isLoopback",
             true,
+            "isWitness",
+            false,
             "jvms",
             JsonArray.of(JsonObject.of(
                 "id",

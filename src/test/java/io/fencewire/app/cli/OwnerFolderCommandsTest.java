@@ -36,7 +36,8 @@ class OwnerFolderCommandsTest {
   @Test
   void createCanGiveTheFirstMemberAHubRoleThatRoleSetAlsoMakes() {
     run("network create shops --format 2 --hub-role --bootstrap 127.0.0.1:1");
-    run("role set other --offline --read *");
+    run(
+        "role set other --offline --read * --handle fencewire.presence --request fencewire.presence");
 
     JsonArray roles = new JsonObject(run("role list --json").out()).getJsonArray("roles");
     assertThat(roles.getJsonObject(2)).isEqualTo(roles.getJsonObject(3).put("name", "hub"));
