@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
+import io.fencewire.LoggedWarnings;
 import io.fencewire.NetworkOwner;
 import io.fencewire.Node;
 import io.fencewire.PortAllocator;
@@ -316,6 +317,23 @@ class PresetsPageTest {
     until(
         () -> await(anna.files(ORDERS).flush(briefly()).map(true).otherwise(false)),
         () -> "the hub does not take the other files");
+  }
+
+  @Test
+  void aReplacementThatLacksItsAddedKeyIsToldSo() {
+    startNetwork(true);
+    String invitation =
+        await(owner.add(start(new FencewireOptions()).identity(), "anna", "member"));
+    LoggedWarnings log = new LoggedWarnings();
+    try {
+      start(options(Preset.DEVICE, "anna").setInvitation(invitation));
+
+      until(
+          () -> log.lines().toString().contains("admits only the key"),
+          () -> log.lines().toString());
+    } finally {
+      log.close();
+    }
   }
 
   @Test

@@ -260,10 +260,21 @@ public final class MembershipVerticle extends VerticleBase {
         && end.origin() == CloseOrigin.PEER
         && refusals++ % WARNING_TICKS == 0) {
       LOG.warn(
-          "{}: peer {} does not admit this node. It may be suspended or removed, its invitation may have ended, or their policies may have forked; retrying",
+          "{}: peer {} does not admit this node. {}; retrying",
           node,
-          end.peer().brief());
+          end.peer().brief(),
+          likelyCause());
     }
+  }
+
+  /** An invitation of {@code member add} has no secret, and admits only the key that the owner has added. */
+  private String likelyCause() {
+    return state.self().certificate().issuer() == null
+            && state.status().equals(MemberStatus.UNKNOWN)
+        ? "Its invitation admits only the key that the owner has added, and this node's identity is "
+            + state.self().identity()
+            + ". If that is another one, start the node with the added key, as fencewire.key in its data directory"
+        : "It may be suspended or removed, its invitation may have ended, or their policies may have forked";
   }
 
   private void heard(Message<BusRecord> message) {
