@@ -28,6 +28,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -70,7 +71,7 @@ public final class NetworkOwner {
    */
   public static Future<String> create(
       Vertx vertx, String folder, String name, int format, String... bootstrap) {
-    return createNetwork(vertx, folder, name, format, false, bootstrap);
+    return createNetwork(vertx, folder, name, format, false, () -> addresses(bootstrap));
   }
 
   /**
@@ -81,11 +82,26 @@ public final class NetworkOwner {
    */
   public static Future<String> createWithHubRole(
       Vertx vertx, String folder, String name, int format, String... bootstrap) {
-    return createNetwork(vertx, folder, name, format, true, bootstrap);
+    return createNetwork(vertx, folder, name, format, true, () -> addresses(bootstrap));
+  }
+
+  /**
+   * Creates a network that has no fixed address, for nodes with the preset {@link Preset#PEER}. They find each other on their LAN, and
+   * the owner's calls search there too.
+   *
+   * @return the first invitation: member {@code first}, with all rights
+   */
+  public static Future<String> createOnLan(Vertx vertx, String folder, String name, int format) {
+    return createNetwork(vertx, folder, name, format, false, List::of);
   }
 
   private static Future<String> createNetwork(
-      Vertx vertx, String folder, String name, int format, boolean hasHubRole, String[] bootstrap) {
+      Vertx vertx,
+      String folder,
+      String name,
+      int format,
+      boolean hasHubRole,
+      Supplier<List<DialTarget>> bootstrap) {
     if (format != 1 && format != 2) {
       return Future.failedFuture(
           new IllegalArgumentException("the policy format must be 1 or 2, not " + format));
@@ -94,7 +110,7 @@ public final class NetworkOwner {
         vertx,
         folder,
         files -> files.exclusive(() -> {
-          List<DialTarget> addresses = addresses(bootstrap);
+          List<DialTarget> addresses = bootstrap.get();
           Bytes rootSeed = OwnerFolder.newSeed();
           Bytes ownerSeed = OwnerFolder.newSeed();
           Bytes seed = OwnerFolder.newSeed();

@@ -257,7 +257,11 @@ final class OwnerFolder {
   <T> Future<T> run(OwnerOptions options, BiFunction<OwnerStore, OwnerSession, Future<T>> command) {
     return exclusive(() -> locked(() -> load()
         .compose(content -> withNode(
-            content.store.policy().network(), content.ownerSeed, options, (node, onLan) -> {
+            content.store.policy().network(),
+            content.ownerSeed,
+            options,
+            content.store.addresses(),
+            (node, onLan) -> {
               OwnerSession session = new OwnerSession(
                       vertx, node, content.store, key(content.ownerSeed), options)
                   .alsoDialling(onLan);
@@ -292,6 +296,7 @@ final class OwnerFolder {
                   root.network(),
                   rootSeed,
                   options,
+                  found.map(OwnerStore::addresses).orElse(root.addresses()),
                   (node, onLan) -> new NetworkRecovery(
                           vertx,
                           node,
@@ -332,6 +337,7 @@ final class OwnerFolder {
       PrivateNetwork network,
       Bytes issuerSeed,
       OwnerOptions options,
+      List<DialTarget> known,
       BiFunction<String, List<DialTarget>, Future<T>> task) {
     FencewireOptions config = new FencewireOptions()
         .setInvitation(
@@ -352,15 +358,16 @@ final class OwnerFolder {
     });
     return Fencewire.start(vertx, config)
         .compose(node -> Future.succeededFuture()
-            .compose(begun -> scanLan(network, node, options))
+            .compose(begun -> scanLan(network, node, options, known))
             .compose(onLan -> task.apply(node.name(), onLan))
             .eventually(node::close));
   }
 
   /** The node must not dial by itself, because it has no policy before its session begins. */
   private Future<List<DialTarget>> scanLan(
-      PrivateNetwork network, Node node, OwnerOptions options) {
-    if (!options.isLanDiscovery() || options.isOffline()) {
+      PrivateNetwork network, Node node, OwnerOptions options, List<DialTarget> known) {
+    boolean hasAddress = !known.isEmpty() || !options.getPeers().isEmpty();
+    if ((hasAddress && !options.isLanDiscovery()) || options.isOffline()) {
       return Future.succeededFuture(List.of());
     }
     BeaconScanVerticle scan = new BeaconScanVerticle(

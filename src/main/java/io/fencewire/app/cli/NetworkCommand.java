@@ -45,13 +45,14 @@ public final class NetworkCommand {
   void create(
       @Parameters(index = "0", paramLabel = "NAME", description = "The network's name.")
           String name,
+      @Option(names = "--bootstrap", paramLabel = "ADDRESS", split = ",", description = ADDRESSES)
+          @Nullable
+          List<DialTarget> addresses,
       @Option(
-              names = "--bootstrap",
-              paramLabel = "ADDRESS",
-              split = ",",
-              required = true,
-              description = ADDRESSES)
-          List<DialTarget> bootstrap,
+              names = "--lan",
+              description =
+                  "In place of --bootstrap: the members have no hub and no fixed address, and find each other on one LAN.")
+          boolean lan,
       @Option(
               names = "--folder",
               paramLabel = "DIR",
@@ -72,22 +73,29 @@ public final class NetworkCommand {
           boolean hasHubRole)
       throws IOException {
     CommandLine line = Objects.requireNonNull(spec).commandLine();
+    if (lan ? addresses != null || hasHubRole : addresses == null) {
+      throw new IllegalArgumentException(
+          "give either --bootstrap with the addresses of the hubs, or --lan for a network on one LAN that has neither addresses nor --hub-role");
+    }
+    List<DialTarget> bootstrap = Objects.requireNonNullElse(addresses, List.of());
     Path folder = named == null ? Path.of(PolicyEditor.name("the network name", name)) : named;
     String absolute = Path.of(directory).resolve(folder).toString();
     String invitation = OwnerRunner.await(
         line,
-        vertx -> hasHubRole
-            ? NetworkOwner.createWithHubRole(
-                vertx, absolute, name, format, OwnerRunner.texts(bootstrap))
-            : NetworkOwner.create(vertx, absolute, name, format, OwnerRunner.texts(bootstrap)));
+        vertx -> lan
+            ? NetworkOwner.createOnLan(vertx, absolute, name, format)
+            : hasHubRole
+                ? NetworkOwner.createWithHubRole(
+                    vertx, absolute, name, format, OwnerRunner.texts(bootstrap))
+                : NetworkOwner.create(vertx, absolute, name, format, OwnerRunner.texts(bootstrap)));
     line.getOut().println(invitation);
     line.getErr()
         .println("Created the owner's directory " + folder + ". Move "
             + folder.resolve(OwnerStore.ROOT_KEY)
             + " to a safe place offline: only a recovery needs it.");
     line.getErr()
-        .println("Start a node at " + bootstrap.get(0) + " with this invitation in --invitation or "
-            + MembershipOptions.VARIABLE + ".");
+        .println("Start a node " + (lan ? "of the preset peer" : "at " + bootstrap.get(0))
+            + " with this invitation in --invitation or " + MembershipOptions.VARIABLE + ".");
     if (Invitation.hasUrl(bootstrap)) {
       line.getErr()
           .println(

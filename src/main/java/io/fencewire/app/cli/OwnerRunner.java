@@ -37,6 +37,7 @@ final class OwnerRunner {
       new Hint("purge them", "--purge", "to purge them, add --purge"),
       new Hint("approve (\\p{XDigit}{8,})", "--approve", "to approve it, add --approve $1"),
       new Hint("Name the address", "--peer", "to name an address, add --peer ADDRESS"),
+      new Hint("Name the address", "--lan", "to search this LAN, add --lan"),
       new Hint("Name the address", "--offline", "to work without the network, add --offline"),
       new Hint("prune (old|the|removed)", "--folder", "to prune, run 'fencewire network prune'"),
       new Hint(

@@ -157,6 +157,10 @@ final class TemporaryNode implements AutoCloseable {
 
   /** Dials these addresses, and returns the identity of the first peer that accepts. */
   PeerId connectAny(List<DialTarget> targets) throws IOException {
+    if (targets.isEmpty()) {
+      throw new IllegalArgumentException(
+          "this network has no fixed address; add --lan, or --bootstrap with the address of a member");
+    }
     return await(network -> {
       List<Future<PeerConnection>> dials =
           targets.stream().map(target -> network.connect(target.toString())).toList();
