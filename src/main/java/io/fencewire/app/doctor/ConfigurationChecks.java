@@ -94,12 +94,13 @@ final class ConfigurationChecks {
     retention(outcome, node);
     node.options()
         .groups()
-        .forEach(group -> outcome.addIf(
-            group.maxAttempts() == Integer.MAX_VALUE,
-            UNLIMITED_ATTEMPTS,
-            "Group '" + group.name()
-                + "' retries a failing message for ever, which blocks the later messages of its author or key.",
-            "To move such a message to the dead letters, add \"maxAttempts\": 10 to the group."));
+        .forEach(
+            group -> outcome.addIf(
+                group.maxAttempts() == Integer.MAX_VALUE,
+                UNLIMITED_ATTEMPTS,
+                "Group '" + group.name()
+                    + "' retries a failing message for ever, which blocks the later messages of its author or key.",
+                "To move such a message to the dead letters, add \"maxAttempts\": 10 to the group. A long outage of its database can then move good messages there too."));
     return outcome;
   }
 

@@ -50,10 +50,14 @@ public enum FindingKind {
   ROLE_ALL_RIGHTS(Severity.WARNING),
   /** A role reads every topic, although it is not that of the hubs or the relays. */
   ROLE_READS_ALL(Severity.NOTE),
+  /** A hub or a peer has a role that may not read every topic. */
+  ROLE_READS_TOO_LITTLE(Severity.ERROR),
   /** The hubs have no role of their own, or this hub lacks it. */
   NO_HUB_ROLE(Severity.WARNING),
   /** The network has only one hub. */
   ONE_HUB(Severity.WARNING),
+  /** The network has several hubs, but announces only one address. */
+  ONE_HUB_ADDRESS(Severity.WARNING),
   /** The policy names a hub that this hub has never met. */
   HUB_NEVER_SEEN(Severity.WARNING),
   /** A group runs on only one hub. */

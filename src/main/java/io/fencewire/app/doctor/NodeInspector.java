@@ -70,7 +70,7 @@ public final class NodeInspector {
       throw new IOException(owner + " has no policy; restore the directory from a backup");
     }
     return List.of(
-        PolicyChecks.rights(policy, hubRole),
+        PolicyChecks.rights(policy, hubRole, false),
         PolicyChecks.hubCount(policy, hubRole) == 0
             ? CheckOutcome.skipped(
                 "hubs",
@@ -116,7 +116,7 @@ public final class NodeInspector {
     MemberStatus self = state.status();
     boolean isHub = self.isActive() && (node.isHub() || self.role().equals(role));
     return List.of(
-        PolicyChecks.rights(policy, role),
+        PolicyChecks.rights(policy, node, self),
         isHub || node.isEdge() || PolicyChecks.hubCount(policy, role) > 0
             ? PolicyChecks.hubs(policy, role, isHub ? self : null, metHubs)
             : CheckOutcome.skipped("hubs", "this node uses no hubs"));

@@ -3,10 +3,12 @@ package io.fencewire.app.doctor;
 import static io.fencewire.app.doctor.FindingKind.HUB_NEVER_SEEN;
 import static io.fencewire.app.doctor.FindingKind.NO_HUB_ROLE;
 import static io.fencewire.app.doctor.FindingKind.ONE_HUB;
+import static io.fencewire.app.doctor.FindingKind.ONE_HUB_ADDRESS;
 import static io.fencewire.app.doctor.FindingKind.OPEN_INVITATION;
 import static io.fencewire.app.doctor.FindingKind.POLICY_FORMAT;
 import static io.fencewire.app.doctor.FindingKind.ROLE_ALL_RIGHTS;
 import static io.fencewire.app.doctor.FindingKind.ROLE_READS_ALL;
+import static io.fencewire.app.doctor.FindingKind.ROLE_READS_TOO_LITTLE;
 
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.RoleRights;
@@ -25,10 +27,13 @@ import org.jspecify.annotations.Nullable;
 /** The checks of a private network's policy. They do no I/O. */
 final class PolicyChecks {
   private static final int NAMED_MAX = 10;
+  private static final String PRESENCE_RIGHTS =
+      " --handle fencewire.presence --request fencewire.presence";
 
   private PolicyChecks() {}
 
-  static CheckOutcome rights(Policy policy, String hubRole) {
+  /** Peers without a hub store and forward for each other, so they must read everything. */
+  static CheckOutcome rights(Policy policy, String hubRole, boolean isOfPeers) {
     List<String> unpinned = members(policy, PolicyEntry::isInvitation);
     CheckOutcome outcome = new CheckOutcome("policy")
         .addIf(
@@ -58,17 +63,30 @@ final class PolicyChecks {
               "Role '" + role.name()
                   + "' has all rights, so one stolen key can read and forge every topic. Its members are: "
                   + shown(holders) + ".",
-              "As the owner, give each member a role with only the topics that it needs. A hub needs only to read everything.",
+              "As the owner, give each member a role with only the topics that it needs. A hub needs only to read everything, and a peer without a hub must read everything too.",
               "fencewire role set ROLE --publish 'PATTERN'"
-                  + (policy.format() == 1 ? "" : " --read 'PATTERN'"),
+                  + (policy.format() == 1 ? "" : isOfPeers ? " --read '*'" : " --read 'PATTERN'")
+                  + (isOfPeers ? PRESENCE_RIGHTS : ""),
               "fencewire member role MEMBER ROLE")
           .addIf(
-              readsAll && !hasAll && !isForHubs && policy.format() > 1,
+              readsAll && !hasAll && !isForHubs && !isOfPeers && policy.format() > 1,
               ROLE_READS_ALL,
               "Role '" + role.name() + "' reads every topic.",
               "Unless its nodes must store every topic, as peers without a hub do, repeat its 'fencewire role set' with --read for each topic that it needs.");
     }
     return outcome;
+  }
+
+  /** Checks the rights in the network, and that this member's role lets it do what its preset says. */
+  static CheckOutcome rights(Policy policy, ConfigurationFacts node, MemberStatus self) {
+    boolean storesAll = node.hasPreset("peer") || node.hasPreset("hub");
+    return rights(policy, node.hubRole(), node.hasPreset("peer"))
+        .addIf(
+            storesAll && self.isActive() && !policy.reads(self.role()).contains("*"),
+            ROLE_READS_TOO_LITTLE,
+            "This node is to store and forward every topic, but its role '" + self.role()
+                + "' may not read all of them. So it acts as an edge node, and depends on a hub.",
+            "As the owner, repeat that role's 'fencewire role set' with --read '*'.");
   }
 
   /**
@@ -83,7 +101,7 @@ final class PolicyChecks {
     List<String> commands = new ArrayList<>();
     if (policy.content().roles().stream().noneMatch(one -> one.name().equals(role))) {
       commands.add("fencewire role set " + role + (policy.format() == 1 ? "" : " --read '*'")
-          + " --handle fencewire.presence --request fencewire.presence");
+          + PRESENCE_RIGHTS);
     }
     commands.add("fencewire member role " + (hub == null ? "MEMBER" : hub.name()) + " " + role);
     String freeName = IntStream.iterate(2, number -> number + 1)
@@ -92,6 +110,8 @@ final class PolicyChecks {
             .noneMatch(entry -> entry.member().name().equals(name)))
         .findFirst()
         .orElseThrow();
+    String firstAddress =
+        policy.bootstrap().stream().map(String::valueOf).findFirst().orElse("");
     return new CheckOutcome("hubs")
         .addIf(
             listed == 0 || (hub != null && !hub.role().equals(role)),
@@ -106,6 +126,13 @@ final class PolicyChecks {
             "Only one hub is known, so the network stops while it is down, and its messages may have no other copy.",
             "As the owner, invite a second hub. Start it on another machine, with the first hub's configuration.",
             "fencewire member invite " + freeName + " --role " + role + " > " + freeName + ".txt")
+        .addIf(
+            policy.bootstrap().size() == 1 && (listed > 1 || (metHubs != null && metHubs > 1)),
+            ONE_HUB_ADDRESS,
+            "The network has several hubs, but announces only the address " + firstAddress
+                + ". While that hub is down, new nodes and the owner's commands reach none, and devices may not either.",
+            "As the owner, announce the address of each hub. If that one host name leads to all hubs, accept this finding.",
+            "fencewire network bootstrap " + firstAddress + " HOST:PORT")
         .addIf(
             hub != null && metHubs != null && metHubs < listed,
             HUB_NEVER_SEEN,

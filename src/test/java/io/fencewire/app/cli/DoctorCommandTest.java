@@ -145,7 +145,8 @@ class DoctorCommandTest {
       fix(hub, "no-hub-role");
       Files.move(directory.resolve("shops/root.key"), directory.resolve("offline.key"));
       String second = fix(hub, "one-hub");
-      expect(hub, "no-peers", "open-invitation", "hub-never-seen");
+      expect(hub, "no-peers", "open-invitation", "one-hub-address", "hub-never-seen");
+      succeed("network bootstrap 127.0.0.1:" + hubPort + " 127.0.0.1:" + PortAllocator.reserve());
       MainVerticle standby = start(vertx, "hub2", "hub", second);
       succeed("role set till --publish orders");
       MainVerticle device =
@@ -166,6 +167,29 @@ class DoctorCommandTest {
           () -> doctor(hub).encode());
       await(vertx.undeploy(standby.deploymentID()));
       expect(hub, "machine-missing");
+    } finally {
+      await(vertx.close());
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aPeerOnALanNeedsNoAddressButMustReadEverything() {
+    assertThat(CommandRun.in(directory, "network", "create", "race").err())
+        .contains("--bootstrap", "--lan");
+    String first = succeed("network create race --format 2 --lan");
+    assertThat(CommandRun.in(directory, "publish", "times", "1", "--invitation", first)
+            .err())
+        .contains("add --lan");
+    succeed("role set timing --offline --publish times --read times");
+    Vertx vertx = Vertx.vertx();
+    try {
+      start(vertx, "finish", "peer", succeed("member invite finish --offline --role timing"));
+
+      JsonObject report = doctor("--preset", "peer", "--data", path("finish"));
+
+      assertThat(ids(report)).contains("role-reads-too-little");
+      assertThat(report.encode()).contains("--read '*' --handle fencewire.presence");
     } finally {
       await(vertx.close());
     }
