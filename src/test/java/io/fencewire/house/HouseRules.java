@@ -177,7 +177,7 @@ final class HouseRules {
       room("api.bridge", "api api.client api.subscription bus peer protocol.wire"),
       room(
           "api.json",
-          "api api.client api.reader api.subscription api.table bus bus.message peer protocol.wire storage.table"),
+          "api api.client api.reader api.subscription api.table bus bus.message peer policy protocol.wire storage.table"),
       room("storage.table", "bus bus.message peer policy protocol.wire"),
       // Roles meet on the bus and nowhere else.
       room(
@@ -326,7 +326,7 @@ final class HouseRules {
           "JsonCommandExecutor JsonCommandParser JsonCommandRouter JsonConsumerCommands"
               + " JsonDelivery JsonFormat JsonGroupCommands JsonGroupInstance JsonHandlerCommands"
               + " JsonPage JsonPort JsonPresenceCommands JsonReaderCommands JsonSubscription"
-              + " JsonSubscriptionCommands JsonTableCommands KeyedTaskQueue"),
+              + " JsonSubscriptionCommands JsonTableCommands KeyedTaskQueue PresenceScope"),
       room("storage.table", "TablePolicyFilter TableProgress TableReplica TableServer"),
       room(
           "bus",

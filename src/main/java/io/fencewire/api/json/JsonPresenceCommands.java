@@ -4,8 +4,9 @@ import io.fencewire.api.NodePresence;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.Presence;
 import io.fencewire.bus.RuntimeEnvironment;
-import io.fencewire.common.EnumNames;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.MemberPatterns;
+import io.fencewire.policy.PolicyState;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -13,10 +14,10 @@ import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
 
@@ -28,8 +29,6 @@ final class JsonPresenceCommands {
   private static final long WAIT_SECONDS = 20;
   private static final long WAIT_SECONDS_MAX = 300;
   private static final int PAGE = 1_000;
-
-  /** With the witnesses, a page stays below the size limit of a reply. */
   private static final int PAGE_MAX = 3_000;
 
   private static final Pattern CURSOR = Pattern.compile("[0-9a-f]{1,16}\\.[0-9]{1,18}");
@@ -42,22 +41,38 @@ final class JsonPresenceCommands {
   private final class Watcher {
     private final String prefix =
         Long.toHexString(RuntimeEnvironment.of(vertx).random().nextLong()) + ".";
-    private final Set<Promise<Void>> waiting = new LinkedHashSet<>();
+    private final Map<Promise<Void>, PresenceScope> waiting = new LinkedHashMap<>();
     private final Presence presence;
     private long idleTimer = -1;
 
     private Watcher(Set<PeerId> witnesses) {
       presence = network
           .presence(witnesses.toArray(PeerId[]::new))
-          .changeHandler(change -> List.copyOf(waiting).forEach(Promise::tryComplete));
+          .changeHandler(change -> waiting.entrySet().stream()
+              .filter(query -> query.getValue().shows(change.node()))
+              .map(Map.Entry::getKey)
+              .toList()
+              .forEach(Promise::tryComplete));
     }
 
-    private long version() {
-      return presence.nodes().stream().mapToLong(port::version).max().orElse(0);
+    private String cursor(PresenceScope scope, List<NodePresence> shown) {
+      return scope.isLimited()
+          ? scope.cursor(shown)
+          : prefix + shown.stream().mapToLong(port::version).max().orElse(0);
     }
 
-    private Future<Void> changedAfter(long version, long seconds) {
-      if (version() > version || seconds == 0) {
+    /** The number of the last change that a client with this cursor has; -1 if it needs a snapshot. */
+    private long known(PresenceScope scope, String cursor, String current) {
+      if (scope.isLimited()) {
+        return cursor.equals(current) ? Long.MAX_VALUE : -1;
+      }
+      return cursor.startsWith(prefix) ? Long.parseLong(cursor.substring(prefix.length())) : -1;
+    }
+
+    private Future<Void> changedAfter(PresenceScope scope, String cursor, long seconds) {
+      if (seconds == 0
+          || cursor.isEmpty()
+          || !cursor.equals(cursor(scope, scope.select(presence.nodes())))) {
         return Future.succeededFuture();
       }
       if (waiting.size() >= WAITING_MAX) {
@@ -65,7 +80,7 @@ final class JsonPresenceCommands {
             WAITING_MAX + " presence queries are waiting, which is the limit");
       }
       Promise<Void> changed = Promise.promise();
-      waiting.add(changed);
+      waiting.put(changed, scope);
       long timer = vertx.setTimer(seconds * 1_000, due -> changed.tryComplete());
       return changed.future().andThen(done -> {
         waiting.remove(changed);
@@ -89,34 +104,51 @@ final class JsonPresenceCommands {
         request.has("cursor") ? request.text("cursor", JsonPresenceCommands::cursor) : "";
     long seconds = request.number("seconds", 0, WAIT_SECONDS_MAX, WAIT_SECONDS);
     long most = request.number("most", 1, PAGE_MAX, PAGE);
+    PresenceScope scope = scope(request);
     request.end();
     Watcher watcher = watcher(witnesses);
-    long known = cursor.startsWith(watcher.prefix)
-        ? Long.parseLong(cursor.substring(watcher.prefix.length()))
-        : -1;
+    // The reply has the cause if no witness is ready.
     return watcher
         .presence
         .ready()
-        .transform(
-            tried -> watcher.changedAfter(known, seconds)) // the reply has the cause of a failure
+        .transform(tried -> watcher.changedAfter(scope, cursor, seconds))
         .map(changed -> {
+          Presence presence = watcher.presence;
+          List<NodePresence> shown = scope.select(presence.nodes());
+          String current = watcher.cursor(scope, shown);
+          long known = watcher.known(scope, cursor, current);
           List<NodePresence> found = (peer == null
-                  ? watcher.presence.nodes()
-                  : List.of(watcher.presence.get(peer)))
+                  ? shown
+                  : scope.select(List.of(presence.get(peer))))
               .stream()
                   .filter(one -> port.version(one) > known
                       && (after == null || one.node().compareTo(after) > 0))
                   .sorted(Comparator.comparing(NodePresence::node))
                   .toList();
-          return summary(watcher.presence)
-              .put(
-                  "nodes",
-                  new JsonArray(
-                      found.stream().limit(most).map(JsonPresenceCommands::json).toList()))
-              .put("isAll", found.size() <= most)
+          JsonObject reply = scope.summary(shown, presence.witnesses(), port.problem(presence));
+          JsonPage page = new JsonPage((int) most);
+          page.addBytes("", reply);
+          List<JsonObject> nodes =
+              found.stream().map(scope::json).takeWhile(page::add).toList();
+          return reply
+              .put("nodes", new JsonArray(nodes))
+              .put("isAll", nodes.size() == found.size())
               .put("isSnapshot", known < 0)
-              .put("cursor", watcher.prefix + watcher.version());
+              .put("cursor", current);
         });
+  }
+
+  private PresenceScope scope(JsonCommandParser request) {
+    PolicyState policy = port.bus().policy();
+    if (!request.has("members")) {
+      return new PresenceScope(policy, null);
+    }
+    if (policy == null) {
+      throw new JsonCommandParser.Fault(
+          "members", "presence can be limited to members only in a private network");
+    }
+    return new PresenceScope(
+        policy, new MemberPatterns(request.texts("members", MemberPatterns::parse)));
   }
 
   private static String cursor(String text) {
@@ -139,33 +171,5 @@ final class JsonPresenceCommands {
       watcher.presence.close();
     });
     return watcher;
-  }
-
-  private JsonObject summary(Presence presence) {
-    JsonObject counts = new JsonObject();
-    List<NodePresence> all = presence.nodes();
-    for (NodePresence.State state : NodePresence.State.values()) {
-      counts.put(
-          EnumNames.of(state), all.stream().filter(one -> one.state() == state).count());
-    }
-    JsonArray witnesses = new JsonArray();
-    Map<PeerId, String> problems = presence.witnesses();
-    problems.forEach((id, problem) -> witnesses.add(
-        JsonObject.of("peer", id.toString(), "problem", problem.isEmpty() ? null : problem)));
-    return JsonObject.of(
-        "counts",
-        counts,
-        "witnesses",
-        witnesses,
-        "problem",
-        problems.containsValue("") ? null : port.problem(presence));
-  }
-
-  private static JsonObject json(NodePresence one) {
-    return new JsonObject()
-        .put("peer", one.node().toString())
-        .put("state", EnumNames.of(one.state()))
-        .put("since", Objects.toString(one.since(), null))
-        .put("witness", Objects.toString(one.witness(), null));
   }
 }

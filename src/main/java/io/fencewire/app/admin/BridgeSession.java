@@ -219,7 +219,7 @@ final class BridgeSession {
       return Future.succeededFuture(JsonCommands.error(malformed));
     }
     if (!STARTS.contains(verb)) {
-      return execute(node, verb, command, command);
+      return execute(node, verb, command, scoped.authorizer().restrict(verb, command));
     }
     long instances = addresses.keySet().stream().filter(node::isInstance).count()
         + Collections.frequency(starting, "consume");

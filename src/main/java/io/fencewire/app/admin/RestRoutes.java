@@ -151,11 +151,20 @@ final class RestRoutes {
   }
 
   private Future<JsonObject> presence(NodeClient node, RoutingContext routing) {
-    List<String> witnesses = new QueryParameters(routing).all("witnesses", text -> text);
-    JsonObject query = parameters(routing, "peer", "after", MOST, "cursor", "seconds")
-        .put("witnesses", new JsonArray(witnesses));
+    QueryParameters given = new QueryParameters(routing);
+    JsonObject query = parameters(routing, "peer", "after", MOST, "cursor", "seconds");
+    for (String list : List.of("witnesses", "members")) {
+      if (given.has(list)) {
+        query.put(list, new JsonArray(given.all(list, text -> text)));
+      }
+    }
     ScopedTokenGuard.require(routing, "presence", query);
-    return ask(node, routing, "presence", query);
+    TokenAccount account = ScopedTokenGuard.account(routing);
+    return ask(
+        node,
+        routing,
+        "presence",
+        account == null ? query : account.authorizer().restrict("presence", query));
   }
 
   private StoreClient store(NodeClient node, RoutingContext routing) {

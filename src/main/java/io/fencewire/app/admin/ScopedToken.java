@@ -2,6 +2,7 @@ package io.fencewire.app.admin;
 
 import io.fencewire.common.QuantityParser;
 import io.fencewire.common.Sha256;
+import io.fencewire.policy.MemberPatterns;
 import io.fencewire.policy.TopicPatterns;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -19,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param hash the SHA-256 hash of the secret, in hexadecimal
  * @param expiresAt null if it never expires
+ * @param presence whether it sees the presence of all nodes
+ * @param presenceOf the members whose nodes it sees otherwise
  */
 record ScopedToken(
     String name,
@@ -30,14 +33,24 @@ record ScopedToken(
     TopicPatterns handle,
     List<String> readers,
     List<String> groups,
-    boolean presence) {
+    boolean presence,
+    MemberPatterns presenceOf) {
   /** The limit of each list of patterns or names. */
   private static final int LIST_MAX = 64;
 
   private static final int NAME_BYTES_MAX = 255;
   private static final Duration LIFETIME_MAX = Duration.ofDays(36_500);
   private static final List<String> FIELDS = List.of(
-      "name", "publish", "read", "request", "handle", "readers", "groups", "presence", "expires");
+      "name",
+      "publish",
+      "read",
+      "request",
+      "handle",
+      "readers",
+      "groups",
+      "presence",
+      "presenceOf",
+      "expires");
 
   /** A secret has 256 random bits, so a hash without salt or stretching protects it. */
   static String hashOf(String secret) {
@@ -67,7 +80,12 @@ record ScopedToken(
       throw new IllegalArgumentException(
           "a reader or a group also needs the right to read its topic; add read (--read)");
     }
+    if (token.presence && token.hasLimitedPresence()) {
+      throw new IllegalArgumentException(
+          "presence (--presence) shows all nodes; leave it out if you give presenceOf (--presence-of)");
+    }
     if (!token.presence
+        && !token.hasLimitedPresence()
         && Stream.of(token.publish, token.read, token.request, token.handle)
             .allMatch(right -> right.patterns().isEmpty())) {
       throw new IllegalArgumentException(
@@ -100,7 +118,8 @@ record ScopedToken(
         new TopicPatterns(texts(json, "handle")),
         names(json, "readers"),
         names(json, "groups"),
-        presence);
+        presence,
+        new MemberPatterns(texts(json, "presenceOf")));
   }
 
   private static Duration lifetime(String text) {
@@ -144,6 +163,10 @@ record ScopedToken(
     return list.stream().map(String.class::cast).distinct().toList();
   }
 
+  boolean hasLimitedPresence() {
+    return !presenceOf.patterns().isEmpty();
+  }
+
   boolean isExpired(Instant now) {
     return expiresAt != null && !now.isBefore(expiresAt);
   }
@@ -167,6 +190,7 @@ record ScopedToken(
         .put("readers", new JsonArray(readers))
         .put("groups", new JsonArray(groups))
         .put("presence", presence)
+        .put("presenceOf", new JsonArray(presenceOf.patterns()))
         .put("expiresAt", expiresAt == null ? null : expiresAt.toString());
   }
 }

@@ -5,6 +5,7 @@ import io.fencewire.bus.BusAddresses;
 import io.fencewire.policy.TopicPatterns;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.TopicSelector;
+import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.util.List;
 import java.util.Optional;
@@ -53,10 +54,21 @@ record TokenAuthorizer(ScopedToken token) {
         read(command).or(() -> listed(token.groups(), "group", command.getValue("group")));
       // The gateway ends only an instance that the same client has started.
       case "leave" -> unless(!token.groups().isEmpty(), "use groups");
-      case "presence" -> unless(token.presence(), "see presence");
+      // By naming a witness, a client could find out whether another member's node answers.
+      case "presence" ->
+        token.hasLimitedPresence()
+            ? adminField(command, "witnesses", "members")
+            : unless(token.presence(), "see presence");
       default -> Optional.of("use the command '" + verb + "'");
     };
     return denied.map(this::mayNot).orElse(null);
+  }
+
+  /** The command to run in place of an allowed one, so that its reply has only what the token may see. */
+  JsonObject restrict(String verb, JsonObject command) {
+    return verb.equals("presence") && token.hasLimitedPresence()
+        ? command.copy().put("members", new JsonArray(token.presenceOf().patterns()))
+        : command;
   }
 
   /** The text of a denial. */

@@ -23,7 +23,7 @@ import picocli.CommandLine.Parameters;
     mixinStandardHelpOptions = true)
 public final class TokenCommand {
   private static final List<String> LISTS =
-      List.of("publish", "read", "request", "handle", "readers", "groups");
+      List.of("publish", "read", "request", "handle", "readers", "groups", "presenceOf");
 
   @Mixin
   private final AdminPortMixin admin;
@@ -79,6 +79,13 @@ public final class TokenCommand {
       @Option(names = "--presence", description = "It may see which nodes are online.")
           boolean presence,
       @Option(
+              names = "--presence-of",
+              paramLabel = "MEMBERS",
+              description =
+                  "Like --presence, but only for the nodes of these members: a name, or a prefix and *, such as 'acme-*'.")
+          @Nullable
+          List<String> presenceOf,
+      @Option(
               names = "--expires",
               paramLabel = "DURATION",
               description = "Its lifetime, such as 12h or 30d. Default: until it is revoked.")
@@ -98,6 +105,7 @@ public final class TokenCommand {
                 .put("readers", values(readers))
                 .put("groups", values(groups))
                 .put("presence", presence)
+                .put("presenceOf", values(presenceOf))
                 .put("expires", expires == null ? null : QuantityFormatter.text(expires)));
     admin.print(token, created -> created.getString("token"));
     admin

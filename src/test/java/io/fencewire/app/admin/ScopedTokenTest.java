@@ -500,6 +500,18 @@ class ScopedTokenTest {
             .contains(cause));
   }
 
+  @Test
+  void limitedPresenceIsRefusedWhereItCannotWork() {
+    assertThat(ask(ADMIN, "POST /api/v1/tokens", "'name':'a','presenceOf':'*-paris'")
+            .text())
+        .contains("a prefix followed by *");
+    assertThat(ask(ADMIN, "POST /api/v1/tokens", "'name':'a','presenceOf':'a','presence':true")
+            .text())
+        .contains("shows all nodes");
+    assertThat(ask(create("a", "'presenceOf':'*'"), "GET /api/v1/presence", "").text())
+        .contains("only in a private network");
+  }
+
   private AdminVerticle openPort() {
     AdminVerticle port = new AdminVerticle(
         AdminOptions.at(0).withTokenFile(directory.resolve("admin.token").toString()),

@@ -82,6 +82,9 @@ class AdminTokenTest {
     assertThat(run(scoped, "publish a tea").err()).isEmpty();
     assertThat(run(scoped, "subscribe a --last 1 --once").out()).contains("tea");
     assertThat(run(scoped, "publish b tea").err()).contains("token 'job' may not publish on 'b'");
+    assertThat(run(file, "token create acme --presence-of acme-*").err())
+        .contains("presenceOf [acme-*]");
+    run(file, "token revoke acme");
     assertThat(run(scoped, "token create more --read *").err()).contains("needs the admin token");
     String content = Files.writeString(folder.resolve("content"), "tea").toString();
     for (String topic : List.of("a", "archive")) {
