@@ -6,10 +6,14 @@ import static io.fencewire.PrivateNetworkFixture.table;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.fencewire.api.Codec;
 import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.Message;
+import io.fencewire.api.MessageStream;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PermissionDeniedException;
 import io.fencewire.api.ReaderOptions;
@@ -26,6 +30,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 /** What an application sees of a topic that its node may not read. */
 @Tag("slow")
@@ -134,6 +139,27 @@ class DeniedReadTest {
     shops.until(() -> got, List.of("milk=1", "milk=2"), "the reader continues at its offset");
     await(prices.complete());
     shops.until(() -> prices.get("milk"), "milk=2", "the table continues");
+  }
+
+  @Test
+  void aReaderWithoutAnExceptionHandlerLogsOneLine() {
+    Logger logger = (Logger) LoggerFactory.getLogger(MessageStream.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.list = new CopyOnWriteArrayList<>();
+    log.start();
+    logger.addAppender(log);
+    try {
+      permit("prices");
+      await(
+          shops.join(shops.replica("anna"), "till").network().read("prices", "labels", this::take));
+      permit();
+      shops.until(
+          () -> log.list.stream().map(ILoggingEvent::getFormattedMessage).toList(),
+          List.of("anna: reader 'labels' of 'prices' waits for the right to read: " + DENIAL),
+          "the log");
+    } finally {
+      logger.detachAppender(log);
+    }
   }
 
   @Test

@@ -83,6 +83,7 @@ public final class ReaderClient {
                   bus,
                   new MessageSubscription<>(
                           vertx, bus, topic, SubscriptionStart.BEGINNING, EnvelopeCodec.RAW)
+                      .ofReader(name)
                       .exceptionHandler(how.exceptionHandler())
                       .expiredHandler(how.expiredHandler())
                       .delegateExpiry(how.expiryDelegate())

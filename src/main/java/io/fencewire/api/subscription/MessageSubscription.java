@@ -84,6 +84,7 @@ public final class MessageSubscription<T> {
   private @Nullable Handler<Message<T>> handler;
   private @Nullable Consumer<Message<BodySlice>> reader;
   private @Nullable BiConsumer<String, Gap> gapHandler;
+  private String subject = "a stream";
   private @Nullable Handler<Void> endHandler;
   private @Nullable Handler<Throwable> exceptionHandler;
   private @Nullable Handler<Void> caughtUpHandler;
@@ -234,10 +235,17 @@ public final class MessageSubscription<T> {
   }
 
   private void reportDenial(PermissionDeniedException problem) {
-    if (exceptionHandler == null) {
+    if (exceptionHandler != null) {
+      VertxInternals.dispatch(context, problem, exceptionHandler);
+    } else if (context.exceptionHandler() != null || context.owner().exceptionHandler() != null) {
       VertxInternals.reportException(context, problem);
     } else {
-      VertxInternals.dispatch(context, problem, exceptionHandler);
+      LOG.warn(
+          "{}: {} of '{}' waits for the right to read: {}",
+          bus.addresses().node(),
+          subject,
+          TopicSelector.text(topic),
+          problem.getMessage());
     }
   }
 
@@ -407,6 +415,11 @@ public final class MessageSubscription<T> {
   /** Takes the place of a handler. A reader decodes, traces and checks the time to live at each attempt. */
   public void setReader(Consumer<Message<BodySlice>> taker) {
     inTurn(() -> reader = taker);
+  }
+
+  /** Names the durable reader that this subscription feeds, for the log. */
+  public MessageSubscription<T> ofReader(String name) {
+    return inTurn(() -> subject = "reader '" + name + "'");
   }
 
   /** Sets the listener for undecodable messages, used if there is no {@link #gapHandler}. */
