@@ -287,8 +287,7 @@ final class PeerDirectory {
         millis,
         late -> lookup.learned.tryFail(new PeerException(
             Failure.NOT_SENT,
-            "looking up the server of peer " + peer.brief() + " timed out after " + millis
-                + " ms")));
+            "the timeout passed while this node looked for its connection to " + peer.brief())));
     lookup.learned.future().onComplete(end -> vertx.cancelTimer(timer));
     refresh();
     return lookup.learned.future().compose(learned -> {

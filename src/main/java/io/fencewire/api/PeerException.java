@@ -25,10 +25,15 @@ public final class PeerException extends VertxException {
   }
 
   private PeerException(Failure failure, String message, long code, RefusalCause refusalCause) {
-    super(failure + (message.isEmpty() ? "" : ": " + message), true);
+    super(failure + (message.isEmpty() ? "" : ": " + withoutKind(failure, message)), true);
     this.failure = failure;
     this.code = code;
     this.refusalCause = refusalCause;
+  }
+
+  /** A message may quote other failures of its kind. The text of a peer's handler stays as it is. */
+  private static String withoutKind(Failure failure, String message) {
+    return failure == Failure.REFUSED ? message : message.replace(failure + ": ", "");
   }
 
   /** The kind of failure. */
