@@ -296,7 +296,7 @@ final class HouseRules {
       room("api.file", "FileSource FileTarget PathSource PathTarget StreamSource StreamTarget"),
       room(
           "service.blob",
-          "BlobClient BlobContext BlobDownload BlobFetch BlobFetcher BlobOfferer BlobReplicator BlobServer"
+          "BlobCatchUpCheck BlobClient BlobContext BlobDownload BlobFetch BlobFetcher BlobOfferer BlobReplicator BlobServer"
               + " BlobService BlobSweeper BlobUpload BlobVerifier DamagedBlobException ReferenceTracker"),
       room(
           "api.subscription",
@@ -330,7 +330,7 @@ final class HouseRules {
       room("storage.table", "TablePolicyFilter TableProgress TableReplica TableServer"),
       room(
           "bus",
-          "CompletionQueue DiskExecutor FileService FutureLoops LimitedExecutor ShortWriteExecutor"
+          "CompletionQueue DiskExecutor DownloadActivity FileService FutureLoops LimitedExecutor ShortWriteExecutor"
               + " BusCodec EventLoopRegistry JobRegistry JsonBus JsonCodec JsonMapper NodeBus PendingRemoteCalls"
               + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets"
               + " RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"

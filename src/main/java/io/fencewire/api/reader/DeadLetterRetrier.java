@@ -13,7 +13,6 @@ import io.fencewire.bus.message.ReaderCommand.EndRetry;
 import io.fencewire.bus.message.ReaderCommand.NextRetry;
 import io.fencewire.bus.message.ReaderMessage.Done;
 import io.fencewire.bus.message.ReaderMessage.LetterList;
-import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Batch;
 import io.vertx.core.AsyncResult;
 import io.vertx.core.Context;
@@ -26,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,7 +46,7 @@ final class DeadLetterRetrier {
   // Those of them whose retry runs, or waits for its turn.
   private final Set<AuthorKey> retrying = new HashSet<>();
   // When each running attempt began.
-  private final Map<MessageId, Long> calledAt = new LinkedHashMap<>();
+  private final Map<Letter, Long> calledAt = new LinkedHashMap<>();
   private boolean wasLastCall;
   private boolean isPolling;
   private boolean isPolledAgain;
@@ -205,10 +205,11 @@ final class DeadLetterRetrier {
   }
 
   /** Why a retry holds up its key; empty if none does. */
-  String stallCause(long callNanos, long now) {
+  String stallCause(long callNanos, long now, Predicate<byte[]> isDownloading) {
     return calledAt.entrySet().stream()
-        .filter(call -> now - call.getValue() >= callNanos)
-        .map(call -> ReaderStallPolicy.unfinished(call.getKey(), callNanos))
+        .filter(call -> now - call.getValue() >= callNanos
+            && !isDownloading.test(call.getKey().body().unwrap()))
+        .map(call -> ReaderStallPolicy.unfinished(call.getKey().id(), callNanos))
         .findFirst()
         .orElse("");
   }
@@ -216,14 +217,14 @@ final class DeadLetterRetrier {
   private void attempt(Letter letter, AuthorKey key) {
     wasLastCall = true;
     reader.attemptBegins();
-    calledAt.put(letter.id(), RuntimeEnvironment.of(context.owner()).nanoTime().getAsLong());
+    calledAt.put(letter, RuntimeEnvironment.of(context.owner()).nanoTime().getAsLong());
     handler
         .voidDelegate()
         .accept(() -> new DeadLetterFilter(bus.policy()).isVoid(letter, handler.topic()));
     Message<Buffer> message = DeadLetterDecoder.message(handler.topic(), letter, EnvelopeCodec.RAW);
     boolean isExpired = runner.isExpired(message, publishedAt(letter));
     then(runner.attempt(message, publishedAt(letter)), end -> {
-      calledAt.remove(letter.id());
+      calledAt.remove(letter);
       reader.attemptEnded(key, isExpired, end.cause());
       if (isStopped && end.failed()) {
         return; // it stays marked, for the next reader

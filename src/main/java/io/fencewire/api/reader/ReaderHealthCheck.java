@@ -1,17 +1,25 @@
 package io.fencewire.api.reader;
 
+import io.fencewire.api.subscription.BodySlice;
+import io.fencewire.bus.DownloadActivity;
 import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.vertx.core.Context;
+import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Tells the node's health whether a durable reader is stuck, and why. */
 final class ReaderHealthCheck {
   private final DispatchPolicy policy;
-  private final ReaderQueue<?> queue;
+  private final ReaderQueue<BodySlice> queue;
+  private final Supplier<@Nullable DownloadActivity> downloads;
   private final ReaderCircuitBreaker breaker;
   private final DeadLetterRetrier retrier;
   private final IntSupplier calls;
@@ -27,12 +35,14 @@ final class ReaderHealthCheck {
       Context context,
       NodeBus bus,
       ReaderHandler<?> handler,
-      ReaderQueue<?> queue,
+      ReaderQueue<BodySlice> queue,
       ReaderCircuitBreaker breaker,
       DeadLetterRetrier retrier,
       IntSupplier calls) {
     this.policy = handler.dispatch();
     this.queue = queue;
+    this.downloads =
+        () -> DownloadActivity.all(context.owner()).get(bus.addresses().node());
     this.breaker = breaker;
     this.retrier = retrier;
     this.calls = calls;
@@ -55,19 +65,36 @@ final class ReaderHealthCheck {
             .anyMatch(item -> now - item.queuedNanos >= ReaderStallPolicy.STUCK_NANOS)) {
       return "no instance of its group takes messages";
     }
-    if (breaker.outageNanos(now) >= ReaderStallPolicy.STUCK_NANOS
+    DownloadActivity activity = downloads.get();
+    Predicate<byte[]> isDownloading =
+        body -> activity != null && activity.hasAdvanced(body, now - callNanos);
+    // The messages of a batch were taken at the same time, and wait for each other's files.
+    Set<Long> downloadingCalls = queue
+        .windows()
+        .filter(item -> ReaderStallPolicy.mayAwaitDownload(item)
+            && !ReaderStallPolicy.cause(item, callNanos, now).isEmpty())
+        .filter(item ->
+            item.message != null && isDownloading.test(item.message.body().toArray()))
+        .map(item -> item.takenNanos)
+        .collect(Collectors.toSet());
+    if (downloadingCalls.isEmpty()
+        && breaker.outageNanos(now) >= ReaderStallPolicy.STUCK_NANOS
         && (queue.peek() != null || !retrier.reserved().isEmpty())) {
       return "all its calls have failed for " + breaker.outageNanos(now) / 1_000_000_000 + " s";
     }
     return Stream.concat(
-            queue.windows().map(item -> ReaderStallPolicy.cause(item, callNanos, now)),
+            queue
+                .windows()
+                .filter(item -> !ReaderStallPolicy.mayAwaitDownload(item)
+                    || !downloadingCalls.contains(item.takenNanos))
+                .map(item -> ReaderStallPolicy.cause(item, callNanos, now)),
             queue
                 .overflowing(now)
                 .filter(item -> policy.isKeyed())
                 .map(item -> ReaderStallPolicy.overflow(item, now)))
         .filter(cause -> !cause.isEmpty())
         .findFirst()
-        .orElseGet(() -> retrier.stallCause(callNanos, now));
+        .orElseGet(() -> retrier.stallCause(callNanos, now, isDownloading));
   }
 
   /** Removes the check. May be called on any thread. */

@@ -39,6 +39,16 @@ final class ReaderStallPolicy {
         : "";
   }
 
+  /**
+   * Whether an advancing download excuses an item's call. It does not after many failures, because a
+   * handler that always fails after its fetch would then look healthy during each attempt.
+   */
+  static boolean mayAwaitDownload(ReaderItem<?> item) {
+    return item.state == ReaderItem.State.RUNNING
+        && item.needsAttempt()
+        && item.attempts < STUCK_ATTEMPTS;
+  }
+
   static String unfinished(MessageId id, long callNanos) {
     return "its handler has not finished message " + id + " in " + callNanos / 1_000_000_000 + " s";
   }

@@ -158,8 +158,7 @@ final class BlobClient {
             problem -> problem instanceof PeerException refused
                     && (refused.failure() == Failure.NO_HANDLER
                         || refused.failure() == Failure.UNSUPPORTED)
-                ? Future.succeededFuture(new BlobReply.Refusal(
-                    "it runs a release without files, or is starting or stopping"))
+                ? Future.succeededFuture(new BlobReply.Refusal(BlobSource.NO_SERVICE))
                 : Future.failedFuture(problem));
   }
 

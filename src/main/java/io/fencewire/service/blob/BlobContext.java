@@ -2,6 +2,7 @@ package io.fencewire.service.blob;
 
 import io.fencewire.api.FileTransferException;
 import io.fencewire.bus.DiskExecutor;
+import io.fencewire.bus.DownloadActivity;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.peer.PeerId;
@@ -31,6 +32,7 @@ record BlobContext(
     @Nullable DiskJournal journal,
     DiskExecutor diskThreads,
     FailureLog failures,
+    DownloadActivity downloads,
     long startNanos) {
   Vertx vertx() {
     return context.owner();
@@ -47,6 +49,12 @@ record BlobContext(
 
   long wallMillis() {
     return RuntimeEnvironment.of(vertx()).wallMillis().getAsLong();
+  }
+
+  /** An application's download of this entry has advanced. */
+  void downloadAdvanced(BlobEntry entry) {
+    downloads.advanced(
+        entry.id.root(), RuntimeEnvironment.of(vertx()).nanoTime().getAsLong());
   }
 
   Authorizer policy() {

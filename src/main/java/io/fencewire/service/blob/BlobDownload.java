@@ -80,6 +80,7 @@ final class BlobDownload {
               bytes -> {
                 position = to;
                 repairs = 0;
+                node.downloadAdvanced(entry);
                 return Future.succeededFuture(bytes);
               },
               this::recover);

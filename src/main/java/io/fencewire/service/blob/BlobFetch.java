@@ -94,6 +94,7 @@ final class BlobFetch implements PieceScheduler.Port {
     private int to;
     private int awaited;
     private long awaitedSince;
+    private long seenAdvanceAt;
     private @Nullable Promise<Void> waiter;
 
     private Demand(int from, int to, Claim claim, long timeoutMillis) {
@@ -134,6 +135,10 @@ final class BlobFetch implements PieceScheduler.Port {
     private void check() {
       if (waiter == null) {
         return;
+      }
+      if (claim == Claim.APPLICATION && scheduler.advancedAt() > seenAdvanceAt) {
+        seenAdvanceAt = scheduler.advancedAt();
+        node.downloadAdvanced(entry);
       }
       if (awaited == WHOLE ? entry.content == Content.COMPLETE : has(awaited)) {
         finish(null);
@@ -575,6 +580,10 @@ final class BlobFetch implements PieceScheduler.Port {
     return phase == Phase.FETCHING && scheduler.hasMissing() && scheduler.lacksSource(node.now())
         ? explain()
         : "";
+  }
+
+  List<PeerId> lackingSources() {
+    return scheduler.lackingSources().toList();
   }
 
   Map<PeerId, Long> receivedBySource() {

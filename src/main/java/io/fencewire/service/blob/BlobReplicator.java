@@ -54,6 +54,7 @@ final class BlobReplicator {
     private long storedBytes;
     private String problem = "";
     private boolean isRefused;
+    private List<PeerId> lackingSources = List.of();
 
     private Job(BlobEntry entry) {
       this.entry = entry;
@@ -205,6 +206,7 @@ final class BlobReplicator {
     job.problem = problem;
     job.storedBytes = demand.fetch().storedBytes();
     job.isRefused = isRefused;
+    job.lackingSources = demand.fetch().lackingSources();
     job.entry.isNotFound =
         demand.fetch().isHopeless() || (job.entry.isNotFound && demand.fetch().lacksSource());
     job.failedAt = node.now();
@@ -234,6 +236,16 @@ final class BlobReplicator {
     return job == null || (job.demand != null && job.demand.fetch().storedBytes() > job.storedBytes)
         ? ""
         : job.problem;
+  }
+
+  /** The missing copies that this node can store, and that one of these nodes may have. */
+  Stream<BlobEntry> expectedFrom(List<PeerId> nodes) {
+    return jobs.values().stream()
+        .filter(
+            job -> !nodes.isEmpty() && isMissing(job.entry) && !job.entry.isRevoked(node.policy()))
+        .filter(job -> problem(job.entry).isEmpty()
+            || (!job.isRefused && !job.lackingSources.containsAll(nodes)))
+        .map(job -> job.entry);
   }
 
   /** A sentence for each copy that the quota or the disk refuses, or whose repair has failed. */

@@ -55,7 +55,8 @@ final class BlobService implements FileService {
     this.server = server;
   }
 
-  private <T> Future<T> call(Supplier<Future<T>> task) {
+  /** Runs a task on the service's context. */
+  <T> Future<T> call(Supplier<Future<T>> task) {
     Promise<T> result = Promise.promise();
     node.bus()
         .run(

@@ -32,6 +32,9 @@ final class BlobSource {
   /** A neighbour that sends less than this, half a megabit a second, is no better than an uplink. */
   private static final long NEIGHBOUR_BYTES_PER_MILLI = 64;
 
+  /** The refusal of a node whose file service does not run. That node may still have the blob. */
+  static final String NO_SERVICE = "it runs a release without files, or is starting or stopping";
+
   private static final long NEVER = Long.MIN_VALUE / 2;
 
   /** How near a source is, the nearest first. */
@@ -203,6 +206,11 @@ final class BlobSource {
 
   boolean isComplete() {
     return is(Activity.COMPLETE);
+  }
+
+  /** Whether it has answered that it can't supply the whole blob. Silence is no such answer. */
+  boolean lacksBlob() {
+    return status != null ? !isComplete() : hasRefused && !problem.equals(NO_SERVICE);
   }
 
   private boolean is(Activity activity) {

@@ -2,6 +2,7 @@ package io.fencewire.service.blob;
 
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.bus.DiskExecutor;
+import io.fencewire.bus.DownloadActivity;
 import io.fencewire.bus.FileService;
 import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.HealthRegistry;
@@ -72,6 +73,7 @@ public final class BlobVerticle extends VerticleBase {
         journal,
         new DiskExecutor(vertx),
         journal == null ? new FailureLog(settings.node(), nanoTime) : journal.failures(),
+        new DownloadActivity(),
         nanoTime.getAsLong());
     BlobStore store = new BlobStore(node, scratchFactory);
     DiskJournal disk = journal;
@@ -94,6 +96,7 @@ public final class BlobVerticle extends VerticleBase {
         node, store, fetcher, replicator, verifier, references, client, rights, offerer::check);
     BlobService service =
         new BlobService(node, store, sweeper, fetcher, replicator, offerer, server);
+    BlobCatchUpCheck catchUp = new BlobCatchUpCheck(node, peers, replicator);
 
     Consumer<BlobEntry> check = entry -> {
       replicator.check(entry);
@@ -109,6 +112,7 @@ public final class BlobVerticle extends VerticleBase {
       vertx.setTimer(SWEEP_MILLIS, due -> checkStore(node, store, disk, references, verifier));
     }
     vertx.setPeriodic(SWEEP_MILLIS, due -> {
+      catchUp.tick();
       if (sweeping.isComplete()) {
         sweeping = (node.isHub() ? references.discover() : Future.<Void>succeededFuture())
             .onFailure(problem -> node.failures().report("look for new files", problem))
@@ -118,14 +122,22 @@ public final class BlobVerticle extends VerticleBase {
     });
     Runnable removeHealthCheck =
         node.bus().health().add(HealthRegistry.Subject.WRITE, service::refusals);
+    Runnable removeCatchUpCheck = node.bus()
+        .health()
+        .add(
+            HealthRegistry.Subject.REDUNDANCY,
+            () -> service.call(() -> Future.succeededFuture(catchUp.finding())));
     node.bus().onPolicyChange(() -> {
       sweeper.deleteCacheOfFormerAuthors();
       offerer.retryRefused();
     });
     FileService.all(vertx).put(settings.node(), service);
+    DownloadActivity.all(vertx).put(settings.node(), node.downloads());
     shutdown = () -> {
+      DownloadActivity.all(vertx).remove(settings.node());
       FileService.all(vertx).remove(settings.node());
       removeHealthCheck.run();
+      removeCatchUpCheck.run();
       return service.stop().transform(stopped -> store.close());
     };
     peers.onEvent(event -> {

@@ -410,6 +410,11 @@ final class PieceScheduler {
         && namedHolders().allMatch(sources::containsKey);
   }
 
+  /** The sources that have answered that they can't supply the whole blob. */
+  Stream<PeerId> lackingSources() {
+    return sources.values().stream().filter(BlobSource::lacksBlob).map(source -> source.peer);
+  }
+
   /** The nodes to which the sources have referred this one. */
   Stream<PeerId> namedHolders() {
     return sources.values().stream()
