@@ -4,6 +4,7 @@ import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleRights;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -79,5 +80,19 @@ public record HubRole(String name) {
           .forEach(entry -> known.add(entry.key()));
     }
     return known.stream().filter(node -> includes(state, node)).toList();
+  }
+
+  /** The other hubs of this node's role that store messages. There are none unless this node is such a hub itself. */
+  public static List<PeerId> otherReplicas(PolicyState state) {
+    String role = state.status().role();
+    return !state.self().isReplica() || !state.hubs().roles().contains(role)
+        ? List.of()
+        : new HubRole(role)
+            .hubs(state).stream()
+                .filter(hub -> !hub.equals(state.self().identity()))
+                .filter(hub -> Optional.ofNullable(state.hubs().find(hub))
+                    .filter(MemberNode::isReplica)
+                    .isPresent())
+                .toList();
   }
 }

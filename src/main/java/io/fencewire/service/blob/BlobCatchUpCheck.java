@@ -3,10 +3,8 @@ package io.fencewire.service.blob;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.HubRole;
-import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.PolicyState;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Tells a hub's health whether it still lacks files that were published before it joined or returned, because
@@ -53,17 +51,6 @@ final class BlobCatchUpCheck {
   /** None unless this node is a hub with a directory. */
   private List<PeerId> otherHubs() {
     PolicyState state = node.bus().policy();
-    if (state == null
-        || !node.isHub()
-        || !state.hubs().roles().contains(state.status().role())) {
-      return List.of();
-    }
-    return new HubRole(state.status().role())
-        .hubs(state).stream()
-            .filter(hub -> !hub.equals(node.self()))
-            .filter(hub -> Optional.ofNullable(state.hubs().find(hub))
-                .filter(MemberNode::isReplica)
-                .isPresent())
-            .toList();
+    return state == null || !node.isHub() ? List.of() : HubRole.otherReplicas(state);
   }
 }

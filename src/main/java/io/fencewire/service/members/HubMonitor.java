@@ -7,14 +7,12 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.peer.SyncStatus;
 import io.fencewire.peer.WebSocketUrl;
 import io.fencewire.policy.HubRole;
-import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.PolicyState;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
@@ -96,16 +94,7 @@ final class HubMonitor {
 
   /** None unless this node is a hub with a directory. */
   private List<PeerId> otherHubs() {
-    String role = state.status().role();
-    return !state.self().isReplica() || !state.hubs().roles().contains(role)
-        ? List.of()
-        : new HubRole(role)
-            .hubs(state).stream()
-                .filter(hub -> !hub.equals(state.self().identity()))
-                .filter(hub -> Optional.ofNullable(state.hubs().find(hub))
-                    .filter(MemberNode::isReplica)
-                    .isPresent())
-                .toList();
+    return HubRole.otherReplicas(state);
   }
 
   /** The request connects if that is needed. This node's own server answers it. */
