@@ -361,7 +361,8 @@ public final class GossipVerticle extends VerticleBase {
   public Future<?> stop() {
     return linger.await().compose(delivered -> {
       turn(gossip::closePublishing, nanoTime.getAsLong());
-      linger.logUndelivered(journal != null);
+      linger.logUndelivered(
+          journal != null, journal != null && journal.options().rules().retainsAll());
       turn(gossip.replication().copies()::close, nanoTime.getAsLong());
       turn(gossip.replication().backlogs()::save, nanoTime.getAsLong());
       turn(gossip.replication().store().resumes()::close, nanoTime.getAsLong());

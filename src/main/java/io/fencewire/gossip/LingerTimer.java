@@ -125,7 +125,7 @@ final class LingerTimer {
   }
 
   /** Logs the own messages that no other node is known to have. */
-  void logUndelivered(boolean hasFolder) {
+  void logUndelivered(boolean hasFolder, boolean retainsAll) {
     if (!options.signs() || wasSentUnconfirmed) {
       if (gossip.unheard() > 0 && !hasFolder) {
         LOG.warn("{}: closing before the last messages were sent to a peer", node);
@@ -133,7 +133,8 @@ final class LingerTimer {
       return;
     }
     // A sole hub, or the last peer of a LAN, is itself the place where its messages are stored.
-    Level level = hasFolder && options.carry() == GossipOptions.Carry.ALL ? Level.INFO : Level.WARN;
+    Level level =
+        retainsAll && options.carry() == GossipOptions.Carry.ALL ? Level.INFO : Level.WARN;
     List<String> logs = gossip.replication().copies().unreceived();
     for (int from = 0; from < logs.size(); from += LOGS_PER_LINE) {
       LOG.atLevel(level)
