@@ -60,7 +60,7 @@ class BridgeGroupTest {
                 "groups",
                 JsonArray.of(
                     json("{'name':'billing','topic':'orders','maxAttempts':1}"),
-                    json("{'name':'scans','topic':'parcels','timeout':'500ms','backoff':'1m'}"),
+                    json("{'name':'scans','topic':'parcels','timeout':'2s','backoff':'1m'}"),
                     json("{'name':'audit','pattern':'logs.*','backoff':'10ms'}"))));
     operator = node.connect();
   }
@@ -218,9 +218,12 @@ class BridgeGroupTest {
     Instance slow = join(scans.copy().put("maxBatchSize", 4).put("maxBatchWait", "5s"));
     JsonObject part = slow.next();
     assertThat(part.getJsonObject("body").getJsonArray("messages")).hasSizeLessThan(4);
-    Instance other = join(scans);
-    for (int i = 0; i < 4; i++) {
-      other.acknowledge();
+    for (int number = 1;
+        number <= 4;
+        number++) { // after the timeout, the hub retries each message alone
+      JsonArray retried = slow.acknowledge().getJsonArray("messages");
+      assertThat(retried).hasSize(1);
+      assertThat(retried.getJsonObject(0).getInteger("number")).isEqualTo(number);
     }
 
     slow.client.reply(part, ACK);
