@@ -142,6 +142,7 @@ class PublicMethodsTest {
             new FilePublishOptions(),
             new FileFetchOptions(),
             FileTransferException.Reason.DISK,
+            Preset.DEVICE,
             new PeerId[] {peer.identity()},
             network.reader("news", "audit"),
             Instant.EPOCH,
