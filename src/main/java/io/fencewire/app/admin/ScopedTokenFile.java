@@ -43,6 +43,20 @@ public final class ScopedTokenFile {
     this.path = path;
   }
 
+  /** Whether this is a token file. Its own bytes may be damaged, so the admin token or the lock beside it decides. */
+  public static boolean matches(Path file) {
+    String name = String.valueOf(file.getFileName());
+    return name.endsWith(SUFFIX)
+        && (Files.exists(file.resolveSibling(name + ".lock"))
+            || Files.isRegularFile(
+                file.resolveSibling(name.substring(0, name.length() - SUFFIX.length()))));
+  }
+
+  /** Fails if the admin port could not read this file. */
+  public static void check(Path file) throws IOException {
+    new ScopedTokenFile(file).read();
+  }
+
   /** The tokens; none if there is no file. An unchanged file is not read again. */
   synchronized List<ScopedToken> read() throws IOException {
     try {

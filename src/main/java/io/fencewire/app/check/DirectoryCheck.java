@@ -1,5 +1,6 @@
 package io.fencewire.app.check;
 
+import io.fencewire.app.admin.ScopedTokenFile;
 import io.fencewire.app.check.FileFinding.Severity;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.wire.TopicMessage;
@@ -149,6 +150,13 @@ final class DirectoryCheck implements DamageHandler {
       if (original != null && FileKind.TABLE.matches(original)) {
         affects(name, TableReader.topicOf(disk.readAll(name)));
       }
+      return;
+    }
+    if (ScopedTokenFile.matches(path.resolve(name))) {
+      attempt(
+          name,
+          "the admin port accepts no scoped token",
+          () -> ScopedTokenFile.check(path.resolve(name)));
       return;
     }
     TextFileKind kind = TextFileKind.of(path.resolve(name));

@@ -1,5 +1,6 @@
 package io.fencewire.app.check;
 
+import io.fencewire.app.admin.ScopedTokenFile;
 import io.fencewire.protocol.identity.MemberMarker;
 import io.fencewire.service.members.MembershipFile;
 import io.fencewire.service.members.OwnerStore;
@@ -84,6 +85,7 @@ public final class TreeCheck {
     return FileKind.of(name) != null
         || Quarantine.originalOf(name) != null
         || TextFileKind.isSetAside(name)
+        || ScopedTokenFile.matches(file)
         || TextFileKind.of(file) != null;
   }
 

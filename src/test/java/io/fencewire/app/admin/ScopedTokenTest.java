@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.app.check.FileFinding;
+import io.fencewire.app.check.TreeCheck;
 import io.fencewire.common.PrivateFiles;
 import io.fencewire.options.AdminOptions;
 import io.fencewire.storm.Patience;
@@ -399,6 +401,28 @@ class ScopedTokenTest {
     assertThat(http.get("/health/ready").text()).contains("damage", "no scoped token");
     Files.delete(file);
     assertThat(ask(create("job", "'read':'a'"), "GET /bus/info", "").status()).isEqualTo(200);
+  }
+
+  @Test
+  void checkFindsEachDamagedByteOfABackup(@TempDir Path backup) throws IOException {
+    create("job", "'read':'a'");
+    Files.copy(
+        directory.resolve("admin.token.scoped.lock"), backup.resolve("admin.token.scoped.lock"));
+    Path file =
+        Files.copy(directory.resolve("admin.token.scoped"), backup.resolve("admin.token.scoped"));
+    Files.writeString(backup.resolve("styles.scoped"), "a file of another program");
+    assertThat(new TreeCheck(backup).run(done -> {})).isEmpty();
+
+    byte[] intact = Files.readAllBytes(file);
+    for (int i = 0; i < intact.length; i++) {
+      byte[] damaged = intact.clone();
+      damaged[i] ^= 1;
+      Files.write(file, damaged);
+      assertThat(new TreeCheck(backup).run(done -> {}))
+          .as("byte %d", i)
+          .extracting(FileFinding::severity)
+          .containsExactly(FileFinding.Severity.DAMAGED);
+    }
   }
 
   @Test
