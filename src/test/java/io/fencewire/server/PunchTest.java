@@ -18,8 +18,12 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetClient;
+import io.vertx.core.net.NetClientOptions;
 import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
+import io.vertx.core.net.SocketAddress;
+import io.vertx.core.net.TcpClientConfig;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -41,11 +45,12 @@ class PunchTest {
   private final List<NetSocket> met = new CopyOnWriteArrayList<>();
   private final NetServer relay =
       await(vertx.createNetServer().connectHandler(socket -> {}).listen(0, "127.0.0.1"));
-  private final NetClient client = vertx.createNetClient();
+  private final List<NetClient> clients = new CopyOnWriteArrayList<>();
   private final int port = PortAllocator.reserve();
 
   @AfterEach
   void close() {
+    clients.forEach(client -> await(client.close()));
     await(vertx.close());
   }
 
@@ -113,10 +118,16 @@ class PunchTest {
     assertThat(first.isComplete()).isFalse();
   }
 
+  /** The OS may share an ephemeral port with a socket of another test, and that one could forbid a second bind. */
   private ListenAddress portInUse() {
-    return new ListenAddress(
-        "127.0.0.1",
-        await(client.connect(relay.actualPort(), "127.0.0.1")).localAddress().port());
+    int local = PortAllocator.reserve();
+    NetClient client =
+        vertx.createNetClient(new TcpClientConfig(new NetClientOptions().setReuseAddress(true))
+            .setLocalAddress(
+                SocketAddress.inetSocketAddress(new InetSocketAddress("127.0.0.1", local))));
+    clients.add(client); // Vert.x closes a client that is unreachable
+    await(client.connect(relay.actualPort(), "127.0.0.1"));
+    return new ListenAddress("127.0.0.1", local);
   }
 
   private static Ed25519Identity identity(int key) {
