@@ -52,6 +52,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HubRoleNetwork {
   static final String ORDERS = "busy";
+  static final String NEWS = "news";
   static final HubRole ROLE = new HubRole("hub");
 
   /** So many addresses can have a hub. */
@@ -87,7 +88,7 @@ final class HubRoleNetwork {
     this.world = world;
     replicas = new ReplicaNetwork(world, HUB_ADDRESSES + 3, Set.of());
     PolicyEditor draft = PolicyEditor.first(network, root, root.peerId())
-        .setRole(new RoleRights(ROLE.name(), List.of(), List.of(), List.of()))
+        .setRole(new RoleRights(ROLE.name(), List.of(NEWS), List.of(), List.of()))
         .setRole(new RoleRights("device", List.of(ORDERS, "quiet"), List.of(), List.of()))
         .add(new ToyIdentity(HUB_INVITATION).peerId(), true, "hubs", ROLE.name())
         .add(new ToyIdentity(RELAY_INVITATION).peerId(), true, "gateways", PolicyEditor.RELAY_ROLE)

@@ -3,6 +3,7 @@ package io.fencewire.sim;
 import static io.fencewire.sim.HubRoleNetwork.ORDERS;
 import static io.fencewire.sim.HubRoleNetwork.ROLE;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
+import static io.fencewire.sim.SiteNetwork.id;
 
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.PublishResult;
@@ -16,6 +17,8 @@ import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.RetentionRule;
 import io.fencewire.storage.journal.StorageRules;
 import io.vertx.core.Future;
+import io.vertx.core.buffer.Buffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -27,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Devices fill their outboxes while no hub runs. Then a hub comes whose group is stopped, and which has too little space for
- * all their messages. docs/internals/testing.md states the rules, OB1 to OB6.
+ * all their messages. docs/internals/testing.md states the rules, OB1 to OB7.
  */
 public final class OutboxSchedule implements Schedule {
   private static final long OUTBOX_BYTES = 48 << 10;
@@ -43,13 +46,15 @@ public final class OutboxSchedule implements Schedule {
   public @Nullable Violation run(Choices choices, Trace trace) {
     World world = new World(choices, trace);
     Run run = new Run(new HubRoleNetwork(world));
-    List<Runnable> steps = List.of(
-        run::start,
-        run::fillWithoutHub,
-        run::fillHub,
-        run::addRoomyHub,
-        run::startGroup,
-        run::awaitCopies);
+    List<Runnable> steps = choices.oneIn(3)
+        ? List.of(run::start, run::fillWithoutHub, run::meetFullHub)
+        : List.of(
+            run::start,
+            run::fillWithoutHub,
+            run::fillHub,
+            run::addRoomyHub,
+            run::startGroup,
+            run::awaitCopies);
     steps.stream().takeWhile(step -> world.violation() == null).forEach(Runnable::run);
     return world.violation();
   }
@@ -124,6 +129,39 @@ public final class OutboxSchedule implements Schedule {
           "OB1",
           device.storedIds(ORDERS).containsAll(ids),
           () -> device + " has freed messages that no hub has"));
+    }
+
+    /** The hub has no group, and has evicted messages that are newer than those in the outboxes. */
+    private void meetFullHub() {
+      List<ReplicaHost> absent = net.replicas.hosts.subList(0, 3).stream().toList();
+      absent.forEach(host -> host.crash(false));
+      net.run(120);
+      net.hubBytes = 8 * OUTBOX_BYTES;
+      net.hubRules = StorageRules.NONE.retainingAll(List.of());
+      ReplicaHost hub = net.startHub(0);
+      publishNews(hub, 10 * OUTBOX_BYTES);
+      absent.forEach(ReplicaHost::start);
+      net.run(choices.among(1, 120));
+      for (ReplicaHost device : net.devices) {
+        Future<?> flush = net.call(
+            device, peers -> peers.flush(new PublishOptions().setTimeout(Duration.ofSeconds(100))));
+        require("OB7", flush.succeeded(), () -> device + " can't deliver to a full hub: " + flush);
+      }
+      publishNews(hub, 2 * OUTBOX_BYTES);
+      accepted.forEach((device, ids) -> require(
+          "OB7",
+          hub.storedIds(ORDERS).containsAll(ids),
+          () -> "the hub evicts the messages of " + device + " before earlier arrivals"));
+    }
+
+    private void publishNews(ReplicaHost hub, long bytes) {
+      for (long left = bytes; left > 0; ) {
+        Buffer body = net.replicas.ledger.newBody(id(hub), HubRoleNetwork.NEWS);
+        left -= body.length();
+        Future<?> result = net.call(hub, peers -> peers.publish(HubRoleNetwork.NEWS, body));
+        require("crash", result.succeeded(), () -> "the hub can't publish: " + result);
+      }
+      net.run(5);
     }
 
     private void fillHub() {

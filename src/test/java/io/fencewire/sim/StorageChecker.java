@@ -41,7 +41,7 @@ final class StorageChecker {
 
   /** The options of the next start. Rules come, change and go. */
   JournalOptions nextOptions() {
-    if (!plain.rules().retentionClasses().isEmpty()) {
+    if (!plain.rules().retentionClasses().isEmpty() || plain.rules().retainsAll()) {
       return plain; // the schedule has its own
     }
     Choices choices = network.world.choices();

@@ -625,6 +625,15 @@ public final class AckClient implements StoreWatcher {
                   MessageRanges.lastCovered(ack.fsynced()))
               + 1,
           LogRange.NUMBER_MAX + 1);
+      if (log.isInOutbox
+          && ack.isFinal()
+          && request.mode() != AckMode.NOW
+          && copy.isRetained
+          && !absent.minus(copy.declined).intersect(log.uncopied()).isEmpty()) {
+        // A full hub may still take them, once the background has told it that they have no copy.
+        absent.removeAll(log.uncopied());
+        queue(peer, log);
+      }
       boolean hasDeclined = ack.isFinal() && !absent.minus(copy.declined).isEmpty();
       if (ack.isFinal()) {
         copy.declined.addAll(absent);

@@ -38,6 +38,7 @@ public final class AckServer {
   private static final int HELD_MAX = 4_096;
   private static final int HELD_PER_PEER = 16;
 
+  private final ReplicaContext node;
   private final TaskScheduler clock;
   private final LocalStore store;
   private final BacklogRegistry backlogs;
@@ -54,6 +55,7 @@ public final class AckServer {
       BacklogRegistry backlogs,
       StoreCatalog catalog,
       Consumer<ReplicaAddress> onStall) {
+    this.node = node;
     this.clock = node.clock();
     this.store = node.store();
     this.backlogs = backlogs;
@@ -69,12 +71,36 @@ public final class AckServer {
     } else if (request.mode() == AckMode.NOW
         || heldCount >= HELD_MAX
         || held.getOrDefault(from.peer(), List.of()).size() >= HELD_PER_PEER) {
+      if (request.mode() == AckMode.NOW) {
+        request.logs().forEach(this::fetchWithoutCopy);
+      }
       reply.accept(answer(request));
     } else {
       HeldRequest next = new HeldRequest(from, request, reply);
       held.computeIfAbsent(from.peer(), none -> new ArrayList<>()).add(next);
       heldCount++;
       next.task.soon();
+    }
+  }
+
+  /**
+   * A question in the background names only messages without any copy. A full hub takes those although all that it stores is
+   * newer, or a device that was offline for long could never deliver them.
+   */
+  private void fetchWithoutCopy(AckQuery query) {
+    BatchStore disk = store.disk();
+    LogIndex log = store.signedLog(query.log());
+    if (disk == null
+        || log == null
+        || query.isConfirmation()
+        || !disk.takesUploads(gossip.retentionClass(log.topic().name))
+        || !isFinal(query)) {
+      return;
+    }
+    RangeSet missing = MessageRanges.toSet(query.messages()).minus(disk.storedMessages(log.id()));
+    if (log.markWithoutCopy(missing.next(disk.floorOf(log.id()).message() + 1))) {
+      store.writer().retryWrites(log);
+      node.pulls().resume(log);
     }
   }
 

@@ -148,6 +148,20 @@ public interface BatchStore {
   /** Adds a fetched batch. It is evicted and expires by its age. */
   AddResult addFetched(StoredBatch batch, RetentionClass retentionClass);
 
+  /** Whether this class is that of {@code storage.retainAll}, in which {@link #addUpload} stores. */
+  boolean takesUploads(RetentionClass retentionClass);
+
+  /**
+   * Adds a batch that was fetched from an edge node. It expires by its age, but is evicted in the order of arrival, so that
+   * readers have as much time for it as for a live one.
+   *
+   * @param lacksCopy whether its author knows of no copy. It may then evict newer messages
+   */
+  AddResult addUpload(StoredBatch batch, boolean lacksCopy);
+
+  /** The highest age that {@link #addUpload} would take now; negative if it would take none. */
+  long uploadAgeMax(boolean lacksCopy);
+
   /** Adds a batch that came only to be read. It evicts nothing, and needs a quarter of free space. */
   AddResult addIfSpare(StoredBatch batch, RetentionClass retentionClass);
 

@@ -32,6 +32,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -162,11 +163,30 @@ public final class DiskJournal implements BatchStore, Closeable {
 
   @Override
   public AddResult addFetched(StoredBatch fetched, RetentionClass retentionClass) {
+    return add(fetched, new SegmentKind(retentionClass, true), UnaryOperator.identity());
+  }
+
+  @Override
+  public boolean takesUploads(RetentionClass retentionClass) {
+    return retentionClass == RetentionClass.WANTED && store.options.rules().retainsAll();
+  }
+
+  @Override
+  public AddResult addUpload(StoredBatch batch, boolean lacksCopy) {
+    return add(batch, SegmentKind.WANTED, plan -> store.eviction.forUpload(plan, lacksCopy));
+  }
+
+  @Override
+  public long uploadAgeMax(boolean lacksCopy) {
+    return ageMax(RetentionClass.WANTED, plan -> store.eviction.forUpload(plan, lacksCopy));
+  }
+
+  private AddResult add(
+      StoredBatch fetched, SegmentKind kind, UnaryOperator<EvictionPolicy.Plan> adjustment) {
+    RetentionClass retentionClass = kind.retentionClass();
     long age = Math.max(0, Math.min(AGE_MAX, fetched.age()));
     QueuedRecord record = new QueuedRecord(
-        new SegmentKind(retentionClass, true),
-        new JournalRecord(fetched.batch().aged(0), now() - age, fetched.order()),
-        true);
+        kind, new JournalRecord(fetched.batch().aged(0), now() - age, fetched.order()), true);
     synchronized (writer) {
       synchronized (index) {
         if (index.has(fetched.batch())) {
@@ -174,7 +194,7 @@ public final class DiskJournal implements BatchStore, Closeable {
         }
         boolean isHistory = isHistory(fetched);
         EvictionPolicy.Plan plan =
-            store.eviction.plan(retentionClass, record.diskBytes(), isHistory);
+            adjustment.apply(store.eviction.plan(retentionClass, record.diskBytes(), isHistory));
         if (age > plan.ageMax()) {
           return AddResult.TOO_OLD;
         }
@@ -183,8 +203,8 @@ public final class DiskJournal implements BatchStore, Closeable {
         }
         if (plan.victims().stream().anyMatch(one -> !store.reservedTopics(one).isEmpty())) {
           store.awaitEviction(() -> {
-            EvictionPolicy.Plan later =
-                store.eviction.plan(retentionClass, record.diskBytes(), isHistory);
+            EvictionPolicy.Plan later = adjustment.apply(
+                store.eviction.plan(retentionClass, record.diskBytes(), isHistory));
             return later.isBlocked() || now() - record.time > later.ageMax()
                 ? List.of()
                 : later.victims();
@@ -194,7 +214,8 @@ public final class DiskJournal implements BatchStore, Closeable {
         }
         writer.add(record);
         plan.victims().forEach(one -> store.remove(one, BatchIndex.Removal.DISCARDED));
-        batchListener.added(fetched.batch(), age, retentionClass);
+        // The files of an upload are evicted in the order of arrival too.
+        batchListener.added(fetched.batch(), kind.isFetched() ? age : 0, retentionClass);
         return AddResult.STORED;
       }
     }
@@ -218,11 +239,16 @@ public final class DiskJournal implements BatchStore, Closeable {
 
   @Override
   public long fetchAgeMax(RetentionClass retentionClass) {
+    return ageMax(retentionClass, UnaryOperator.identity());
+  }
+
+  private long ageMax(
+      RetentionClass retentionClass, UnaryOperator<EvictionPolicy.Plan> adjustment) {
     if (!writer.isBackfillBelow(JournalWriter.BACKFILL_MAX / 4)) {
       return -1;
     }
     synchronized (index) {
-      EvictionPolicy.Plan plan = store.eviction.plan(retentionClass);
+      EvictionPolicy.Plan plan = adjustment.apply(store.eviction.plan(retentionClass));
       return plan.isBlocked() ? -1 : plan.ageMax();
     }
   }

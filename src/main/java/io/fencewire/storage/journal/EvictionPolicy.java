@@ -122,6 +122,18 @@ final class EvictionPolicy {
     return new Plan(victims, ageMax, isBlocked, true);
   }
 
+  /**
+   * Turns a plan into that of an upload. Like a live batch, it does not wait for a replica of own batches, because a sole hub
+   * has none.
+   *
+   * @param evictsNewer whether only the retention time limits its age
+   */
+  Plan forUpload(Plan plan, boolean evictsNewer) {
+    long ageMax =
+        evictsNewer && plan.ageMax >= 0 ? options.keepMillis(RetentionClass.WANTED) : plan.ageMax;
+    return new Plan(plan.victims, ageMax, !plan.fits, plan.fits);
+  }
+
   /** Live segments are evicted in the order of their numbers, whatever the clock did. */
   private @Nullable SegmentInfo oldest(
       RetentionClass retentionClass, List<SegmentInfo> except, boolean fetchedFirst) {

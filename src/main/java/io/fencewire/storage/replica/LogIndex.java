@@ -72,6 +72,9 @@ public final class LogIndex {
   private long holeTick;
   private int batchBytes;
 
+  // The first message that is fetched whatever its age, because its author knows of no copy.
+  private long firstWithoutCopy = RangeSet.NONE;
+
   // Its entries in this node's catalog. Only those that a peer may have need a retraction.
   private long sequence;
   private boolean wasListed;
@@ -583,6 +586,24 @@ public final class LogIndex {
         ? one
         : new Listing(
             replica, one.epoch, one.table, one.revision, one.ranges, Math.max(number, one.tooOld)));
+  }
+
+  /**
+   * The author knows of no copy from this message on. Returns whether batches that were too old are to be fetched again.
+   */
+  public boolean markWithoutCopy(long message) {
+    if (message >= firstWithoutCopy || listings.stream().allMatch(one -> one.tooOld == 0)) {
+      return false;
+    }
+    firstWithoutCopy = message;
+    listings.replaceAll(
+        one -> new Listing(one.replica, one.epoch, one.table, one.revision, one.ranges, 0));
+    return true;
+  }
+
+  /** See {@link #markWithoutCopy}; {@link RangeSet#NONE} if there is none. */
+  long firstWithoutCopy() {
+    return firstWithoutCopy;
   }
 
   /** A replica does not have this range after all. */

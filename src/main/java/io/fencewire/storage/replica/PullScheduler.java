@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
@@ -380,7 +379,7 @@ public final class PullScheduler {
               false);
       if (!ranges.isEmpty()) {
         RetentionClass retentionClass = store.writer().retentionClass(log);
-        long ageMax = Objects.requireNonNull(store.disk()).fetchAgeMax(retentionClass);
+        long ageMax = store.writer().fetchAgeMax(log, replicas.topology().answersFor(replica));
         if (ageMax >= 0 && store.backlogs().mayFetch(log, ranges.get(0).from())) {
           transfer.acceptAge(retentionClass, ageMax);
           return transfer.add(log, listing, ranges, retentionClass, null);

@@ -79,7 +79,8 @@ final class PullTransfer {
 
   private int requests;
 
-  private record AskedLog(LogIndex log, LogIndex.Listing listing, RangeSet numbers) {}
+  private record AskedLog(
+      LogIndex log, LogIndex.Listing listing, RangeSet numbers, long firstWithoutCopy) {}
 
   PullTransfer(
       TaskScheduler clock,
@@ -123,7 +124,7 @@ final class PullTransfer {
     topic = log.topic().name;
     RangeSet numbers = new RangeSet();
     wanted.forEach(range -> numbers.add(range.from(), range.to()));
-    asked.put(log.id(), new AskedLog(log, listing, numbers));
+    asked.put(log.id(), new AskedLog(log, listing, numbers, log.firstWithoutCopy()));
     ranges.addAll(wanted);
     batchBytesMax = Math.max(batchBytesMax, log.batchBytes());
     return true;
@@ -131,7 +132,7 @@ final class PullTransfer {
 
   /** The directory takes batches of this class up to this age. */
   void acceptAge(RetentionClass of, long ageMax) {
-    ageLimits.put(of, ageMax);
+    ageLimits.merge(of, ageMax, Math::max);
   }
 
   int size() {
@@ -413,7 +414,8 @@ final class PullTransfer {
     } else if (table != null) {
       table.merge(log, batch, masks.getOrDefault(rangeOf(one), FromSnapshot.WHOLE));
     } else {
-      AddResult result = store.writer().addFetched(one, topology.keepsHistory());
+      AddResult result =
+          store.writer().addFetched(one, topology.keepsHistory(), topology.answersFor(replica));
       if (result == AddResult.LATER) {
         lackedSpace.add(log.id());
       } else if (result == AddResult.TOO_OLD) {
@@ -458,7 +460,10 @@ final class PullTransfer {
     for (LogRange range : reply.omitted()) {
       AskedLog known = asked(range.log());
       if (cursor == null) {
-        known.log.markTooOld(replica, range.to());
+        if (known.firstWithoutCopy
+            == known.log.firstWithoutCopy()) { // else the age limit is outdated
+          known.log.markTooOld(replica, range.to());
+        }
       } else if (denied.contains(range.log())) {
         cursor.deny(known.log, known.listing, range);
       } else {

@@ -186,7 +186,21 @@ public final class StoreWriter {
     }
   }
 
-  private AddResult addIfAdmitted(BatchStore folder, LogIndex log, StoredBatch stored) {
+  /** The highest age of a log's batches that the directory would take now; negative if it would take none. */
+  long fetchAgeMax(LogIndex log, boolean isUpload) {
+    BatchStore folder = Objects.requireNonNull(disk);
+    boolean lacksCopy = log.firstWithoutCopy() != RangeSet.NONE;
+    return (isUpload || lacksCopy) && folder.takesUploads(retentionClass(log))
+        ? folder.uploadAgeMax(lacksCopy)
+        : folder.fetchAgeMax(retentionClass(log));
+  }
+
+  private AddResult addIfAdmitted(
+      BatchStore folder, LogIndex log, StoredBatch stored, boolean isUpload) {
+    boolean lacksCopy = stored.batch().first() + stored.batch().count() > log.firstWithoutCopy();
+    if ((isUpload || lacksCopy) && folder.takesUploads(retentionClass(log))) {
+      return folder.addUpload(stored, lacksCopy);
+    }
     if (store.backlogs().isDeferred(log)) {
       retryWrites(log); // earlier batches go first
     }
@@ -199,8 +213,9 @@ public final class StoreWriter {
    * Stores a validated batch if there is space, and offers it to the cursors in any case.
    *
    * @param keepsHistory if not, an old batch takes only spare space, like one that the background has declined
+   * @param isUpload whether it comes from an edge node
    */
-  AddResult addFetched(AgedBatch fetched, boolean keepsHistory) {
+  AddResult addFetched(AgedBatch fetched, boolean keepsHistory, boolean isUpload) {
     store.applyRemovals();
     Batch batch = fetched.batch();
     LogIndex log = store.prove(batch);
@@ -221,7 +236,7 @@ public final class StoreWriter {
         ? AddResult.TOO_OLD
         : wasEvicted || log.isTooOld(batch.number()) || (!keepsHistory && disk.isHistory(stored))
             ? disk.addIfSpare(stored, retentionClass(log))
-            : addIfAdmitted(disk, log, stored);
+            : addIfAdmitted(disk, log, stored, isUpload);
     if (result == AddResult.STORED) {
       log.written(batch.number());
       add(log, batch);
