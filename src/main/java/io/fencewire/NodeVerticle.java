@@ -540,13 +540,6 @@ public final class NodeVerticle extends VerticleBase {
       if (!chosen.groups().isEmpty()) {
         parts.add(groupHub(chosen, known.peerId()));
       }
-      List<String> unshared = chosen.groups().stream()
-          .filter(group -> group.hubs().isEmpty())
-          .map(GroupSpec::name)
-          .toList();
-      if (membership != null && chosen.journal().rules().retainsAll() && !unshared.isEmpty()) {
-        parts.add(new UnsharedGroupMonitor(node, membership.state(), unshared));
-      }
     } else {
       parts.add(fileService(chosen, known, kind));
     }

@@ -124,6 +124,12 @@ final class GossipBusHandler {
             message,
             new BlobMessage.HandledState(
                 gossip.replication().backlogs().isHandled(ask.topic(), ask.message()))));
+    on(
+        BlobMessage.AskGroupHubs.class,
+        (ask, message, now) -> NodeBus.answer(
+            message,
+            new BlobMessage.GroupHubs(
+                gossip.replication().backlogs().hubsNeeding(ask.topic(), ask.asker()))));
     onQuery(RoleQuestion.AskLinger.class, () -> new RoleAnswer.LingerAnswer(linger.awaitPeer()));
 
     // From applications.

@@ -262,10 +262,12 @@ final class GossipEngine {
       }
       applyReadRights(now);
       replication.policyChanged(mayVoid);
+      replication.backlogs().hubsChanged();
       receiver.retryDenied(now);
     }
     if (policy.takeHubsChanged()) {
       replication.copies().hubsChanged();
+      replication.backlogs().hubsChanged();
     }
   }
 

@@ -246,6 +246,11 @@ final class LiveStateView implements GossipView, LinkView {
   }
 
   @Override
+  public List<PeerId> otherHubs() {
+    return policy.otherHubs();
+  }
+
+  @Override
   public void voided(VoidRange range) {
     policy.voided(range);
   }

@@ -87,6 +87,11 @@ final class PolicyEnforcer {
             .toList();
   }
 
+  List<PeerId> otherHubs() {
+    PolicyState shared = state;
+    return shared == null ? List.of() : HubRole.otherReplicas(shared);
+  }
+
   /** Whether the known hubs have changed since the last call. */
   boolean takeHubsChanged() {
     long before = hubChanges;

@@ -7,6 +7,7 @@ import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.RetentionRule;
 import io.fencewire.storage.journal.StorageRules;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 
 /**
@@ -76,6 +77,9 @@ final class RulePlanner {
         false);
     return new GroupRule(
         new RetentionRule("groups/" + String.join("+", names), bytes, null, backpressure),
-        groups.stream().map(GroupSpec::selector).distinct().toList());
+        groups.stream()
+            .sorted(Comparator.comparing(GroupSpec::name))
+            .map(GroupSpec::selector)
+            .toList());
   }
 }

@@ -273,22 +273,39 @@ class PresetsPageTest {
   }
 
   @Test
-  void aSecondHubGivesASecondCopyAndAnUnsharedGroupIsReported() {
+  void aHubThatLacksAGroupGivesACopyButEmptiesNoOutbox() throws IOException {
     startNetwork(true);
-    assertThat(await(hub.health()).toString()).doesNotContain("billing]");
-
     start(options(Preset.HUB, "second")
         .setListen("127.0.0.1", 0)
         .setInvitation(await(owner.invite("second", "hub"))));
-
-    until(
-        () -> await(hub.health()).toString().contains("don't share the groups [billing]"),
-        () -> await(hub.health()).toString());
-    PeerNetwork anna = start(member(Preset.DEVICE, "anna")).network();
+    PeerNetwork anna =
+        start(member(Preset.DEVICE, "anna").set("files.maxBytes", "1MiB")).network();
     until(() -> anna.membership().status().isActive(), () -> "it is not admitted");
     assertThat(await(anna.publishAndCount(ORDERS, LARGE, new PublishOptions().setMinCopies(2)))
             .copies())
         .isEqualTo(2);
+
+    await(hub.close());
+    Path scan = Files.write(folder.resolve("scan"), new byte[700_000]);
+    await(anna.files(ORDERS)
+        .publish(scan, new FilePublishOptions().setCopies(new PublishOptions()))
+        .future());
+    Files.write(scan, new byte[700_001]);
+    assertThatThrownBy(() -> anna.files(ORDERS).publish(scan).future().await())
+        .hasMessageContaining("files.maxBytes");
+    assertThatThrownBy(() -> {
+          for (int i = 0; i < 150; i++) {
+            anna.publish(ORDERS, LARGE, new PublishOptions().setCopies(1)).await();
+          }
+        })
+        .isInstanceOf(RetentionFullException.class)
+        .hasMessageContaining("has all its consumer groups");
+
+    hub = start(hubOptions);
+    awaitSpace(anna, ORDERS);
+    until(
+        () -> await(anna.files(ORDERS).publish(scan).future().map(true).otherwise(false)),
+        () -> "the first scan stays");
   }
 
   @Test

@@ -30,11 +30,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Devices fill their outboxes while no hub runs. Then a hub comes whose group is stopped, and which has too little space for
- * all their messages. docs/internals/testing.md states the rules, OB1 to OB7.
+ * all their messages. docs/internals/testing.md states the rules, OB1 to OB8.
  */
 public final class OutboxSchedule implements Schedule {
   private static final long OUTBOX_BYTES = 48 << 10;
   private static final long GROUP_BYTES = 64 << 10;
+  private static final long ROOMY_BYTES = 64 << 20;
   private static final int PUBLISHES_MAX = 1_500;
 
   @Override
@@ -52,7 +53,7 @@ public final class OutboxSchedule implements Schedule {
             run::start,
             run::fillWithoutHub,
             run::fillHub,
-            run::addRoomyHub,
+            run::addSecondHub,
             run::startGroup,
             run::awaitCopies);
     steps.stream().takeWhile(step -> world.violation() == null).forEach(Runnable::run);
@@ -65,13 +66,22 @@ public final class OutboxSchedule implements Schedule {
     private final World world;
     private final Choices choices;
     private final boolean namesRole;
+    private final String selector;
     private final Map<ReplicaHost, List<MessageId>> accepted = new LinkedHashMap<>();
 
     private Run(HubRoleNetwork net) {
       this.net = net;
       this.world = net.world;
       this.choices = world.choices();
-      this.namesRole = choices.oneIn(2);
+      this.namesRole = !choices.oneIn(3);
+      this.selector = choices.oneIn(2) ? ORDERS : TopicSelector.ofPattern("b*y").name();
+    }
+
+    private StorageRules withGroup(String name, long bytes) {
+      Backpressure group =
+          new Backpressure(List.of(new Backpressure.AwaitedReader(name, "")), bytes / 2, false);
+      return StorageRules.NONE.retainingAll(List.of(new GroupRule(
+          new RetentionRule("groups/" + name, bytes, null, group), List.of(selector))));
     }
 
     private void require(String rule, boolean holds, Supplier<String> otherwise) {
@@ -82,12 +92,9 @@ public final class OutboxSchedule implements Schedule {
 
     /** Sometimes the devices have never met their network. */
     private void start() {
-      Backpressure group = new Backpressure(
-          List.of(new Backpressure.AwaitedReader("billing", "")), GROUP_BYTES / 2, false);
+
       net.hubBytes = choices.oneIn(2) ? GROUP_BYTES * 3 / 2 : net.hubBytes;
-      net.hubRules = StorageRules.NONE.retainingAll(List.of(new GroupRule(
-          new RetentionRule("groups/billing", GROUP_BYTES, null, group),
-          List.of(choices.oneIn(2) ? ORDERS : TopicSelector.ofPattern("b*y").name()))));
+      net.hubRules = withGroup("billing", GROUP_BYTES);
       net.devices.forEach(device -> device.configure(device
           .journal
           .with(StorageRules.NONE.withOutbox(OUTBOX_BYTES))
@@ -182,11 +189,15 @@ public final class OutboxSchedule implements Schedule {
         net.restart(hub);
       }
       net.run(30);
+      expectNoLoss("OB2", hub);
+    }
+
+    private void expectNoLoss(String rule, ReplicaHost hub) {
       accepted.forEach((device, ids) -> {
         Set<MessageId> stored = new HashSet<>(hub.storedIds(ORDERS));
         stored.addAll(device.storedIds(ORDERS));
         require(
-            "OB2",
+            rule,
             stored.containsAll(ids),
             () -> "neither " + device + " nor the hub has all its messages");
         require(
@@ -197,18 +208,38 @@ public final class OutboxSchedule implements Schedule {
     }
 
     /** The devices stay connected to the hub that is full. */
-    private void addRoomyHub() {
-      if (namesRole && choices.oneIn(2)) {
-        startRoomyHub(2);
-        net.run(120);
-        net.devices.forEach(device -> expectSpace("OB6", device));
+    private void addSecondHub() {
+      switch (namesRole ? choices.pick(4) : 0) {
+        case 1 -> {
+          startRoomyHub(2, withGroup("billing", ROOMY_BYTES));
+          net.run(120);
+          net.devices.forEach(device -> expectSpace("OB6", device));
+        }
+        case 2 -> addHubWithoutGroup(StorageRules.NONE.retainingAll(List.of()));
+        case 3 -> addHubWithoutGroup(withGroup("audit", ROOMY_BYTES));
+        default -> {}
       }
     }
 
-    private void startRoomyHub(int address) {
+    private void addHubWithoutGroup(StorageRules rules) {
+      ReplicaHost first = net.runningHubs().get(0);
+      ReplicaHost second = startRoomyHub(2, rules);
+      net.run(120);
+      net.devices.forEach(this::fill);
+      first.crash(false);
+      net.restart(second);
+      net.restart(net.devices.get(choices.pick(2)));
+      net.run(120);
+      net.devices.forEach(this::fill);
+      first.start();
+      net.run(30);
+      expectNoLoss("OB8", first);
+    }
+
+    private ReplicaHost startRoomyHub(int address, StorageRules rules) {
       net.hubBytes = JournalOptions.NONE.keepBytes();
-      net.hubRules = StorageRules.NONE.retainingAll(List.of());
-      net.startHub(address);
+      net.hubRules = rules;
+      return net.startHub(address);
     }
 
     private void startGroup() {
@@ -234,7 +265,7 @@ public final class OutboxSchedule implements Schedule {
 
     private void awaitCopies() {
       expectCopies(net.runningHubs().size());
-      startRoomyHub(1);
+      startRoomyHub(1, StorageRules.NONE.retainingAll(List.of()));
       net.run(60);
       expectCopies(namesRole ? 2 : 1);
     }

@@ -238,7 +238,7 @@ final class ConfigurationChecks {
             group.hubs().role() == null && group.hubs().identities().size() < 2,
             GROUP_NO_STANDBY,
             "Group '" + group.name()
-                + "' has no standby hub, so it pauses while this node is down, and its offsets are lost with this disk. Any other hub may evict messages that it still needs.",
+                + "' has no standby hub, so it pauses while this node is down, and its offsets are lost with this disk.",
             (isMember && node.isHub() && group.hubs().isEmpty()
                     ? "Once the hubs have their role, add \"hubRole\": \"" + node.hubRole()
                         + "\" to the group"

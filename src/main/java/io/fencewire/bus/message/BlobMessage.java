@@ -18,6 +18,12 @@ public sealed interface BlobMessage extends BusRecord {
   /** False also while a reader has not reported. */
   record HandledState(boolean isHandled) implements BlobMessage {}
 
+  /** To gossip: which other hubs must have the asker's files of a topic too? Answered with {@link GroupHubs}. */
+  record AskGroupHubs(String topic, PeerId asker) implements BlobMessage {}
+
+  /** The hubs that have a consumer group for the topic which this hub lacks. */
+  record GroupHubs(List<PeerId> hubs) implements BlobMessage {}
+
   /** The messages that are needed. */
   record Backlog(List<Position> messages) implements BlobMessage {}
 

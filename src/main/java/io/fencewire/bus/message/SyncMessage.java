@@ -287,7 +287,8 @@ public sealed interface SyncMessage extends BusRecord {
   /**
    * What a store has of one log, in message numbers, from the first one that was asked for on.
    *
-   * @param isRetained whether the node uses the topic, or has retention configured for it
+   * @param isRetained whether the node uses the topic, or has retention configured for it. Not so if another hub has a group
+   *     for the topic which this one lacks
    * @param isFinal whether it will take nothing more up to the last batch: the rest was refused, or
    *     is beyond its retention
    * @param retainedFrom in a confirmation: messages before this one have left in due course. 0 if it
@@ -309,6 +310,18 @@ public sealed interface SyncMessage extends BusRecord {
     public LogAck retaining(long from) {
       return new LogAck(isRetained, isFinal, received, fsynced, from);
     }
+  }
+
+  /** A hub asks another for which consumer groups it keeps messages. */
+  record GroupsRequest() implements SyncRequest {
+    /** The first extension version that may be asked. */
+    public static final int SINCE = 6;
+  }
+
+  /** The topic or pattern of each of those groups, by its name. */
+  record GroupsReply(Map<String, String> selectors) implements SyncReply {
+    /** The most groups of one node. */
+    public static final int GROUPS_MAX = 64;
   }
 
   /**

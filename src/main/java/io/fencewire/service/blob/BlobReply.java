@@ -54,7 +54,7 @@ sealed interface BlobReply {
   enum CopyState {
     /** The node lacks the reference or a part of the content. */
     PENDING,
-    /** A gateway has fsynced it, and has yet to pass it to a hub. */
+    /** It is fsynced, but the hub of this gateway, or the hub of its consumer group, has no copy yet. */
     HELD,
     /** It is fsynced. */
     STORED

@@ -49,6 +49,7 @@ final class BlobServer {
   private final BlobVerifier verifier;
   private final ReferenceTracker references;
   private final BlobClient client;
+  private final GroupCopyChecker groupCopies;
   private final PeerRightsClient rights;
   private final Consumer<BlobEntry> onOwed;
   private final Map<BlobId, Forward> forwards = new LinkedHashMap<>();
@@ -75,6 +76,7 @@ final class BlobServer {
     this.verifier = verifier;
     this.references = references;
     this.client = client;
+    this.groupCopies = new GroupCopyChecker(node, client);
     this.rights = rights;
     this.onOwed = onOwed;
   }
@@ -257,6 +259,10 @@ final class BlobServer {
   // Copies.
 
   private Future<BlobReply> keep(PeerId peer, BlobRequest.Keep keep) {
+    return keepHere(peer, keep).compose(reply -> groupCopies.check(peer, keep, reply));
+  }
+
+  private Future<BlobReply> keepHere(PeerId peer, BlobRequest.Keep keep) {
     DiskJournal journal = node.journal();
     if (journal == null) {
       return Future.succeededFuture(new BlobReply.Refusal("it has no storage.directory"));

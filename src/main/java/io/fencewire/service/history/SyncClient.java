@@ -7,6 +7,7 @@ import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AckRequest;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.GroupsRequest;
 import io.fencewire.bus.message.SyncMessage.HolderRequest;
 import io.fencewire.bus.message.SyncMessage.OffsetRequest;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
@@ -77,18 +78,20 @@ final class SyncClient {
   }
 
   Future<SyncReply> send(SendRequest command) {
+    if (command.request() instanceof GroupsRequest) {
+      return extensionsOf(command.to().peer())
+          .compose(version -> version >= GroupsRequest.SINCE
+              ? sendPermitted(command)
+              : Future.succeededFuture(
+                  new SyncFailure(FailureKind.UNSUPPORTED, "its release names no groups")));
+    }
     if (!(command.request() instanceof OffsetRequest ask)
         || !(ask.wantsSelectors() || ask.wantsLetters())) {
       return sendAccepted(command);
     }
-    return peers
-        .request(
-            command.to().peer(),
-            DirectMessage.EXTENSIONS_TOPIC,
-            Buffer.buffer(),
-            Duration.ofMillis(LocalStoreClient.TIMEOUT_MILLIS))
+    return extensionsOf(command.to().peer())
         .compose(version -> sendAccepted(
-            version.getUnsignedByte(0) >= OffsetRequest.SELECTORS_SINCE
+            version >= OffsetRequest.SELECTORS_SINCE
                 ? command
                 : new SendRequest(
                     command.to(),
@@ -96,6 +99,16 @@ final class SyncClient {
                     new OffsetRequest(ask.rule(), ask.reader(), ask.logs()),
                     List.of(),
                     List.of())));
+  }
+
+  private Future<Short> extensionsOf(PeerId peer) {
+    return peers
+        .request(
+            peer,
+            DirectMessage.EXTENSIONS_TOPIC,
+            Buffer.buffer(),
+            Duration.ofMillis(LocalStoreClient.TIMEOUT_MILLIS))
+        .map(version -> version.getUnsignedByte(0));
   }
 
   /** Sends a request whose fields the peer's version accepts. */
@@ -209,7 +222,9 @@ final class SyncClient {
   }
 
   private Future<SyncReply> fallBack(SendRequest command) {
-    if (command.request() instanceof HolderRequest || rights.hasReadRights()) {
+    if (command.request() instanceof HolderRequest
+        || command.request() instanceof GroupsRequest
+        || rights.hasReadRights()) {
       return Future.failedFuture("the peer's store is not running");
     }
     if (command.request() instanceof OffsetRequest) {

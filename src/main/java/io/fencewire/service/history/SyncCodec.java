@@ -14,6 +14,8 @@ import io.fencewire.bus.message.SyncMessage.CatalogSection;
 import io.fencewire.bus.message.SyncMessage.ChangeNotice;
 import io.fencewire.bus.message.SyncMessage.Compaction;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.GroupsReply;
+import io.fencewire.bus.message.SyncMessage.GroupsRequest;
 import io.fencewire.bus.message.SyncMessage.HolderReply;
 import io.fencewire.bus.message.SyncMessage.HolderRequest;
 import io.fencewire.bus.message.SyncMessage.LogAck;
@@ -48,6 +50,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** The wire format of sync requests and replies. docs/internals/protocol.md describes it. */
@@ -61,6 +64,7 @@ final class SyncCodec {
   private static final int ACK = 6;
   private static final int OFFSETS = 8;
   private static final int HOLDERS = 9;
+  private static final int GROUPS = 10;
 
   private static final int TEXT_MAX = 4_096;
 
@@ -131,7 +135,9 @@ final class SyncCodec {
       }
       return out.finish();
     }
-    return new Encoder(NOTICE).fixed(to.store).finish();
+    return new Encoder(to.request instanceof GroupsRequest ? GROUPS : NOTICE)
+        .fixed(to.store)
+        .finish();
   }
 
   static Call decodeCall(Bytes body) throws WireException {
@@ -158,6 +164,7 @@ final class SyncCodec {
                     in.bytes.flag("wait"),
                     in.groups(SyncMessage.RANGES_MAX)));
           case NOTICE -> new StoreCall(target, new ChangeNotice());
+          case GROUPS -> new StoreCall(target, new GroupsRequest());
           case ACK -> new StoreCall(target, ackRequest(in));
           case PULL ->
             new StoreCall(
@@ -221,6 +228,14 @@ final class SyncCodec {
     return new OffsetReply(logs, deadLetters, selectors);
   }
 
+  private static GroupsReply groupsReply(Decoder in) throws WireException {
+    Map<String, String> selectors = new TreeMap<>();
+    for (int left = in.count("groups", GroupsReply.GROUPS_MAX); left > 0; left--) {
+      selectors.put(in.text(), TopicMessage.decode(in.bytes));
+    }
+    return new GroupsReply(selectors);
+  }
+
   private static HolderReply holderReply(Decoder in) throws WireException {
     Map<PeerId, Long> holders = new LinkedHashMap<>();
     for (int left = in.count("holders", HolderReply.HOLDERS_MAX); left > 0; left--) {
@@ -271,6 +286,12 @@ final class SyncCodec {
       if (ack.logs().stream().anyMatch(one -> one.retainedFrom() > 0)) {
         ack.logs().forEach(one -> out.number(one.retainedFrom()));
       }
+      return out.finish();
+    }
+    if (reply instanceof GroupsReply groups) {
+      Encoder out = new Encoder(GROUPS).number(groups.selectors().size());
+      new TreeMap<>(groups.selectors())
+          .forEach((name, selector) -> out.text(name).topic(selector));
       return out.finish();
     }
     if (reply instanceof HolderReply found) {
@@ -363,6 +384,9 @@ final class SyncCodec {
     }
     if (in.kind == CATALOG && request instanceof CatalogRequest) {
       return in.finish(page(in));
+    }
+    if (in.kind == GROUPS && request instanceof GroupsRequest) {
+      return in.finish(groupsReply(in));
     }
     if (in.kind == HOLDERS && request instanceof HolderRequest) {
       return in.finish(holderReply(in));

@@ -291,7 +291,7 @@ public final class AckClient implements StoreWatcher {
         topology.storesBehindCaches().forEach(hub -> queue(peer(hub), log));
         if (replicas.hasLinks()) { // the rule waits for one of them, and it may be no peer
           selector.rank(log.isInOutbox ? policy.roleHubs() : log.named.nodes(), this::peer).stream()
-              .limit(log.asksAllHubs ? ReplicaSet.PARTNERS_MAX : 1)
+              .limit(log.asksAllHubs || log.awaitsOtherHubs() ? ReplicaSet.PARTNERS_MAX : 1)
               .forEach(id -> queue(peer(id), log));
         }
       }
@@ -601,7 +601,13 @@ public final class AckClient implements StoreWatcher {
       PeerCopy before = log.copies.get(peer.id);
       boolean wasHub =
           log.isInOutbox && before != null && before.isRetained && policy.mayStayHub(peer.id);
-      PeerCopy copy = log.acknowledge(peer.id, reply.store(), ack);
+      boolean isProvisional =
+          log.isInOutbox && !ack.isRetained() && policy.roleHubs().contains(peer.id);
+      if (isProvisional
+          && before != null) { // the background asks about those again, and they are no news
+        asked.removeAll(before.provisional.intersect(before.fsynced));
+      }
+      PeerCopy copy = log.acknowledge(peer.id, reply.store(), ack, isProvisional);
       copy.isRetained = wasHub || policy.counts(peer.id, log, ack.isRetained());
       copy.isGateway = topology.isCache(peer.id);
       copy.isAwaitedHub |= isAwaitedHub(peer.id);
@@ -660,6 +666,9 @@ public final class AckClient implements StoreWatcher {
         if (request.mode() == AckMode.NOW && !rest.minus(copy.declined).isEmpty()) {
           sweep(peer); // a pushed batch causes no notice
         }
+      }
+      if (log.isInOutbox) {
+        log.settle(policy.roleHubs());
       }
       ledger.changed(log);
       waiters.acknowledged(log);

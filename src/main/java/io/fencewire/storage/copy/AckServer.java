@@ -199,7 +199,8 @@ public final class AckServer {
         ? disk.storedMessages(query.log())
         : received(query);
     return new LogAck(
-        isRetained(query),
+        isRetained(query)
+            && backlogs.hubsNeeding(query.topic(), query.log().author()).isEmpty(),
         isFinal(query) && !isWriting,
         MessageRanges.toList(query.log(), served(query, received), first),
         MessageRanges.toList(query.log(), served(query, fsynced), first),

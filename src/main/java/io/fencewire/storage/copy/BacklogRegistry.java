@@ -4,10 +4,13 @@ import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.RuleStatus;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AckQuery;
+import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.GroupsReply;
 import io.fencewire.bus.message.SyncMessage.LogAck;
 import io.fencewire.bus.message.SyncMessage.OffsetRequest;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
@@ -59,6 +62,7 @@ public final class BacklogRegistry implements BatchAdmission {
   // The topics of the groups that wait for a silent hub.
   private final Map<String, TopicSelector> awaitedHubs = new HashMap<>();
   private StorageRules rules = StorageRules.NONE;
+  private @Nullable HubGroupTracker hubGroups;
   private @Nullable LogRange published;
   private boolean isDirty;
   private long saveAt;
@@ -78,6 +82,7 @@ public final class BacklogRegistry implements BatchAdmission {
   public void open(
       ReplicaContext node, CopyTracker copies, JournalOptions options, byte @Nullable [] content) {
     rules = options.rules();
+    hubGroups = rules.retainsAll() ? new HubGroupTracker(node, rules, this::changed) : null;
     for (RetentionClass one : rules.retentionClasses()) {
       if (one.refuses()) {
         backlogs.put(
@@ -90,6 +95,9 @@ public final class BacklogRegistry implements BatchAdmission {
     try {
       BacklogFile file = BacklogFile.decode(content);
       server.rules().putAll(file.rules());
+      if (hubGroups != null) {
+        hubGroups.restore(file);
+      }
       for (OffsetClient client : clients()) {
         file.readers()
             .getOrDefault(client.reader.key(), List.of())
@@ -226,10 +234,33 @@ public final class BacklogRegistry implements BatchAdmission {
     return MessageRanges.toList(query.log(), all, query.messages().get(0).from());
   }
 
+  // The groups of hubs.
+
+  /** Only another hub learns the names of this node's groups. */
+  public SyncReply groupsFor(PeerId asker) {
+    return hubGroups == null || hubGroups.isHub(asker)
+        ? new GroupsReply(rules.groupSelectors())
+        : new SyncFailure(FailureKind.TEMPORARY, "it does not know this node as a hub");
+  }
+
+  /** See {@link HubGroupTracker#hubsNeeding}. */
+  public List<PeerId> hubsNeeding(String topic, PeerId asker) {
+    return hubGroups == null ? List.of() : hubGroups.hubsNeeding(topic, asker);
+  }
+
+  public void hubsChanged() {
+    if (hubGroups != null) {
+      hubGroups.askAgain();
+    }
+  }
+
   // Offsets.
 
   public void connected(PeerId peer) {
     clients().forEach(client -> client.connected(peer));
+    if (hubGroups != null) {
+      hubGroups.connected(peer);
+    }
   }
 
   /** The rule of groups asks only this node. The server need not remember it, because each start derives it again. */
@@ -287,6 +318,9 @@ public final class BacklogRegistry implements BatchAdmission {
               .addAll(client.reports.values()));
       Map<BacklogFile.RuleReader, List<ReaderCoverage.NodeAnswer>> answers = new LinkedHashMap<>();
       remoteCoverage().forEach((key, coverage) -> answers.put(key, coverage.answers()));
+      if (hubGroups != null) {
+        hubGroups.saveTo(answers);
+      }
       byte[] content = new BacklogFile(server.rules(), readers, answers).encode();
       saveAt = clock.now() + SAVE_MILLIS + content.length / 100;
       port.saveFile(FILE, content);

@@ -46,7 +46,7 @@ final class CopyFailureExplainer {
         return isOnlyCache(node, peer.id, log)
             ? "a gateway is no copy under a refusing rule"
             : "it neither uses '" + log.topic
-                + "' nor has retention for it (name it as a replica, or give it a rule in gossip.retention)";
+                + "' nor has retention for it (name it as a replica, or give it a rule in gossip.retention), or it lacks another hub's group for that topic";
       }
       RangeSet rest = log.tracked.minus(copy.fsynced);
       if (!rest.isEmpty()) {

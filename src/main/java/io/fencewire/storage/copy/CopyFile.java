@@ -56,6 +56,7 @@ public final class CopyFile {
     }
     if (hasOutbox) {
       logs.forEach(log -> out.u8(log.isInOutbox ? 1 : 0));
+      logs.forEach(log -> log.copies.values().forEach(copy -> write(out, copy.provisional)));
     }
     return StateFileCodec.finish(out);
   }
@@ -99,6 +100,11 @@ public final class CopyFile {
     if (in.remaining() > 0) {
       for (OwnLogCopies log : logs) {
         log.isInOutbox = in.flag("outbox");
+      }
+      for (OwnLogCopies log : logs) {
+        for (OwnLogCopies.PeerCopy copy : log.copies.values()) {
+          read(in, copy.provisional);
+        }
       }
     }
     return logs;

@@ -186,7 +186,10 @@ public final class CopyTracker {
   String describeAwaited(LogId id) {
     OwnLogCopies log = ledger.find(id);
     if (log != null && log.isInOutbox) {
-      return " at " + policy.describeHubs();
+      return " at "
+          + (log.awaitsOtherHubs()
+              ? "a hub that retains their topic and has all its consumer groups"
+              : policy.describeHubs());
     }
     return log == null || !log.hasNamedReplicas() ? "" : " at " + log.awaitedReplicas();
   }

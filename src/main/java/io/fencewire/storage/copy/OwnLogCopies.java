@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -68,6 +69,9 @@ final class OwnLogCopies {
     final RangeSet received = new RangeSet();
     final RangeSet fsynced = new RangeSet();
     boolean isRetained;
+
+    /** What a hub has fsynced without retaining its topic. The outbox keeps that until another hub retains it, or all have it. */
+    final RangeSet provisional = new RangeSet();
 
     /** Whether the peer is a gateway of this node. */
     boolean isGateway;
@@ -177,7 +181,7 @@ final class OwnLogCopies {
   }
 
   /** Takes in a peer's answer. It can't acknowledge what was not published. */
-  PeerCopy acknowledge(PeerId peer, long store, LogAck ack) {
+  PeerCopy acknowledge(PeerId peer, long store, LogAck ack, boolean isProvisional) {
     PeerCopy copy = copies.get(peer);
     if (copy == null || copy.store != store) {
       copy = new PeerCopy(store);
@@ -189,6 +193,12 @@ final class OwnLogCopies {
     }
     copy.isRetained = ack.isRetained();
     add(copy, copy.received, ack.received());
+    if (isProvisional) { // what it has acknowledged earlier may have left the outbox
+      copy.provisional.addAll(
+          MessageRanges.toSet(ack.fsynced()).intersect(tracked).minus(copy.fsynced));
+    } else {
+      copy.provisional.remove(0, LogRange.NUMBER_MAX);
+    }
     add(copy, copy.fsynced, ack.fsynced());
     return copy;
   }
@@ -285,13 +295,40 @@ final class OwnLogCopies {
             .toList());
   }
 
+  /** Whether a message has only provisional copies. */
+  boolean awaitsOtherHubs() {
+    return copies.values().stream()
+        .anyMatch(copy -> !copy.provisional.isEmpty()
+            && !copy.provisional.intersect(uncopied()).isEmpty());
+  }
+
+  /** A copy is no longer provisional once each of these hubs has stored or declined its message. */
+  void settle(Set<PeerId> hubs) {
+    for (PeerCopy copy : copies.values()) {
+      if (!copy.provisional.isEmpty()) {
+        RangeSet open = new RangeSet();
+        for (PeerId hub : hubs) {
+          PeerCopy other = copies.get(hub);
+          open.addAll(
+              other == null
+                  ? copy.provisional
+                  : copy.provisional.minus(other.fsynced).minus(other.declined));
+        }
+        copy.provisional.removeAll(copy.provisional.minus(open));
+      }
+    }
+  }
+
   /** The messages without any copy. */
   RangeSet uncopied() {
     RangeSet rest = tracked.copy();
     boolean needsNamed = isInBacklog && hasNamedReplicas();
     copies.forEach((peer, copy) -> {
       if (isInOutbox ? copy.isRetained : isNamed(peer, copy) || (!needsNamed && copy.isRetained)) {
-        rest.removeAll(copy.fsynced);
+        rest.removeAll(
+            isInOutbox && !copy.provisional.isEmpty()
+                ? copy.fsynced.minus(copy.provisional)
+                : copy.fsynced);
       }
     });
     return rest;

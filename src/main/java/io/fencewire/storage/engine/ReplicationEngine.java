@@ -14,6 +14,7 @@ import io.fencewire.bus.message.SyncMessage.CatalogRequest;
 import io.fencewire.bus.message.SyncMessage.ChangeNotice;
 import io.fencewire.bus.message.SyncMessage.ConfiguredPeers;
 import io.fencewire.bus.message.SyncMessage.DialFailed;
+import io.fencewire.bus.message.SyncMessage.GroupsRequest;
 import io.fencewire.bus.message.SyncMessage.HolderRequest;
 import io.fencewire.bus.message.SyncMessage.ListTopic;
 import io.fencewire.bus.message.SyncMessage.LogEnds;
@@ -513,6 +514,8 @@ public final class ReplicationEngine {
       acks.serve(from, ack, reply);
     } else if (request instanceof HolderRequest ask) {
       reply.accept(holderServer.serve(from.peer(), scope, ask));
+    } else if (request instanceof GroupsRequest) {
+      reply.accept(backlogs.groupsFor(from.peer()));
     } else if (request instanceof OffsetRequest offsets) {
       backlogs.serve(offsets, reply);
     } else if (request instanceof CatalogRequest list) {

@@ -89,6 +89,19 @@ public final class StorageRules {
     return retainsAll;
   }
 
+  /** The selectors of the groups that have a derived rule, by their names. */
+  public Map<String, String> groupSelectors() {
+    Map<String, String> selectors = new TreeMap<>();
+    for (GroupRule group : groups) {
+      List<Backpressure.AwaitedReader> readers =
+          Objects.requireNonNull(group.rule().backpressure()).readers();
+      for (int i = 0; i < readers.size(); i++) {
+        selectors.put(readers.get(i).name(), group.selectors().get(i));
+      }
+    }
+    return selectors;
+  }
+
   public boolean hasOutbox() {
     return outbox != null;
   }

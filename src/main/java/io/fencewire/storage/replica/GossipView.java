@@ -90,6 +90,9 @@ public interface GossipView {
   /** The other nodes that are known to have a role, ordered by identity. None in an open network. */
   List<PeerId> hubs(HubRole role);
 
+  /** The other hubs of this node's role. There are none unless this node is such a hub. */
+  List<PeerId> otherHubs();
+
   /** Stored batches have become void. */
   void voided(VoidRange range);
 

@@ -21,6 +21,8 @@ import io.fencewire.bus.message.SyncMessage.CatalogPage;
 import io.fencewire.bus.message.SyncMessage.CatalogRequest;
 import io.fencewire.bus.message.SyncMessage.ChangeNotice;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.GroupsReply;
+import io.fencewire.bus.message.SyncMessage.GroupsRequest;
 import io.fencewire.bus.message.SyncMessage.HolderReply;
 import io.fencewire.bus.message.SyncMessage.HolderRequest;
 import io.fencewire.bus.message.SyncMessage.LogAck;
@@ -72,6 +74,7 @@ class SyncCodecTest {
         new StoreCall(0, PULL),
         new StoreCall(0, ACK),
         new StoreCall(0, HOLDERS),
+        new StoreCall(0, new GroupsRequest()),
         new StoreCall(1, new ChangeNotice()),
         new FragmentCall(-1, 127));
   }
@@ -105,6 +108,7 @@ class SyncCodecTest {
                 false,
                 List.of(new LogRange(LOG, 1, 900)),
                 List.of(new LogRange(LOG, 1, 4))))),
+        new GroupsReply(Map.of("billing", TOPIC, "größe", "other")),
         new NoticeReceipt(),
         new HolderReply(Map.of(LOG.author(), -1L), true),
         new SyncFailure(FailureKind.NOT_SERVED, "stale keys"),
@@ -120,7 +124,9 @@ class SyncCodecTest {
                 ? PULL
                 : reply instanceof AckReply
                     ? ACK
-                    : reply instanceof HolderReply ? HOLDERS : new ChangeNotice());
+                    : reply instanceof HolderReply
+                        ? HOLDERS
+                        : reply instanceof GroupsReply ? new GroupsRequest() : new ChangeNotice());
   }
 
   @ParameterizedTest

@@ -38,9 +38,12 @@ class CopyFileTest {
     log.tracked.add(3, 20);
     List<LogRange> fsynced = List.of(new LogRange(LOG, 3, 8), new LogRange(LOG, 11, 12));
     log.acknowledge(
-        peer(2), -9, new LogAck(true, false, List.of(new LogRange(LOG, 3, 15)), fsynced));
+        peer(2), -9, new LogAck(true, false, List.of(new LogRange(LOG, 3, 15)), fsynced), false);
     log.acknowledge(
-            peer(3), 4, new LogAck(false, false, List.of(), List.of(new LogRange(LOG, 19, 99))))
+            peer(3),
+            4,
+            new LogAck(false, false, List.of(), List.of(new LogRange(LOG, 19, 99))),
+            false)
         .wasNamed = true;
     return log;
   }

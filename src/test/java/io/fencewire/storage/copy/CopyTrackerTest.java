@@ -108,7 +108,7 @@ class CopyTrackerTest {
     log.tracked.add(1);
     List<LogRange> one = List.of(new LogRange(log.id, 1, 1));
     OwnLogCopies.PeerCopy copy = log.acknowledge(
-        HUB, 7, new LogAck(isRetained, isEvicted, one, isFsynced ? one : List.of()));
+        HUB, 7, new LogAck(isRetained, isEvicted, one, isFsynced ? one : List.of()), false);
     if (isEvicted) {
       copy.declined.add(1);
     }
@@ -122,7 +122,7 @@ class CopyTrackerTest {
     log.tracked.add(1, 20_000);
     for (long number = 1; number < 20_000; number += 2) {
       List<LogRange> one = List.of(new LogRange(log.id, number, number));
-      RangeSet copied = log.acknowledge(HUB, 7, new LogAck(true, false, one, one)).fsynced;
+      RangeSet copied = log.acknowledge(HUB, 7, new LogAck(true, false, one, one), false).fsynced;
       assertThat(copied.has(number) && copied.rangeCount() <= 8_192).isTrue();
     }
     RangeSet uncopied = log.uncopied();
@@ -278,7 +278,7 @@ class CopyTrackerTest {
     OwnLogCopies log = new OwnLogCopies(new LogId(SELF, 1), "orders");
     log.tracked.add(1, 5);
     List<LogRange> saved = List.of(new LogRange(log.id, 1, 2));
-    log.acknowledge(HUB, 7, new LogAck(true, false, saved, saved));
+    log.acknowledge(HUB, 7, new LogAck(true, false, saved, saved), false);
     engine.copies().open(CopyFile.encode(List.of(log)));
     pass(20_000);
     if (hubReturns) {

@@ -1,0 +1,143 @@
+package io.fencewire.storage.copy;
+
+import io.fencewire.bus.message.SyncMessage.FailureKind;
+import io.fencewire.bus.message.SyncMessage.GroupsReply;
+import io.fencewire.bus.message.SyncMessage.GroupsRequest;
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.SyncMessage.SendRequest;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.TopicSelector;
+import io.fencewire.storage.journal.Backpressure;
+import io.fencewire.storage.journal.RetentionClass;
+import io.fencewire.storage.journal.StorageRules;
+import io.fencewire.storage.replica.ReplicaContext;
+import io.fencewire.storage.replica.TaskScheduler;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Knows the consumer groups of the other hubs. This hub would evict the messages of a group that it lacks, so its copy alone
+ * must not empty an outbox. The answers are saved, because they matter most while the other hub is down.
+ */
+final class HubGroupTracker {
+  /** A hub's groups change only at its start. No new connection shows that if it is no peer. */
+  private static final long POLL_MILLIS = 60_000;
+
+  private static final long RETRY_MILLIS = 2_000;
+
+  /** In {@link BacklogFile}, a group is a reader of this rule. No configured rule has an empty topic. */
+  private static final String SAVED_RULE = "";
+
+  private final ReplicaContext node;
+  private final StorageRules rules;
+  private final Runnable onChange;
+  private final TaskScheduler.Task poll;
+  private final Set<PeerId> asking = new HashSet<>();
+  private List<PeerId> hubs = List.of();
+
+  // For each hub, the selectors of the groups that this one lacks, by their names.
+  private final Map<PeerId, Map<String, String>> lacking = new TreeMap<>();
+
+  HubGroupTracker(ReplicaContext node, StorageRules rules, Runnable onChange) {
+    this.node = node;
+    this.rules = rules;
+    this.onChange = onChange;
+    this.poll = node.clock().task(this::poll);
+    poll.soon();
+  }
+
+  boolean isHub(PeerId peer) {
+    return hubs.contains(peer);
+  }
+
+  /**
+   * The other hubs that have a group for this topic which this hub lacks. There are none if an explicit rule has the topic, or if
+   * a hub asks, because that has no outbox.
+   */
+  List<PeerId> hubsNeeding(String topic, PeerId asker) {
+    if (lacking.isEmpty() || isHub(asker)) {
+      return List.of();
+    }
+    RetentionClass rule = rules.retentionClass(topic);
+    return rule != null && rule.origin() == RetentionClass.Origin.CONFIGURED
+        ? List.of()
+        : lacking.entrySet().stream()
+            .filter(hub -> hub.getValue().values().stream()
+                .anyMatch(selector -> TopicSelector.of(selector).matches(topic)))
+            .map(Map.Entry::getKey)
+            .toList();
+  }
+
+  /** A hub has come, gone or restarted. */
+  void askAgain() {
+    poll.soon();
+  }
+
+  void connected(PeerId peer) {
+    if (isHub(peer)) {
+      askAgain();
+    }
+  }
+
+  private void poll() {
+    hubs = node.gossip().otherHubs();
+    if (lacking.keySet().retainAll(hubs)) {
+      onChange.run();
+    }
+    for (PeerId hub : hubs) {
+      poll.after(POLL_MILLIS);
+      if (asking.add(hub)) {
+        ask(new ReplicaAddress(hub, ""));
+      }
+    }
+  }
+
+  private void ask(ReplicaAddress hub) {
+    node.port().send(new SendRequest(hub, 0, new GroupsRequest(), List.of(), List.of()), answer -> {
+      asking.remove(hub.peer());
+      if (answer instanceof GroupsReply reply) {
+        set(hub.peer(), reply.selectors());
+      } else if (answer instanceof SyncFailure failure
+          && failure.kind() == FailureKind.UNSUPPORTED) {
+        set(hub.peer(), Map.of());
+      } else if (node.replicas().isConnected(hub)) {
+        poll.after(RETRY_MILLIS);
+      }
+    });
+  }
+
+  private void set(PeerId hub, Map<String, String> selectors) {
+    Map<String, String> others = new TreeMap<>(selectors);
+    others.entrySet().removeAll(rules.groupSelectors().entrySet());
+    if (!others.equals(lacking.getOrDefault(hub, Map.of()))) {
+      lacking.compute(hub, (same, before) -> others.isEmpty() ? null : others);
+      onChange.run();
+    }
+  }
+
+  void restore(BacklogFile file) {
+    Map<PeerId, Map<String, String>> saved = new TreeMap<>();
+    file.coverage().forEach((key, answers) -> {
+      if (key.rule().equals(SAVED_RULE)) {
+        answers.forEach(one -> one.selectors()
+            .forEach(selector -> saved
+                .computeIfAbsent(one.node(), none -> new TreeMap<>())
+                .put(key.reader().name(), selector)));
+      }
+    });
+    saved.forEach(this::set);
+  }
+
+  void saveTo(Map<BacklogFile.RuleReader, List<ReaderCoverage.NodeAnswer>> coverage) {
+    lacking.forEach((hub, groups) -> groups.forEach((name, selector) -> coverage
+        .computeIfAbsent(
+            new BacklogFile.RuleReader(SAVED_RULE, new Backpressure.AwaitedReader(name, "")),
+            none -> new ArrayList<>())
+        .add(new ReaderCoverage.NodeAnswer(hub, List.of(selector), 0))));
+  }
+}
