@@ -348,12 +348,21 @@ final class CopyWaitQueue {
       fail(
           waiter,
           "timed out after " + waiter.command.timeoutMillis() + " ms ("
-              + diagnosis.apply(waiter.quorum, waiter.open.keySet()) + "); replication continues",
+              + diagnosis.apply(waiter.quorum, waiter.open.keySet()) + "); "
+              + (awaitsOnlyConfirmation(waiter)
+                  ? "each message was acknowledged earlier, but the replicas have not confirmed that they still have it"
+                  : "replication continues"),
           0);
     } else {
       abandon(
           hopeless, "were evicted here, or declined by the replicas", waiter.command.acceptsLoss());
     }
+  }
+
+  private static boolean awaitsOnlyConfirmation(Waiter waiter) {
+    return waiter.open.keySet().stream()
+        .allMatch(log ->
+            waiter.awaited(log).minus(log.lastKnownAcceptable(waiter.quorum)).isEmpty());
   }
 
   /** What this node no longer has, or too many of the replicas will not take. */

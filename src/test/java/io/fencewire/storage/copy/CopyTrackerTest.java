@@ -195,6 +195,7 @@ class CopyTrackerTest {
     await(null);
     pass(20_000);
     assertThat(results).extracting(CopyResult::missing).containsExactly(10L);
+    assertThat(results.get(0).problem()).contains("was acknowledged earlier");
     assertThat(results.remove(0).abandoned()).isZero();
 
     await(null);
