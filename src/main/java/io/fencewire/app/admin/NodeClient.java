@@ -129,12 +129,12 @@ final class NodeClient {
         .compose(json -> isWitness().map(isWitness -> json.put("isWitness", isWitness)));
   }
 
-  /** Whether a witness of presence replies. One in a JVM that hangs must not hide the node's description. */
+  /** Whether the node has a witness of presence. One that fails or does not reply still exists. */
   private Future<Boolean> isWitness() {
     return new JsonBus(vertx, bus)
         .askNear(bus.addresses().presence(), new JsonObject(), ANSWER_MILLIS)
         .map(true)
-        .otherwise(false);
+        .otherwise(problem -> !NodeBus.isAbsence(problem));
   }
 
   /** Its address book. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
+import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.RoleMessage;
 import io.fencewire.options.AdminOptions;
@@ -66,6 +67,11 @@ class NodeDescriptionTest {
                 true,
                 "components",
                 JsonArray.of("server", "heartbeat", "gossip", "refresh")))));
+    vertx
+        .eventBus()
+        .consumer(
+            new NodeBus(vertx, "alpha").addresses().presence(), asked -> asked.fail(1, "busy"));
+    assertThat(http.get("/api/v1/node").json().getBoolean("isWitness")).isTrue();
     node.close().await();
     assertThat(http.get("/api/v1/node").status()).isEqualTo(503);
   }
