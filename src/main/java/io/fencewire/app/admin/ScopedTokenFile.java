@@ -5,6 +5,7 @@ import io.fencewire.common.PrivateFiles;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.file.NewerFormatException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
@@ -108,6 +109,11 @@ public final class ScopedTokenFile {
   }
 
   private static List<ScopedToken> decode(byte[] bytes) throws IOException {
+    long format = StateFileCodec.format(bytes, MAGIC);
+    if (format > StateFileCodec.FORMAT && StateFileCodec.hasChecksum(bytes)) {
+      throw new NewerFormatException(
+          "a newer release has written the scoped tokens in format " + format);
+    }
     try {
       ByteReader in = StateFileCodec.open(bytes, MAGIC);
       return new JsonArray(Buffer.buffer(in.array(in.remaining(), "tokens")))

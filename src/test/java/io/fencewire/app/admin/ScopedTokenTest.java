@@ -11,6 +11,8 @@ import io.fencewire.app.check.FileFinding;
 import io.fencewire.app.check.TreeCheck;
 import io.fencewire.common.PrivateFiles;
 import io.fencewire.options.AdminOptions;
+import io.fencewire.protocol.wire.ByteWriter;
+import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -30,6 +32,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -423,6 +426,13 @@ class ScopedTokenTest {
           .extracting(FileFinding::severity)
           .containsExactly(FileFinding.Severity.DAMAGED);
     }
+
+    Files.write(
+        file,
+        StateFileCodec.finish(new ByteWriter(16).bytes(Arrays.copyOf(intact, 8)).u32(2)));
+    assertThat(new TreeCheck(backup).run(done -> {}))
+        .extracting(FileFinding::severity)
+        .containsExactly(FileFinding.Severity.NEWER);
   }
 
   @Test
