@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * network, name their role.
  *
  * <p>The keys {@code publish.copies}, {@code publish.replicaRole} and {@code publish.acceptLoss} change what is not set here.
- * With the preset {@code device}, new options wait for two hubs, or for one if no second can be reached.
+ * With the preset {@code device}, new options wait for two nodes with the role {@code hub}. One hub is enough if no second
+ * can be reached, or if no node has that role.
  */
 public final class PublishOptions {
   /** The maximum number of copies, and of named replicas. */

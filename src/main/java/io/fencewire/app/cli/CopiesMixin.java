@@ -19,14 +19,14 @@ final class CopiesMixin {
       names = "--replica",
       paramLabel = "IDENTITY",
       split = ",",
-      description = "A node whose copy counts; may be repeated. Implies --copies 1.")
+      description = "A node whose copy counts; may be repeated. Implies a wait for copies.")
   private @Nullable List<String> replicas;
 
   @Option(
       names = "--replica-role",
       paramLabel = "ROLE",
       description =
-          "In a private network, the role of the nodes whose copies count. Implies --copies 1.")
+          "In a private network, the role of the nodes whose copies count. Implies a wait for copies.")
   private @Nullable String replicaRole;
 
   @Option(
