@@ -19,7 +19,7 @@ public final class DeadLetter {
     FAILED,
     /** The topic's codec can't decode it. */
     UNDECODABLE,
-    /** It has arrived after its gap was reported. */
+    /** It has arrived after its gap was reported. Or it was revoked, is valid again, and waits for its redelivery. */
     LATE
   }
 

@@ -97,6 +97,9 @@ public final class Membership {
    * have been delivered. After a restart, only {@link #repeatInvalidated} repeats them.
    *
    * <p>If this node has an instance of a consumer group, it also gets those that the group's hub had.
+   *
+   * <p>If such a message becomes valid again, each durable reader and consumer group that had got it gets it again.
+   * If it is then revoked again, the listener gets its id again.
    */
   public Subscription onInvalidated(Consumer<MessageId> listener) {
     return UndeployHook.listenUnlessUndeployed(bus, () -> {
@@ -104,6 +107,7 @@ public final class Membership {
           vertx.getOrCreateContext(), ArgumentCheck.given(listener, "listener"));
       var consumer = bus.listen(bus.addresses().membership(), message -> {
         if (message.body() instanceof Invalidated invalidated) {
+          invalidated.validAgain().forEach(queue.known::remove);
           invalidated.messages().forEach(queue::add);
         }
       });
@@ -127,8 +131,7 @@ public final class Membership {
             LIST_TIMEOUT_MILLIS,
             Invalidated.class)
         .compose(
-            stored -> {
-              bus.publish(bus.addresses().membership(), stored);
+            published -> {
               bus.publish(bus.addresses().membership(), new MemberMessage.AskInvalidated());
               return Future.succeededFuture();
             },

@@ -53,6 +53,12 @@ public interface ReaderOffsets extends Shareable {
       return Future.succeededFuture();
     }
 
+    /** In a private network, the handler gets the message before this position. It may be revoked before the offset passes it. */
+    default void beginCall(Position next) {}
+
+    /** Changes when messages are revoked that the reader has got. */
+    long revocationCount();
+
     /** These messages are finished, though earlier ones may not be. That is kept only in memory, for a group's other hubs. */
     default void finish(List<MessageId> ids) {}
 
@@ -81,7 +87,7 @@ public interface ReaderOffsets extends Shareable {
     /** Whether the reader must open its name again: it was moved, or its node does not answer. */
     boolean isStale();
 
-    /** Is called on any thread when this may have become stale, or a retry may be due. */
+    /** Is called on any thread when this may have become stale, a retry may be due, or messages are revoked. */
     void onChange(Runnable listener);
 
     /** Releases the name. */

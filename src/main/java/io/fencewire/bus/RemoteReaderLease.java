@@ -53,6 +53,7 @@ final class RemoteReaderLease implements ReaderOffsets.Bookmark {
   private @Nullable Attempts attempts;
   private Future<?> lastCommit = Future.succeededFuture();
   private volatile boolean isNodeDown;
+  private volatile long revocationCount;
   private boolean isCommitQueued;
   private boolean isClosed;
   private long timer = -1;
@@ -185,12 +186,19 @@ final class RemoteReaderLease implements ReaderOffsets.Bookmark {
     return commit;
   }
 
+  @Override
+  public long revocationCount() {
+    return revocationCount;
+  }
+
   private void committed(Committed reply) {
     isNodeDown = reply.isNodeDown();
     if (reply.generation() != opened.generation()) {
       isStale = true;
     }
-    if (isStale || reply.hasRetries()) {
+    boolean hasRevocations = revocationCount != reply.revocationCount();
+    revocationCount = reply.revocationCount();
+    if (isStale || reply.hasRetries() || hasRevocations) {
       listener.run();
     }
   }

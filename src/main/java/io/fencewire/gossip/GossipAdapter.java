@@ -7,7 +7,6 @@ import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.message.ApplicationQuestion.Judge;
 import io.fencewire.bus.message.Delivery;
 import io.fencewire.bus.message.GossipCommand.Judged;
-import io.fencewire.bus.message.MemberMessage.Invalidated;
 import io.fencewire.bus.message.ServerAnswer.Answer;
 import io.fencewire.bus.message.ServerCommand.Write;
 import io.fencewire.peer.Budget;
@@ -23,6 +22,7 @@ import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireMessage;
+import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.WorkerExecutor;
@@ -83,6 +83,7 @@ final class GossipAdapter implements GossipPort {
   private final ObjLongConsumer<Runnable> turns;
   private final Runnable onSigningFailure;
   private final CompletionQueue checkTasks = new CompletionQueue();
+  private final RevocationNotifier revocations;
   private int openChecks;
   private PolicyVersion revokedOwnUnder = PolicyVersion.NONE;
   private @Nullable Runnable removeClockCheck;
@@ -113,6 +114,7 @@ final class GossipAdapter implements GossipPort {
     this.wallMillis = wallMillis;
     this.turns = turns;
     this.onSigningFailure = onSigningFailure;
+    this.revocations = new RevocationNotifier(context, bus);
     this.node = bus.addresses().node();
     this.workers = context.owner().createSharedWorkerExecutor("fencewire-signatures", THREADS);
   }
@@ -280,19 +282,24 @@ final class GossipAdapter implements GossipPort {
     });
   }
 
+  RevocationNotifier revocations() {
+    return revocations;
+  }
+
   @Override
-  public void invalidated(List<LogRange> messages) {
+  public void invalidated(List<VoidRange> revoked, List<LogRange> validAgain) {
     PolicyState policy = bus.policy();
     if (policy != null
         && !policy.current().version().equals(revokedOwnUnder)
-        && messages.stream().anyMatch(range -> range.log().author().equals(identity.peerId()))) {
+        && revoked.stream()
+            .anyMatch(range -> range.messages().log().author().equals(identity.peerId()))) {
       revokedOwnUnder = policy.current().version();
       LOG.warn(
           "{}: policy {} revokes messages that this node has published, so they are not delivered; compare their topics with 'fencewire role list'",
           node,
           revokedOwnUnder);
     }
-    bus.publish(bus.addresses().membership(), new Invalidated(messages));
+    revocations.changed(revoked, validAgain);
   }
 
   @Override

@@ -70,6 +70,7 @@ final class GossipBusHandler {
   private final ServerClient servers;
   private final LingerTimer linger;
   private final ReplicationAdapter adapter;
+  private final RevocationNotifier revocations;
   private final LongSupplier wallMillis;
 
   GossipBusHandler(
@@ -82,6 +83,7 @@ final class GossipBusHandler {
       ServerClient servers,
       LingerTimer linger,
       ReplicationAdapter adapter,
+      RevocationNotifier revocations,
       LongSupplier wallMillis,
       SiblingLinks siblings,
       Supplier<BusRecord> stats) {
@@ -94,6 +96,7 @@ final class GossipBusHandler {
     this.servers = servers;
     this.linger = linger;
     this.adapter = adapter;
+    this.revocations = revocations;
     this.wallMillis = wallMillis;
     this.node = bus.addresses().node();
     this.links = gossip.links();
@@ -312,7 +315,7 @@ final class GossipBusHandler {
 
   private void listRevoked(MemberMessage.AskRevoked query, Message<BusRecord> message, long now) {
     List<LogRange> revoked = gossip.replication().revoked(query.selector());
-    if (revoked == null) {
+    if (revoked == null || !revocations.isIdle()) {
       NodeBus.fail(message, NodeBus.BUSY, "the directory is applying a new policy");
     } else {
       NodeBus.answer(message, new MemberMessage.Invalidated(revoked));

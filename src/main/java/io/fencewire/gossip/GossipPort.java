@@ -5,6 +5,7 @@ import io.fencewire.bus.message.Delivery;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WireMessage;
+import io.fencewire.storage.journal.BatchStore.VoidRange;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -57,8 +58,8 @@ interface GossipPort {
   /** A batch was accepted. */
   void accepted(Batch batch);
 
-  /** These ranges of message numbers were accepted, and are void now. */
-  default void invalidated(List<LogRange> messages) {}
+  /** Some accepted messages are void now. Before that, some void ones have become valid again. */
+  default void invalidated(List<VoidRange> revoked, List<LogRange> validAgain) {}
 
   /** This topic has come into use: its stored messages move to reserved storage. */
   void use(String topic);

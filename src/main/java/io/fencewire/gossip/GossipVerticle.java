@@ -291,7 +291,9 @@ public final class GossipVerticle extends VerticleBase {
       gossip.replication().openBacklogs(journal.options(), files.get(BacklogRegistry.FILE));
       gossip.replication().copies().open(files.get(CopyFile.NAME));
       gossip.replication().store().resumes().open(files.get(ResumeFile.NAME));
-      gossip.replication().store().revocations().open(files.get(RevocationLedger.FILE), voided);
+      RevocationLedger ledger = gossip.replication().store().revocations();
+      ledger.open(files.get(RevocationLedger.FILE), voided);
+      adapter.revocations().found(ledger.withoutValidCopies(voided));
       inventory.logs().forEach(log -> writer.observe(log.log()));
       journal.onRemoved(() -> inTurn(gossip.replication().store()::applyRemovals));
     }
@@ -316,6 +318,7 @@ public final class GossipVerticle extends VerticleBase {
         servers,
         linger,
         replication,
+        adapter.revocations(),
         wallMillis,
         siblings,
         this::stats);
@@ -367,6 +370,7 @@ public final class GossipVerticle extends VerticleBase {
       turn(gossip.replication().backlogs()::save, nanoTime.getAsLong());
       turn(gossip.replication().store().resumes()::close, nanoTime.getAsLong());
       turn(gossip.replication().store().revocations()::save, nanoTime.getAsLong());
+      adapter.revocations().close();
       ended = true;
       stopWatchingPolicy.run();
       stopWatchingHubs.run();

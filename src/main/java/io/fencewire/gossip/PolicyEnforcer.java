@@ -174,9 +174,10 @@ final class PolicyEnforcer {
 
   /** Ends the turn: tells the ledger and the applications. */
   void flush(RevocationLedger ledger) {
-    if (!voided.isEmpty()) {
+    List<LogRange> validAgain = ledger.takeValidAgain();
+    if (!voided.isEmpty() || !validAgain.isEmpty()) {
       ledger.add(voided);
-      port.invalidated(voided.stream().map(VoidRange::messages).toList());
+      port.invalidated(List.copyOf(voided), validAgain);
       voided.clear();
     }
   }

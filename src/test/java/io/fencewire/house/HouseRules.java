@@ -110,6 +110,7 @@ final class HouseRules {
       "io.fencewire.gossip.GossipBusHandler",
       "io.fencewire.storage.journal.SegmentRewriter",
       "io.fencewire.gossip.LingerTimer",
+      "io.fencewire.gossip.RevocationNotifier",
       "io.fencewire.service.reader.ReaderRegistry",
       "io.fencewire.service.reader.DeadLetterFile",
       "io.fencewire.bus.EventLoopBudget",
@@ -333,7 +334,7 @@ final class HouseRules {
           "CompletionQueue DiskExecutor DownloadActivity FileService FutureLoops LimitedExecutor ShortWriteExecutor"
               + " BusCodec EventLoopRegistry JobRegistry JsonBus JsonCodec JsonMapper NodeBus PendingRemoteCalls"
               + " ReaderOffsets RecordCodec BusRecordFilter BusRegistrationRepair RemoteReaderOffsets"
-              + " RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"
+              + " RevocationRecorder RoleAnnouncer RuntimeEnvironment ServerClient ShutdownWaitTracker TableService"
               + " DialWaiter LanJoinWaiter EventBusInternals HealthRegistry LocalCall LocalCallRegistry"
               + " PolicyFollower PolicyRegistry ServiceRegistry SingleTimer TimerSet VertxInternals WorkerSelector"),
       room(

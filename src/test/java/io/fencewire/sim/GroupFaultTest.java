@@ -321,6 +321,65 @@ class GroupFaultTest {
   }
 
   @Test
+  void eachRevocationIsReportedAndEachNewRightDeliversAgain() {
+    List<Long> told = listenForRevoked(one);
+    consume(one);
+    publish(3, 0);
+    for (int round = 0; round < 3; round++) {
+      setCameraRole("one");
+      assertThat(told).containsExactly(1L, 2L, 3L);
+      told.clear();
+      handled.clear();
+      setCameraRole("camera");
+      net.get(one, peers -> peers.membership().repeatInvalidated());
+      net.run(3);
+      assertThat(handled).hasSize(3);
+      assertThat(told).isEmpty();
+    }
+  }
+
+  @Test
+  void aMessageThatWasRevokedDuringItsCallIsDeliveredAgainAfterAPowerCut() {
+    callMillis = 8_000;
+    consume(one);
+    publish(1, 0);
+    setCameraRole("one");
+    net.run(10);
+    hub.crash(true);
+    hub.start();
+    net.run(30);
+    assertThat(calls).isOne();
+    setCameraRole("camera");
+    net.run(30);
+    assertThat(calls).isEqualTo(2);
+  }
+
+  @Test
+  void aMessageThatTheHubNoLongerHasIsFetchedForItsRedelivery() {
+    consume(one);
+    publish(1, 0);
+    setCameraRole("one");
+    net.get(hub, peers -> peers.purge("photos"));
+    setCameraRole("camera");
+    net.run(30);
+    assertThat(calls).isEqualTo(2);
+    List<Long> told = listenForRevoked(two);
+    consume(two);
+    net.run(10);
+    assertThat(told).isEmpty();
+  }
+
+  @Test
+  void aRevokedMessageThatNoInstanceHadGotIsDeliveredOnce() {
+    publish(1, 0);
+    setCameraRole("one");
+    consume(one);
+    setCameraRole("camera");
+    net.run(30);
+    assertThat(calls).isOne();
+  }
+
+  @Test
   void aHubThatMayNotReadStartsAndWaitsForTheRight() {
     consume(one);
     assign(hub, "hub");

@@ -116,6 +116,8 @@ final class MemberApp {
         return Future.failedFuture(SimContext.INJECTED);
       }
       member.read.add(message.id());
+      member.handled.add(message.id());
+      network.jvms(member).forEach(one -> one.undone.remove(message.id()));
       return Future.succeededFuture();
     });
   }
@@ -258,6 +260,9 @@ final class MemberApp {
   private void invalidated(MessageId id) {
     member.host.note(() -> "is told that " + MessageLedger.name(id) + " is void");
     invalidated.add(id);
+    if (member.handled.contains(id)) {
+      member.undone.add(id);
+    }
     if (!network.mayHaveBeenVoid(id)) {
       world.fail("M6", member.host + " names " + MessageLedger.name(id) + ", which was never void");
     }

@@ -30,6 +30,12 @@ final class MemberHost implements SimMembership {
   /** What the named reader has handled in all runs, or has rightly reported as a gap. */
   final Set<MessageId> read = new HashSet<>();
 
+  /** What that reader had handled when it was reported as revoked, and has not handled since. */
+  final Set<MessageId> undone = new HashSet<>();
+
+  /** What it has handled in all runs. */
+  final Set<MessageId> handled = new HashSet<>();
+
   private final MemberNetwork network;
   private final World world;
   private final Invitation invitation;

@@ -43,7 +43,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Whole nodes in a private network. A member loses its right while a node is off, and then feeds that
- * node forged batches. docs/internals/testing.md states the rules, M1 to M8.
+ * node forged batches. docs/internals/testing.md states the rules, M1 to M8 and M13.
  */
 public final class MemberSchedule implements Schedule {
   private static final String RECEIPTS = "receipts";
@@ -365,6 +365,7 @@ public final class MemberSchedule implements Schedule {
           network.neighbour.ignoresPolicy() ? PATIENCE_NANOS : deadline - world.now(),
           () -> behind(all));
       network.await("M5", PATIENCE_NANOS, this::unread);
+      network.await("M13", PATIENCE_NANOS, this::undone);
       pause(choices.among(0, 0, GRACE_NANOS));
       network.await("M4", PATIENCE_NANOS, () -> difference(all));
       if (world.violation() == null) {
@@ -445,9 +446,7 @@ public final class MemberSchedule implements Schedule {
     private String unread() {
       for (MemberHost member : network.honest()) {
         for (int serial : promised) {
-          Batch batch = Objects.requireNonNull(network.batches.get(serial));
-          MessageId id =
-              MessageLedger.ids(batch).get(MemberNetwork.serials(batch).indexOf(serial));
+          MessageId id = idOf(serial);
           if (!Objects.requireNonNull(member.app()).replayed.contains(id)) {
             return member.host + ": its replay lacks " + MessageLedger.name(id) + " (" + serial
                 + ")";
@@ -459,6 +458,24 @@ public final class MemberSchedule implements Schedule {
         }
       }
       return "";
+    }
+
+    /** M13: a reader gets a valid message again that its application has undone. */
+    private String undone() {
+      for (MemberHost member : network.honest()) {
+        for (int serial : promised) {
+          if (member.undone.contains(idOf(serial))) {
+            return member.host + ": its reader does not get " + MessageLedger.name(idOf(serial))
+                + " again";
+          }
+        }
+      }
+      return "";
+    }
+
+    private MessageId idOf(int serial) {
+      Batch batch = Objects.requireNonNull(network.batches.get(serial));
+      return MessageLedger.ids(batch).get(MemberNetwork.serials(batch).indexOf(serial));
     }
 
     // Steps.

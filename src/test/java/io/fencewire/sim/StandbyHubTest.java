@@ -120,6 +120,36 @@ class StandbyHubTest {
     site.hubs.forEach(one -> assertThat(site.net.causes(one)).isEmpty());
   }
 
+  private void setTillRole(String role, ReplicaHost hub) {
+    site.net.edit(draft -> draft.assign(List.of(StandbyNetwork.key(site.till)), role));
+    site.net.announce(hub);
+    site.net.run(20);
+  }
+
+  @Test
+  void aStandbyThatWasOffAtARevocationDeliversAgainAndTheOtherHubDoesNot() {
+    ReplicaHost hub = start();
+    ReplicaHost standby = other(hub);
+    finish();
+    standby.crash(true);
+    setTillRole("one", hub);
+    site.workers.forEach(worker -> worker.crash(false));
+    standby.start();
+    site.net.run(20);
+    hub.crash(true);
+    site.workers.forEach(ReplicaHost::start);
+    site.net.run(30);
+
+    setTillRole("till", standby);
+    assertThat(site.handled.values()).containsOnly(2);
+    hub.start();
+    site.net.run(20);
+    standby.stop(() -> {});
+    site.net.run(20);
+    assertThat(active()).isSameAs(hub);
+    assertThat(site.handled.values()).containsOnly(2);
+  }
+
   @Test
   void aHandoverRepeatsNothingThatHasPassedAFailingKey() {
     site.options.setBackoff(Duration.ofMinutes(1), Duration.ofMinutes(1));

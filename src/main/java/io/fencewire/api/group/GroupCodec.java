@@ -204,9 +204,9 @@ final class GroupCodec {
     return Bytes.wrap(out.u32At(0, out.size() - Integer.BYTES).toArray());
   }
 
-  /** Adds the complete calls in these bytes to a list, passes on each list of revoked messages, and returns the rest. */
+  /** Passes on the complete calls and lists of revoked messages in these bytes, in their order, and returns the rest. */
   static Bytes decodeCalls(
-      Bytes rest, Bytes chunk, List<GroupCall> calls, Consumer<List<LogRange>> revoked)
+      Bytes rest, Bytes chunk, Consumer<GroupCall> calls, Consumer<List<LogRange>> revoked)
       throws WireException {
     Bytes all = rest.size() == 0
         ? chunk
@@ -224,7 +224,7 @@ final class GroupCodec {
       if (id == REVOKED) {
         revoked.accept(readRevoked(part));
       } else {
-        calls.add(readCall(id, part));
+        calls.accept(readCall(id, part));
       }
       end = all.size() - in.remaining();
     }

@@ -115,7 +115,8 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
     this.options = options;
     this.jobs = jobs;
     this.heldByNode = heldByNode;
-    this.revocations = new GroupRevocationSender(bus, access.selector());
+    this.revocations =
+        new GroupRevocationSender(context.owner(), bus, access.name(), access.selector());
     this.roster = new GroupRoster(0, Long.MAX_VALUE, 0);
   }
 

@@ -282,8 +282,14 @@ public final class GroupInstance<T> implements Subscription {
       try {
         open.accepted(poll, sentAt, chunk.bytes(), now());
         List<GroupCall> arrived = new ArrayList<>();
-        open.partial =
-            GroupCodec.decodeCalls(open.partial, chunk.bytes(), arrived, revocations::received);
+        open.partial = GroupCodec.decodeCalls(
+            open.partial,
+            chunk.bytes(),
+            call -> {
+              arrived.add(call);
+              revocations.delivered(call.messages().stream().map(Message::id));
+            },
+            revocations::received);
         PolicyState policy = bus.policy();
         for (GroupCall content : arrived) {
           if (policy != null) {

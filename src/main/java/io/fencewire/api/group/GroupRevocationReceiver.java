@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class GroupRevocationReceiver {
   private final NodeBus bus;
   private final Consumer<List<LogRange>> delegate;
-  private List<LogRange> published = List.of();
+  private RangeMap<LogId> published = new RangeMap<>();
   private @Nullable RangeMap<LogId> pending;
   private @Nullable MessageConsumer<?> repeats;
 
@@ -28,7 +28,30 @@ final class GroupRevocationReceiver {
 
   /** Takes the hub's whole list. */
   void received(List<LogRange> revoked) {
-    pending = RangeMap.of(revoked);
+    RangeMap<LogId> next = RangeMap.of(revoked);
+    pending = next;
+    withdraw(published.without(next, LogRange::new));
+  }
+
+  /** A call has arrived after the last list. The hub delivers only valid messages, and its next list may come later. */
+  void delivered(Stream<MessageId> ids) {
+    if (pending != null || !published.isEmpty()) {
+      List<LogRange> valid = ids.filter(id -> id.number() <= LogRange.NUMBER_MAX)
+          .map(id -> new LogRange(id.log(), id.number(), id.number()))
+          .toList();
+      if (pending != null) {
+        valid.forEach(pending::remove);
+      }
+      withdraw(valid.stream().filter(published::has).toList());
+    }
+  }
+
+  private void withdraw(List<LogRange> validAgain) {
+    if (!validAgain.isEmpty()) {
+      validAgain.forEach(published::remove);
+      bus.publish(
+          bus.addresses().membership(), new MemberMessage.Invalidated(List.of(), validAgain));
+    }
   }
 
   /** Publishes the list once no running call has one of its messages. Else an order could be cancelled, and then booked. */
@@ -38,8 +61,8 @@ final class GroupRevocationReceiver {
       return;
     }
     pending = null;
-    delegate.accept(next.without(RangeMap.of(published), LogRange::new));
-    published = next.list(LogRange::new);
+    delegate.accept(next.without(published, LogRange::new));
+    published = next;
     if (repeats == null) {
       repeats = bus.listen(bus.addresses().membership(), message -> {
         if (message.body() instanceof MemberMessage.AskInvalidated) {
@@ -51,7 +74,8 @@ final class GroupRevocationReceiver {
   }
 
   private void publish() {
-    bus.publish(bus.addresses().membership(), new MemberMessage.Invalidated(published));
+    bus.publish(
+        bus.addresses().membership(), new MemberMessage.Invalidated(published.list(LogRange::new)));
   }
 
   void close() {

@@ -1,11 +1,19 @@
 package io.fencewire.api.group;
 
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.message.MemberMessage;
+import io.fencewire.bus.message.ReaderCommand.ListGaps;
+import io.fencewire.bus.message.ReaderMessage.GapList;
+import io.fencewire.bus.message.ReaderMessage.ReaderCall;
+import io.fencewire.common.RangeMap;
 import io.fencewire.peer.Role;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.GroupMessage;
 import io.fencewire.protocol.wire.LogRange;
+import io.vertx.core.Future;
+import io.vertx.core.Vertx;
 import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -16,11 +24,15 @@ final class GroupRevocationSender {
   private static final long TIMEOUT_MILLIS = 10_000;
 
   private final NodeBus bus;
+  private final Vertx vertx;
+  private final String group;
   private final String selector;
   private boolean isDue;
   private boolean isAsking;
 
-  GroupRevocationSender(NodeBus bus, String selector) {
+  GroupRevocationSender(Vertx vertx, NodeBus bus, String group, String selector) {
+    this.vertx = vertx;
+    this.group = group;
     this.bus = bus;
     this.selector = selector;
   }
@@ -43,10 +55,11 @@ final class GroupRevocationSender {
             new MemberMessage.AskRevoked(selector),
             TIMEOUT_MILLIS,
             MemberMessage.Invalidated.class)
+        .compose(listed -> withoutRedelivered(listed.messages()))
         .onComplete(reply -> {
           isAsking = false;
           if (reply.succeeded()) {
-            send(reply.result().messages(), roster);
+            send(reply.result(), roster);
           } else {
             isDue = true;
             LOG.debug(
@@ -55,6 +68,19 @@ final class GroupRevocationSender {
                 reply.cause());
           }
         });
+  }
+
+  /** Another hub may have found them valid again, while this one no longer has their batches. */
+  private Future<List<LogRange>> withoutRedelivered(List<LogRange> revoked) {
+    return revoked.isEmpty()
+        ? Future.succeededFuture(revoked)
+        : ReaderOffsets.of(vertx, bus)
+            .call(new ReaderCall(selector, group, new ListGaps()))
+            .map(reply -> RangeMap.of(revoked)
+                .without(RangeMap.of(((GapList) reply).redelivered()), LogRange::new)
+                .stream()
+                .limit(GroupMessage.REVOKED_RANGES_MAX)
+                .toList());
   }
 
   private static void send(List<LogRange> revoked, GroupRoster roster) {

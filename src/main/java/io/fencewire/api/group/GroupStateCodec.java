@@ -5,6 +5,7 @@ import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
 import io.fencewire.bus.message.ReaderMessage.ReaderStart;
+import io.fencewire.bus.message.RevocationMark;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
@@ -69,6 +70,7 @@ final class GroupStateCodec {
               .constant(one.phase()));
     }
     writeRanges(out, state.finished());
+    RevocationMark.writeAll(state.revocations(), out);
     return Bytes.wrap(out.toArray());
   }
 
@@ -144,7 +146,8 @@ final class GroupStateCodec {
                 in.flag("open"),
                 readList(in, GroupStateCodec::readCount))
             : null,
-        readList(in, GroupStateCodec::readRange));
+        readList(in, GroupStateCodec::readRange),
+        RevocationMark.readAll(in));
   }
 
   private static <T> List<T> readList(ByteReader in, ElementReader<T> reader) throws WireException {

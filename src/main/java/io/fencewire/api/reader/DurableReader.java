@@ -268,6 +268,9 @@ final class DurableReader<T> {
       return;
     }
 
+    if (source.isRevocable()) {
+      call.forEach(item -> bookmark.beginCall(item.next()));
+    }
     Future<?> step = step(call);
     if (step.succeeded() && !over) {
       stepped(call, step);
@@ -514,9 +517,12 @@ final class DurableReader<T> {
     }
   }
 
-  /** Looks for dead letters that are to be retried. May be called on any thread. */
+  /** Looks for dead letters that are to be retried, and for revoked messages. May be called on any thread. */
   void pollRetries() {
-    context.runOnContext(turn -> retrier.poll());
+    context.runOnContext(turn -> {
+      late.checkRevocations();
+      retrier.poll();
+    });
   }
 
   // Memory.

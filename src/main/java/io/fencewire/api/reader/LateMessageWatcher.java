@@ -23,8 +23,9 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Turns the messages that arrive after their gap into a reader's dead letters. It has a subscription
- * of its own, from the reader's first gap on. If the node does not answer, the bookmark restarts the reader.
+ * Turns the messages that arrive after their gap, or that are valid again after a revocation, into a reader's dead
+ * letters. It has a subscription of its own, from the reader's first gap or revocation on.
+ * If the node does not answer, the bookmark restarts the reader.
  */
 final class LateMessageWatcher {
   /** Gaps come in bursts, and one new subscription covers them. */
@@ -41,6 +42,7 @@ final class LateMessageWatcher {
   private List<LogRange> missing = List.of();
   private @Nullable SubscriptionClient feed;
   private @Nullable LateBatch adding;
+  private long revocationCount;
   private boolean isRefreshDue;
   private boolean hasReportedFull;
   private volatile boolean over;
@@ -78,9 +80,17 @@ final class LateMessageWatcher {
     }
   }
 
-  /** Subscribes to all batches that the reader has missed. */
+  /** Messages may have been revoked. */
+  void checkRevocations() {
+    if (!over && revocationCount != bookmark.revocationCount()) {
+      refreshSoon();
+    }
+  }
+
+  /** Subscribes to all batches that the reader has missed, or must get again. */
   void refresh() {
     isRefreshDue = false;
+    revocationCount = bookmark.revocationCount();
     if (!over) {
       bookmark
           .call(new ListGaps())
@@ -157,9 +167,6 @@ final class LateMessageWatcher {
   private void added(Batch batch, int from, int to) {
     onAdded.run();
     if (to == batch.count()) {
-      if (!handler.policy().retriesLate()) {
-        bookmark.logSkip("late messages of " + batch.log() + ", and keeps them as dead letters");
-      }
       adding = null;
       hasReportedFull = false;
       addNext();

@@ -87,6 +87,11 @@ final class ReaderSource {
         && stream.expiry().ageMillis(item.publishedAt) >= item.timeToLiveMillis;
   }
 
+  /** Whether its messages can become void. */
+  boolean isRevocable() {
+    return filter.isPrivate();
+  }
+
   boolean isVoid(ReaderItem<BodySlice> item) {
     return item.proof == null
         ? stream.isVoid(item.source)

@@ -7,6 +7,9 @@ import io.fencewire.api.PermissionDeniedException;
 import io.fencewire.api.client.UndeployHook;
 import io.fencewire.api.subscription.SubscriptionClient;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.ReaderOffsets;
+import io.fencewire.bus.RevocationRecorder;
+import io.fencewire.bus.RevocationRecorder.RevokedRange;
 import io.fencewire.bus.SingleTimer;
 import io.fencewire.bus.TableService;
 import io.fencewire.bus.TableService.Saved;
@@ -23,7 +26,6 @@ import io.fencewire.peer.SyncStatus;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Batch;
-import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.table.LastValueMap;
 import io.fencewire.storage.table.LastValueMap.Version;
 import io.fencewire.storage.table.TablePolicyFilter;
@@ -382,6 +384,18 @@ final class TableSession<T> {
     return policy == null ? Authorizer.OPEN : policy.current();
   }
 
+  private void reportRevoked(List<RevokedRange> ranges) {
+    Runnable report = () -> bus.publish(
+        bus.addresses().membership(),
+        new Invalidated(ranges.stream().map(RevokedRange::messages).toList()));
+    if (ReaderOffsets.all(context.owner()).get(bus.addresses().node())
+        instanceof RevocationRecorder readers) {
+      readers.recordRevoked(ranges, report).onFailure(bus.reporter());
+    } else {
+      report.run();
+    }
+  }
+
   /** Drops the values that a new policy makes void. Returns whether the table has resubscribed. */
   private boolean applyPolicy(Authorizer authorizer) {
     TablePolicyFilter.Result result;
@@ -398,9 +412,7 @@ final class TableSession<T> {
     }
     resubscribe();
     if (!result.voided().isEmpty()) {
-      bus.publish(
-          bus.addresses().membership(),
-          new Invalidated(result.voided().stream().map(LogRange::messagesOf).toList()));
+      reportRevoked(result.voided().stream().map(RevokedRange::of).toList());
     }
     arm();
     notifyListeners(result.keys());

@@ -61,7 +61,7 @@ public record Letter(
     FAILED,
     /** The codec can't read it. */
     UNDECODABLE,
-    /** It has arrived after its gap. */
+    /** It has arrived after its gap, or is valid again after a revocation. */
     LATE
   }
 

@@ -36,10 +36,15 @@ public sealed interface MemberMessage extends BusRecord {
   /** The policy or the manifests of this JVM have changed. */
   record PolicyChanged() implements MemberMessage {}
 
-  /** These ranges of message numbers were accepted, and are void now. */
-  record Invalidated(List<LogRange> messages) implements MemberMessage {}
+  /** These ranges of message numbers were accepted, and are void now. Before that, some that were void have become valid again. */
+  record Invalidated(List<LogRange> messages, List<LogRange> validAgain) implements MemberMessage {
+    /** Nothing is valid again. */
+    public Invalidated(List<LogRange> messages) {
+      this(messages, List.of());
+    }
+  }
 
-  /** Asks a JVM for the {@link Invalidated} messages that it still stores. If it is published, the instances of groups repeat theirs. */
+  /** Asks a JVM to publish the {@link Invalidated} messages that it still stores, and to reply with them. If it is published, the instances of groups repeat theirs. */
   record AskInvalidated() implements MemberMessage {}
 
   /** Asks gossip for all {@link Invalidated} messages that it remembers of a topic or pattern. */

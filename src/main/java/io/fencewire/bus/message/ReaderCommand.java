@@ -85,7 +85,7 @@ public sealed interface ReaderCommand {
       implements ReaderCommand {}
 
   /**
-   * Adds the messages of a late batch as dead letters, from an index on. The count is the index of
+   * Adds the messages of a batch that is late or valid again as dead letters, from an index on. The count is the index of
    * the first one that has no space, or the size of the batch.
    */
   record AddLate(long generation, Batch batch, int from, boolean isRetrying)

@@ -23,11 +23,12 @@ public sealed interface ReaderMessage extends BusRecord {
   /**
    * A reader's state in some logs. It has all gaps of the logs whose offsets it has.
    *
-   * @param generation grows with each seek. A higher one replaces all but the dead letters
+   * @param generation grows with each seek. A higher one replaces all but the dead letters and the revocations
    * @param start null if the reader began with the oldest message
    * @param missed the batches of the gaps
    * @param recovered those of them that have arrived late, and have become dead letters
    * @param finished the numbers of messages after the offsets that need no further call. Only hubs of a group exchange them
+   * @param revocations what was revoked after the reader had got it
    */
   record ReaderProgress(
       String topic,
@@ -41,7 +42,8 @@ public sealed interface ReaderMessage extends BusRecord {
       List<LogRange> recovered,
       Letter.Changes letters,
       @Nullable Attempts attempts,
-      List<LogRange> finished) {
+      List<LogRange> finished,
+      List<RevocationMark> revocations) {
 
     /** A state without finished messages after its offsets. */
     public ReaderProgress(
@@ -55,7 +57,8 @@ public sealed interface ReaderMessage extends BusRecord {
         List<LogRange> missed,
         List<LogRange> recovered,
         Letter.Changes letters,
-        @Nullable Attempts attempts) {
+        @Nullable Attempts attempts,
+        List<RevocationMark> revocations) {
       this(
           topic,
           name,
@@ -68,7 +71,8 @@ public sealed interface ReaderMessage extends BusRecord {
           recovered,
           letters,
           attempts,
-          List.of());
+          List.of(),
+          revocations);
     }
 
     /** A reader that has only a start. */
@@ -89,14 +93,26 @@ public sealed interface ReaderMessage extends BusRecord {
           List.of(),
           List.of(),
           Letter.Changes.NONE,
-          null);
+          null,
+          List.of());
     }
 
     /** The same in another generation. */
     public ReaderProgress inGeneration(long other) {
       return new ReaderProgress(
-          topic, name, other, start, starts, offsets, skipped, missed, recovered, letters, attempts,
-          finished);
+          topic,
+          name,
+          other,
+          start,
+          starts,
+          offsets,
+          skipped,
+          missed,
+          recovered,
+          letters,
+          attempts,
+          finished,
+          revocations);
     }
 
     /** The same with these attempts and finished messages. */
@@ -113,7 +129,8 @@ public sealed interface ReaderMessage extends BusRecord {
           recovered,
           letters,
           otherAttempts,
-          otherFinished);
+          otherFinished,
+          revocations);
     }
   }
 
@@ -159,15 +176,21 @@ public sealed interface ReaderMessage extends BusRecord {
       List<Position> offsets,
       @Nullable Attempts attempts) implements ReaderMessage {}
 
-  /** The present generation of a reader, and whether a dead letter waits for a retry. */
-  record Committed(long generation, boolean hasRetries, boolean isNodeDown)
+  /** The present generation of a reader, whether a dead letter waits for a retry, and a number that changes with each revocation. */
+  record Committed(long generation, boolean hasRetries, boolean isNodeDown, long revocationCount)
       implements ReaderMessage {}
 
   /** Some dead letters. */
   record LetterList(List<Letter> letters) implements ReaderMessage {}
 
-  /** The gaps that a reader has passed, and their batches that have not arrived since. */
-  record GapList(List<Gap> gaps, List<LogRange> missing) implements ReaderMessage {}
+  /**
+   * The gaps that a reader has passed.
+   *
+   * @param missing their batches that have not arrived since, and the revoked batches that it must get again
+   * @param redelivered the numbers of the messages that were revoked, and that it has found valid again
+   */
+  record GapList(List<Gap> gaps, List<LogRange> missing, List<LogRange> redelivered)
+      implements ReaderMessage {}
 
   /**
    * A named reader.

@@ -2,6 +2,7 @@ package io.fencewire.service.history;
 
 import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RevocationRecorder.RevokedRange;
 import io.fencewire.bus.TableService;
 import io.fencewire.bus.message.SyncMessage.AgedBatch;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
@@ -9,8 +10,6 @@ import io.fencewire.bus.message.SyncMessage.PullReply;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
-import io.fencewire.common.RangeMap;
-import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.Policy;
@@ -20,6 +19,7 @@ import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.service.table.TableRegistry;
 import io.fencewire.storage.file.FailureLog;
+import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.DiskJournal;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -143,8 +143,8 @@ final class HeldBatchServer {
         page.stream().map(batch -> new AgedBatch(batch, 0)).toList(), evicted, List.of(), null);
   }
 
-  /** The numbers of the void messages, for this node's applications. Blocks. */
-  List<LogRange> voidMessages() throws IOException {
+  /** The void messages, for this node's applications. Blocks. */
+  List<RevokedRange> voidMessages() throws IOException {
     PolicyState state = bus.policy();
     if (state == null) {
       return List.of();
@@ -153,7 +153,7 @@ final class HeldBatchServer {
     if (!policy.isComplete()) {
       throw new IllegalStateException("the policy or a manifest has not arrived; try again");
     }
-    RangeMap<LogId> messages = new RangeMap<>();
+    List<VoidRange> ranges = new ArrayList<>();
     LogRange from = PullRequest.HELD_BACK_START;
     List<AgedBatch> page;
     do {
@@ -163,11 +163,13 @@ final class HeldBatchServer {
         boolean hasValidTwin =
             journal != null && journal.storedBatches(batch.log()).has(batch.number());
         if (policy.isVoid(batch) && !hasValidTwin && !TopicMessage.isInternal(batch.topic())) {
-          messages.add(LogRange.messagesOf(batch));
+          VoidRange.append(ranges, VoidRange.of(batch));
         }
         from = new LogRange(batch.log(), batch.number() + 1, batch.number() + 1);
       }
     } while (!page.isEmpty());
-    return messages.list(LogRange::new);
+    return ranges.stream()
+        .map(one -> new RevokedRange(one.topic(), one.batches(), one.messages()))
+        .toList();
   }
 }

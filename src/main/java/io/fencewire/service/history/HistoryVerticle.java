@@ -5,6 +5,7 @@ import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.FileService;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets;
+import io.fencewire.bus.RevocationRecorder.RevokedRange;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.TableService;
 import io.fencewire.bus.message.BusRecord;
@@ -328,7 +329,8 @@ public final class HistoryVerticle extends VerticleBase {
     } else if (record instanceof MemberMessage.AskInvalidated) {
       diskThreads
           .executeBlocking(held::voidMessages, false)
-          .onSuccess(messages -> NodeBus.answer(message, new MemberMessage.Invalidated(messages)))
+          .compose(this::publishRevoked)
+          .onSuccess(notice -> NodeBus.answer(message, notice))
           .onFailure(problem ->
               NodeBus.fail(message, 0, "can't list the revoked messages: " + problem.getMessage()));
     } else if (record instanceof Forget forget) {
@@ -340,6 +342,14 @@ public final class HistoryVerticle extends VerticleBase {
       bus.askHere(bus.addresses().role(Role.GOSSIP), ask, STATS_TIMEOUT_MILLIS, RoleStats.class)
           .onComplete(stats -> NodeBus.answer(message, figures(stats.result())));
     }
+  }
+
+  private Future<MemberMessage> publishRevoked(List<RevokedRange> ranges) {
+    MemberMessage notice = new MemberMessage.Invalidated(
+        ranges.stream().map(RevokedRange::messages).toList());
+    return Objects.requireNonNull(readers)
+        .recordRevoked(ranges, () -> bus.publish(bus.addresses().membership(), notice))
+        .map(notice);
   }
 
   private StoredTopics storedTopics() throws IOException {

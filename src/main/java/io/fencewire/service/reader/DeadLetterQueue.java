@@ -163,6 +163,17 @@ final class DeadLetterQueue {
         : one == null || isVoid.test(one.letter) ? List.of() : List.of(one.letter);
   }
 
+  /**
+   * Returns whether a message that is valid again needs a new letter. A letter that is set aside stays so. One that is
+   * marked for a retry is removed, because its running attempt may have begun before the revocation.
+   */
+  boolean prepareRedelivery(MessageId id) {
+    if (isRetrying(id)) {
+      discard(id);
+    }
+    return select(id).isEmpty();
+  }
+
   boolean isRetrying(MessageId id) {
     return select(id).stream().anyMatch(letter -> letter.status().isRetrying());
   }

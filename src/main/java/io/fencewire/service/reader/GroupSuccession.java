@@ -3,6 +3,7 @@ package io.fencewire.service.reader;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
+import io.fencewire.bus.message.RevocationMark;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.LogRange;
@@ -25,6 +26,7 @@ final class GroupSuccession {
   private final List<Gap> gaps = new ArrayList<>();
   private final List<LogRange> missed = new ArrayList<>();
   private final List<LogRange> recovered = new ArrayList<>();
+  private final List<RevocationMark> revocations = new ArrayList<>();
   private final List<Letter> letters = new ArrayList<>();
   private final Set<LogId> inherited = new HashSet<>();
   private final Set<LogId> logs;
@@ -55,6 +57,7 @@ final class GroupSuccession {
     earlier.skipped().stream().filter(gap -> !dropped.contains(gap.log())).forEach(gaps::add);
     earlier.missed().stream().filter(range -> !dropped.contains(range.log())).forEach(missed::add);
     recovered.addAll(earlier.recovered());
+    revocations.addAll(earlier.revocations());
     for (Letter letter : earlier.letters().letters()) {
       String topic = letter.topic().isEmpty() ? earlier.topic() : letter.topic();
       if (selector.matches(topic)) {
@@ -92,6 +95,7 @@ final class GroupSuccession {
         missed,
         recovered,
         new Letter.Changes(letters, List.of()),
-        null);
+        null,
+        revocations);
   }
 }

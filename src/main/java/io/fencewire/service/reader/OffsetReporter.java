@@ -125,6 +125,10 @@ public final class OffsetReporter {
           .filter(gap -> gap.log().equals(log) && gap.reason() != Gap.Reason.UNREADABLE)
           .forEach(gap -> gaps.add(gap.from(), gap.to()));
     }
+    state
+        .revokedBatches()
+        .pending(Set.of(log))
+        .forEach(range -> missed.add(range.from(), range.to()));
     return new OffsetReport(offset, last(log, missed), last(log, gaps));
   }
 

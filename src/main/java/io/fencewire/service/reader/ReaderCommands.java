@@ -168,7 +168,15 @@ final class ReaderCommands {
     if (command instanceof AddLetter letter) {
       reply = new Done(store.add(letter) ? 1 : 0);
     } else if (command instanceof AddLate late) {
-      reply = new Done(store.add(late));
+      boolean isSetAside = !late.isRetrying()
+          && store.query(
+              state -> state.isMissing(late.batch().log(), late.batch().number()));
+      int end = store.add(late);
+      if (isSetAside && end == late.batch().count()) {
+        readers.logSkip(
+            store, "late messages of " + late.batch().log() + ", and keeps them as dead letters");
+      }
+      reply = new Done(end);
     } else if (command instanceof EndRetry end) {
       reply = store.withLetters(letters -> {
         letters.endRetry(end.id(), end.key(), end.failure(), elapsedMillis() + end.delayMillis());
@@ -195,7 +203,10 @@ final class ReaderCommands {
     commit.offsets().forEach(offset -> store.put(commit.generation(), offset));
     commit.skips().forEach(messages -> readers.logSkip(store, messages));
     return new Committed(
-        store.runningGeneration(), nextRetry(store, NextRetry.ANY) != null, readers.isNodeDown());
+        store.runningGeneration(),
+        nextRetry(store, NextRetry.ANY) != null,
+        readers.isNodeDown(),
+        store.revocationCount());
   }
 
   private Future<ReaderMessage> operate(ReaderStore store, ReaderCommand.Operation operation) {

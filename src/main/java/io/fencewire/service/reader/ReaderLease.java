@@ -29,6 +29,7 @@ final class ReaderLease implements Bookmark, Shareable {
   private volatile ReaderStore store;
   private Future<?> written = Future.succeededFuture();
   private @Nullable List<Attempts.Count> counts;
+  private long earlierRevocations;
   private boolean hasMoved;
   private boolean isReleased;
 
@@ -50,6 +51,8 @@ final class ReaderLease implements Bookmark, Shareable {
     ReaderStore next = restarted.create(old.progress(oldNow));
     synchronized (this) {
       next.merge(old.progress(oldNow), now);
+      earlierRevocations += old.revocationCount();
+      old.query(ReaderState::calls).forEach(end -> next.beginCall(generation, end));
       store = next;
       readers = restarted;
       hasMoved = true;
@@ -94,6 +97,16 @@ final class ReaderLease implements Bookmark, Shareable {
       written = readers.writeOffsets(store);
       return written;
     }
+  }
+
+  @Override
+  public synchronized void beginCall(Position next) {
+    store.beginCall(generation, next);
+  }
+
+  @Override
+  public synchronized long revocationCount() {
+    return earlierRevocations + store.revocationCount();
   }
 
   @Override

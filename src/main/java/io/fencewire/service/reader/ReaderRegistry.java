@@ -7,6 +7,7 @@ import io.fencewire.bus.EventLoopRegistry;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets;
+import io.fencewire.bus.RevocationRecorder;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.ShortWriteExecutor;
 import io.fencewire.bus.message.Attempts;
@@ -61,7 +62,7 @@ import org.slf4j.LoggerFactory;
  * {@link ReaderCommands} executes commands for them, and {@link ReaderSync} replicates them between
  * the JVMs of the node.
  */
-public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
+public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource, RevocationRecorder {
   private static final Logger LOG = LoggerFactory.getLogger(ReaderRegistry.class);
 
   /** The lag metric is updated so often. */
@@ -193,6 +194,30 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource {
           .withLetters(DeadLetterQueue::letters)
           .forEach(letter -> visitor.accept(letter, store.topicOf(letter)));
     }
+  }
+
+  @Override
+  public Future<?> recordRevoked(List<RevokedRange> ranges, Runnable report) {
+    List<ReaderStore> affected = stores().stream()
+        .filter(store -> ranges.stream().anyMatch(range -> store.reads(range.topic())))
+        .toList();
+    affected.forEach(store -> revoke(store, ranges));
+    return Future.join(affected.stream().map(this::flush).toList()).transform(saved -> {
+      if (!isClosed) {
+        if (saved.failed()) {
+          failures.report("save a reader's revoked messages", saved.cause());
+        }
+        report.run();
+        // If they were redelivered during the save, the application undoes that delivery too.
+        affected.forEach(store -> revoke(store, ranges));
+        affected.forEach(this::changed);
+      }
+      return Future.succeededFuture();
+    });
+  }
+
+  private void revoke(ReaderStore store, List<RevokedRange> ranges) {
+    store.revoke(ranges, remoteUntil.containsKey(new Key(store.topic(), store.name())));
   }
 
   long newOrigin() {

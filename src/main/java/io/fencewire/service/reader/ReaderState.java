@@ -1,5 +1,6 @@
 package io.fencewire.service.reader;
 
+import io.fencewire.bus.RevocationRecorder.RevokedRange;
 import io.fencewire.bus.message.Attempts;
 import io.fencewire.bus.message.CursorOptions;
 import io.fencewire.bus.message.Delivery.Position;
@@ -10,6 +11,7 @@ import io.fencewire.bus.message.ReaderMessage.GapList;
 import io.fencewire.bus.message.ReaderMessage.ReaderPosition;
 import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
 import io.fencewire.bus.message.ReaderMessage.ReaderStart;
+import io.fencewire.bus.message.RevocationMark;
 import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.Gap;
@@ -22,16 +24,19 @@ import io.fencewire.protocol.wire.PackedLogMap;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A named reader's offsets, start and gaps in one generation. All but the offsets are encoded for
+ * A named reader's offsets, start, gaps and revoked messages in one generation. All but the offsets are encoded for
  * its state file.
  */
 final class ReaderState {
@@ -53,6 +58,12 @@ final class ReaderState {
   private final RangeMap<LogId> recovered = RangeMap.bounded(SkippedRanges.MAX);
   // The numbers of finished messages after the offsets. They are not saved.
   private final RangeMap<LogId> finished = RangeMap.bounded(FINISHED_RANGES_MAX);
+  // The messages say what is redelivered, and the batches what is fetched for that.
+  private final RevokedRanges revokedMessages = new RevokedRanges(false);
+  private final RevokedRanges revokedBatches = new RevokedRanges(true);
+  // The position after the furthest message that the handler has got, until the offset reaches it.
+  // It is not saved.
+  private final Map<LogId, Position> called = new HashMap<>();
   private final long generation;
   // An entry of the offsets overrides it.
   private OffsetArchive archive = new OffsetArchive(FinishedRuns.NONE);
@@ -151,6 +162,8 @@ final class ReaderState {
     boolean isLater = before == null || before.message() < offset.message();
     if (isLater) {
       offsets.put(offset.log(), offset);
+      called.computeIfPresent(
+          offset.log(), (log, end) -> end.message() > offset.message() ? end : null);
       if (!finished.isEmpty() && offset.message() > 1) {
         finished.remove(offset.log(), 1, offset.message() - 1);
       }
@@ -256,9 +269,69 @@ final class ReaderState {
     return batches;
   }
 
-  /** The gaps, and their batches that have not arrived since. */
+  /** The handler gets the message before this position. */
+  void call(Position next) {
+    called.merge(next.log(), next, (one, other) -> one.message() > other.message() ? one : other);
+  }
+
+  List<Position> calls() {
+    return List.copyOf(called.values());
+  }
+
+  /**
+   * Marks those of the revoked messages that the handler may have got. Returns whether that is news.
+   *
+   * @param isRemote whether the handler runs in another JVM, so that its calls are unknown
+   */
+  boolean revoke(RevokedRange range, boolean isRemote) {
+    LogId log = range.messages().log();
+    Position start = starts.getOrDefault(log, new Position(log, 1, 1));
+    Position end = Stream.of(offset(log), called.get(log))
+        .filter(Objects::nonNull)
+        .max(Comparator.comparingLong(Position::message))
+        .orElse(start);
+    boolean isEndKnown = !isRemote && finished.get(log).last() < Math.max(1, end.message());
+    LogRange messages =
+        clip(range.messages(), start.message(), isEndKnown ? end.message() - 1 : Long.MAX_VALUE);
+    LogRange batches =
+        clip(range.batches(), start.batch(), isEndKnown ? end.batch() : Long.MAX_VALUE);
+    if (messages == null || batches == null) {
+      return false;
+    }
+    boolean hasNewBatches = revokedBatches.revoke(batches);
+    return revokedMessages.revoke(messages) || hasNewBatches;
+  }
+
+  private static @Nullable LogRange clip(LogRange range, long min, long max) {
+    long from = Math.max(range.from(), min);
+    long to = Math.min(range.to(), max);
+    return from <= to ? new LogRange(range.log(), from, to) : null;
+  }
+
+  RevokedRanges revokedMessages() {
+    return revokedMessages;
+  }
+
+  RevokedRanges revokedBatches() {
+    return revokedBatches;
+  }
+
+  /** Takes in a mark of another JVM or hub; false if it changes nothing. */
+  boolean mergeRevocation(RevocationMark mark) {
+    return (mark.isBatches() ? revokedBatches : revokedMessages).merge(mark);
+  }
+
+  /** The marks of these logs, or with null of all. */
+  List<RevocationMark> revocations(@Nullable Set<LogId> logs) {
+    return Stream.concat(revokedMessages.marks(logs).stream(), revokedBatches.marks(logs).stream())
+        .toList();
+  }
+
+  /** The gaps, and the batches that the reader still needs though it has passed them. */
   GapList gaps() {
-    return new GapList(skipped.all(), missed.without(recovered, LogRange::new));
+    List<LogRange> needed = new ArrayList<>(missed.without(recovered, LogRange::new));
+    needed.addAll(revokedBatches.pending(null));
+    return new GapList(skipped.all(), needed, revokedMessages.redelivered());
   }
 
   long generation() {
@@ -267,7 +340,11 @@ final class ReaderState {
 
   /** Whether it has nothing that the state file would hold. */
   boolean hasOnlyOffsets() {
-    return generation == 0 && !isFromNow() && skipped.all().isEmpty() && attempts.revision() == 0;
+    return generation == 0
+        && !isFromNow()
+        && skipped.all().isEmpty()
+        && attempts.revision() == 0
+        && revocations(null).isEmpty();
   }
 
   /** Whether it has neither passed a message, nor been moved. */
@@ -340,7 +417,8 @@ final class ReaderState {
         missed.list(logs, LogRange::new),
         recovered.list(logs, LogRange::new),
         letters,
-        attempts);
+        attempts,
+        revocations(logs));
   }
 
   private static List<Position> select(Map<LogId, Position> all, @Nullable Set<LogId> logs) {
@@ -377,7 +455,8 @@ final class ReaderState {
           .list(LogRange::new)
           .forEach(range -> out.log(range.log()).u64(range.from()).u64(range.to()));
     }
-    if (attempts.revision() > 0) {
+    List<RevocationMark> marks = revocations(null);
+    if (attempts.revision() > 0 || !marks.isEmpty()) {
       out.u64(attempts.revision())
           .u8(attempts.isOpen() ? 1 : 0)
           .u32(attempts.counts().size());
@@ -386,6 +465,7 @@ final class ReaderState {
         out.u32(count.failures()).u32(count.doubts()).constant(count.phase());
       }
     }
+    RevocationMark.writeAll(marks, out);
     return StateFileCodec.finish(out);
   }
 
@@ -419,6 +499,7 @@ final class ReaderState {
     if (in.remaining() > 0) {
       state.attempts = decodeAttempts(in);
     }
+    RevocationMark.readAll(in).forEach(state::mergeRevocation);
     return state;
   }
 

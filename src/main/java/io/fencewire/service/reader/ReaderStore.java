@@ -1,6 +1,7 @@
 package io.fencewire.service.reader;
 
 import io.fencewire.bus.DeadLetterFilter;
+import io.fencewire.bus.RevocationRecorder.RevokedRange;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.Attempts;
 import io.fencewire.bus.message.Delivery.Position;
@@ -10,6 +11,7 @@ import io.fencewire.bus.message.ReaderCommand.AddLetter;
 import io.fencewire.bus.message.ReaderMessage.ReaderChanges;
 import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
 import io.fencewire.bus.message.ReaderMessage.ReaderStart;
+import io.fencewire.bus.message.RevocationMark;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
@@ -49,6 +51,9 @@ import org.jspecify.annotations.Nullable;
 final class ReaderStore {
   static final String SAVE = "save a reader's offset";
 
+  private static final Letter.Status VALID_AGAIN =
+      new Letter.Status(Letter.Reason.LATE, "it was revoked, and is valid again", 0, true);
+
   private final String topic;
   private final TopicSelector selector;
   private final String name;
@@ -73,6 +78,7 @@ final class ReaderStore {
   private @Nullable OffsetFile file;
   private ReaderState state;
   private long version;
+  private long revocationCount;
   private boolean isStateUnsaved;
   private boolean isAnnounced = true;
   private boolean isClosed;
@@ -264,6 +270,39 @@ final class ReaderStore {
     return true;
   }
 
+  /** See {@link ReaderLease#beginCall}. */
+  synchronized void beginCall(long generation, Position next) {
+    if (generation == state.generation()) {
+      state.call(next);
+    }
+  }
+
+  /** See {@link ReaderState#revoke}. */
+  synchronized void revoke(List<RevokedRange> ranges, boolean isRemote) {
+    for (RevokedRange range : ranges) {
+      if (reads(range.topic()) && state.revoke(range, isRemote)) {
+        changedLogs.add(range.messages().log());
+        revocationsChanged(range.messages().log());
+      }
+    }
+    if (state.revokedMessages().isFull() || state.revokedBatches().isFull()) {
+      failures.report(
+          "remember revoked messages",
+          "reader '" + name
+              + "' has too many, so it needs a seek if the oldest become valid again");
+    }
+  }
+
+  private void revocationsChanged(LogId log) {
+    revocationCount++;
+    stateChanged(log, true);
+  }
+
+  /** See {@link ReaderLease#revocationCount}. */
+  synchronized long revocationCount() {
+    return revocationCount;
+  }
+
   /** See {@link ReaderLease#finish}. */
   synchronized void finish(long generation, List<MessageId> ids) {
     if (generation == state.generation()) {
@@ -427,13 +466,15 @@ final class ReaderStore {
   }
 
   /**
-   * Adds the messages of a late batch that were in a gap. Returns the index at which it has
+   * Adds the messages of a batch that were in a gap, or that are valid again. Returns the index at which it has
    * stopped.
    */
   synchronized int add(AddLate late) {
     Batch batch = late.batch();
     LogId log = batch.log();
-    if (late.generation() != state.generation() || !state.isMissing(log, batch.number())) {
+    boolean isMissing = state.isMissing(log, batch.number());
+    if (late.generation() != state.generation()
+        || !(isMissing || state.revokedBatches().hasPending(log, batch.number()))) {
       return batch.count();
     }
     Letter.Status status = new Letter.Status(
@@ -441,21 +482,29 @@ final class ReaderStore {
     Letter.Proof proof = filter.proofOf(batch);
     for (int i = late.from(); i < batch.count(); i++) {
       MessageId id = new MessageId(log, batch.first() + i);
+      boolean isValidAgain = state.revokedMessages().hasPending(log, id.number());
       if (batch.verdicts().isAccepted(i)
-          && state.skipped().wasMissing(log, id.number())
+          && (isValidAgain
+              ? letters.prepareRedelivery(id)
+              : isMissing && state.skipped().wasMissing(log, id.number()))
           && !add(new AddLetter(
               id,
               batch.number(),
               batch.time(),
               Bytes.wrap(batch.message(i)),
-              status,
+              isValidAgain ? VALID_AGAIN : status,
               batch.age(),
               TopicSelector.isPattern(topic) ? batch.topic() : "",
               proof))) {
         return i;
       }
     }
-    stateChanged(log, state.recover(new LogRange(log, batch.number(), batch.number())));
+    if (isMissing) {
+      state.recover(LogRange.of(batch));
+    }
+    state.revokedBatches().redeliver(LogRange.of(batch));
+    state.revokedMessages().redeliver(LogRange.messagesOf(batch));
+    stateChanged(log, true);
     changedLogs.add(log);
     return batch.count();
   }
@@ -474,7 +523,9 @@ final class ReaderStore {
   synchronized boolean merge(ReaderProgress other, long wallMillis) {
     mergeLetters(other.letters());
     if (other.generation() > state.generation()) {
+      List<RevocationMark> marks = state.revocations(null);
       state = new ReaderState(other.generation(), other.start(), wallMillis);
+      marks.forEach(state::mergeRevocation);
       deferred.clear();
       changedLogs.clear();
       isStateUnsaved = true;
@@ -503,6 +554,11 @@ final class ReaderStore {
   }
 
   private boolean mergePosition(ReaderProgress other, long wallMillis) {
+    for (RevocationMark mark : other.revocations()) {
+      if (state.mergeRevocation(mark)) {
+        revocationsChanged(mark.range().log());
+      }
+    }
     if (other.generation() != state.generation()) {
       return false;
     }
@@ -579,6 +635,7 @@ final class ReaderStore {
       hubs.setSource(null);
       Stream.concat(changes.starts().stream(), changes.offsets().stream())
           .forEach(one -> changedLogs.add(one.log()));
+      changes.revocations().forEach(mark -> changedLogs.add(mark.range().log()));
       isAnnounced = false;
     }
   }

@@ -17,7 +17,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The cursor over a named reader's gaps: it delivers each of their batches once, if it turns up.
+ * The cursor over a named reader's gaps and revoked messages: it delivers each of their batches once, if it turns up valid.
  */
 final class GapRecoveryCursor extends StoreCursor {
 
@@ -106,6 +106,9 @@ final class GapRecoveryCursor extends StoreCursor {
   void deliver(CursorLogState track, StoredBatch stored) {
     Batch batch = stored.batch();
     missing.remove(LogRange.of(batch));
+    if (!node.gossip().authorizer().isVoid(batch)) {
+      node.store().revocations().accepted(batch); // it may have been fetched without being stored
+    }
     if (!node.gossip().isRepeat(batch)) {
       send(node.store().sleeps().part(batch, null, buffer.publishedAt(stored)));
     }

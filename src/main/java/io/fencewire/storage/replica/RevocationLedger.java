@@ -1,6 +1,7 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.common.RangeMap;
+import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.ByteReader;
@@ -12,6 +13,7 @@ import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +35,7 @@ public final class RevocationLedger {
   private final ReplicationPort port;
   private final TaskScheduler.Task save;
   private final RangeMap<TopicLog> revoked = RangeMap.bounded(GroupMessage.REVOKED_RANGES_MAX);
+  private final RangeMap<LogId> validAgain = new RangeMap<>();
   private boolean isDirty;
 
   RevocationLedger(TaskScheduler clock, LocalStore store, ReplicationPort port) {
@@ -53,6 +56,27 @@ public final class RevocationLedger {
       port.report("read " + FILE, String.valueOf(damaged.getMessage()));
     }
     add(found);
+    recheck();
+  }
+
+  /** These ranges without the batches that the disk serves. A valid batch may have a void one's number. */
+  public List<VoidRange> withoutValidCopies(List<VoidRange> ranges) {
+    List<VoidRange> rest = new ArrayList<>();
+    for (VoidRange range : ranges) {
+      LogId log = range.batches().log();
+      RangeSet batches = new RangeSet();
+      batches.add(range.batches().from(), range.batches().to());
+      batches.removeAll(Objects.requireNonNull(store.disk()).storedBatches(log));
+      batches
+          .all()
+          .forEach((from, to) -> rest.add(
+              new VoidRange(range.topic(), new LogRange(log, from, to), range.messages())));
+    }
+    return rest;
+  }
+
+  /** The disk has applied the present policy. It may have skipped one that revoked messages in memory. */
+  void recheck() {
     List.copyOf(revoked.keys()).forEach(one -> restored(one.topic, one.log));
   }
 
@@ -60,8 +84,7 @@ public final class RevocationLedger {
   public void add(List<VoidRange> ranges) {
     for (VoidRange range : ranges) {
       LogRange messages = range.messages();
-      if (store.hasFolder()
-          && !TopicMessage.isInternal(range.topic())
+      if (!TopicMessage.isInternal(range.topic())
           && revoked.add(
               new TopicLog(range.topic(), messages.log()), messages.from(), messages.to())) {
         changed();
@@ -78,7 +101,7 @@ public final class RevocationLedger {
   }
 
   /** A valid batch has arrived. */
-  void accepted(Batch batch) {
+  public void accepted(Batch batch) {
     if (!revoked.isEmpty()) {
       remove(
           new TopicLog(batch.topic(), batch.log()),
@@ -90,8 +113,19 @@ public final class RevocationLedger {
   private void remove(TopicLog log, long from, long to) {
     if (revoked.next(log, from) <= to) {
       revoked.remove(log, from, to);
+      validAgain.add(log.log, from, to);
       changed();
     }
+  }
+
+  /** Valid messages, among them all that have left the ledger since the last call. */
+  public List<LogRange> takeValidAgain() {
+    if (validAgain.isEmpty()) {
+      return List.of();
+    }
+    List<LogRange> taken = validAgain.list(LogRange::new);
+    validAgain.clear();
+    return taken;
   }
 
   /** The numbers of the revoked messages in some topics. */
@@ -102,8 +136,10 @@ public final class RevocationLedger {
   }
 
   private void changed() {
-    isDirty = true;
-    save.after(SAVE_MILLIS);
+    if (store.hasFolder()) {
+      isDirty = true;
+      save.after(SAVE_MILLIS);
+    }
   }
 
   /** Writes the file if it is outdated. */

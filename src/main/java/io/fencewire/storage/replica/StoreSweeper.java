@@ -45,6 +45,9 @@ public final class StoreSweeper {
           isRunning = false;
           store.applyRemovals();
           restored.forEach(store::restore);
+          if (!isDue) {
+            store.revocations().recheck();
+          }
           task.soon();
         },
         cause -> {

@@ -8,6 +8,7 @@ import io.fencewire.bus.message.Attempts;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.bus.message.ReaderMessage;
+import io.fencewire.bus.message.RevocationMark;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
@@ -93,7 +94,7 @@ class GroupCodecFuzzTest {
       Bytes rest = Bytes.EMPTY;
       while (in.remaining() > 0) {
         rest = GroupCodec.decodeCalls(
-            rest, in.bytes(random.nextInt(in.remaining() + 1), "chunk"), received, lists::add);
+            rest, in.bytes(random.nextInt(in.remaining() + 1), "chunk"), received::add, lists::add);
       }
       assertThat(received).as("seed %d", seed).isEqualTo(sent);
       assertThat(lists).as("seed %d", seed).containsExactly(revoked, revoked, revoked);
@@ -112,7 +113,7 @@ class GroupCodecFuzzTest {
         GroupCodec.decodeCalls(
             Bytes.EMPTY,
             damage(GroupCodec.encodeCall(call(random)), random),
-            new ArrayList<>(),
+            call -> {},
             revoked -> {});
       } catch (WireException expected) {
         refused++;
@@ -155,7 +156,8 @@ class GroupCodecFuzzTest {
             List.of(new Letter.KeyRange(-1, 1, 1))),
         new Attempts(
             11, true, List.of(new Attempts.Count(letter.id(), 1, 2, Attempts.Phase.SUSPECT))),
-        List.of(new LogRange(log, 12, 13)));
+        List.of(new LogRange(log, 12, 13)),
+        List.of(new RevocationMark(new LogRange(log, 5, 6), true, 3)));
     Bytes encoded = GroupStateCodec.encode(state);
     assertThat(GroupStateCodec.decode("orders", "g", encoded)).isEqualTo(state);
     int refused = 0;

@@ -3,6 +3,7 @@ package io.fencewire.service.reader;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fencewire.bus.RevocationRecorder.RevokedRange;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.message.Attempts;
 import io.fencewire.bus.message.Delivery.Position;
@@ -11,6 +12,7 @@ import io.fencewire.bus.message.ReaderCommand.AddLetter;
 import io.fencewire.bus.message.ReaderMessage.ReaderChanges;
 import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
 import io.fencewire.bus.message.ReaderMessage.ReaderStart;
+import io.fencewire.bus.message.RevocationMark;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
@@ -141,6 +143,22 @@ class ReaderStoreTest {
 
   private static ReaderChanges changes(ReaderStore store) {
     return Objects.requireNonNull(store.takeChanges("a", false, NOW));
+  }
+
+  @Test
+  void theMarksOfRevokedMessagesCoverWhatWasHandledAndOutlastASeek()
+      throws IOException, WireException {
+    ReaderStore store = create(disk);
+    store.put(0, new Position(LOG, 5, 6));
+    LogRange all = new LogRange(LOG, 1, 9);
+    store.revoke(List.of(new RevokedRange("t", all, all)), false);
+    store.seek(null, List.of(new Position(LOG, 20, 20)), NOW);
+    store.close(true);
+
+    LogRange handled = new LogRange(LOG, 3, 5);
+    assertThat(afterCrash().revocations())
+        .containsExactly(
+            new RevocationMark(handled, false, 1), new RevocationMark(handled, true, 1));
   }
 
   @Test
