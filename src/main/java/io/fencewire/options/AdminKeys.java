@@ -24,10 +24,12 @@ final class AdminKeys {
       "the IP address of the admin port; loopback unless admin.exposed is true");
   static final OptionKey<Integer> PORT = OptionKey.of(
       "admin.port", integer(0, 65_535), OFF.listen().port(), "the admin port; 0 picks a free one");
-  static final OptionKey<Boolean> EXPOSED = OptionKey.of(
+  static final OptionKey<Boolean> EXPOSED = new OptionKey<>(
       "admin.exposed",
       flag(),
-      OFF.exposed(),
+      all -> !all.get(AdminKeys.TOKEN_FILE).isEmpty()
+          && !all.get(AdminKeys.CERTIFICATE_FILE).isEmpty(),
+      "true with a token and TLS, else false",
       "whether admin.host may be a non-loopback address; set admin.tokenFile, too");
   static final OptionKey<List<String>> NAMES = OptionKey.of(
       "admin.names",
@@ -62,22 +64,26 @@ final class AdminKeys {
       OptionType.fileOrNone(),
       all -> "",
       "none",
-      "the PEM private key of admin.certificateFile");
+      "the PEM private key of admin.certificateFile, unless that file has it too");
 
   private AdminKeys() {}
 
   /** Builds the options, and checks that the port is not exposed by accident. */
   static AdminOptions options(NodeSettings all) {
     ListenAddress listen = new ListenAddress(all.get(HOST), all.get(PORT));
+    boolean hasToken = !all.get(TOKEN_FILE).isEmpty();
+    String certificate = all.get(CERTIFICATE_FILE);
     if (all.get(ENABLED) && !all.get(EXPOSED) && !listen.inetAddress().isLoopbackAddress()) {
+      String risk = !hasToken
+          ? "the admin port has no authentication without admin.tokenFile"
+          : certificate.isEmpty()
+              ? "tokens would cross the network in clear text without admin.certificateFile"
+              : "other machines could reach the admin port";
       throw all.wrong(
-          HOST,
-          listen.ip(),
-          "the admin port has no authentication without admin.tokenFile; use a"
-              + " loopback address, or set admin.exposed = true");
+          HOST, listen.ip(), risk + "; use a loopback address, or set admin.exposed = true");
     }
     requireBeside(all, METRICS_TOKEN_FILE, TOKEN_FILE);
-    requireBeside(all, CERTIFICATE_FILE, KEY_FILE);
+
     requireBeside(all, KEY_FILE, CERTIFICATE_FILE);
     return new AdminOptions(
         all.get(ENABLED),
@@ -86,8 +92,8 @@ final class AdminKeys {
         all.get(NAMES),
         all.get(TOKEN_FILE),
         all.get(METRICS_TOKEN_FILE),
-        all.get(CERTIFICATE_FILE),
-        all.get(KEY_FILE));
+        certificate,
+        all.get(KEY_FILE).isEmpty() ? certificate : all.get(KEY_FILE));
   }
 
   private static void requireBeside(

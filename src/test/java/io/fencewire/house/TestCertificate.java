@@ -24,7 +24,7 @@ public record TestCertificate(Path certificate, Path key) {
         "-startdate",
         start));
     command.addAll(List.of(
-        "-J-XX:TieredStopAtLevel=1 -genkeypair -alias a -keyalg EC -storepass secret -dname CN=a -ext san=ip:127.0.0.1 -validity 10"
+        "-J-XX:TieredStopAtLevel=1 -genkeypair -alias a -keyalg EC -storepass secret -dname CN=a -ext san=ip:127.0.0.1,dns:hub.test,dns:*.sites.test -validity 10"
             .split(" ")));
     assertThat(new ProcessBuilder(command).start().waitFor()).isZero();
     KeyStore store = KeyStore.getInstance(file.toFile(), "secret".toCharArray());

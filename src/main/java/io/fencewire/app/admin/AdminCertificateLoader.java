@@ -17,6 +17,10 @@ import java.security.Signature;
 import java.security.cert.Certificate;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Locale;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.X509KeyManager;
 import org.jspecify.annotations.Nullable;
@@ -24,17 +28,28 @@ import org.jspecify.annotations.Nullable;
 /** Reads and checks the PEM files of the admin port, so that a wrong one fails the start. It blocks. */
 final class AdminCertificateLoader {
   private static final int BYTES_MAX = 1 << 20;
+  private static final int DNS_NAME = 2;
   private static final String CERTIFICATE = "admin.certificateFile";
   private static final String KEY = "admin.keyFile";
 
-  /** A checked key and chain, and the validity of its first certificate. */
-  record Loaded(PemKeyCertOptions pem, Instant notBefore, Instant notAfter) {}
+  /** A checked key and chain, and the validity and the lower-case host names of its first certificate. */
+  record Loaded(PemKeyCertOptions pem, Instant notBefore, Instant notAfter, List<String> names) {
+    /** A wildcard stands for one label. */
+    boolean covers(String host) {
+      return names.contains(host) || names.contains(host.replaceFirst("^[^.]+", "*"));
+    }
+  }
 
   private AdminCertificateLoader() {}
 
   /** Returns the current one if the files have not changed. */
   static Loaded load(Vertx vertx, AdminOptions options, @Nullable Loaded current) {
     String chain = read(CERTIFICATE, options.certificateFile(), "CERTIFICATE");
+    if (options.keyFile().equals(options.certificateFile())
+        && !chain.contains("PRIVATE KEY-----")) {
+      throw wrong(
+          CERTIFICATE, options.certificateFile(), "it has no private key, so it needs " + KEY);
+    }
     String key = read(KEY, options.keyFile(), "PRIVATE KEY");
     if (key.contains("BEGIN ENCRYPTED") || key.contains(",ENCRYPTED")) {
       throw wrong(
@@ -56,7 +71,10 @@ final class AdminCertificateLoader {
         X509Certificate first =
             (X509Certificate) store.getCertificate(store.aliases().nextElement());
         return new Loaded(
-            pem, first.getNotBefore().toInstant(), first.getNotAfter().toInstant());
+            pem,
+            first.getNotBefore().toInstant(),
+            first.getNotAfter().toInstant(),
+            hostNames(first));
       }
     } catch (Exception problem) {
       cause = ", or one of them is damaged (" + problem.getMessage() + ")";
@@ -66,6 +84,15 @@ final class AdminCertificateLoader {
         options.keyFile(),
         "it is not the RSA or EC key of the first certificate in " + options.certificateFile()
             + cause);
+  }
+
+  private static List<String> hostNames(X509Certificate certificate)
+      throws GeneralSecurityException {
+    return Stream.ofNullable(certificate.getSubjectAlternativeNames())
+        .flatMap(Collection::stream)
+        .filter(entry -> entry.get(0).equals(DNS_NAME))
+        .map(entry -> entry.get(1).toString().toLowerCase(Locale.ROOT))
+        .toList();
   }
 
   private static boolean isPair(KeyStore store, KeyManagerFactory keys)

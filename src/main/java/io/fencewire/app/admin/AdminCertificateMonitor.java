@@ -113,6 +113,11 @@ final class AdminCertificateMonitor {
         : "";
   }
 
+  /** Whether the certificate in use has this lower-case host name. */
+  boolean covers(String host) {
+    return current.covers(host);
+  }
+
   /** When the certificate in use expires, in seconds since 1970. */
   long expirySeconds() {
     return current.notAfter().getEpochSecond();

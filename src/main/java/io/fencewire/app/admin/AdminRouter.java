@@ -10,7 +10,6 @@ import io.vertx.ext.web.Router;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +46,8 @@ final class AdminRouter {
     this.vertx = vertx;
     this.tokens = new TokenRegistry(vertx, options.tokenFile());
     this.connections = new AdminConnectionLimiter(timeout.toNanos());
-    this.csrfGuard = new CsrfGuard(Set.copyOf(options.names()));
+    this.csrfGuard = new CsrfGuard(name ->
+        options.names().contains(name) || (certificate != null && certificate.covers(name)));
     List<NodeClient> views =
         nodes.stream().map(node -> new NodeClient(vertx, node)).toList();
     EventHistory history = new EventHistory(System.currentTimeMillis());

@@ -7,7 +7,7 @@ import io.vertx.core.net.HostAndPort;
 import io.vertx.ext.web.RoutingContext;
 import java.net.URI;
 import java.util.Locale;
-import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param names lower-case host names accepted besides IP addresses and localhost
  */
-record CsrfGuard(Set<String> names) {
+record CsrfGuard(Predicate<String> names) {
   /** The body size limit: enough for the largest message in base64. */
   static final int BODY_MAX = 256 * 1024;
 
@@ -100,7 +100,7 @@ record CsrfGuard(Set<String> names) {
   /** IP addresses are safe, because DNS rebinding needs a name. */
   private boolean isAllowedHost(String host) {
     String name = host.toLowerCase(Locale.ROOT);
-    if (name.equals("localhost") || names.contains(name)) {
+    if (name.equals("localhost") || names.test(name)) {
       return true;
     }
     try {

@@ -10,6 +10,7 @@ import io.fencewire.app.admin.AdminVerticle;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.house.TestCertificate;
 import io.fencewire.monitor.DegradationProbe;
+import io.fencewire.options.AdminOptions;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Vertx;
@@ -18,11 +19,13 @@ import io.vertx.core.http.HttpClient;
 import io.vertx.core.http.HttpClientOptions;
 import io.vertx.core.http.HttpClientResponse;
 import io.vertx.core.http.HttpMethod;
+import io.vertx.core.http.RequestOptions;
 import io.vertx.core.http.WebSocketClient;
 import io.vertx.core.http.WebSocketClientOptions;
 import io.vertx.core.http.WebSocketConnectOptions;
 import io.vertx.core.json.JsonObject;
 import io.vertx.core.net.PemTrustOptions;
+import io.vertx.core.net.SocketAddress;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -82,6 +85,40 @@ class AdminTlsTest {
         NodeSettings.read(JsonObject.of("admin", keys)).admin(), List.of("node"), new JsonObject());
     await(vertx.deployVerticle(admin));
     return admin.port();
+  }
+
+  @Test
+  void aTokenAndOneFileWithKeyAndCertificateExposeAPortUnderItsNames() throws IOException {
+    Files.writeString(
+        folder.resolve("both"),
+        Files.readString(folder.resolve("key")) + "\n"
+            + Files.readString(folder.resolve("certificate")));
+    JsonObject keys =
+        JsonObject.of("enabled", true, "host", "192.0.2.1", "tokenFile", path("token"));
+    Supplier<AdminOptions> options =
+        () -> NodeSettings.read(JsonObject.of("admin", keys)).admin();
+    assertThatThrownBy(options::get).hasMessageContaining("clear text");
+    keys.put("certificateFile", path("both"));
+    assertThat(options.get().keyFile()).isEqualTo(path("both"));
+    keys.put("exposed", false);
+    assertThatThrownBy(options::get).hasMessageContaining("admin.exposed");
+    keys.put("tokenFile", "").remove("exposed");
+    assertThatThrownBy(options::get).hasMessageContaining("no authentication");
+
+    SocketAddress port = SocketAddress.inetSocketAddress(open("both", "both"), "127.0.0.1");
+    HttpClient client = vertx.createHttpClient(new HttpClientOptions()
+        .setSsl(true)
+        .setVerifyHost(false)
+        .setTrustOptions(new PemTrustOptions().addCertPath(path("certificate"))));
+    assertThat(List.of("Hub.test", "a.sites.test", "a.b.sites.test", "other.test"))
+        .map(host -> await(client
+            .request(new RequestOptions()
+                .setServer(port)
+                .setHost(host)
+                .setPort(port.port())
+                .setURI("/api/v1/nodes"))
+            .compose(request -> request.send().map(HttpClientResponse::statusCode))))
+        .containsExactly(200, 200, 421, 421);
   }
 
   @Test
@@ -146,6 +183,7 @@ class AdminTlsTest {
     "key, certificate, BEGIN CERTIFICATE",
     "store, key, not PEM",
     "damaged, key, is damaged",
+    "certificate, certificate, needs admin.keyFile",
     "certificate, absent, be read"
   })
   void aWrongFileFailsTheStart(String certificate, String key, String cause) {
