@@ -423,7 +423,8 @@ public final class OwnerSession {
             warn(
                 "nodes that are not pinned have published with this invitation. Their messages so far stay valid");
           }
-          return finishChange("the invitation has ended");
+          return finishChange(
+              "the invitation has ended, and all messages of the pinned nodes stay valid");
         });
   }
 
