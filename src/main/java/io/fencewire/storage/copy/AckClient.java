@@ -490,7 +490,11 @@ public final class AckClient implements StoreWatcher {
     Map<OwnLogCopies, RangeSet> stalled = new LinkedHashMap<>();
     wanted.forEach((log, messages) -> {
       PeerCopy copy = log.copies.get(peer.id);
-      if (log.isInOutbox && copy != null && copy.isRetained && copy.answeredAt > copy.grewAt) {
+      if (log.isInOutbox
+          && copy != null
+          && copy.isRetained
+          && copy.answeredAt > copy.grewAt
+          && !messages.minus(log.lost).isEmpty()) {
         stalled.put(log, messages);
       }
     });
@@ -603,8 +607,9 @@ public final class AckClient implements StoreWatcher {
           log.isInOutbox && before != null && before.isRetained && policy.mayStayHub(peer.id);
       boolean isProvisional =
           log.isInOutbox && !ack.isRetained() && policy.roleHubs().contains(peer.id);
-      if (isProvisional
-          && before != null) { // the background asks about those again, and they are no news
+      if (before != null
+          && !before.provisional
+              .isEmpty()) { // the background asks about those again, and they are no news
         asked.removeAll(before.provisional.intersect(before.fsynced));
       }
       PeerCopy copy = log.acknowledge(peer.id, reply.store(), ack, isProvisional);

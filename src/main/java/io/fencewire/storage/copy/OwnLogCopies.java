@@ -196,8 +196,8 @@ final class OwnLogCopies {
     if (isProvisional) { // what it has acknowledged earlier may have left the outbox
       copy.provisional.addAll(
           MessageRanges.toSet(ack.fsynced()).intersect(tracked).minus(copy.fsynced));
-    } else {
-      copy.provisional.remove(0, LogRange.NUMBER_MAX);
+    } else if (!copy.provisional.isEmpty()) { // it may have evicted the others by now
+      copy.provisional.removeAll(MessageRanges.toSet(ack.fsynced()));
     }
     add(copy, copy.fsynced, ack.fsynced());
     return copy;

@@ -114,4 +114,19 @@ class CopyFileTest {
   private static List<OwnLogCopies> decode(byte[] file) throws WireException {
     return CopyFile.decode(file, role -> new NamedReplicas(new HubRole(role)));
   }
+
+  @Test
+  void aHubThatGetsTheGroupFreesOnlyWhatItStillHas() throws WireException {
+    OwnLogCopies before = new OwnLogCopies(LOG, "orders");
+    before.isInOutbox = true;
+    before.tracked.add(1, 20);
+    List<LogRange> all = List.of(new LogRange(LOG, 1, 20));
+    before.acknowledge(peer(2), 7, new LogAck(false, false, all, all), true);
+
+    OwnLogCopies log = decode(CopyFile.encode(List.of(before))).get(0);
+    List<LogRange> rest = List.of(new LogRange(LOG, 11, 20));
+    log.acknowledge(peer(2), 7, new LogAck(true, true, rest, rest), false);
+
+    assertThat(log.backlog().all()).isEqualTo(Map.of(1L, 10L));
+  }
 }
