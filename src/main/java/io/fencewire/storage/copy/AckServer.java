@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** Acknowledges to an author which of its messages this store has received and fsynced. */
 public final class AckServer {
@@ -88,20 +89,36 @@ public final class AckServer {
    * newer, or a device that was offline for long could never deliver them.
    */
   private void fetchWithoutCopy(AckQuery query) {
-    BatchStore disk = store.disk();
-    LogIndex log = store.signedLog(query.log());
-    if (disk == null
-        || log == null
-        || query.isConfirmation()
-        || !disk.takesUploads(gossip.retentionClass(log.topic().name))
-        || !isFinal(query)) {
-      return;
-    }
-    RangeSet missing = MessageRanges.toSet(query.messages()).minus(disk.storedMessages(log.id()));
-    if (log.markWithoutCopy(missing.next(disk.floorOf(log.id()).message() + 1))) {
+    LogIndex log = find(query);
+    RangeSet missing = missingUploads(query);
+    if (log != null && !missing.isEmpty() && isFinal(query) && log.fetchLate(missing)) {
       store.writer().retryWrites(log);
       node.pulls().resume(log);
     }
+  }
+
+  /** The asked messages that this store lacks, and would take as uploads. */
+  private RangeSet missingUploads(AckQuery query) {
+    BatchStore disk = store.disk();
+    if (disk == null
+        || query.isConfirmation()
+        || !disk.takesUploads(gossip.retentionClass(query.topic()))) {
+      return new RangeSet();
+    }
+    RangeSet missing = served(
+        query, MessageRanges.toSet(query.messages()).minus(disk.storedMessages(query.log())));
+    LogIndex log = missing.isEmpty() ? null : find(query);
+    if (log != null) {
+      log.refused()
+          .values()
+          .forEach(batch -> missing.remove(batch.firstMessage(), batch.nextMessage() - 1));
+    }
+    return missing;
+  }
+
+  private @Nullable LogIndex find(AckQuery query) {
+    TopicIndex topic = store.findTopic(query.topic());
+    return topic == null ? null : topic.logs.get(query.log());
   }
 
   /** The store has a new batch of this log. */
@@ -252,8 +269,17 @@ public final class AckServer {
   /** Whether each batch is stored, refused, or too old for this store. */
   private boolean isFinal(AckQuery query) {
     BatchStore disk = store.disk();
-    TopicIndex topic = store.findTopic(query.topic());
-    LogIndex log = topic == null ? null : topic.logs.get(query.log());
+    LogIndex log = find(query);
+    PeerId author = query.log().author();
+    boolean isListed = log != null
+        && log.listings().stream()
+            .anyMatch(one -> one.table() == null && one.replica().peer().equals(author));
+    // Only the author's catalog shows whether it can still upload what is missing.
+    if (log != null && isListed
+        ? node.pulls().isFetchingLate(log, author)
+        : !missingUploads(query).isEmpty()) {
+      return false;
+    }
     if (log == null) {
       return disk != null && disk.floor(query.log()) >= query.lastBatch();
     }

@@ -71,9 +71,7 @@ public final class LogIndex {
   private boolean isOrderKnown;
   private long holeTick;
   private int batchBytes;
-
-  // The first message that is fetched whatever its age, because its author knows of no copy.
-  private long firstWithoutCopy = RangeSet.NONE;
+  private @Nullable LateUploadState late;
 
   // Its entries in this node's catalog. Only those that a peer may have need a retraction.
   private long sequence;
@@ -588,22 +586,26 @@ public final class LogIndex {
             replica, one.epoch, one.table, one.revision, one.ranges, Math.max(number, one.tooOld)));
   }
 
-  /**
-   * The author knows of no copy from this message on. Returns whether batches that were too old are to be fetched again.
-   */
-  public boolean markWithoutCopy(long message) {
-    if (message >= firstWithoutCopy || listings.stream().allMatch(one -> one.tooOld == 0)) {
+  /** The author knows of no copy of these messages, and nothing more is coming. Returns whether they are fetched again. */
+  public boolean fetchLate(RangeSet messages) {
+    late = Objects.requireNonNullElseGet(late, LateUploadState::new);
+    if (!late.nextPass(messages)) {
       return false;
     }
-    firstWithoutCopy = message;
     listings.replaceAll(
         one -> new Listing(one.replica, one.epoch, one.table, one.revision, one.ranges, 0));
     return true;
   }
 
-  /** See {@link #markWithoutCopy}; {@link RangeSet#NONE} if there is none. */
-  long firstWithoutCopy() {
-    return firstWithoutCopy;
+  /** Null unless messages are being fetched late. */
+  @Nullable
+  LateUploadState late() {
+    return late != null && late.isActive() ? late : null;
+  }
+
+  /** Changes whenever {@link #fetchLate} lifts the age limit. */
+  long latePass() {
+    return late == null ? 0 : late.pass();
   }
 
   /** A replica does not have this range after all. */

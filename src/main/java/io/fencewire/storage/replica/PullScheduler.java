@@ -2,6 +2,7 @@ package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.common.RangeSet;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.RetentionClass;
 import java.util.ArrayList;
@@ -159,6 +160,14 @@ public final class PullScheduler {
     }
   }
 
+  /** Whether a pass of {@link LogIndex#fetchLate} still lacks batches that this node lists. */
+  public boolean isFetchingLate(LogIndex log, PeerId source) {
+    return log.late() != null
+        && log.listings().stream()
+            .anyMatch(one ->
+                one.replica().peer().equals(source) && !lacking(log, one, 1).isEmpty());
+  }
+
   /** Whether the background still lacks listed batches of a log. */
   boolean isFetching(LogIndex log) {
     return incomplete.contains(log);
@@ -229,7 +238,8 @@ public final class PullScheduler {
       return List.of();
     }
     List<LogRange> ranges = new ArrayList<>(0);
-    long from = listing.ranges().next(Math.max(store.floor(log), listing.tooOld()) + 1);
+    long from =
+        listing.ranges().next(Math.max(store.writer().fetchFloor(log), listing.tooOld()) + 1);
     while (from != RangeSet.NONE && ranges.size() < max) {
       long next = log.nextAwaited(from);
       if (next == from) {

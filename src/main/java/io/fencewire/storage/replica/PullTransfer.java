@@ -80,7 +80,7 @@ final class PullTransfer {
   private int requests;
 
   private record AskedLog(
-      LogIndex log, LogIndex.Listing listing, RangeSet numbers, long firstWithoutCopy) {}
+      LogIndex log, LogIndex.Listing listing, RangeSet numbers, long latePass) {}
 
   PullTransfer(
       TaskScheduler clock,
@@ -124,7 +124,7 @@ final class PullTransfer {
     topic = log.topic().name;
     RangeSet numbers = new RangeSet();
     wanted.forEach(range -> numbers.add(range.from(), range.to()));
-    asked.put(log.id(), new AskedLog(log, listing, numbers, log.firstWithoutCopy()));
+    asked.put(log.id(), new AskedLog(log, listing, numbers, log.latePass()));
     ranges.addAll(wanted);
     batchBytesMax = Math.max(batchBytesMax, log.batchBytes());
     return true;
@@ -460,8 +460,7 @@ final class PullTransfer {
     for (LogRange range : reply.omitted()) {
       AskedLog known = asked(range.log());
       if (cursor == null) {
-        if (known.firstWithoutCopy
-            == known.log.firstWithoutCopy()) { // else the age limit is outdated
+        if (known.latePass == known.log.latePass()) { // else the age limit is outdated
           known.log.markTooOld(replica, range.to());
         }
       } else if (denied.contains(range.log())) {

@@ -169,7 +169,7 @@ public final class StoreWriter {
   /** Queues the batches that are only in memory, because the disk was behind or full when they came. */
   public void retryWrites(LogIndex log) {
     RangeSet unwritten = log.stored().minus(log.onDisk());
-    for (long number = unwritten.next(store.floor(log) + 1);
+    for (long number = unwritten.next(fetchFloor(log) + 1);
         disk != null && number != RangeSet.NONE;
         number = unwritten.next(number + 1)) {
       StoredBatch held = store.inMemory(log.id(), number);
@@ -181,15 +181,25 @@ public final class StoreWriter {
           || !queue(log, held.batch(), held.order(), retentionClass(log), false)) {
         return;
       }
+      LateUploadState late = log.late();
+      if (late != null) {
+        late.stored(held.batch());
+      }
       log.written(number);
       observer.written(log);
     }
   }
 
+  /** The background fetches no batch up to this one. */
+  long fetchFloor(LogIndex log) {
+    LateUploadState late = log.late();
+    return late == null || disk == null ? store.floor(log) : late.lower(disk.floorOf(log.id()));
+  }
+
   /** The highest age of a log's batches that the directory would take now; negative if it would take none. */
   long fetchAgeMax(LogIndex log, boolean isUpload) {
     BatchStore folder = Objects.requireNonNull(disk);
-    boolean lacksCopy = log.firstWithoutCopy() != RangeSet.NONE;
+    boolean lacksCopy = log.late() != null;
     return (isUpload || lacksCopy) && folder.takesUploads(retentionClass(log))
         ? folder.uploadAgeMax(lacksCopy)
         : folder.fetchAgeMax(retentionClass(log));
@@ -197,9 +207,8 @@ public final class StoreWriter {
 
   private AddResult addIfAdmitted(
       BatchStore folder, LogIndex log, StoredBatch stored, boolean isUpload) {
-    boolean lacksCopy = stored.batch().first() + stored.batch().count() > log.firstWithoutCopy();
-    if ((isUpload || lacksCopy) && folder.takesUploads(retentionClass(log))) {
-      return folder.addUpload(stored, lacksCopy);
+    if (isUpload && folder.takesUploads(retentionClass(log))) {
+      return folder.addUpload(stored, false);
     }
     if (store.backlogs().isDeferred(log)) {
       retryWrites(log); // earlier batches go first
@@ -232,12 +241,20 @@ public final class StoreWriter {
         ? publishOrder(fetched.age())
         : log.topic().nextOrder(port.wallMillis(), fetched.age());
     StoredBatch stored = new StoredBatch(batch, fetched.age(), order);
+    LateUploadState late = log.late();
     AddResult result = !store.verdicts().save(batch) || disk == null
         ? AddResult.TOO_OLD
-        : wasEvicted || log.isTooOld(batch.number()) || (!keepsHistory && disk.isHistory(stored))
-            ? disk.addIfSpare(stored, retentionClass(log))
-            : addIfAdmitted(disk, log, stored, isUpload);
+        : late != null && late.wants(batch)
+            ? disk.addUpload(stored, true)
+            : wasEvicted
+                    || log.isTooOld(batch.number())
+                    || (!keepsHistory && disk.isHistory(stored))
+                ? disk.addIfSpare(stored, retentionClass(log))
+                : addIfAdmitted(disk, log, stored, isUpload);
     if (result == AddResult.STORED) {
+      if (late != null) {
+        late.stored(batch);
+      }
       log.written(batch.number());
       add(log, batch);
       gossip.added(batch.aged(fetched.age()), true);
