@@ -7,8 +7,8 @@ import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.RetentionRule;
 import io.fencewire.storage.journal.StorageRules;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
+import java.util.stream.Collectors;
 
 /**
  * Derives the refusing rules of {@code storage.outbox} and {@code storage.retainAll}. They get equal shares of three quarters
@@ -38,7 +38,9 @@ final class RulePlanner {
               + " beside the rules of gossip.retention; raise this limit, or set " + key
               + " to false");
     }
-    StorageRules rules = hasOutbox ? explicit.withOutbox(share) : explicit;
+    StorageRules rules = (hasOutbox ? explicit.withOutbox(share) : explicit)
+        .withGroups(all.get(GroupKeys.GROUPS).stream()
+            .collect(Collectors.toMap(GroupSpec::name, GroupSpec::selector)));
     return retainsAll
         ? rules.retainingAll(sets.stream().map(groups -> rule(groups, share)).toList())
         : rules;
@@ -77,9 +79,6 @@ final class RulePlanner {
         false);
     return new GroupRule(
         new RetentionRule("groups/" + String.join("+", names), bytes, null, backpressure),
-        groups.stream()
-            .sorted(Comparator.comparing(GroupSpec::name))
-            .map(GroupSpec::selector)
-            .toList());
+        groups.stream().map(GroupSpec::selector).distinct().toList());
   }
 }

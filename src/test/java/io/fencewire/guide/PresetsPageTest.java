@@ -272,9 +272,16 @@ class PresetsPageTest {
         .sum();
   }
 
-  @Test
-  void aHubThatLacksAGroupGivesACopyButEmptiesNoOutbox() throws IOException {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "[]",
+        "[{'topic':'orders/*','keep':'2MiB','whenFull':'refuse','readers':[{'name':'billing'}]}]"
+      })
+  void aHubThatLacksAGroupGivesACopyButEmptiesNoOutbox(String rules) throws IOException {
     startNetwork(true);
+    await(hub.close());
+    hub = start(hubOptions.set("gossip.retention", new JsonArray(rules.replace('\'', '"'))));
     start(options(Preset.HUB, "second")
         .setListen("127.0.0.1", 0)
         .setInvitation(await(owner.invite("second", "hub"))));

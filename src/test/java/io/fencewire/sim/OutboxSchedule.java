@@ -67,6 +67,7 @@ public final class OutboxSchedule implements Schedule {
     private final Choices choices;
     private final boolean namesRole;
     private final String selector;
+    private final Set<MessageId> fromVisit = new HashSet<>();
     private final Map<ReplicaHost, List<MessageId>> accepted = new LinkedHashMap<>();
 
     private Run(HubRoleNetwork net) {
@@ -80,8 +81,10 @@ public final class OutboxSchedule implements Schedule {
     private StorageRules withGroup(String name, long bytes) {
       Backpressure group =
           new Backpressure(List.of(new Backpressure.AwaitedReader(name, "")), bytes / 2, false);
-      return StorageRules.NONE.retainingAll(List.of(new GroupRule(
-          new RetentionRule("groups/" + name, bytes, null, group), List.of(selector))));
+      return StorageRules.NONE
+          .retainingAll(List.of(new GroupRule(
+              new RetentionRule("groups/" + name, bytes, null, group), List.of(selector))))
+          .withGroups(Map.of(name, selector));
     }
 
     private void require(String rule, boolean holds, Supplier<String> otherwise) {
@@ -147,6 +150,9 @@ public final class OutboxSchedule implements Schedule {
       net.hubRules = StorageRules.NONE.retainingAll(List.of());
       ReplicaHost hub = net.startHub(0);
       publishNews(hub, 10 * OUTBOX_BYTES);
+      if (choices.oneIn(2)) {
+        visitBriefly(hub, absent);
+      }
       absent.forEach(ReplicaHost::start);
       net.run(choices.among(1, 120));
       for (ReplicaHost device : net.devices) {
@@ -155,10 +161,26 @@ public final class OutboxSchedule implements Schedule {
         require("OB7", flush.succeeded(), () -> device + " can't deliver to a full hub: " + flush);
       }
       publishNews(hub, 2 * OUTBOX_BYTES);
+      Set<MessageId> stored = new HashSet<>(hub.storedIds(ORDERS));
+      stored.addAll(fromVisit);
       accepted.forEach((device, ids) -> require(
           "OB7",
-          hub.storedIds(ORDERS).containsAll(ids),
+          stored.containsAll(ids),
           () -> "the hub evicts the messages of " + device + " before earlier arrivals"));
+    }
+
+    /** The hub gets some messages, perhaps the newest, and evicts them. The devices have saved no acknowledgement. */
+    private void visitBriefly(ReplicaHost hub, List<ReplicaHost> visitors) {
+      visitors.forEach(ReplicaHost::start);
+      net.run(1);
+      visitors.forEach(host -> host.crash(false));
+      net.run(5);
+      fromVisit.addAll(hub.storedIds(ORDERS));
+
+      publishNews(hub, 10 * OUTBOX_BYTES);
+      if (choices.oneIn(2)) {
+        net.restart(hub);
+      }
     }
 
     private void publishNews(ReplicaHost hub, long bytes) {
@@ -216,7 +238,11 @@ public final class OutboxSchedule implements Schedule {
           net.devices.forEach(device -> expectSpace("OB6", device));
         }
         case 2 -> addHubWithoutGroup(StorageRules.NONE.retainingAll(List.of()));
-        case 3 -> addHubWithoutGroup(withGroup("audit", ROOMY_BYTES));
+        case 3 -> { // no hub has all groups, so the outboxes wait for each hub that the owner has
+          // not removed
+          net.hubs.stream().filter(hub -> hub.app() == null).forEach(net::remove);
+          addHubWithoutGroup(withGroup("audit", ROOMY_BYTES));
+        }
         default -> {}
       }
     }

@@ -312,7 +312,7 @@ public sealed interface SyncMessage extends BusRecord {
     }
   }
 
-  /** A hub asks another for which consumer groups it keeps messages. */
+  /** A hub asks another which consumer groups it has. */
   record GroupsRequest() implements SyncRequest {
     /** The first extension version that may be asked. */
     public static final int SINCE = 6;

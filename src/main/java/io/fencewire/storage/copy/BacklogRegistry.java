@@ -4,13 +4,11 @@ import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.RuleStatus;
 import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AckQuery;
-import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.GroupsReply;
 import io.fencewire.bus.message.SyncMessage.LogAck;
 import io.fencewire.bus.message.SyncMessage.OffsetRequest;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
-import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
@@ -236,11 +234,9 @@ public final class BacklogRegistry implements BatchAdmission {
 
   // The groups of hubs.
 
-  /** Only another hub learns the names of this node's groups. */
-  public SyncReply groupsFor(PeerId asker) {
-    return hubGroups == null || hubGroups.isHub(asker)
-        ? new GroupsReply(rules.groupSelectors())
-        : new SyncFailure(FailureKind.TEMPORARY, "it does not know this node as a hub");
+  /** The reply to another hub. */
+  public GroupsReply groups() {
+    return new GroupsReply(rules.groupSelectors());
   }
 
   /** See {@link HubGroupTracker#hubsNeeding}. */

@@ -25,8 +25,8 @@ import java.util.TreeMap;
  * must not empty an outbox. The answers are saved, because they matter most while the other hub is down.
  */
 final class HubGroupTracker {
-  /** A hub's groups change only at its start. No new connection shows that if it is no peer. */
-  private static final long POLL_MILLIS = 60_000;
+  /** A hub's groups change only at its start. No new connection shows that if it is no peer of this JVM. */
+  private static final long POLL_MILLIS = 5_000;
 
   private static final long RETRY_MILLIS = 2_000;
 
@@ -51,12 +51,12 @@ final class HubGroupTracker {
     poll.soon();
   }
 
-  boolean isHub(PeerId peer) {
+  private boolean isHub(PeerId peer) {
     return hubs.contains(peer);
   }
 
   /**
-   * The other hubs that have a group for this topic which this hub lacks. There are none if an explicit rule has the topic, or if
+   * The other hubs that have a group for this topic which this hub lacks. There are none if an explicit refusing rule has the topic, or if
    * a hub asks, because that has no outbox.
    */
   List<PeerId> hubsNeeding(String topic, PeerId asker) {
@@ -64,7 +64,7 @@ final class HubGroupTracker {
       return List.of();
     }
     RetentionClass rule = rules.retentionClass(topic);
-    return rule != null && rule.origin() == RetentionClass.Origin.CONFIGURED
+    return rule != null && rule.refuses() && rule.origin() == RetentionClass.Origin.CONFIGURED
         ? List.of()
         : lacking.entrySet().stream()
             .filter(hub -> hub.getValue().values().stream()

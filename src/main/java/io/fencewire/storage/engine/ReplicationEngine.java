@@ -14,6 +14,7 @@ import io.fencewire.bus.message.SyncMessage.CatalogRequest;
 import io.fencewire.bus.message.SyncMessage.ChangeNotice;
 import io.fencewire.bus.message.SyncMessage.ConfiguredPeers;
 import io.fencewire.bus.message.SyncMessage.DialFailed;
+import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.GroupsRequest;
 import io.fencewire.bus.message.SyncMessage.HolderRequest;
 import io.fencewire.bus.message.SyncMessage.ListTopic;
@@ -25,6 +26,7 @@ import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.ReplicaFound;
 import io.fencewire.bus.message.SyncMessage.ServeRequest;
+import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
@@ -515,7 +517,10 @@ public final class ReplicationEngine {
     } else if (request instanceof HolderRequest ask) {
       reply.accept(holderServer.serve(from.peer(), scope, ask));
     } else if (request instanceof GroupsRequest) {
-      reply.accept(backlogs.groupsFor(from.peer()));
+      reply.accept(
+          context.gossip().otherHubs().contains(from.peer())
+              ? backlogs.groups()
+              : new SyncFailure(FailureKind.TEMPORARY, "it does not know this node as a hub"));
     } else if (request instanceof OffsetRequest offsets) {
       backlogs.serve(offsets, reply);
     } else if (request instanceof CatalogRequest list) {

@@ -27,12 +27,13 @@ public final class StorageRules {
   private final boolean retainsAll;
   private final List<GroupRule> groups;
   private final long outboxBytes;
+  private final Map<String, String> groupSelectors;
   private final Map<TopicSelector, RetentionClass> byGroupSelector = new LinkedHashMap<>();
   private final @Nullable RetentionClass outbox;
 
   /** The retention rules must not overlap. */
   public StorageRules(List<RetentionRule> retention, List<ConfiguredTableSpec> tables) {
-    this(retention, tables, false, List.of(), 0);
+    this(retention, tables, false, List.of(), 0, Map.of());
   }
 
   private StorageRules(
@@ -40,7 +41,9 @@ public final class StorageRules {
       List<ConfiguredTableSpec> tables,
       boolean retainsAll,
       List<GroupRule> groups,
-      long outboxBytes) {
+      long outboxBytes,
+      Map<String, String> groupSelectors) {
+    this.groupSelectors = Map.copyOf(groupSelectors);
     this.retention = List.copyOf(retention);
     this.tables = List.copyOf(tables);
     this.retainsAll = retainsAll;
@@ -71,12 +74,22 @@ public final class StorageRules {
 
   /** A copy with an outbox of this size. It keeps the own messages of all topics without a rule until a hub has them. */
   public StorageRules withOutbox(long bytes) {
-    return new StorageRules(retention, tables, retainsAll, groups, bytes);
+    return new StorageRules(retention, tables, retainsAll, groups, bytes, groupSelectors);
   }
 
   /** A copy that retains every topic, and has these rules for its groups. They must not overlap each other. */
   public StorageRules retainingAll(List<GroupRule> derived) {
-    return new StorageRules(retention, tables, true, derived, outboxBytes);
+    return new StorageRules(retention, tables, true, derived, outboxBytes, groupSelectors);
+  }
+
+  /** A copy for a node that has these groups. */
+  public StorageRules withGroups(Map<String, String> selectors) {
+    return new StorageRules(retention, tables, retainsAll, groups, outboxBytes, selectors);
+  }
+
+  /** The selector of each consumer group by its name, whichever rule has its topics. */
+  public Map<String, String> groupSelectors() {
+    return groupSelectors;
   }
 
   /** The rules of {@code gossip.retention}. */
@@ -87,19 +100,6 @@ public final class StorageRules {
   /** Whether the node is a replica of every topic, also of those that it does not use. */
   public boolean retainsAll() {
     return retainsAll;
-  }
-
-  /** The selectors of the groups that have a derived rule, by their names. */
-  public Map<String, String> groupSelectors() {
-    Map<String, String> selectors = new TreeMap<>();
-    for (GroupRule group : groups) {
-      List<Backpressure.AwaitedReader> readers =
-          Objects.requireNonNull(group.rule().backpressure()).readers();
-      for (int i = 0; i < readers.size(); i++) {
-        selectors.put(readers.get(i).name(), group.selectors().get(i));
-      }
-    }
-    return selectors;
   }
 
   public boolean hasOutbox() {
@@ -156,12 +156,13 @@ public final class StorageRules {
         && tables.equals(that.tables)
         && retainsAll == that.retainsAll
         && groups.equals(that.groups)
+        && groupSelectors.equals(that.groupSelectors)
         && outboxBytes == that.outboxBytes;
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(retention, tables, retainsAll, groups, outboxBytes);
+    return Objects.hash(retention, tables, retainsAll, groups, outboxBytes, groupSelectors);
   }
 
   @Override
