@@ -5,7 +5,6 @@ import io.fencewire.common.PrivateFiles;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
-import io.fencewire.storage.file.NewerFormatException;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.DecodeException;
 import io.vertx.core.json.JsonArray;
@@ -51,6 +50,13 @@ public final class ScopedTokenFile {
         && (Files.exists(file.resolveSibling(name + ".lock"))
             || Files.isRegularFile(
                 file.resolveSibling(name.substring(0, name.length() - SUFFIX.length()))));
+  }
+
+  /** Whether this file is intact, and has the format of a newer release. */
+  public static boolean isNewer(Path file) throws IOException {
+    byte[] bytes = Files.size(file) > BYTES_MAX ? new byte[0] : Files.readAllBytes(file);
+    return StateFileCodec.format(bytes, MAGIC) > StateFileCodec.FORMAT
+        && StateFileCodec.hasChecksum(bytes);
   }
 
   /** Fails if the admin port could not read this file. */
@@ -109,11 +115,6 @@ public final class ScopedTokenFile {
   }
 
   private static List<ScopedToken> decode(byte[] bytes) throws IOException {
-    long format = StateFileCodec.format(bytes, MAGIC);
-    if (format > StateFileCodec.FORMAT && StateFileCodec.hasChecksum(bytes)) {
-      throw new NewerFormatException(
-          "a newer release has written the scoped tokens in format " + format);
-    }
     try {
       ByteReader in = StateFileCodec.open(bytes, MAGIC);
       return new JsonArray(Buffer.buffer(in.array(in.remaining(), "tokens")))

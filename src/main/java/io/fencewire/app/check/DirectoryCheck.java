@@ -153,10 +153,12 @@ final class DirectoryCheck implements DamageHandler {
       return;
     }
     if (ScopedTokenFile.matches(path.resolve(name))) {
-      attempt(
-          name,
-          "the admin port accepts no scoped token",
-          () -> ScopedTokenFile.check(path.resolve(name)));
+      attempt(name, "the admin port accepts no scoped token", () -> {
+        if (ScopedTokenFile.isNewer(path.resolve(name))) {
+          throw new NewerFormatException("a newer release has written " + name);
+        }
+        ScopedTokenFile.check(path.resolve(name));
+      });
       return;
     }
     TextFileKind kind = TextFileKind.of(path.resolve(name));
