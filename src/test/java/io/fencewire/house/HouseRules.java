@@ -298,7 +298,7 @@ final class HouseRules {
       room(
           "service.blob",
           "BlobCatchUpCheck BlobClient BlobContext BlobDownload BlobFetch BlobFetcher BlobOfferer BlobReplicator BlobServer"
-              + " BlobService BlobSweeper BlobUpload BlobVerifier DamagedBlobException ReferenceTracker"),
+              + " BlobService BlobSweeper BlobUpload BlobVerifier DamagedBlobException GroupCopyChecker ReferenceTracker"),
       room(
           "api.subscription",
           "BodySlice DeliverySequencer ExpiryReporter MessageSubscription QueuedMessage"
