@@ -162,6 +162,8 @@ public final class Network {
     overlapping.add(new GatewayShop(this, folder, released, current)::run);
     overlapping.add(() -> relay(built, fourth, fourth));
     overlapping.add(() -> relay(fourth, built, built));
+    exclusive.add(() -> new RollingUpgrade(this, folder.resolve("preset-upgrade"))
+        .runToPresets(fourth.asShop(), built.asShop()));
   }
 
   private void besideThird(Version third, Version built) {

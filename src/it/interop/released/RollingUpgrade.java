@@ -35,6 +35,7 @@ final class RollingUpgrade {
   private final Map<String, String> invitations = new HashMap<>();
   private String hubAddress = "";
   private int ordersOfRemoved;
+  private boolean hasPresets;
 
   private record Booking(int number, String log) {}
 
@@ -99,6 +100,23 @@ final class RollingUpgrade {
         "booked orders of the removed till",
         ordersOfRemoved,
         Set.copyOf(bookings(STOLEN)).size());
+  }
+
+  /** A private network of policy format 2 is upgraded. Then each node restarts once more, with its preset. */
+  void runToPresets(Version released, Version built) throws Exception {
+    invitations.put(
+        "hub",
+        invitation(owner(released, 0, "network create shops --format 2 --bootstrap 127.0.0.1:1")));
+    start("hub", released);
+    owner(released, 0, "network bootstrap " + hubAddress);
+    for (String name : List.of("billing", "till1", "till2")) {
+      join(name, released);
+    }
+    upgradeNodes(built, List.of("till1", "hub", "billing", "till2"));
+    hasPresets = true;
+    upgradeNodes(built, List.of("hub", "till1", "till2", "billing"));
+    invitations.put("newcomer", invitation(owner(built, 0, "member invite newcomer")));
+    finish(built, "a private network of " + released.name() + " was upgraded, and has got presets");
   }
 
   private void join(String name, Version version) throws Exception {
@@ -171,6 +189,10 @@ final class RollingUpgrade {
     if (name.equals("billing") && version.name().equals("second")) {
       // On a busy CPU the release drops input beyond these limits, and its reader may skip it.
       keys.addAll(List.of("server.inboundBytes=16MiB", "server.inboundMessages=65536"));
+    }
+    if (hasPresets) {
+      keys.addAll(
+          List.of("preset=" + (name.equals("hub") ? "hub" : "device"), "listen.host=127.0.0.1"));
     }
     if (invitations.containsKey(name)) {
       keys.add("network.invitation=" + invitations.remove(name));
