@@ -34,6 +34,8 @@ final class FleetLauncher {
           + Math.max(8, Runtime.getRuntime().availableProcessors()) + " "
           + FleetSettings.text("EDGE_FLAGS", "");
 
+  private static final boolean HAS_PRESETS = FleetSettings.isSet("PRESETS");
+
   static final boolean HAS_INGRESS = FleetSettings.isSet("INGRESS");
 
   static final List<String> ADDRESSES = HAS_INGRESS
@@ -192,7 +194,12 @@ final class FleetLauncher {
             JsonObject.of(
                 "enabled", true, "port", ADMIN_PORT + index, "tokenFile", name + "/admin.token"))
         .put("gossip", storage(name, expires));
-    keys.getJsonObject("server").put("attempts", 100);
+    if (HAS_PRESETS) {
+      keys.put("preset", "hub").getJsonObject("peers").remove("inbound");
+      keys.getJsonObject("gossip").remove("retention");
+    } else {
+      keys.getJsonObject("server").put("attempts", 100);
+    }
     if (HAS_INGRESS) {
       keys.put("webSocket", JsonObject.of("port", 4140, "proxies", "127.0.0.1"));
     }
@@ -250,16 +257,14 @@ final class FleetLauncher {
   }
 
   static void startEdge(FleetProcess edges, int number, String invitation) throws IOException {
-    edges.ask(
-        "edge",
-        number,
-        behindNat(
-            "edge" + number,
-            edgeHost(number),
-            invitation,
-            FleetSettings.number("DIALLED", FleetSettings.HUBS),
-            ADDRESSES,
-            JsonObject.of("carry", "wanted", "journal", "1MiB")));
+    JsonObject keys = behindNat(
+        "edge" + number,
+        edgeHost(number),
+        invitation,
+        FleetSettings.number("DIALLED", FleetSettings.HUBS),
+        ADDRESSES,
+        JsonObject.of("carry", "wanted", "journal", "1MiB"));
+    edges.ask("edge", number, HAS_PRESETS ? keys.put("preset", "device") : keys);
   }
 
   /** A page of the first hub's admin port. */
