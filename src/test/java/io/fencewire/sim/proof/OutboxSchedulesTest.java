@@ -9,6 +9,6 @@ class OutboxSchedulesTest {
   @Test
   @Tag("slow")
   void noScheduleBreaksARule() {
-    assertNoViolation(Schedules.named("outbox"), 12);
+    assertNoViolation(Schedules.named("outbox"), 20);
   }
 }
