@@ -30,6 +30,8 @@ for name in sys.argv[1:] or CHECKS:
             print(f"{name}: {cause}", file=skipped)
     except Exception:
         traceback.print_exc()
+        with open(WORK / "failed", "a") as failed:
+            print(f"{name}: {traceback.format_exc(limit=-3)}", file=failed)
         outcome, status = "FAILED", 1
     print(f"{name:14}{time.monotonic() - start:4.0f} s  {outcome}")
 sys.exit(status)
