@@ -273,7 +273,7 @@ class ProxyTest {
         .setTrustOptions(new PemTrustOptions().addCertPath(pem.certificate().toString())));
     assertThat(dial.get().peer()).isEqualTo(hub.identity());
     options.setHost("localhost");
-    assertThatThrownBy(dial::get).hasMessageContaining("No name matching");
+    assertThatThrownBy(dial::get).hasMessageContaining("name matching localhost");
     assertThat(requests)
         .singleElement()
         .asString()
