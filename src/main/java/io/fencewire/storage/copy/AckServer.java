@@ -266,18 +266,22 @@ public final class AckServer {
     return gossip.isVerifying(query.log().author(), query.log(), next);
   }
 
+  /** Only the author's catalog shows whether it can still upload what is missing. Until that has come, this store expects it. */
+  private boolean awaitsUpload(AckQuery query, @Nullable LogIndex log) {
+    PeerId author = query.log().author();
+    if (log != null
+        && log.listings().stream()
+            .anyMatch(one -> one.table() == null && one.replica().peer().equals(author))) {
+      return node.pulls().isFetchingLate(log, author);
+    }
+    return !missingUploads(query).isEmpty();
+  }
+
   /** Whether each batch is stored, refused, or too old for this store. */
   private boolean isFinal(AckQuery query) {
     BatchStore disk = store.disk();
     LogIndex log = find(query);
-    PeerId author = query.log().author();
-    boolean isListed = log != null
-        && log.listings().stream()
-            .anyMatch(one -> one.table() == null && one.replica().peer().equals(author));
-    // Only the author's catalog shows whether it can still upload what is missing.
-    if (log != null && isListed
-        ? node.pulls().isFetchingLate(log, author)
-        : !missingUploads(query).isEmpty()) {
+    if (awaitsUpload(query, log)) {
       return false;
     }
     if (log == null) {
