@@ -3,6 +3,7 @@ package io.fencewire;
 import static io.fencewire.PrivateNetworkFixture.await;
 import static io.fencewire.PrivateNetworkFixture.peers;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.api.Codec;
 import io.fencewire.api.ConsumerOptions;
@@ -13,6 +14,8 @@ import io.fencewire.api.Presence;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.Topic;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.RoleAnswer.RoleStats;
+import io.fencewire.bus.message.ServerCommand.AskStats;
 import io.fencewire.monitor.DegradationProbe;
 import io.fencewire.peer.PathKind;
 import io.vertx.core.Future;
@@ -101,6 +104,34 @@ class QuietPresetsTest {
     exchange(first, second, table, "after");
 
     assertQuiet(List.of(second, first));
+  }
+
+  /** A new member that has no policy yet refuses its neighbours in the same way. */
+  @Test
+  void aDeviceThatOnlyItsNeighbourRefuses() {
+    String first = await(
+        NetworkOwner.createWithHubRole(vertx, ownerDirectory(), "signs", 2, "127.0.0.1:" + port));
+    Node hub = start(server(Preset.HUB, first));
+    Node player = online(invited(Preset.DEVICE, "player"));
+    Node neighbour = online(invited(Preset.DEVICE, "neighbour")
+        .set("peers.trusted", JsonArray.of(hub.identity() + "@" + hub.address()))
+        .set("peers.trustedOnly", true));
+
+    assertThatThrownBy(() -> await(player.network().connect(neighbour.address())))
+        .hasMessageContaining("admit");
+    NodeBus bus = new NodeBus(vertx, player.name());
+    until(
+        () -> await(bus.askHere(
+                    bus.addresses().policies(bus.jvm()),
+                    new AskStats(),
+                    TIMEOUT.toMillis(),
+                    RoleStats.class))
+                .gauges()
+                .getOrDefault("refusals_in_a_row", -1L)
+            == 0,
+        "the refusal does not count");
+
+    assertQuiet(List.of(player, neighbour, hub));
   }
 
   private Latest<String> serve(Node node, Node groupHub) {

@@ -23,6 +23,7 @@ import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerEvent;
+import io.fencewire.peer.PeerId;
 import io.fencewire.peer.WebSocketUrl;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.LetterClaim;
@@ -41,7 +42,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -65,6 +65,7 @@ public final class MembershipVerticle extends VerticleBase {
   private final String node;
   private final MembershipStore store;
   private final PolicyState state;
+  private final RefusalTracker refusals = new RefusalTracker();
   private Runnable stopWatching = () -> {};
   private Runnable stopWatchingHubs = () -> {};
   private Runnable removeHealthCheck = () -> {};
@@ -73,7 +74,6 @@ public final class MembershipVerticle extends VerticleBase {
   private PolicyVersion loggedFork = PolicyVersion.NONE;
   private long ticks;
   private long incompleteTicks;
-  private int refusals;
   private String saveFailure = "";
   private boolean hasWebSocketPort;
   private @Nullable WebSocketUrl ownUrl;
@@ -110,10 +110,9 @@ public final class MembershipVerticle extends VerticleBase {
   @Override
   public Future<?> start() {
     diskThreads = new DiskExecutor(vertx);
-    LongSupplier nanoTime = RuntimeEnvironment.of(vertx).nanoTime();
     bus = new NodeBus(vertx, node);
     client = new MemberClient(PeerNetwork.of(vertx, node));
-    manifests = new ManifestFetcher(vertx, state, client, () -> nanoTime.getAsLong() / 1_000_000);
+    manifests = new ManifestFetcher(vertx, state, client, this::nowMillis);
     PolicyRegistry.set(vertx, node, state);
     stopWatching = state.onChange(() -> bus.run(context, this::changed));
     hubs = new HubAnnouncer(vertx, client.network(), state, ownUrl);
@@ -131,6 +130,10 @@ public final class MembershipVerticle extends VerticleBase {
             bus.listen(bus.addresses().policies(bus.jvm()), this::heard).completion(),
             bus.isClustered() ? joinOtherJvms() : Future.succeededFuture())
         .onSuccess(listening -> changed());
+  }
+
+  private long nowMillis() {
+    return RuntimeEnvironment.of(vertx).nanoTime().getAsLong() / 1_000_000;
   }
 
   private Future<?> joinOtherJvms() {
@@ -193,6 +196,7 @@ public final class MembershipVerticle extends VerticleBase {
 
   private void tick() {
     hubs.tick();
+    checkRefusals();
     manifests.poll();
     incompleteTicks = state.current().missingManifests().isEmpty() ? 0 : incompleteTicks + 1;
     if (incompleteTicks > 0 && incompleteTicks % WARNING_TICKS == 0) {
@@ -249,21 +253,34 @@ public final class MembershipVerticle extends VerticleBase {
         });
   }
 
-  /** A node that was off when it was suspended or removed learns it only from refusals. */
   private void onEvent(PeerEvent event) {
     hubs.onEvent(event);
     if (event instanceof PeerEvent.Connected) {
-      refusals = 0;
+      refusals.admitted();
       manifests.poll();
     } else if (event instanceof PeerEvent.Abandoned end
         && end.reason() == CloseReason.NOT_ADMITTED
-        && end.origin() == CloseOrigin.PEER
-        && refusals++ % WARNING_TICKS == 0) {
-      LOG.warn(
-          "{}: peer {} does not admit this node. {}; retrying",
-          node,
-          end.peer().brief(),
-          likelyCause());
+        && end.origin() == CloseOrigin.PEER) {
+      refusals.refused(end.peer(), nowMillis());
+    }
+  }
+
+  /** Events don't show the connections that another JVM of this node had before this one started. */
+  private void checkRefusals() {
+    if (refusals.count() > 0) {
+      client.network().peers().onComplete(listed -> {
+        if (listed.succeeded() && !listed.result().isEmpty()) {
+          refusals.admitted();
+        }
+        PeerId peer = refusals.takeWarning(nowMillis());
+        if (peer != null) {
+          LOG.warn(
+              "{}: peer {} does not admit this node. {}; retrying",
+              node,
+              peer.brief(),
+              likelyCause());
+        }
+      });
     }
   }
 
@@ -301,7 +318,7 @@ public final class MembershipVerticle extends VerticleBase {
                   "missing_manifests",
                   (long) current.missingManifests().size(),
                   "refusals_in_a_row",
-                  (long) refusals,
+                  (long) refusals.count(),
                   "disk_failing",
                   saveFailure.isEmpty() ? 0L : 1L),
               Map.of()));

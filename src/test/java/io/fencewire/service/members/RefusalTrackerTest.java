@@ -1,0 +1,34 @@
+package io.fencewire.service.members;
+
+import static io.fencewire.service.members.RefusalTracker.WARNING_MILLIS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.peer.PeerId;
+import org.junit.jupiter.api.Test;
+
+class RefusalTrackerTest {
+  private static final PeerId NEIGHBOUR = PeerId.parse("11".repeat(32));
+  private static final PeerId HUB = PeerId.parse("22".repeat(32));
+
+  private final RefusalTracker refusals = new RefusalTracker();
+
+  @Test
+  void lastingRefusalsCauseOneWarningThatNamesTheLastPeer() {
+    refusals.refused(NEIGHBOUR, 0);
+    refusals.refused(HUB, WARNING_MILLIS - 1);
+
+    assertThat(refusals.takeWarning(WARNING_MILLIS - 1)).isNull();
+    assertThat(refusals.takeWarning(WARNING_MILLIS)).isEqualTo(HUB);
+    assertThat(refusals.takeWarning(2 * WARNING_MILLIS)).isNull();
+    assertThat(refusals.count()).isEqualTo(2);
+  }
+
+  @Test
+  void aRefusalJustBeforeAnAdmissionCausesNone() {
+    refusals.refused(NEIGHBOUR, 0);
+    refusals.admitted();
+
+    assertThat(refusals.takeWarning(WARNING_MILLIS)).isNull();
+    assertThat(refusals.count()).isZero();
+  }
+}
