@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Devices fill their outboxes while no hub runs. Then a hub comes whose group is stopped, and which has too little space for
- * all their messages. docs/internals/testing.md states the rules, OB1 to OB8.
+ * all their messages. docs/internals/testing.md states the rules, OB1 to OB9.
  */
 public final class OutboxSchedule implements Schedule {
   private static final long OUTBOX_BYTES = 48 << 10;
@@ -55,7 +55,8 @@ public final class OutboxSchedule implements Schedule {
             run::fillHub,
             run::addSecondHub,
             run::startGroup,
-            run::awaitCopies);
+            run::awaitCopies,
+            run::outgrowHubWithoutGroup);
     steps.stream().takeWhile(step -> world.violation() == null).forEach(Runnable::run);
     return world.violation();
   }
@@ -294,6 +295,27 @@ public final class OutboxSchedule implements Schedule {
       startRoomyHub(1, StorageRules.NONE.retainingAll(List.of()));
       net.run(60);
       expectCopies(namesRole ? 2 : 1);
+    }
+
+    /** The last hub lacks the group, so its copies empty no outbox. It has too little space for all of them. */
+    private void outgrowHubWithoutGroup() {
+      if (!namesRole) {
+        return;
+      }
+      ReplicaHost hub = net.hubs.get(net.hubs.size() - 1);
+      net.runningHubs().forEach(one -> one.crash(false));
+      hub.configure(hub.journal.keeping(OUTBOX_BYTES));
+      hub.start();
+      net.devices.forEach(this::fill);
+      net.run(240);
+      publishNews(hub, 1);
+      Set<MessageId> before = new HashSet<>(hub.storedIds(ORDERS));
+      net.run(120);
+      require(
+          "OB9",
+          !hub.storedIds(HubRoleNetwork.NEWS).isEmpty()
+              && before.containsAll(hub.storedIds(ORDERS)),
+          () -> "an idle hub evicts messages, to fetch those again that it has acknowledged");
     }
 
     /** A hub that is lost, and not removed, costs the first publish 3 s. */

@@ -467,7 +467,9 @@ public final class AckClient implements StoreWatcher {
         PeerCopy copy = log.copies.get(peer.id);
         RangeSet some = copy == null ? log.uncopied() : log.uncopied().minus(copy.declined);
         if (!some.isEmpty() && topology.receives(peer.id, log.topic)) {
-          wanted.put(log, some);
+          // A full hub evicts other messages for those that it is asked about, so what it has had
+          // is left out. Even an empty question shows whether its copies have begun to count.
+          wanted.put(log, copy == null || copy.isGateway ? some : some.minus(copy.fsynced));
         }
       }
       askToFetch(peer, wanted);
@@ -607,11 +609,6 @@ public final class AckClient implements StoreWatcher {
           log.isInOutbox && before != null && before.isRetained && policy.mayStayHub(peer.id);
       boolean isProvisional =
           log.isInOutbox && !ack.isRetained() && policy.roleHubs().contains(peer.id);
-      if (before != null
-          && !before.provisional
-              .isEmpty()) { // the background asks about those again, and they are no news
-        asked.removeAll(before.provisional.intersect(before.fsynced));
-      }
       PeerCopy copy = log.acknowledge(peer.id, reply.store(), ack, isProvisional);
       copy.isRetained = wasHub || policy.counts(peer.id, log, ack.isRetained());
       copy.isGateway = topology.isCache(peer.id);

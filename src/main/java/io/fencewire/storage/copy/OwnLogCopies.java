@@ -192,13 +192,17 @@ final class OwnLogCopies {
       copies.put(peer, copy);
     }
     copy.isRetained = ack.isRetained();
-    add(copy, copy.received, ack.received());
     if (isProvisional) { // what it has acknowledged earlier may have left the outbox
       copy.provisional.addAll(
           MessageRanges.toSet(ack.fsynced()).intersect(tracked).minus(copy.fsynced));
-    } else if (!copy.provisional.isEmpty()) { // it may have evicted the others by now
-      copy.provisional.removeAll(MessageRanges.toSet(ack.fsynced()));
+    } else if (!copy.provisional.isEmpty()) {
+      // The hub may have evicted those by now, so they count only if it lists them again.
+      RangeSet outdated = copy.provisional.copy();
+      copy.received.removeAll(outdated);
+      copy.fsynced.removeAll(outdated);
+      copy.provisional.removeAll(outdated);
     }
+    add(copy, copy.received, ack.received());
     add(copy, copy.fsynced, ack.fsynced());
     return copy;
   }
@@ -304,6 +308,10 @@ final class OwnLogCopies {
 
   /** A copy is no longer provisional once each of these hubs has stored or declined its message. */
   void settle(Set<PeerId> hubs) {
+    // A provisional copy means that there is a second hub, even if this node does not know it yet.
+    if (hubs.size() < 2) {
+      return;
+    }
     for (PeerCopy copy : copies.values()) {
       if (!copy.provisional.isEmpty()) {
         RangeSet open = new RangeSet();

@@ -17,6 +17,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -126,7 +127,24 @@ class CopyFileTest {
     OwnLogCopies log = decode(CopyFile.encode(List.of(before))).get(0);
     List<LogRange> rest = List.of(new LogRange(LOG, 11, 20));
     log.acknowledge(peer(2), 7, new LogAck(true, true, rest, rest), false);
+    log.settle(Set.of(peer(2)));
 
     assertThat(log.backlog().all()).isEqualTo(Map.of(1L, 10L));
+  }
+
+  @Test
+  void aProvisionalCopyWaitsForAHubThatIsNotKnownYet() {
+    OwnLogCopies log = new OwnLogCopies(LOG, "orders");
+    log.isInOutbox = true;
+    log.tracked.add(1, 20);
+    List<LogRange> all = List.of(new LogRange(LOG, 1, 20));
+    log.acknowledge(peer(2), 7, new LogAck(false, false, all, all), true).isRetained = true;
+
+    log.settle(Set.of(peer(2)));
+    assertThat(log.backlog().all()).isEqualTo(Map.of(1L, 20L));
+
+    log.acknowledge(peer(3), 8, new LogAck(false, false, all, all), true).isRetained = true;
+    log.settle(Set.of(peer(2), peer(3)));
+    assertThat(log.backlog().isEmpty()).isTrue();
   }
 }
