@@ -42,6 +42,8 @@ public enum FindingKind {
   NO_PEERS(Severity.ERROR),
   /** At least 90 % of the inbound slots are taken. */
   SLOTS_FULL(Severity.WARNING),
+  /** The node is suspended or removed, or has started and was never admitted. */
+  NOT_ADMITTED(Severity.ERROR),
   /** The policy has format 1, which has no read rights. */
   POLICY_FORMAT(Severity.WARNING),
   /** An invitation still admits new nodes. */

@@ -45,9 +45,10 @@ public final class NodeInspector {
           isMember && owner != null && policyOf(state) == null
               ? ofOwnersPolicy(owner, node.hubRole())
               : ofPolicy(node, isMember, state, null));
+      outcomes.add(membership(isMember, state));
     } catch (IOException problem) {
-      outcomes.addAll(
-          List.of(CheckOutcome.unknown("policy", problem), CheckOutcome.unknown("hubs", problem)));
+      Stream.of("membership", "policy", "hubs")
+          .forEach(name -> outcomes.add(CheckOutcome.unknown(name, problem)));
     }
     Stream.of("connections", "heap", "health", "peer-clocks", "clock")
         .forEach(name -> outcomes.add(CheckOutcome.skipped(name, "it needs a running node")));
@@ -58,6 +59,7 @@ public final class NodeInspector {
   public static List<CheckOutcome> ofRunningNode(
       ConfigurationFacts node, @Nullable PolicyState state) {
     List<CheckOutcome> outcomes = withoutPolicy(node, state != null);
+    outcomes.add(membership(state != null, state));
     outcomes.addAll(ofPolicy(
         node, state != null, state, state == null ? null : metHubs(state, node.hubRole())));
     return outcomes;
@@ -99,6 +101,14 @@ public final class NodeInspector {
         ConfigurationChecks.addresses(node, isMember),
         ConfigurationChecks.groups(node, isMember),
         disk(node.options().journal())));
+  }
+
+  private static CheckOutcome membership(boolean isMember, @Nullable PolicyState state) {
+    return state != null
+        ? PolicyChecks.membership(state.status())
+        : CheckOutcome.skipped(
+            "membership",
+            isMember ? "the node has not started yet" : "an open network has no members");
   }
 
   private static List<CheckOutcome> ofPolicy(

@@ -1,6 +1,7 @@
 package io.fencewire.app.doctor;
 
 import static io.fencewire.app.doctor.FindingKind.HUB_NEVER_SEEN;
+import static io.fencewire.app.doctor.FindingKind.NOT_ADMITTED;
 import static io.fencewire.app.doctor.FindingKind.NO_HUB_ROLE;
 import static io.fencewire.app.doctor.FindingKind.ONE_HUB;
 import static io.fencewire.app.doctor.FindingKind.ONE_HUB_ADDRESS;
@@ -10,6 +11,7 @@ import static io.fencewire.app.doctor.FindingKind.ROLE_ALL_RIGHTS;
 import static io.fencewire.app.doctor.FindingKind.ROLE_READS_ALL;
 import static io.fencewire.app.doctor.FindingKind.ROLE_READS_TOO_LITTLE;
 
+import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.RoleRights;
 import io.fencewire.policy.Policy;
@@ -31,6 +33,24 @@ final class PolicyChecks {
       " --handle fencewire.presence --request fencewire.presence";
 
   private PolicyChecks() {}
+
+  /** Checks that the node's own policy admits it. */
+  static CheckOutcome membership(MemberStatus self) {
+    return new CheckOutcome("membership")
+        .addIf(
+            self.state() == MemberState.UNKNOWN,
+            NOT_ADMITTED,
+            "This node has started, but no member has admitted it, so it can't exchange messages.",
+            "Check that it reaches a hub or a peer; its log names the cause. If its member is pinned, the owner must add the node by its identity.",
+            "fencewire member add IDENTITY MEMBER --role ROLE")
+        .addIf(
+            self.state() != MemberState.UNKNOWN && !self.isActive(),
+            NOT_ADMITTED,
+            "The owner has suspended or removed this node of member '" + self.name()
+                + "', so it can't exchange messages.",
+            "As the owner, look up its state. Resume a suspended node. A removed one needs a new data directory and a new invitation.",
+            "fencewire member list");
+  }
 
   /** Peers without a hub store and forward for each other, so they must read everything. */
   static CheckOutcome rights(Policy policy, String hubRole, boolean isOfPeers) {

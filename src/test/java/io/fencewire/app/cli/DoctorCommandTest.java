@@ -195,6 +195,39 @@ class DoctorCommandTest {
     }
   }
 
+  @Test
+  @Tag("slow")
+  void aDeviceThatIsSuspendedOrWasNeverAdmittedIsNotReady() {
+    Vertx vertx = Vertx.vertx();
+    try {
+      start(
+          vertx,
+          "hub1",
+          "hub",
+          succeed("network create shops --format 2 --hub-role --bootstrap 127.0.0.1:" + hubPort));
+      start(vertx, "anna", "device", succeed("member invite anna"));
+      String otherKey = succeed("keygen --out " + path("other.key"));
+      start(vertx, "ben", "device", succeed("member add " + otherKey + " ben"));
+      Patience.until(
+          () -> !await(PeerNetwork.of(vertx, "anna").peers()).isEmpty()
+              && !ids(ofDevice("anna")).contains("not-admitted"),
+          () -> ofDevice("anna").encode());
+
+      succeed("member suspend anna");
+
+      assertThat(ofDevice("ben").encode()).contains("no member has admitted it");
+      Patience.until(
+          () -> ofDevice("anna").encode().contains("suspended or removed this node"),
+          () -> ofDevice("anna").encode());
+    } finally {
+      await(vertx.close());
+    }
+  }
+
+  private JsonObject ofDevice(String name) {
+    return doctor("--preset", "device", "--data", path(name));
+  }
+
   private MainVerticle start(Vertx vertx, String name, String preset, String invitation) {
     NodeSettings settings = NodeSettings.read(JsonObject.of(
         "node",
