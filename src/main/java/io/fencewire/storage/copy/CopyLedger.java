@@ -422,8 +422,10 @@ final class CopyLedger {
     }
   }
 
-  /** Logs the losses since the last line. */
+  /** Logs the losses since the last line. Revoked messages have their own warning, and may become valid again. */
   void logLosses() {
+    unlogged.forEach((log, lost) -> lost.removeAll(store.revocations().numbers(log.topic, log.id)));
+    unlogged.values().removeIf(RangeSet::isEmpty);
     if (!unlogged.isEmpty()) {
       int more = unlogged.size() - LOGS_PER_LINE;
       port.reportLoss(unlogged.entrySet().stream()

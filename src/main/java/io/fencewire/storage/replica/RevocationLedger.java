@@ -128,6 +128,11 @@ public final class RevocationLedger {
     return taken;
   }
 
+  /** The numbers of the revoked messages of one log. */
+  public RangeSet numbers(String topic, LogId log) {
+    return revoked.get(new TopicLog(topic, log));
+  }
+
   /** The numbers of the revoked messages in some topics. */
   public List<LogRange> list(TopicSelector topics) {
     return revoked.list(

@@ -22,6 +22,7 @@ import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.engine.ReplicationEngine;
+import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.replica.Fakes;
 import java.lang.management.ManagementFactory;
@@ -420,6 +421,17 @@ class CopyTrackerTest {
     pass(1);
     assertThat(losses).singleElement().asString().startsWith("3 to 5 of 'orders'");
     assertThat(engine.copies().lostCount()).isEqualTo(3);
+  }
+
+  @Test
+  void revokedMessagesAreNotLoggedAsEvicted() {
+    OwnLogCopies log = new OwnLogCopies(new LogId(SELF, 1), "orders");
+    log.tracked.add(1, 5);
+    LogRange revoked = new LogRange(log.id, 3, 5);
+    engine.store().revocations().add(List.of(new VoidRange("orders", revoked, revoked)));
+    engine.copies().open(CopyFile.encode(List.of(log)));
+    pass(1);
+    assertThat(losses).singleElement().asString().startsWith("1 to 2 of 'orders'");
   }
 
   @Test
