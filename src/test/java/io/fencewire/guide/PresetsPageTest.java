@@ -307,6 +307,8 @@ class PresetsPageTest {
         })
         .isInstanceOf(RetentionFullException.class)
         .hasMessageContaining("has all its consumer groups");
+    assertThatThrownBy(() -> await(anna.flush(briefly())))
+        .hasMessageContaining("it lacks another hub's group");
 
     hub = start(hubOptions);
     awaitSpace(anna, ORDERS);
@@ -368,6 +370,20 @@ class PresetsPageTest {
 
     assertThatThrownBy(() -> device.network().flush().await())
         .hasMessageContaining("has no role 'hubs'");
+  }
+
+  @Test
+  void aSoleHubThatDoesNotRetainATopicEmptiesTheOutbox() {
+    startNetwork(true);
+    Node device = start(member(Preset.DEVICE, "anna"));
+    await(device.network().publish("hello", LARGE, new PublishOptions()));
+    await(hub.close());
+    fill(device, "news");
+
+    hub = start(hubOptions.set("storage.retainAll", false).set("storage.maxBytes", "64MiB"));
+
+    awaitSpace(device.network(), "news");
+    await(device.network().flush());
   }
 
   @Test

@@ -26,11 +26,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Devices fill their outboxes while no hub runs. Then a hub comes whose group is stopped, and which has too little space for
- * all their messages. docs/internals/testing.md states the rules, OB1 to OB9.
+ * all their messages. docs/internals/testing.md states the rules, OB1 to OB11.
  */
 public final class OutboxSchedule implements Schedule {
   private static final long OUTBOX_BYTES = 48 << 10;
@@ -56,7 +58,8 @@ public final class OutboxSchedule implements Schedule {
             run::addSecondHub,
             run::startGroup,
             run::awaitCopies,
-            run::outgrowHubWithoutGroup);
+            run::outgrowHubWithoutGroup,
+            run::moveGroup);
     steps.stream().takeWhile(step -> world.violation() == null).forEach(Runnable::run);
     return world.violation();
   }
@@ -306,6 +309,7 @@ public final class OutboxSchedule implements Schedule {
       net.runningHubs().forEach(one -> one.crash(false));
       hub.configure(hub.journal.keeping(OUTBOX_BYTES));
       hub.start();
+      accepted.clear();
       net.devices.forEach(this::fill);
       net.run(240);
       publishNews(hub, 1);
@@ -316,6 +320,34 @@ public final class OutboxSchedule implements Schedule {
           !hub.storedIds(HubRoleNetwork.NEWS).isEmpty()
               && before.containsAll(hub.storedIds(ORDERS)),
           () -> "an idle hub evicts messages, to fetch those again that it has acknowledged");
+      for (ReplicaHost device : net.devices) {
+        Future<?> flush = net.call(device, peers -> peers.flush(new PublishOptions()));
+        require("OB10", flush.failed(), () -> device + " flushes without the hub of the group");
+      }
+    }
+
+    /** The hubs of the group are lost for good. The last hub gets the group, but has evicted some of its messages. */
+    private void moveGroup() {
+      if (!namesRole) {
+        return;
+      }
+      ReplicaHost hub = net.runningHubs().get(0);
+      hub.crash(false);
+      hub.configure(hub.journal.with(withGroup("billing", GROUP_BYTES)).keeping(2 * GROUP_BYTES));
+      hub.start();
+      net.run(5);
+      net.hubs.stream().filter(one -> one.app() == null).forEach(net::remove);
+      net.run(120);
+      net.devices.forEach(this::fill);
+      net.run(30);
+      accepted.forEach((device, ids) -> require(
+          "OB11",
+          Stream.of(device, hub)
+              .flatMap(host -> host.storedIds(ORDERS).stream())
+              .collect(Collectors.toSet())
+              .containsAll(ids),
+          () -> device + " has freed messages that the group has not handled"));
+      startGroup();
     }
 
     /** A hub that is lost, and not removed, costs the first publish 3 s. */

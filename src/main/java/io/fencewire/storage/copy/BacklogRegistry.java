@@ -19,6 +19,7 @@ import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.journal.Backpressure;
+import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.LogBacklog;
 import io.fencewire.storage.journal.RetentionClass;
@@ -221,9 +222,25 @@ public final class BacklogRegistry implements BatchAdmission {
     }
     return new LogAck(
         ack.isRetained(),
-        ack.isFinal(),
+        ack.isFinal() && !isNeededByGroup(query, handled),
         union(query, ack.received(), handled),
         union(query, ack.fsynced(), handled));
+  }
+
+  /** A hub may have evicted messages before it got their group. The author must keep those until the group has read them. */
+  private boolean isNeededByGroup(AckQuery query, RangeSet handled) {
+    BatchStore disk = Objects.requireNonNull(store.get().disk());
+    return isOfGroups(query.topic())
+        && MessageRanges.toSet(query.messages())
+                .minus(handled)
+                .minus(disk.storedMessages(query.log()))
+                .next(0)
+            <= disk.floorOf(query.log()).message();
+  }
+
+  private boolean isOfGroups(String topic) {
+    RetentionClass rule = rules.retentionClass(topic);
+    return rule != null && rule.origin() == RetentionClass.Origin.GROUPS;
   }
 
   private static List<LogRange> union(AckQuery query, List<LogRange> ranges, RangeSet more) {
@@ -289,11 +306,8 @@ public final class BacklogRegistry implements BatchAdmission {
 
   @Override
   public boolean isExpected(LogIndex log, long batch) {
-    RetentionClass rule = rules.retentionClass(log.topic().name);
     return server.isExpected(log, batch)
-        || (rule != null
-            && rule.origin() == RetentionClass.Origin.GROUPS
-            && !server.isGone(log, batch))
+        || (isOfGroups(log.topic().name) && !server.isGone(log, batch))
         || awaitedHubs.values().stream().anyMatch(group -> group.matches(log.topic().name));
   }
 

@@ -48,6 +48,10 @@ final class CopyFailureExplainer {
             : "it neither uses '" + log.topic
                 + "' nor has retention for it (name it as a replica, or give it a rule in gossip.retention), or it lacks another hub's group for that topic";
       }
+      if (!copy.provisional.intersect(log.uncopied()).isEmpty()) {
+        return "it lacks another hub's group for '" + log.topic
+            + "', or does not retain that topic";
+      }
       RangeSet rest = log.tracked.minus(copy.fsynced);
       if (!rest.isEmpty()) {
         return copy.declined.has(rest.last())

@@ -154,7 +154,7 @@ final class OwnLogCopies {
    * How many copies a caller wants.
    *
    * @param minimum how many it accepts while a replica is down
-   * @param needsConfirmation whether the last answers of an unreachable node are not enough
+   * @param needsConfirmation whether the last answers of an unreachable node are not enough, nor provisional copies alone
    */
   record Quorum(int copies, int minimum, NamedReplicas replicas, boolean needsConfirmation) {
     boolean awaitsConfirmation(PeerCopy copy) {
@@ -260,8 +260,17 @@ final class OwnLogCopies {
     return copies.entrySet().stream()
         .filter(one -> withSuspended || !quorum.awaitsConfirmation(one.getValue()))
         .filter(one -> quorum.counts(one.getKey(), one.getValue()))
-        .map(one -> one.getValue().fsynced)
+        .map(one -> quorum.needsConfirmation() && !quorum.replicas().lists(one.getKey())
+            ? dependable(one.getValue())
+            : one.getValue().fsynced)
         .toList();
+  }
+
+  /** After a flush, the user may wipe this node. So a provisional copy counts only beside one that empties the outbox. */
+  private RangeSet dependable(PeerCopy copy) {
+    return copy.provisional.isEmpty()
+        ? copy.fsynced
+        : copy.fsynced.minus(copy.provisional.intersect(uncopied()));
   }
 
   /** The messages that have enough copies. */
@@ -308,10 +317,6 @@ final class OwnLogCopies {
 
   /** A copy is no longer provisional once each of these hubs has stored or declined its message. */
   void settle(Set<PeerId> hubs) {
-    // A provisional copy means that there is a second hub, even if this node does not know it yet.
-    if (hubs.size() < 2) {
-      return;
-    }
     for (PeerCopy copy : copies.values()) {
       if (!copy.provisional.isEmpty()) {
         RangeSet open = new RangeSet();

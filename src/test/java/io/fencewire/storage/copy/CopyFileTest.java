@@ -133,18 +133,17 @@ class CopyFileTest {
   }
 
   @Test
-  void aProvisionalCopyWaitsForAHubThatIsNotKnownYet() {
+  void hubsThatDontRetainATopicEmptyAnOutboxOnceAllHaveIt() {
     OwnLogCopies log = new OwnLogCopies(LOG, "orders");
     log.isInOutbox = true;
     log.tracked.add(1, 20);
     List<LogRange> all = List.of(new LogRange(LOG, 1, 20));
     log.acknowledge(peer(2), 7, new LogAck(false, false, all, all), true).isRetained = true;
 
-    log.settle(Set.of(peer(2)));
+    log.settle(Set.of(peer(2), peer(3)));
     assertThat(log.backlog().all()).isEqualTo(Map.of(1L, 20L));
 
-    log.acknowledge(peer(3), 8, new LogAck(false, false, all, all), true).isRetained = true;
-    log.settle(Set.of(peer(2), peer(3)));
+    log.settle(Set.of(peer(2)));
     assertThat(log.backlog().isEmpty()).isTrue();
   }
 }
