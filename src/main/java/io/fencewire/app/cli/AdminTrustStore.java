@@ -1,7 +1,9 @@
 package io.fencewire.app.cli;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
@@ -32,7 +34,7 @@ final class AdminTrustStore {
 
   /** Trusts only the certificates in this file. */
   static TrustManagerFactory trust(Path file) {
-    try (InputStream in = Files.newInputStream(file)) {
+    try (InputStream in = withoutKey(file)) {
       KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
       store.load(null, null);
       for (Certificate one : CertificateFactory.getInstance("X.509").generateCertificates(in)) {
@@ -49,5 +51,14 @@ final class AdminTrustStore {
       throw new IllegalArgumentException(
           OPTION + " = " + file + " is wrong: expected PEM certificates: " + problem, problem);
     }
+  }
+
+  /** The node's own PEM file may have its private key too, which the certificate parser would refuse. */
+  private static InputStream withoutKey(Path file) throws IOException {
+    String content = Files.readString(file, StandardCharsets.ISO_8859_1);
+    return new ByteArrayInputStream(content
+        .replaceAll(
+            "-----BEGIN [A-Z ]*PRIVATE KEY-----[^-]*-----END [A-Z ]*PRIVATE KEY-----\\s*", "")
+        .getBytes(StandardCharsets.ISO_8859_1));
   }
 }

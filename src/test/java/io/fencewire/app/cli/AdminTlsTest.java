@@ -132,6 +132,18 @@ class AdminTlsTest {
   }
 
   @Test
+  void aCommandTrustsAFileThatAlsoHasTheKey() throws IOException {
+    String admin = "--admin=https://127.0.0.1:" + open("certificate", "key");
+    Files.writeString(
+        Path.of(path("both")),
+        Files.readString(Path.of(path("key"))) + Files.readString(Path.of(path("certificate"))));
+
+    CommandRun run = CommandRun.of(Map.of(), "log", admin, "--ca-file=" + path("both"));
+
+    assertThat(run.code()).as(run.err()).isZero();
+  }
+
+  @Test
   void aCommandVerifiesTheIssuerAndTheHost() {
     int port = open("certificate", "key");
     String ca = "--ca-file=" + path("certificate");
