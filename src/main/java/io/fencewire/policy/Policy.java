@@ -1,5 +1,6 @@
 package io.fencewire.policy;
 
+import io.fencewire.common.EnumNames;
 import io.fencewire.common.Sha256;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.MemberState;
@@ -14,6 +15,7 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.PolicyMessage;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -256,6 +258,28 @@ public final class Policy {
         pattern -> content.extension == null
             ? RightPattern.matches(pattern, topic)
             : RightPattern.matches(pattern, topic, node, member.name()));
+  }
+
+  /** The rights of a role that a later policy no longer grants it, such as {@code publish 'orders/*'}. */
+  public List<String> droppedRights(String role, Policy later) {
+    List<String> dropped = new ArrayList<>();
+    for (Right right : Right.values()) {
+      dropped.addAll(uncovered(
+          EnumNames.of(right),
+          right.patterns(roles.getOrDefault(role, NO_RIGHTS)),
+          right.patterns(later.roles.getOrDefault(role, NO_RIGHTS))));
+    }
+    dropped.addAll(uncovered("read", reads(role), later.reads(role)));
+    return dropped;
+  }
+
+  private static List<String> uncovered(String right, List<String> before, List<String> after) {
+    return before.stream()
+        .filter(old -> after.stream()
+            .noneMatch(now -> now.equals(old)
+                || (now.endsWith("*") && old.startsWith(now.substring(0, now.length() - 1)))))
+        .map(old -> right + " '" + old + "'")
+        .toList();
   }
 
   private RoleRights role(MemberStatus member) {

@@ -187,8 +187,20 @@ public final class OwnerSession {
             warn(
                 "a new right to publish also covers earlier messages: revoked ones on its topics are valid again");
           }
+          if (member == null) {
+            warnOfDroppedRights(role, before, after);
+          }
           return finishChange("the change is in force");
         });
+  }
+
+  /** A user who wants to add one right easily forgets to repeat the others. */
+  private void warnOfDroppedRights(String role, Policy before, Policy after) {
+    List<String> dropped = before.droppedRights(role, after);
+    if (!dropped.isEmpty()) {
+      warn("the new rights of role '" + role + "' replace the old ones, and no longer include: "
+          + String.join(", ", dropped) + ". To undo that, set the role again with them");
+    }
   }
 
   /** Shuts a member out. Its messages stay valid. */

@@ -98,6 +98,18 @@ class MemberCommandsTest {
 
   @Test
   @Tag("slow")
+  void aChangedRoleNamesTheRightsThatItLoses() {
+    succeed("role set till --publish orders --publish receipts/anna --request stock");
+    succeed("member invite anna --role till");
+
+    CommandRun changed = run("role set till --publish receipts/* --request stock");
+
+    assertThat(changed.code()).as(changed.err()).isZero();
+    assertThat(changed.err()).contains("no longer include: publish 'orders'. ");
+  }
+
+  @Test
+  @Tag("slow")
   void aRequestJoinsByInvitationOrByAStoredMembership() {
     Path key = folder.resolve("till.key");
     String identity = succeed("keygen --out " + key);
