@@ -23,6 +23,7 @@ import io.vertx.core.net.NetServer;
 import io.vertx.core.net.NetSocket;
 import io.vertx.core.net.SocketAddress;
 import io.vertx.core.net.TcpClientConfig;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -123,8 +124,8 @@ class PunchTest {
     int local = PortAllocator.reserve();
     NetClient client =
         vertx.createNetClient(new TcpClientConfig(new NetClientOptions().setReuseAddress(true))
-            .setLocalAddress(
-                SocketAddress.inetSocketAddress(new InetSocketAddress("127.0.0.1", local))));
+            .setLocalAddress(SocketAddress.inetSocketAddress(
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), local))));
     clients.add(client); // Vert.x closes a client that is unreachable
     await(client.connect(relay.actualPort(), "127.0.0.1"));
     return new ListenAddress("127.0.0.1", local);
