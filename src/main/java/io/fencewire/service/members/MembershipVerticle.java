@@ -261,7 +261,7 @@ public final class MembershipVerticle extends VerticleBase {
     } else if (event instanceof PeerEvent.Abandoned end
         && end.reason() == CloseReason.NOT_ADMITTED
         && end.origin() == CloseOrigin.PEER) {
-      refusals.refused(end.peer(), nowMillis());
+      refusals.refused(end.peer(), state.hubs().find(end.peer()) != null, nowMillis());
     }
   }
 
@@ -270,7 +270,7 @@ public final class MembershipVerticle extends VerticleBase {
     if (refusals.count() > 0) {
       client.network().peers().onComplete(listed -> {
         if (listed.succeeded() && !listed.result().isEmpty()) {
-          refusals.admitted();
+          refusals.stillConnected();
         }
         PeerId peer = refusals.takeWarning(nowMillis());
         if (peer != null) {

@@ -14,8 +14,8 @@ class RefusalTrackerTest {
 
   @Test
   void lastingRefusalsCauseOneWarningThatNamesTheLastPeer() {
-    refusals.refused(NEIGHBOUR, 0);
-    refusals.refused(HUB, WARNING_MILLIS - 1);
+    refusals.refused(NEIGHBOUR, false, 0);
+    refusals.refused(HUB, true, WARNING_MILLIS - 1);
 
     assertThat(refusals.takeWarning(WARNING_MILLIS - 1)).isNull();
     assertThat(refusals.takeWarning(WARNING_MILLIS)).isEqualTo(HUB);
@@ -25,10 +25,21 @@ class RefusalTrackerTest {
 
   @Test
   void aRefusalJustBeforeAnAdmissionCausesNone() {
-    refusals.refused(NEIGHBOUR, 0);
+    refusals.refused(NEIGHBOUR, false, 0);
     refusals.admitted();
 
     assertThat(refusals.takeWarning(WARNING_MILLIS)).isNull();
     assertThat(refusals.count()).isZero();
+  }
+
+  @Test
+  void anOlderConnectionExcusesANeighboursRefusalButNotAHubs() {
+    refusals.refused(NEIGHBOUR, false, 0);
+    refusals.stillConnected();
+    assertThat(refusals.count()).isZero();
+
+    refusals.refused(HUB, true, 0);
+    refusals.stillConnected();
+    assertThat(refusals.takeWarning(WARNING_MILLIS)).isEqualTo(HUB);
   }
 }
