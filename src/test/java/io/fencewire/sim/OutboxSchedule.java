@@ -197,11 +197,15 @@ public final class OutboxSchedule implements Schedule {
       net.run(5);
     }
 
+    private void wipeGateway() {
+      net.gateway.crash(true);
+      net.gateway.loseFolder();
+      net.gateway.start();
+    }
+
     private void fillHub() {
       if (choices.oneIn(3)) {
-        net.gateway.crash(true);
-        net.gateway.loseFolder();
-        net.gateway.start();
+        wipeGateway();
       }
       if (net.hubs.isEmpty() || choices.oneIn(2)) {
         net.startHub(0);
@@ -320,8 +324,9 @@ public final class OutboxSchedule implements Schedule {
           !hub.storedIds(HubRoleNetwork.NEWS).isEmpty()
               && before.containsAll(hub.storedIds(ORDERS)),
           () -> "an idle hub evicts messages, to fetch those again that it has acknowledged");
+      PublishOptions options = new PublishOptions().setAcceptLoss(choices.oneIn(2));
       for (ReplicaHost device : net.devices) {
-        Future<?> flush = net.call(device, peers -> peers.flush(new PublishOptions()));
+        Future<?> flush = net.call(device, peers -> peers.flush(options));
         require("OB10", flush.failed(), () -> device + " flushes without the hub of the group");
       }
     }
@@ -332,11 +337,23 @@ public final class OutboxSchedule implements Schedule {
         return;
       }
       ReplicaHost hub = net.runningHubs().get(0);
+      List<ReplicaHost> absent = choices.oneIn(2) ? net.devices : List.of();
+      absent.forEach(device -> device.stop(() -> {}));
+      publishNews(hub, 2 * OUTBOX_BYTES);
+      net.run(30);
+      wipeGateway();
       hub.crash(false);
       hub.configure(hub.journal.with(withGroup("billing", GROUP_BYTES)).keeping(2 * GROUP_BYTES));
       hub.start();
       net.run(5);
       net.hubs.stream().filter(one -> one.app() == null).forEach(net::remove);
+      if (!absent.isEmpty()) { // the gateway brings the new policy, and is the first to answer
+        net.run(60);
+        hub.crash(false);
+        absent.forEach(ReplicaHost::start);
+        net.run(60);
+        hub.start();
+      }
       net.run(120);
       net.devices.forEach(this::fill);
       net.run(30);

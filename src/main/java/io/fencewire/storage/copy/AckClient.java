@@ -467,9 +467,8 @@ public final class AckClient implements StoreWatcher {
         PeerCopy copy = log.copies.get(peer.id);
         RangeSet some = copy == null ? log.uncopied() : log.uncopied().minus(copy.declined);
         if (!some.isEmpty() && topology.receives(peer.id, log.topic)) {
-          // A full hub evicts other messages for those that it is asked about, so what it has had
-          // is left out. Even an empty question shows whether its copies have begun to count.
-          wanted.put(log, copy == null || copy.isGateway ? some : some.minus(copy.fsynced));
+          // Even an empty question shows whether the peer's copies have begun to count.
+          wanted.put(log, copy == null ? some : copy.withoutAcknowledged(some));
         }
       }
       askToFetch(peer, wanted);
@@ -669,7 +668,8 @@ public final class AckClient implements StoreWatcher {
           sweep(peer); // a pushed batch causes no notice
         }
       }
-      if (log.isInOutbox) {
+      if (log.isInOutbox && policy.roleHubs().contains(peer.id)) {
+        // Only a hub's own answer shows whether it still has its provisional copies.
         log.settle(policy.roleHubs());
       }
       ledger.changed(log);

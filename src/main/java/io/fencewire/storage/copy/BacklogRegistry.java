@@ -141,6 +141,7 @@ public final class BacklogRegistry implements BatchAdmission {
 
   // Publishes.
 
+  @Override
   public boolean hasOutbox() {
     return rules.hasOutbox();
   }
@@ -222,19 +223,20 @@ public final class BacklogRegistry implements BatchAdmission {
     }
     return new LogAck(
         ack.isRetained(),
-        ack.isFinal() && !isNeededByGroup(query, handled),
+        ack.isFinal() && !isNeededByGroup(query, backlog),
         union(query, ack.received(), handled),
         union(query, ack.fsynced(), handled));
   }
 
-  /** A hub may have evicted messages before it got their group. The author must keep those until the group has read them. */
-  private boolean isNeededByGroup(AckQuery query, RangeSet handled) {
+  /**
+   * A hub may have evicted messages before it got their group. The author must keep those until the group has passed them.
+   * A gap counts as passed, because the group's report does not show which of its messages have come late.
+   */
+  private boolean isNeededByGroup(AckQuery query, RuleBacklog backlog) {
     BatchStore disk = Objects.requireNonNull(store.get().disk());
+    RangeSet absent = MessageRanges.toSet(query.messages()).minus(disk.storedMessages(query.log()));
     return isOfGroups(query.topic())
-        && MessageRanges.toSet(query.messages())
-                .minus(handled)
-                .minus(disk.storedMessages(query.log()))
-                .next(0)
+        && absent.next(backlog.firstUnread(query.topic(), query.log()))
             <= disk.floorOf(query.log()).message();
   }
 

@@ -48,7 +48,7 @@ final class CopyFailureExplainer {
             : "it neither uses '" + log.topic
                 + "' nor has retention for it (name it as a replica, or give it a rule in gossip.retention), or it lacks another hub's group for that topic";
       }
-      if (!copy.provisional.intersect(log.uncopied()).isEmpty()) {
+      if (!log.uncounted(quorum, peer.id, copy).isEmpty()) {
         return "it lacks another hub's group for '" + log.topic
             + "', or does not retain that topic";
       }

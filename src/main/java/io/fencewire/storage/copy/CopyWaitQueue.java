@@ -101,7 +101,8 @@ final class CopyWaitQueue {
           command.copies(),
           command.minimum(),
           named,
-          isFlush() && !command.acceptsLoss() && !named.isNone());
+          isFlush() && !command.acceptsLoss() && !named.isNone(),
+          isFlush() && store.backlogs().hasOutbox());
       this.result = result;
     }
 
@@ -355,7 +356,9 @@ final class CopyWaitQueue {
           0);
     } else {
       abandon(
-          hopeless, "were evicted here, or declined by the replicas", waiter.command.acceptsLoss());
+          hopeless,
+          "were evicted here, revoked, or declined by the replicas",
+          waiter.command.acceptsLoss());
     }
   }
 

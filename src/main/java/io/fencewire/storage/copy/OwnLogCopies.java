@@ -142,6 +142,14 @@ final class OwnLogCopies {
       return held.isEmpty() ? 1 : held.get(0).from();
     }
 
+    /**
+     * Those to name in a background question. A full hub would evict other messages to fetch again what it has acknowledged
+     * and evicted. A gateway does not, and its answers about such messages replace a read of its catalog.
+     */
+    RangeSet withoutAcknowledged(RangeSet messages) {
+      return messages.minus(isGateway ? provisional : fsynced);
+    }
+
     /** Those that it lacks. A request has few ranges, so declined ones wait for all others. */
     RangeSet toAskFor(RangeSet wanted) {
       RangeSet lacking = wanted.minus(fsynced);
@@ -154,9 +162,15 @@ final class OwnLogCopies {
    * How many copies a caller wants.
    *
    * @param minimum how many it accepts while a replica is down
-   * @param needsConfirmation whether the last answers of an unreachable node are not enough, nor provisional copies alone
+   * @param needsConfirmation whether the last answers of an unreachable node are not enough
+   * @param emptiesOutbox whether provisional copies alone are not enough. After a flush, the user may wipe this node
    */
-  record Quorum(int copies, int minimum, NamedReplicas replicas, boolean needsConfirmation) {
+  record Quorum(
+      int copies,
+      int minimum,
+      NamedReplicas replicas,
+      boolean needsConfirmation,
+      boolean emptiesOutbox) {
     boolean awaitsConfirmation(PeerCopy copy) {
       return copy.isSuspended() || (needsConfirmation && copy.isAssumed);
     }
@@ -260,17 +274,19 @@ final class OwnLogCopies {
     return copies.entrySet().stream()
         .filter(one -> withSuspended || !quorum.awaitsConfirmation(one.getValue()))
         .filter(one -> quorum.counts(one.getKey(), one.getValue()))
-        .map(one -> quorum.needsConfirmation() && !quorum.replicas().lists(one.getKey())
-            ? dependable(one.getValue())
+        .map(one -> quorum.emptiesOutbox()
+            ? one.getValue().fsynced.minus(uncounted(quorum, one.getKey(), one.getValue()))
             : one.getValue().fsynced)
         .toList();
   }
 
-  /** After a flush, the user may wipe this node. So a provisional copy counts only beside one that empties the outbox. */
-  private RangeSet dependable(PeerCopy copy) {
-    return copy.provisional.isEmpty()
-        ? copy.fsynced
-        : copy.fsynced.minus(copy.provisional.intersect(uncopied()));
+  /** The provisional copies of a hub that a caller can't rely on, unless it has named that very hub. */
+  RangeSet uncounted(Quorum quorum, PeerId peer, PeerCopy copy) {
+    return !quorum.emptiesOutbox()
+            || copy.provisional.isEmpty()
+            || quorum.replicas().lists(peer)
+        ? new RangeSet()
+        : copy.provisional.intersect(uncopied());
   }
 
   /** The messages that have enough copies. */

@@ -405,6 +405,14 @@ final class RuleBacklog {
     return handled;
   }
 
+  /** The lowest offset of its readers in a log, as a message number. */
+  long firstUnread(String topic, LogId log) {
+    return waits.readersOf(topic).stream()
+        .mapToLong(reader -> reader.report(log).offset().message())
+        .min()
+        .orElse(RangeSet.NONE);
+  }
+
   /** What it must keep of a log. */
   LogBacklog backlog(LogIndex log) {
     return waits.backlog(log);

@@ -15,6 +15,8 @@ public interface BatchAdmission {
   /** Whether a refusing rule keeps the messages of all authors of a topic. */
   boolean refuses(String topic);
 
+  boolean hasOutbox();
+
   /** The outbox, if it keeps this node's own messages of a topic; else null. */
   @Nullable
   RetentionClass outboxOf(String topic);
