@@ -199,6 +199,7 @@ public final class ReplicationEngine {
       if (hasLost) {
         pulls.check(log);
         copies.evicted(log);
+        notifier.evicted();
       }
     }
 

@@ -30,6 +30,9 @@ public final class ChangeNotifier {
   /** The delay of notices to a peer in reserve. It then fetches what has not reached it otherwise. */
   private static final long RESERVE_MILLIS = 30_000;
 
+  /** The delay of the only notices that a node sends although it does not replicate. */
+  private static final long EVICTION_MILLIS = 15_000;
+
   private final LocalStore store;
   private final ReplicaSet replicas;
   private final GossipView gossip;
@@ -40,6 +43,7 @@ public final class ChangeNotifier {
   private final NoticeFilter filter;
   private final Set<ReplicaAddress> inReserve = new LinkedHashSet<>();
   private final TaskScheduler.Task reserveTask;
+  private final TaskScheduler.Task evictionTask;
   // The stores that wait for a notice: of any log, or as edge peers of their topics and own logs.
   private final Set<ReplicaAddress> watchingAll =
       Collections.newSetFromMap(new BoundedMap<>(WATCHERS_MAX));
@@ -63,6 +67,7 @@ public final class ChangeNotifier {
     this.task = clock.task(this::flush);
     this.farRetry = clock.task(this::retryFar);
     this.reserveTask = clock.task(this::notifyReserve);
+    this.evictionTask = clock.task(this::notifyEdgePeers);
     replicas.onChange(this::checkSiblings);
   }
 
@@ -121,6 +126,23 @@ public final class ChangeNotifier {
   /** A log has changed in a way that gossip does not tell. */
   public void changed(LogIndex log) {
     watchers(log).stream().filter(address -> !postpone(address)).forEach(this::notifyWatcher);
+  }
+
+  /** Edge nodes offer no batch that this node lists. So they must learn of an eviction, even if this node only answers. */
+  public void evicted() {
+    if (!replicas.isActive() && !due.isEmpty()) {
+      evictionTask.after(EVICTION_MILLIS);
+    }
+  }
+
+  private void notifyEdgePeers() {
+    for (ReplicaAddress address : List.copyOf(due)) {
+      ReplicaState peer = replicas.peer(address);
+      if (peer != null && peer.isConnected() && replicas.topology().isListedByGossip(peer)) {
+        due.remove(address);
+        send(address, 0);
+      }
+    }
   }
 
   /** A log has changed in a way that a peer may know from gossip. */

@@ -12,4 +12,11 @@ class FleetSchedulesTest {
   void noScheduleBreaksARule() {
     assertNoViolation(Schedules.named("fleet"), 2);
   }
+
+  /** In this seed, a hub without a directory evicts a table's only batch before the fleet starts. */
+  @Test
+  @Tag("slow")
+  void theAuthorOffersWhatTheHubsCacheHasEvicted() {
+    assertNoViolation(Schedules.named("fleet"), 1081, 1082);
+  }
 }

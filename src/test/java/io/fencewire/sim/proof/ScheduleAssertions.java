@@ -21,10 +21,15 @@ final class ScheduleAssertions {
 
   /** The same for so many schedules. */
   static void assertNoViolation(Supplier<Schedule> kind, int schedules) {
+    assertNoViolation(kind, 0, (long) schedules * TIMES);
+  }
+
+  /** The same for the seeds from the first one up to the end, which is excluded. */
+  static void assertNoViolation(Supplier<Schedule> kind, long first, long end) {
     Finding finding;
     Silence silence = new Silence();
     try {
-      finding = new Campaign(kind, 2).run(0, (long) schedules * TIMES).finding();
+      finding = new Campaign(kind, 2).run(first, end).finding();
     } finally {
       silence.close();
     }
