@@ -92,6 +92,8 @@ final class PeerSelector {
   // Whether a gateway was there when we last dialled these addresses.
   private final Map<DialTarget, Boolean> isGatewayAt = new BoundedMap<>(ConnectedPeers.OWNERS_MAX);
   private final Set<DialTarget> probedHubs = new HashSet<>(); // in flight
+  // In flight too. Other beacons may evict, hide or replace their entries in the table meanwhile.
+  private final Set<LanPeer> lanDials = new HashSet<>();
   private List<PeerId> ownHubs = List.of();
   private List<PeerId> roleHubs = List.of();
   private List<DialTarget> configured; // by the operator, or by the owner of the network
@@ -208,20 +210,33 @@ final class PeerSelector {
    * false beacons leave room for the configured addresses. {@link LanNeighbourSelector} dials all
    * other neighbours. A gateway keeps to its configured hubs, because its devices rely on those.
    */
-  private Optional<ListenAddress> lanHub(long now) {
+  private Optional<LanPeer> lanHub(long now) {
     boolean hasOwnHubs = lanKind == LanPeer.Kind.GATEWAY && hasHubAddresses();
     if (!isLanEdge() || hasOwnHubs || options.dialled() == 0 || peers.dialled() > 0) {
       return Optional.empty();
     }
     List<LanPeer> full =
         lan.peers(now).stream().filter(peer -> peer.kind() == LanPeer.Kind.FULL).toList();
-    return full.stream().anyMatch(peer -> dials.contains(peer.target()))
+    return !beingDialled(full, LanPeer.Kind.FULL).isEmpty()
         ? Optional.empty()
         : full.stream()
             .filter(peer -> !peers.isConnected(peer.identity()))
-            .map(LanPeer::target)
-            .filter(address -> rules.mayDial(address) && backoff.isOverWithoutPeers(address, now))
+            .filter(peer -> rules.mayDial(peer.target()))
+            .filter(peer -> backoff.isOverWithoutPeers(peer.target(), now))
             .findFirst();
+  }
+
+  /** The nodes of this kind with a dial in flight, also those that are no longer announced. */
+  private List<LanPeer> beingDialled(List<LanPeer> announced, LanPeer.Kind kind) {
+    return Stream.concat(announced.stream(), lanDials.stream())
+        .filter(peer -> peer.kind() == kind && dials.contains(peer.target()))
+        .distinct()
+        .toList();
+  }
+
+  private void dialOnLan(LanPeer peer, long now) {
+    lanDials.add(peer);
+    dialPreferringTcp(peer.target(), now);
   }
 
   /** The peers that have authenticated at the configured addresses. */
@@ -320,7 +335,7 @@ final class PeerSelector {
     boolean asks = knowsTooFew && !options.trustedOnly();
     if (needsHubs) {
       picker.lostBootstrap(now).forEach(address -> dialPreferringTcp(address, now));
-      lanHub(now).ifPresent(address -> dialPreferringTcp(address, now));
+      lanHub(now).ifPresent(peer -> dialOnLan(peer, now));
     }
 
     dialsNow.forEach(address -> bootstrapTracker.dialled(address, now));
@@ -371,6 +386,7 @@ final class PeerSelector {
   private void update(List<Snapshot> snapshots, long now) {
     rules.listeningAt(snapshots.stream().map(Snapshot::listening).collect(Collectors.toSet()));
     dials.seen(now);
+    lanDials.removeIf(peer -> !dials.contains(peer.target()));
     peers.update(snapshots.stream().flatMap(one -> one.holdings().stream()).toList(), now);
     List<Peer> neighbours = peers.live().stream()
         .filter(peer -> peer.isEdge() && peer.isDialled())
@@ -442,7 +458,7 @@ final class PeerSelector {
     candidates.stream()
         .filter(address -> picker.mayRedial(address, now))
         .forEach(address -> dialPreferringTcp(address, now));
-    lanGateways(now).forEach(address -> dialPreferringTcp(address, now));
+    lanGateways(now).forEach(peer -> dialOnLan(peer, now));
     ownHubs = probedHubs.isEmpty()
         ? findOwnHubs()
         : ownHubs; // a partial list would rule out a good gateway
@@ -490,25 +506,21 @@ final class PeerSelector {
   }
 
   /** The gateways that beacons announce. Few are dialled at a time, so that false beacons leave room for the hubs. */
-  private List<ListenAddress> lanGateways(long now) {
+  private List<LanPeer> lanGateways(long now) {
     List<LanPeer> announced = lan.peers(now).stream()
         .filter(peer -> peer.kind() == LanPeer.Kind.GATEWAY)
         .toList();
-    long inFlight =
-        announced.stream().filter(peer -> dials.contains(peer.target())).count();
+    List<LanPeer> inFlight = beingDialled(announced, LanPeer.Kind.GATEWAY);
     long connected =
         announced.stream().filter(peer -> peers.isConnected(peer.target())).count();
-    Set<PeerId> chosen = announced.stream()
-        .filter(peer -> dials.contains(peer.target()))
-        .map(LanPeer::identity)
-        .collect(Collectors.toCollection(HashSet::new));
+    Set<PeerId> chosen =
+        inFlight.stream().map(LanPeer::identity).collect(Collectors.toCollection(HashSet::new));
     return announced.stream()
         .filter(peer -> !peers.isConnected(peer.identity()) && picker.mayRedial(peer.target(), now))
         .filter(peer ->
             isGatewayAt.getOrDefault(peer.target(), true) || backoff.isOver(peer.target(), now))
         .filter(peer -> chosen.add(peer.identity()))
-        .map(LanPeer::target)
-        .limit(Math.max(0, Math.min(LAN_DIALS_MAX, LAN_GATEWAYS_MAX - connected) - inFlight))
+        .limit(Math.max(0, Math.min(LAN_DIALS_MAX, LAN_GATEWAYS_MAX - connected) - inFlight.size()))
         .toList();
   }
 
