@@ -536,7 +536,12 @@ public final class LogIndex {
 
   /** Whether this batch follows live traffic, so that gossip should bring it in a moment. */
   public boolean isInFlight(long number, long now) {
-    return number > highest && now - liveAt < 1_000;
+    return followsLive(number, now - 1_000);
+  }
+
+  /** Whether this batch follows all that have arrived, and gossip has brought one after that time. */
+  boolean followsLive(long number, long time) {
+    return number > highest && liveAt > time;
   }
 
   /** Whether a batch is listed, and too old at each replica that lists it. */

@@ -409,6 +409,10 @@ public final class PullScheduler {
     if (!ranges.isEmpty() && isLeftToUsedHub(log, listing.replica())) {
       return List.of();
     }
+    if (!ranges.isEmpty()
+        && isLeftToUplink(log, listing.replica(), ranges.get(0).from())) {
+      return List.of();
+    }
     SourceQueue source = queue(log, listing.replica());
     if (!ranges.isEmpty() && inFlight.getOrDefault(log, source) != source) {
       contended.add(log);
@@ -476,6 +480,16 @@ public final class PullScheduler {
       }
     }
     return clock.now() - since < RESERVE_MILLIS;
+  }
+
+  /** What is queued for a slow uplink is announced late or never. Only the arrivals show that it is on its way. */
+  private boolean isLeftToUplink(LogIndex log, ReplicaState source, long first) {
+    boolean isLeft = log.followsLive(first, clock.now() - RESERVE_MILLIS)
+        && replicas.topology().mayQueueForUplink(source);
+    if (isLeft) {
+      defer(log);
+    }
+    return isLeft;
   }
 
   private Deferral defer(LogIndex log) {

@@ -283,6 +283,14 @@ public final class ReplicaTopology {
     return links.prefersGateway() && !replica.isConnected();
   }
 
+  /** Whether a replica's new batches may be queued for an uplink without being announced here. A pull would cross it again. */
+  boolean mayQueueForUplink(ReplicaState replica) {
+    TopicFilter theirs = links.filterOf(replica.peer());
+    return isRedundant(replica)
+        || forwardsForSite(replica)
+        || (theirs != null && theirs.isStandby());
+  }
+
   private boolean hasStoringGateway() {
     return !hubsByGateway.isEmpty()
         && with(Relation.GATEWAY).anyMatch(one -> one.source().isPersistent());

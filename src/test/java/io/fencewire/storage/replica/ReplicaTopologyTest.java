@@ -150,6 +150,18 @@ class ReplicaTopologyTest {
     assertThat(replicas.stream().sorted(order)).containsExactly(discovered, hub, inbound);
   }
 
+  @Test
+  void aGatewayAndAPeerInReserveMayQueueForAnUplink() {
+    become(Kind.HUB);
+    ReplicaState peer = add(Relation.EDGE_PEER);
+    assertThat(topology.mayQueueForUplink(peer)).isFalse();
+
+    for (TopicFilter filter : List.of(TopicFilter.NONE.withSiteMark(), TopicFilter.STANDBY)) {
+      links.filters.put(peer.peer(), filter);
+      assertThat(topology.mayQueueForUplink(peer)).isTrue();
+    }
+  }
+
   private void become(Kind kind) {
     hasFolder = kind != Kind.FULL_NODE;
     links.own = kind == Kind.EDGE_NODE || kind == Kind.DEVICE ? TopicFilter.NONE : null;
