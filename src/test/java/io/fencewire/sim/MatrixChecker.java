@@ -48,6 +48,8 @@ final class MatrixChecker {
   private final Set<MessageId> overtaken = new HashSet<>();
 
   private @Nullable MessageId newest;
+  private @Nullable MessageId lastReceived;
+  private long lastReceivedAt;
   private long authorReachableSince = Long.MAX_VALUE;
   private long progressAt;
 
@@ -83,6 +85,14 @@ final class MatrixChecker {
   }
 
   private void observe() {
+    // A hub redelivers a message whose acknowledgement was lost with the instance's connection.
+    if (kind == ConsumerKind.GROUP
+        && lastReceived != null
+        && world.now() - lastReceivedAt < ReplicaNetwork.SECOND
+        && network.consumer != network.reader
+        && !network.consumer.isConnectedTo(network.reader.node)) {
+      repeatable.add(lastReceived);
+    }
     List<ReplicaHost> reachable = network.reachable();
     if (reachable.contains(network.author)) {
       authorReachableSince = Math.min(authorReachableSince, world.now());
@@ -122,6 +132,11 @@ final class MatrixChecker {
     observe();
     boolean isNew = received.add(id);
     boolean isRepeat = repeatable.remove(id);
+    if (isRepeat && id.equals(newest)) {
+      return; // its order was checked at its first delivery
+    }
+    lastReceived = id;
+    lastReceivedAt = world.now();
     if (isNew) {
       progressAt = world.now();
     }
