@@ -3,6 +3,7 @@ package io.fencewire.soak;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -47,18 +48,34 @@ final class ChainMonitor {
   void sample(String node) throws InterruptedException {
     try {
       history.record(node, "level heap " + chain.heapBytes(node));
-      history.record(node, "level files " + count(node, "fd"));
-      history.record(node, "level threads " + count(node, "task"));
+      history.record(node, "level files " + entries(node, "fd").size());
+      history.record(node, "level threads " + countThreads(node));
       history.record(node, "level disk " + chain.diskBytes(node));
     } catch (IOException | NumberFormatException problem) {
       history.record(node, "log no sample: " + problem);
     }
   }
 
-  private long count(String node, String directory) throws IOException {
+  /** Vert.x's two blocking pools are left out. Each has a fixed size, but starts its threads one by one over many minutes. */
+  private long countThreads(String node) throws IOException {
+    long count = 0;
+    for (Path thread : entries(node, "task")) {
+      try {
+        String name = Files.readString(thread.resolve("comm"));
+        count += name.startsWith("vert.x-worker") || name.startsWith("vert.x-internal") ? 0 : 1;
+      } catch (IOException problem) {
+        if (Files.exists(thread)) { // else it has just ended
+          throw problem;
+        }
+      }
+    }
+    return count;
+  }
+
+  private List<Path> entries(String node, String directory) throws IOException {
     try (Stream<Path> entries =
         Files.list(Path.of("/proc", Long.toString(chain.pid(node)), directory))) {
-      return entries.count();
+      return entries.toList();
     }
   }
 }
