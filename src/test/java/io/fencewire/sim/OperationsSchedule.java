@@ -226,7 +226,9 @@ public final class OperationsSchedule implements Schedule {
       publishedAt.keySet().stream()
           .filter(id -> id.log().author().equals(identity(till)))
           .forEach(acknowledged::add);
-      if (!choices.oneIn(4)) {
+      // An acknowledgement may still be in flight when its hub is restored. The till then has the
+      // only copy, and no node could tell of its loss.
+      if (hub.app() != null && !choices.oneIn(4)) {
         world.after(0, () -> {
           if (till.app() != null) { // several tries may succeed together
             till.crash(true);
