@@ -234,6 +234,9 @@ final class GossipLink {
 
   void setUnused(boolean value) {
     isUnused = value;
+    if (scheduler != null) {
+      scheduler.put(this); // a link in reserve takes no lookups
+    }
   }
 
   boolean wants(String topic) {

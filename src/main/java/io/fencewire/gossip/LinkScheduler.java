@@ -48,7 +48,7 @@ final class LinkScheduler {
     return TopicMessage.isInternal(topic) ? edgesWithLookups : edges.matching(topic);
   }
 
-  /** A link has become live, or has a new filter. */
+  /** A link has become live, has a new filter, or has entered or left the reserve. */
   void put(GossipLink link) {
     TopicFilter filter = link.filter();
     all.add(link);

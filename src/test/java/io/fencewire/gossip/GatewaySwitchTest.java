@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.bus.message.SyncMessage.GatewayChoice;
 import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
+import io.fencewire.protocol.wire.TopicMessage;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -39,6 +40,30 @@ class GatewaySwitchTest {
 
     assertThat(orders.texts).hasSize(21).endsWith("lost");
     assertThat(device.batches - sent).isOne();
+  }
+
+  @Test
+  void lookupsGoToAGatewayThatWasInReserve() {
+    String topic = TopicMessage.OF_NODES + "cards";
+    Node first = world.node().gateway();
+    Node second = world.node().gateway();
+    Node device = world.node().preferringGateway();
+    for (Node gateway : List.of(first, second)) {
+      world.connect(gateway, hub);
+      world.connect(device, gateway);
+    }
+    Reader lookups = hub.subscribe(topic);
+    world.run(1_000);
+
+    use(device, first);
+    device.publish(topic, "through the first");
+    world.run(1_000);
+    assertThat(lookups.texts).containsExactly("through the first");
+
+    use(device, second);
+    device.publish(topic, "through the second");
+    world.run(1_000);
+    assertThat(lookups.texts).containsExactly("through the first", "through the second");
   }
 
   private void use(Node device, Node gateway) {
