@@ -56,7 +56,9 @@ record DuplicateConnectionResolver(
     if (older == null) {
       ServerConnection stronger = strongerDial(newer, now);
       if (stronger != null && queue(newer, stronger, now)) {
-        newer.deadlines().set(TimeoutKind.YIELD, newer.provenAt() + yieldNanos());
+        newer
+            .deadlines()
+            .set(TimeoutKind.YIELD, newer.provenAt() + waitNanos(newer, stronger, now));
       }
       return stronger == null;
     }
@@ -82,11 +84,23 @@ record DuplicateConnectionResolver(
             : one.is(ConnectionState.DIALING) && one.mayCross())
         .filter(one -> onDemand
             ? isOurDial(one, one.shown(), newer)
-            : now - newer.provenAt() < yieldNanos()
+            : now - newer.provenAt() < waitNanos(newer, one, now)
                 && (isAlmostDone(one, newer)
                     || (one.mayCross() && isOurDial(one, one.expected(), newer))))
         .findFirst()
         .orElse(null);
+  }
+
+  /**
+   * How long a connection waits for our stronger dial. A peer that still awaits our verdict can wait
+   * for a whole probe timeout, so the wait begins again when that peer answers on our dial.
+   */
+  private long waitNanos(ServerConnection newer, ServerConnection dial, long now) {
+    if (newer.direction() == Direction.OUTBOUND || !dial.isProven()) {
+      return yieldNanos();
+    }
+    long answeredAfter = now - dial.activity().silentNanos(now) - newer.provenAt();
+    return yieldNanos() + Math.max(0, Math.min(answeredAfter, yieldNanos()));
   }
 
   /** Whether the dial lacks only the peer's verdict. */

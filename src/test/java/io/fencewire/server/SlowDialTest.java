@@ -55,6 +55,28 @@ class SlowDialTest {
     assertThat(good.state()).isEqualTo(ConnectionState.LIVE);
   }
 
+  /** A request on the weaker connection would be lost when the Verdict arrives. */
+  @Test
+  void aConnectionWaitsLongerForADialThatHasJustMadeProgress() {
+    ToyServer node = server(10, NODE);
+    ToyServer slow = server(20, PEER);
+    slow.busy = true;
+    ServerConnection stronger = node.dial(slow);
+    stronger.expect(slow.identity().peerId());
+    stronger.mayCross(true);
+    ServerConnection weaker = server(21, PEER).dial(node);
+    network.advance(Duration.ofMillis(700));
+    show(slow, stronger);
+
+    network.advance(Duration.ofMillis(700));
+
+    assertThat(weaker.state()).isEqualTo(ConnectionState.HANDSHAKING);
+    slow.busy = false;
+    slow.proofs.remove().run();
+    network.settle();
+    assertThat(node.only()).isSameAs(stronger);
+  }
+
   /** The peer has given the dead one up, or it would not have taken on another. */
   @ParameterizedTest
   @MethodSource("pairs")
