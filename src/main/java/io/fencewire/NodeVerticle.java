@@ -168,7 +168,9 @@ public final class NodeVerticle extends VerticleBase {
       NodeOptions parsed = copy.forNode();
       Path key = copy.keepsKey()
           ? parsed.key()
-          : vertx.isClustered() ? null : MembershipCheck.keyInDirectory(parsed, copy.hasPreset());
+          : vertx.isClustered() && !copy.hasPreset()
+              ? null
+              : MembershipCheck.keyInDirectory(parsed, copy.hasPreset());
       identity = key == null ? parsed.keys().create(new SecureRandom()) : null;
       return key == null ? parsed : parsed.withKey(key);
     };

@@ -14,6 +14,7 @@ import io.fencewire.api.Latest;
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.peer.PeerEvent;
+import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleRights;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.identity.KeyFile;
@@ -36,6 +37,25 @@ import org.junit.jupiter.api.io.TempDir;
 class ClusteredMemberTest {
   @TempDir
   Path folder;
+
+  /** With a new key at each start, the node would not know the messages in its outbox as its own. */
+  @Test
+  void aPresetKeepsItsKeyInTheStorageDirectory() throws IOException {
+    try (TestCluster cluster = new TestCluster()) {
+      Vertx vertx = cluster.join();
+      FencewireOptions options = new FencewireOptions()
+          .set("preset", "device")
+          .set("storage.directory", folder.toString());
+      Path key = folder.resolve("member.key");
+      assertThatThrownBy(() -> await(Fencewire.start(vertx, options)))
+          .hasMessageContainingAll(key.toString(), "a cluster does not generate one");
+
+      PeerId identity =
+          KeyFile.make(key, Ed25519Identity.KEY_FORM, new SecureRandom()).peerId();
+
+      assertThat(await(Fencewire.start(vertx, options)).identity()).isEqualTo(identity);
+    }
+  }
 
   @Test
   void aRemovalReachesEveryJvm() throws IOException {
