@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
+import io.fencewire.LoggedWarnings;
 import io.fencewire.Node;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -17,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -96,6 +98,22 @@ class MissingValuesTest {
       }
     }
     return start(options);
+  }
+
+  @Test
+  void aKeyFunctionThatThrowsIsLoggedAtTheFirstAndTheTenthMessage() {
+    Node node = start(stored("till"));
+    try (LoggedWarnings warnings = new LoggedWarnings()) {
+      Latest<JsonObject> table = table(node, MissingValuesTest::bySku);
+      IntStream.range(0, 12).forEach(cents -> publish(node, JsonObject.of("cents", cents)));
+      publish(node, JsonObject.of("sku", "tea"));
+      until(() -> table.get("tea") != null, () -> "the table lacks the price with a key");
+
+      assertThat(warnings.lines())
+          .filteredOn(line -> line.contains("key function"))
+          .hasSize(2)
+          .allMatch(line -> line.contains("'prices'"));
+    }
   }
 
   @Test

@@ -23,9 +23,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Applies an application's codec, key function and conflict rule to a table's messages. */
 final class TableDecoder<T> {
+  private static final Logger LOG = LoggerFactory.getLogger(TableDecoder.class);
+
   /**
    * This many saved values are sampled, to check that the key function still gives the same keys.
    */
@@ -40,6 +44,8 @@ final class TableDecoder<T> {
   private final Codec<T> codec;
   private final Function<Message<T>, @Nullable TableKey> reader;
   private String lastFailure = "";
+  private long keyFailures;
+  private long nextWarning = 1;
   // The last message for which the function has returned null.
   private @Nullable Version leftOut;
 
@@ -176,6 +182,7 @@ final class TableDecoder<T> {
     try {
       key = reader.apply(message(batch, index, value));
     } catch (Throwable noKey) { // it is no part of the table
+      keyFailed(noKey);
       return null;
     }
     if (key == null) {
@@ -189,6 +196,18 @@ final class TableDecoder<T> {
             + (batch.first() + index)
         : key.text();
     return new Version(text, key.isRemoved(), batch, index);
+  }
+
+  /** Warns at the first such message, the tenth, the hundredth and so on. */
+  private void keyFailed(Throwable problem) {
+    if (++keyFailures == nextWarning) {
+      nextWarning *= 10;
+      LOG.warn(
+          "A table of '{}' leaves a message out, because its key function or key field gives no key ({} so far): {}",
+          LogText.printable(topic),
+          keyFailures,
+          LogText.printable(problem.toString()));
+    }
   }
 
   /** The field with this tag, if the samples show that it is a coarser key than the function; else null. */
