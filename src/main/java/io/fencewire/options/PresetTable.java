@@ -52,7 +52,7 @@ final class PresetTable {
           GATEWAY,
           DEVICE,
           PEER),
-      row(OptionKeys.DISCOVERY_DIRECT, true, PRIVATE, GATEWAY, DEVICE, PEER),
+      row(OptionKeys.DISCOVERY_DIRECT, true, PRIVATE, DEVICE, PEER),
       row(OptionKeys.PRESENCE_WITNESS, true, PRIVATE, HUB, GATEWAY, PEER),
       row(StorageKeys.OUTBOX, true, STORES, GATEWAY, DEVICE),
       row(StorageKeys.RETAIN_ALL, true, PRIVATE.and(STORES), HUB, PEER),
