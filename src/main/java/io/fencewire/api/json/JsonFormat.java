@@ -107,6 +107,9 @@ public final class JsonFormat {
     if (problem instanceof RetentionFullException) {
       error.put("isFull", true);
     }
+    if (NodeBus.isTimeout(rootCause(problem)) && !error.containsKey("id")) {
+      error.put("outcome", "unknown");
+    }
     if (isUnavailable(problem)) {
       error.put("isUnavailable", true);
     }
@@ -119,6 +122,11 @@ public final class JsonFormat {
           .put("mayHaveBeenProcessed", peer.mayHaveBeenProcessed());
     }
     return error;
+  }
+
+  private static Throwable rootCause(Throwable problem) {
+    Throwable cause = problem.getCause();
+    return cause == null ? problem : rootCause(cause);
   }
 
   public static boolean isUnavailable(Throwable problem) {

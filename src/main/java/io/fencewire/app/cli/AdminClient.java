@@ -209,7 +209,7 @@ final class AdminClient {
   }
 
   private JsonObject command(String method, String path, JsonObject body) throws IOException {
-    return result(ask(request(method, path), body.encode().getBytes(UTF_8), ANSWER_MAX));
+    return commandResult(ask(request(method, path), body.encode().getBytes(UTF_8), ANSWER_MAX));
   }
 
   /** Not the JDK's newer client: that sets up TLS even for HTTP, and delays the exit by 300 ms. */
@@ -392,8 +392,26 @@ final class AdminClient {
             message + "; the command may or may not have been executed", cause);
   }
 
+  /** The result of a command that changes something. Its failure says if it may have taken effect. */
+  JsonObject commandResult(Answer answer) throws IOException {
+    JsonObject json = Objects.requireNonNullElse(answer.json(), new JsonObject());
+    if (!(json.getValue("detail") instanceof String detail)) {
+      if (answer.status >= HttpURLConnection.HTTP_INTERNAL_ERROR) {
+        throw UnfinishedCommandException.unconfirmed(
+            "a proxy or another server at " + target + " answered with HTTP status " + answer.status
+                + "; the command may or may not have been executed",
+            null);
+      }
+    } else if ("unknown".equals(json.getValue("outcome"))
+        || (Boolean.TRUE.equals(json.getValue("mayHaveBeenProcessed"))
+            && !"refused".equals(json.getValue("failure")))) {
+      throw UnfinishedCommandException.unconfirmed(TerminalFormat.line(detail), null);
+    }
+    return result(answer);
+  }
+
   /** The JSON of a response that is a success. For any other it throws. */
-  JsonObject result(Answer answer) throws IOException {
+  private JsonObject result(Answer answer) throws IOException {
     JsonObject json = answer.json();
     if (json != null && answer.status == DONE) {
       return json;

@@ -108,7 +108,7 @@ final class AdminUpload implements AutoCloseable {
       throw UnfinishedCommandException.unconfirmed(
           problem.getMessage() + "; the file may or may not be published", problem);
     }
-    JsonObject result = admin.result(last);
+    JsonObject result = admin.commandResult(last);
     if (!result.containsKey("reference")) {
       throw UnfinishedCommandException.unconfirmed(
           "the response has no outcome; the file may or may not be published", null);

@@ -288,7 +288,7 @@ public final class RequestCommand implements Callable<Integer> {
           : store == null
               ? connect(node, Objects.requireNonNull(target))
               : node.connectAny(target == null ? store.bootstrap() : List.of(target));
-      Envelope<Buffer> reply = node.await(own -> question.apply(own, there));
+      Envelope<Buffer> reply = node.awaitReply(own -> question.apply(own, there));
       return JsonMapper.withHeaders(
           JsonMapper.withBody(new JsonObject(), reply.value().getBytes()), reply.headers());
     }

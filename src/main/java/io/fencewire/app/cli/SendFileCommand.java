@@ -119,7 +119,7 @@ public final class SendFileCommand implements Callable<Integer> {
       if (size == UNKNOWN) {
         node.await(network -> network.request(receiver, FileReceiver.OFFER, offer(sent.bytes())));
       }
-      String there = node.await(network ->
+      String there = node.awaitReply(network ->
               network.request(receiver, FileReceiver.CHECKSUM, sent.checksum(), CHECKSUM_TIMEOUT))
           .toString();
       return "sent " + file + ": " + sent.summary()

@@ -1,6 +1,7 @@
 package io.fencewire.app.cli;
 
 import io.fencewire.NodeVerticle;
+import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.app.launcher.VertxFileSettings;
 import io.fencewire.bus.LanJoinWaiter;
@@ -13,6 +14,7 @@ import io.fencewire.heartbeat.HeartbeatOptions;
 import io.fencewire.options.MemberOptions;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.Failure;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerConnection;
@@ -201,6 +203,19 @@ final class TemporaryNode implements AutoCloseable {
       throw wrong;
     } catch (RuntimeException problem) {
       throw new IOException(String.valueOf(problem.getMessage()), problem);
+    }
+  }
+
+  /** Like {@link #await}, for a request. Without a reply it is unconfirmed, if its handler may have run. */
+  <T> T awaitReply(Function<PeerNetwork, Future<T>> request) throws IOException {
+    try {
+      return await(request);
+    } catch (IOException problem) {
+      throw problem.getCause() instanceof PeerException failed
+              && failed.mayHaveBeenProcessed()
+              && failed.failure() != Failure.REFUSED
+          ? UnfinishedCommandException.unconfirmed(String.valueOf(failed.getMessage()), failed)
+          : problem;
     }
   }
 

@@ -18,6 +18,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -39,6 +40,19 @@ class UnavailableNodeTest {
     assertThat(problem).isInstanceOf(type);
     assertThat(HttpProblem.status(problem)).isEqualTo(503);
     assertThat(JsonCommands.error(problem).getBoolean("isUnavailable")).isTrue();
+  }
+
+  @Test
+  void aCommandThatTheNodeHasNotAnsweredHasAnUnknownOutcome() {
+    Throwable timeout =
+        new IllegalStateException("no answer", new ReplyException(ReplyFailure.TIMEOUT));
+
+    assertThat(HttpProblem.of(new IllegalStateException("publish", timeout))
+            .toJson()
+            .getMap())
+        .containsEntry("outcome", "unknown");
+    assertThat(JsonCommands.error(new IllegalStateException("refused")).getMap())
+        .doesNotContainKey("outcome");
   }
 
   @Test

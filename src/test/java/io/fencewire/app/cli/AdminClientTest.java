@@ -97,6 +97,26 @@ class AdminClientTest {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "504 | <html>                                                      | is unconfirmed:",
+        "502 | <html>                                                      | is unconfirmed:",
+        "404 | <html>                                                      | failed:",
+        "504 | {'detail':'x','outcome':'unknown'}                          | is unconfirmed:",
+        "504 | {'detail':'x','failure':'timeout','mayHaveBeenProcessed':true} | is unconfirmed:",
+        "502 | {'detail':'x','failure':'refused','mayHaveBeenProcessed':true} | failed:",
+        "502 | {'detail':'x','failure':'busy','mayHaveBeenProcessed':false}   | failed:",
+      })
+  void aCommandThatMayHaveBeenExecutedHasNotFailed(int status, String body, String words)
+      throws IOException {
+    String response = body.replace('\'', '"');
+
+    assertThat(answering(status, response.length(), response, "publish", "a", "b"))
+        .startsWith("fencewire publish " + words);
+  }
+
   @Test
   void aCommandThatIsRefusedAsksForAToken() throws IOException {
     assertThat(answering(401, 2, "{}", "publish", "a", "b")).contains("needs a token");

@@ -14,6 +14,7 @@ import io.fencewire.peer.Transport;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.server.ServerOptions;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -134,6 +135,14 @@ class RequestCommandTest {
         .endsWith("; --network-name is 'another'\n");
     assertThat(request("chess", "e4", "--network-name", "fencewire\u200b").err())
         .endsWith("; --network-name is 'fencewire\\u200b'\n");
+  }
+
+  @Test
+  void aRequestWithoutAReplyIsUnconfirmed() {
+    await(beta.handle("chess", asked -> Promise.<Buffer>promise().future()));
+
+    assertThat(request("chess", "e4", "--timeout", "500ms").err())
+        .startsWith("fencewire request is unconfirmed: TIMEOUT");
   }
 
   @Test
