@@ -222,6 +222,7 @@ public final class RequestCommand implements Callable<Integer> {
         "--admin",
         AdminTrustStore.OPTION,
         AdminToken.OPTION,
+        "--data",
         "--node");
   }
 

@@ -56,6 +56,7 @@ class RequestByIdentityTest {
         "2 | --peer {bob} a b c                      | --peer replaces ADDRESS",
         "2 | --peer {bob} --key k a b                | --key has no effect beside --peer without",
         "2 | --peer {bob} --bootstrap {hub} --admin {admin} a b | --admin has no effect beside",
+        "2 | --topic chess --bootstrap {hub} --data d e4 | --data has no effect beside --bootstrap",
         "2 | --bootstrap {hub} {hub} a b             | --bootstrap has no effect beside an ADDRESS",
         "2 | --peer {brief} --bootstrap {hub} a b    | expected 64 hexadecimal digits",
         "2 | --peer bob --admin {admin} a b          | of which 8 are enough",
