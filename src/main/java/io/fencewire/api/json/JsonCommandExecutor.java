@@ -93,7 +93,8 @@ public final class JsonCommandExecutor {
   private Future<JsonObject> publish(JsonCommandParser request) {
     String topic = request.text("topic", JsonCommandParser::topic);
     Envelope<Buffer> envelope = request.message();
-    PublishOptions options = copies(request, request.has("replicas") || request.has("replicaRole"));
+    PublishOptions options = copies(
+        request, request.has("replicas") || request.has("replicaRole") || request.has("minCopies"));
     request.end();
     // Without headers it gets no trace either: a released consumer would see that in the body.
     return port.call(() -> port.publish(

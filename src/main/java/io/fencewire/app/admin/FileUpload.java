@@ -66,7 +66,8 @@ final class FileUpload {
   }
 
   private static PublishOptions copies(QueryParameters query) {
-    boolean waitsByDefault = query.has("replicas") || query.has("replicaRole");
+    boolean waitsByDefault =
+        query.has("replicas") || query.has("replicaRole") || query.has("minCopies");
     PublishOptions options = new PublishOptions()
         .setReplicas(query.all("replicas", PeerId::parse))
         .setTimeout(FileRoutes.timeout(query, PublishOptions.DEFAULT_TIMEOUT));

@@ -53,7 +53,7 @@ final class CopiesMixin {
 
   /** Whether the options give a number of copies, or their nodes. */
   boolean isGiven() {
-    return copies != null || namesReplicas();
+    return copies != null || needsAny();
   }
 
   boolean namesReplicas() {
@@ -62,7 +62,7 @@ final class CopiesMixin {
 
   /** Whether a publish that succeeds has a copy. */
   boolean needsAny() {
-    return copies == null ? namesReplicas() : copies > 0;
+    return copies == null ? namesReplicas() || minCopies != null : copies > 0;
   }
 
   /** Says so if the response of a publish has fewer copies than were asked for. */

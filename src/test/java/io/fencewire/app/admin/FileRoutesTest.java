@@ -203,7 +203,7 @@ class FileRoutesTest {
     http = port.open(Duration.ofMillis(500));
     Http.Answer plain = upload("&copies=1&seconds=3", "x");
     List<String> lines =
-        upload("&copies=1&seconds=1&progress=true", "y").text().lines().toList();
+        upload("&minCopies=1&seconds=1&progress=true", "y").text().lines().toList();
 
     assertThat(plain.status()).isEqualTo(504);
     assertThat(plain.json().fieldNames()).contains("id", "copies");

@@ -182,6 +182,8 @@ class OperatorCommandsTest {
     assertThat(refused(2, "publish", "--copies", "1", "--min-copies", "2", "orders", "tea"))
         .contains("must not exceed copies");
     assertThat(done("publish", "--copies", "0", "orders", "tea")).endsWith(".2");
+    assertThat(refused(1, "publish", "--min-copies", "1", "--timeout", "1s", "orders", "tea"))
+        .contains("is published, and has 0 of 1 copies");
   }
 
   @Test
