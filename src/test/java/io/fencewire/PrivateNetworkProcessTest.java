@@ -51,7 +51,7 @@ class PrivateNetworkProcessTest {
         assertThat(run(1, "publish", "orders.berlin", "tea", atAnna, token))
             .contains("member 'anna'", "may not publish");
         assertThat(run(0, "subscribe", "orders.berlin", "--from-start", "--once", atHub, token))
-            .isEqualTo("milk");
+            .matches("milk(\\Rnote: the replay may be incomplete.*)?");
 
         Path flight = folder.resolve("flight.jsonl");
         run(0, "record", flight.toString(), atAnna, token);

@@ -301,6 +301,7 @@ class ConvergenceTest {
       connect(shop, laptop);
     } while (!page.getBoolean("isAll") && ids.size() < 20);
     assertThat(ids).hasSize(7).doesNotHaveDuplicates();
+    assertThat(page.getBoolean("isAlone")).isFalse();
   }
 
   private static JsonObject page(Node node, JsonObject command) {

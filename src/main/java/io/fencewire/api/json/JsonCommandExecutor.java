@@ -21,6 +21,7 @@ import io.fencewire.peer.MessageId;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Rtt;
+import io.fencewire.peer.SyncStatus;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -181,7 +182,8 @@ public final class JsonCommandExecutor {
         .exceptionHandler(answer::tryFail)
         .caughtUpHandler(all -> {
           if (!answer.future().isComplete()) {
-            answer.complete(page.put("isAll", true));
+            boolean isAlone = stream.status().state() == SyncStatus.State.ALONE;
+            answer.complete(page.put("isAll", true).put("isAlone", isAlone));
           }
         })
         .topicGapHandler((gapTopic, gap) -> {

@@ -9,6 +9,7 @@ import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.bus.JsonMapper;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerEvent;
+import io.fencewire.peer.SyncStatus;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
@@ -143,8 +144,11 @@ final class SseRoutes {
             .cancel()
             .onFailure(problem -> LOG.warn("can't unsubscribe from '{}'", topic, problem)));
     messages.exceptionHandler(client::fail);
-    messages.caughtUpHandler(all ->
-        client.send(SseClientRegistry.event("complete", JsonMapper.ofSelector(topic)), messages));
+    messages.caughtUpHandler(all -> {
+      boolean isAlone = messages.status().state() == SyncStatus.State.ALONE;
+      JsonObject end = JsonMapper.ofSelector(topic).put("isAlone", isAlone);
+      client.send(SseClientRegistry.event("complete", end), messages);
+    });
     messages.handler(message -> client.send(
         event(
             "message",

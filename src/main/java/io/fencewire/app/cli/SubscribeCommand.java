@@ -90,6 +90,12 @@ public final class SubscribeCommand implements Callable<Integer> {
         out.println(admin.json() ? TerminalFormat.json(event.encode()) : line(event));
       } else if (kind.equals("gap") || kind.equals("expired")) {
         gap(event, out);
+      } else if (once && kind.equals("complete") && event.getBoolean("isAlone", false)) {
+        admin
+            .line()
+            .getErr()
+            .println(
+                "note: the replay may be incomplete, because the node reaches no other node that stores messages");
       }
       out.flush();
       return !out.checkError() && !(once && kind.equals("complete"));

@@ -35,7 +35,9 @@ class TopicNamesTest {
               task -> new Thread(task).start()));
     }
 
+    String note =
+        "note: the replay may be incomplete, because the node reaches no other node that stores messages\n";
     replays.forEach((topic, replay) ->
-        assertThat(replay.join()).isEqualTo(new CommandRun(0, "to " + topic + "\n", "")));
+        assertThat(replay.join()).isEqualTo(new CommandRun(0, "to " + topic + "\n", note)));
   }
 }
