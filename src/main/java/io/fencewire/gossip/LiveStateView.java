@@ -182,6 +182,11 @@ final class LiveStateView implements GossipView, LinkView {
   }
 
   @Override
+  public boolean isGateway() {
+    return wanted.isGateway();
+  }
+
+  @Override
   public boolean isDownlink(PeerId peer) {
     GossipLink link = engine.links().of(peer);
     return link != null && wanted.isDownlink(link);

@@ -19,6 +19,9 @@ public interface LinkView {
   /** Whether that filter is empty only because the peer's own has not arrived. */
   boolean awaitsFilter(PeerId peer);
 
+  /** Whether this node is a gateway. */
+  boolean isGateway();
+
   /** Whether this node is a gateway that this peer has dialled. */
   boolean isDownlink(PeerId peer);
 

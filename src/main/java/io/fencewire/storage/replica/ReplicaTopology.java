@@ -288,7 +288,14 @@ public final class ReplicaTopology {
     TopicFilter theirs = links.filterOf(replica.peer());
     return isRedundant(replica)
         || forwardsForSite(replica)
-        || (theirs != null && theirs.isStandby());
+        || (theirs != null && theirs.isStandby())
+        || isHubOfThisGateway(replica);
+  }
+
+  private boolean isHubOfThisGateway(ReplicaState replica) {
+    return links.isGateway()
+        && relation(replica) == Relation.FULL_PEER
+        && !links.isDownlink(replica.peer());
   }
 
   private boolean hasStoringGateway() {

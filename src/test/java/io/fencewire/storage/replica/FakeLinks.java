@@ -15,6 +15,7 @@ final class FakeLinks implements LinkView {
   final Set<PeerId> oldPeers = new HashSet<>();
   final Set<PeerId> downlinks = new HashSet<>();
   final Set<PeerId> unused = new HashSet<>();
+  boolean isGateway;
   boolean usesOneHub;
 
   @Nullable
@@ -33,6 +34,11 @@ final class FakeLinks implements LinkView {
   @Override
   public boolean awaitsFilter(PeerId peer) {
     return false;
+  }
+
+  @Override
+  public boolean isGateway() {
+    return isGateway;
   }
 
   @Override

@@ -162,6 +162,19 @@ class ReplicaTopologyTest {
     }
   }
 
+  @Test
+  void theHubOfAGatewayMayQueueForItsUplink() {
+    become(Kind.EDGE_NODE);
+    ReplicaState hub = add(Relation.FULL_PEER, Fakes.peer(3));
+    ReplicaState inbound = add(Relation.FULL_PEER, Fakes.peer(4));
+    assertThat(topology.mayQueueForUplink(hub)).isFalse();
+
+    links.isGateway = true;
+    links.downlinks.add(inbound.peer());
+    assertThat(topology.mayQueueForUplink(hub)).isTrue();
+    assertThat(topology.mayQueueForUplink(inbound)).isFalse();
+  }
+
   private void become(Kind kind) {
     hasFolder = kind != Kind.FULL_NODE;
     links.own = kind == Kind.EDGE_NODE || kind == Kind.DEVICE ? TopicFilter.NONE : null;
