@@ -71,6 +71,11 @@ final class ConnectedPeers {
       return topics != null && topics.isOfGateway() && isDialled();
     }
 
+    /** Whether it is a gateway that has dialled us. */
+    boolean isInboundGateway() {
+      return topics != null && topics.isOfSite() && !isDialled();
+    }
+
     /** Whether it carries every topic, or is a gateway to a node that does. */
     boolean isUplink() {
       return topics == null || !hubs().isEmpty();

@@ -64,6 +64,9 @@ final class PeerSelector {
 
   private static final long FILTER_NANOS = 5_000_000_000L;
 
+  /** By then the requests have arrived for which a gateway has dialled this device. */
+  private static final long VISIT_NANOS = 5_000_000_000L;
+
   // Of discovered gateways: the connections, and the dials in flight.
   private static final int LAN_GATEWAYS_MAX = 8;
   private static final int LAN_DIALS_MAX = 3;
@@ -459,6 +462,7 @@ final class PeerSelector {
         .filter(address -> picker.mayRedial(address, now))
         .forEach(address -> dialPreferringTcp(address, now));
     lanGateways(now).forEach(peer -> dialOnLan(peer, now));
+    closeInboundGateways(candidates, now);
     ownHubs = probedHubs.isEmpty()
         ? findOwnHubs()
         : ownHubs; // a partial list would rule out a good gateway
@@ -479,6 +483,19 @@ final class PeerSelector {
               dialPreferringTcp(address, now)); // dials to dead gateways and hubs must not delay it
       hubDialAt = now + NEXT_HUB_NANOS;
     }
+  }
+
+  /**
+   * A gateway serves only the nodes that have dialled it. Its own connection, made for requests, prevents that dial and may
+   * never be idle. A server refuses the close while a request or a stream is open.
+   */
+  private void closeInboundGateways(List<DialTarget> candidates, long now) {
+    peers.live().stream()
+        .filter(peer -> peer.isInboundGateway() && now - peer.since() >= VISIT_NANOS)
+        .filter(peer -> isTrusted(peer)
+            || lan.has(peer.id(), now)
+            || peers.addressesOf(peer.id()).stream().anyMatch(candidates::contains))
+        .forEach(peer -> closesNow.add(new Close(peer.token(), CloseReason.ROTATION)));
   }
 
   /** An edge node shows that it is a gateway with its first filter. */

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A device that prefers a gateway, among peers that come and go. */
 class GatewaySelectorTest {
@@ -75,6 +76,49 @@ class GatewaySelectorTest {
 
     assertThat(stage.refresh.deadCircuits())
         .containsExactly(new CloseDeadCircuits(id(FIRST), List.of(id(HUB))));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"trusted", "bootstrap", "announced"})
+  void aGatewayThatHasDialledTheDeviceIsDialledInTurn(String source) {
+    stage = device(
+        source.equals("bootstrap") ? List.of(HUB, FIRST) : List.of(HUB),
+        source.equals("trusted") ? List.of(FIRST) : List.of());
+    Runnable beacon = () -> {
+      if (source.equals("announced")) {
+        stage.refresh.setLanKind(LanPeer.Kind.EDGE);
+        stage.lan.heard(new LanPeer(id(FIRST), address(FIRST), LanPeer.Kind.GATEWAY), stage.now);
+      }
+    };
+    beacon.run();
+    run(10);
+    down.add(FIRST);
+    run(5);
+    down.remove(FIRST);
+    ConnectionToken visit = dialledByGateway(FIRST);
+    beacon.run();
+
+    run(3);
+    assertThat(stage.held).anyMatch(one -> one.connection().token().equals(visit));
+
+    run(40);
+    assertThat(stage.refresh.gatewayChoice().gateway()).isEqualTo(id(FIRST));
+    assertThat(peers()).containsExactly(FIRST);
+  }
+
+  @Test
+  void theGatewayOfAnotherSiteStaysConnected() {
+    stage = device(List.of(HUB), List.of(FIRST));
+    dialledByGateway(SECOND);
+
+    run(60);
+
+    assertThat(peers()).containsExactlyInAnyOrder(FIRST, SECOND);
+  }
+
+  private ConnectionToken dialledByGateway(int number) {
+    return stage.asEdge(
+        number, Direction.INBOUND, TopicFilter.NONE.withSiteMark(), TopicFilter.NONE);
   }
 
   @Test
