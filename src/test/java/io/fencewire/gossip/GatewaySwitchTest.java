@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.bus.message.SyncMessage.GatewayChoice;
 import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
+import io.fencewire.gossip.GossipWorld.Wire;
 import io.fencewire.protocol.wire.TopicMessage;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
 /** What gossip offers and waits for when a device changes its gateway. */
@@ -64,6 +66,35 @@ class GatewaySwitchTest {
     device.publish(topic, "through the second");
     world.run(1_000);
     assertThat(lookups.texts).containsExactly("through the first", "through the second");
+  }
+
+  @Test
+  void aDeviceWaitsForWhatOnlyItsNextGatewayCanFetch() {
+    Node first = world.node().gateway();
+    Node second = world.node().gateway();
+    Node device = world.node().preferringGateway();
+    Wire uplink = Objects.requireNonNull(world.connect(first, hub));
+    world.connect(second, hub);
+    world.connect(device, first);
+    world.connect(device, second);
+    Reader prices = device.subscribe("prices");
+    use(device, first);
+    hub.publish("prices", "first");
+    world.run(1_000);
+
+    world.misers.add(hub);
+    hub.publish("prices", "late");
+    world.run(10);
+    world.misers.clear();
+    hub.publish("prices", "next");
+    world.run(100);
+    uplink.cut();
+    world.run(15_000);
+    assertThat(prices.texts).containsExactly("first");
+
+    use(device, second);
+
+    assertThat(prices.texts).containsExactly("first", "late", "next");
   }
 
   private void use(Node device, Node gateway) {
