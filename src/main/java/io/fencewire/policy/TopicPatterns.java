@@ -1,10 +1,14 @@
 package io.fencewire.policy;
 
+import io.fencewire.protocol.wire.PresenceQuery;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.TopicSelector;
 import java.util.List;
 
-/** The patterns of one right, as a role has them, for a holder that is no member. No pattern matches an internal topic. */
+/**
+ * The patterns of one right, as a role has them, for a holder that is no member. No pattern matches an internal topic,
+ * or the topic of presence queries, because presence is a right of its own.
+ */
 public record TopicPatterns(List<String> patterns) {
   /**
    * Checks the patterns.
@@ -26,6 +30,7 @@ public record TopicPatterns(List<String> patterns) {
   /** Whether a pattern matches this topic. */
   public boolean matches(String topic) {
     return !TopicMessage.isInternal(topic)
+        && !topic.equals(PresenceQuery.TOPIC)
         && patterns.stream().anyMatch(pattern -> RightPattern.matches(pattern, topic));
   }
 

@@ -170,6 +170,8 @@ class ScopedTokenTest {
             "presence");
     assertDenied(all, "'do':'read','topic':'\\u0000fencewire.cards'");
     assertDenied(all, "'do':'publish','topic':'\\u0000fencewire.cards','text':''");
+    assertDenied(all, "'do':'request','topic':'fencewire.presence','text':''");
+    assertDenied(all, "'do':'handle','topic':'fencewire.presence'");
     assertDenied(all, "'do':'continue','topic':'a','as':'unlisted'");
     assertDenied(all, "'do':'consume','topic':'wages','group':'pay'");
     assertDenied(all, "'do':'deadLetters','topic':'a','as':'r','group':'pay'");
