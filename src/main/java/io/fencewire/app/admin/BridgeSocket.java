@@ -18,6 +18,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** One client's WebSocket, with its output queue. Use it from one context. */
 final class BridgeSocket {
@@ -241,12 +242,19 @@ final class BridgeSocket {
 
   /** Drops the queue, and closes with a reason of at most 123 bytes. */
   void close(short code, String reason) {
+    close(code, reason, code == GOING_AWAY ? Level.DEBUG : Level.WARN);
+  }
+
+  /** Closes because the client's token has ended. That is no fault, so it logs no warning. */
+  void closeForToken(String reason) {
+    close(POLICY_VIOLATION, reason, Level.INFO);
+  }
+
+  private void close(short code, String reason, Level level) {
     if (isEnded) {
       return;
     }
-    if (code != GOING_AWAY) {
-      LOG.warn("closing the WebSocket of {}: {}", socket.remoteAddress(), reason);
-    }
+    LOG.atLevel(level).log("closing the WebSocket of {}: {}", socket.remoteAddress(), reason);
     closeCode = code;
     end();
     if (!socket.isClosed()) {

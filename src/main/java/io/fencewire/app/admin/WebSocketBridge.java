@@ -86,7 +86,7 @@ final class WebSocketBridge {
         BridgeSocket socket =
             new BridgeSocket(upgraded.result(), channel, framing, memory.output());
         opened(socket, channel, account, release);
-        tokenEnd.future().onSuccess(reason -> socket.close(BridgeSocket.POLICY_VIOLATION, reason));
+        tokenEnd.future().onSuccess(socket::closeForToken);
       } else {
         slots--;
         release.run();

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
+import io.fencewire.LoggedWarnings;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.app.check.FileFinding;
 import io.fencewire.app.check.TreeCheck;
@@ -358,8 +359,11 @@ class ScopedTokenTest {
   @Test
   void anExpiryClosesSocketsAndFreesTheName() {
     BridgeClient client = connect(create("job", "'read':'a','expires':'1h'"));
-    await(admin.tick(Instant.now().plus(Duration.ofHours(2))));
-    assertThat(client.closeReason()).isEqualTo("1008 the token has expired");
+    try (LoggedWarnings warnings = new LoggedWarnings()) {
+      await(admin.tick(Instant.now().plus(Duration.ofHours(2))));
+      assertThat(client.closeReason()).isEqualTo("1008 the token has expired");
+      assertThat(warnings.lines()).noneMatch(line -> line.contains("WebSocket"));
+    }
 
     String old = await(new TokenRegistry(vertx, directory.resolve("admin.token").toString())
             .create(json("'name':'old','read':'a','expires':60"), Instant.EPOCH))
