@@ -96,7 +96,7 @@ final class TokenRegistry {
         });
   }
 
-  /** Deletes a token, and closes its connections. If that can't be saved, it fails, but this port refuses the token until it restarts. */
+  /** Deletes a token, and closes its connections. If that can't be saved, it fails, but this port refuses the token and tries again. */
   Future<JsonObject> revoke(JsonObject request) {
     if (request.size() != 1 || !(request.getValue("name") instanceof String name)) {
       throw QueryParameters.invalid("name", "the body must have one field, the token's name");
@@ -116,7 +116,20 @@ final class TokenRegistry {
         .map(stored -> {
           LOG.info("revoked token '{}'", name);
           return JsonObject.of("name", name);
-        });
+        })
+        .recover(cause -> Future.failedFuture(isUnsaved(name) ? unsaved(name, cause) : cause));
+  }
+
+  private boolean isUnsaved(String name) {
+    return byHash.values().stream()
+        .anyMatch(token -> token.name().equals(name) && unsavedRevocations.contains(token.hash()));
+  }
+
+  private static HttpProblem unsaved(String name, Throwable cause) {
+    String detail = cause.getMessage() + ". This port refuses token '" + name
+        + "' now, and saves its revocation as soon as it can; a restart before then makes the token valid again";
+    LOG.error("{}", detail);
+    return HttpProblem.of(503, detail);
   }
 
   Future<JsonObject> list(Instant now) {
@@ -129,11 +142,19 @@ final class TokenRegistry {
                 .toList())));
   }
 
-  /** Ends the expired tokens, and picks up changes that others have made to the file. */
+  /** Ends the expired tokens, saves pending revocations, and picks up changes that others have made to the file. */
   void everySecond(Instant now) {
     end(token -> token.isExpired(now), "the token has expired");
-    if (lastAccess.isComplete()) {
+    if (!lastAccess.isComplete()) {
+      return;
+    }
+    if (unsavedRevocations.isEmpty()) {
       reload().onFailure(cause -> LOG.warn("can't apply the scoped tokens", cause));
+    } else {
+      Set<String> revoked = Set.copyOf(unsavedRevocations);
+      update(tokens -> tokens.removeIf(token -> revoked.contains(token.hash())))
+          .onSuccess(saved -> LOG.info("saved the pending revocations of tokens"))
+          .onFailure(cause -> LOG.debug("still can't save the revocations of tokens", cause));
     }
   }
 

@@ -296,19 +296,26 @@ class ScopedTokenTest {
   }
 
   @Test
-  void aRevocationThatCannotBeSavedFailsButTakesEffect() throws IOException {
+  void aRevocationThatCannotBeSavedTakesEffectAndIsSavedLater() throws IOException {
     String token = create("job", "'read':'a'");
     Path lock = directory.resolve("admin.token.scoped.lock");
     Files.delete(lock);
     Files.createDirectory(lock);
 
-    assertThat(ask(ADMIN, "POST /api/v1/tokens/revoke", "'name':'job'").status())
-        .isEqualTo(503);
+    Http.Answer answer = ask(ADMIN, "POST /api/v1/tokens/revoke", "'name':'job'");
 
+    assertThat(answer.status()).isEqualTo(503);
+    assertThat(answer.text()).contains("a restart before then makes the token valid again");
     assertThat(ask(token, "GET /bus/info", "").status()).isEqualTo(401);
     Files.delete(lock);
-    assertThat(ask(ADMIN, "POST /api/v1/tokens/revoke", "'name':'job'").status())
-        .isEqualTo(200);
+    Patience.until(
+        () -> {
+          await(admin.tick(Instant.now()));
+          return !ask(ADMIN, "GET /api/v1/tokens", "").text().contains("job");
+        },
+        () -> "the file still has the token");
+    http = new Http(vertx, openPort().port());
+    assertThat(ask(token, "GET /bus/info", "").status()).isEqualTo(401);
   }
 
   @Test
