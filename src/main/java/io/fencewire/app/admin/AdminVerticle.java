@@ -2,7 +2,6 @@ package io.fencewire.app.admin;
 
 import io.fencewire.bus.HealthRegistry;
 import io.fencewire.options.AdminOptions;
-import io.fencewire.options.ConfigurationException;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.http.HttpServer;
@@ -113,10 +112,7 @@ public final class AdminVerticle extends VerticleBase {
   private TokenGuard tokenGuard() {
     String token = token("admin.tokenFile", options.tokenFile());
     String metricsToken = token("admin.metricsTokenFile", options.metricsTokenFile());
-    if (token != null && token.equals(metricsToken)) {
-      throw new ConfigurationException(
-          "admin.metricsTokenFile is wrong: it has the token of admin.tokenFile, which has all rights");
-    }
+    AdminFileCheck.checkDistinct(token, metricsToken);
     return new TokenGuard(token, metricsToken);
   }
 

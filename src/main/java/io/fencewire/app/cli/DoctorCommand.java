@@ -1,5 +1,6 @@
 package io.fencewire.app.cli;
 
+import io.fencewire.app.admin.AdminFileCheck;
 import io.fencewire.app.doctor.CheckOutcome;
 import io.fencewire.app.doctor.ConfigurationFacts;
 import io.fencewire.app.doctor.FindingKind;
@@ -7,9 +8,13 @@ import io.fencewire.app.doctor.MachineChecks;
 import io.fencewire.app.doctor.NodeInspector;
 import io.fencewire.app.launcher.JsonArgument;
 import io.fencewire.app.launcher.NodeFlags;
+import io.fencewire.app.launcher.VertxFileSettings;
+import io.fencewire.options.AdminOptions;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.policy.HubRole;
 import io.fencewire.service.members.OwnerStore;
+import io.vertx.core.Vertx;
+import io.vertx.core.VertxOptions;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -129,9 +134,23 @@ public final class DoctorCommand implements Callable<Integer> {
         .findOption(ADMIN)
         .setValue(admin.line().getCommandSpec().findOption(ADMIN).<String>getValue());
     JsonObject given = conf == null ? new JsonObject() : JsonArgument.read("--conf", conf);
-    return CheckOutcome.report(NodeInspector.ofConfiguration(
-        ConfigurationFacts.of(flags.override(NodeSettings.read(given, admin.environment()))),
-        owner));
+    NodeSettings settings = flags.override(NodeSettings.read(given, admin.environment()));
+    JsonObject report =
+        CheckOutcome.report(NodeInspector.ofConfiguration(ConfigurationFacts.of(settings), owner));
+    ofAdminFiles(settings.admin()).addTo(report);
+    return report;
+  }
+
+  private static CheckOutcome ofAdminFiles(AdminOptions options) {
+    if (!options.enabled()) {
+      return CheckOutcome.skipped("admin-files", "the node has no admin port");
+    }
+    Vertx vertx = Vertx.vertx(VertxFileSettings.alone(new VertxOptions().setEventLoopPoolSize(1)));
+    try {
+      return NodeInspector.ofAdminFiles(AdminFileCheck.problems(vertx, options));
+    } finally {
+      vertx.close().await();
+    }
   }
 
   private JsonObject ofRunningNode() throws IOException {

@@ -30,6 +30,8 @@ public enum FindingKind {
   DEFAULT_NAME(Severity.NOTE),
   /** A clustered event bus may run without mutual TLS. */
   INSECURE_CLUSTER(Severity.WARNING),
+  /** A key, a membership, a token or a certificate that the node needs to start is missing or invalid. */
+  UNUSABLE_FILE(Severity.ERROR),
   /** The admin port has no token. */
   ADMIN_NO_TOKEN(Severity.ERROR),
   /** The admin port listens beyond loopback without TLS. */

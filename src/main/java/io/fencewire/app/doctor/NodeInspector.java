@@ -1,19 +1,25 @@
 package io.fencewire.app.doctor;
 
+import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.MemberStatus;
+import io.fencewire.peer.PeerId;
 import io.fencewire.policy.KnownHub;
 import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.protocol.identity.KeyFile;
+import io.fencewire.protocol.identity.MemberMarker;
 import io.fencewire.service.members.MembershipFile;
 import io.fencewire.service.members.MembershipFolder;
 import io.fencewire.service.members.OwnerStore;
 import io.fencewire.service.members.StoredPolicyReader;
 import io.fencewire.storage.journal.JournalOptions;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
@@ -46,13 +52,21 @@ public final class NodeInspector {
               ? ofOwnersPolicy(owner, node.hubRole())
               : ofPolicy(node, isMember, state, null));
       outcomes.add(membership(isMember, state));
+      outcomes.add(key(node.options(), state));
     } catch (IOException problem) {
-      Stream.of("membership", "policy", "hubs")
+      Stream.of("membership", "policy", "hubs", "key")
           .forEach(name -> outcomes.add(CheckOutcome.unknown(name, problem)));
     }
     Stream.of("connections", "heap", "health", "peer-clocks", "clock")
         .forEach(name -> outcomes.add(CheckOutcome.skipped(name, "it needs a running node")));
     return outcomes;
+  }
+
+  /** Reports the problems for which the admin port would not open. */
+  public static CheckOutcome ofAdminFiles(List<String> problems) {
+    CheckOutcome outcome = new CheckOutcome("admin-files");
+    problems.forEach(problem -> addUnusable(outcome, problem));
+    return outcome;
   }
 
   /** Checks the settings, the disk and the policy of a node in this JVM. In an open network, {@code state} is null. */
@@ -101,6 +115,43 @@ public final class NodeInspector {
         ConfigurationChecks.addresses(node, isMember),
         ConfigurationChecks.groups(node, isMember),
         disk(node.options().journal())));
+  }
+
+  /** Checks the key file, and that it goes with the stored membership. */
+  private static CheckOutcome key(NodeOptions node, @Nullable PolicyState state) {
+    boolean isMissing = Files.notExists(node.key(), LinkOption.NOFOLLOW_LINKS);
+    if (isMissing && state == null) {
+      return CheckOutcome.skipped("key", "the node has no key file yet");
+    }
+    PeerId identity;
+    try {
+      identity = isMissing ? null : KeyFile.read(node.key(), node.keys()).peerId();
+    } catch (FileSystemException problem) {
+      return CheckOutcome.unknown("key", problem);
+    } catch (IOException problem) {
+      return addUnusable(new CheckOutcome("key"), problem.getMessage());
+    }
+    return new CheckOutcome("key")
+        .addIf(
+            state != null && !state.self().identity().equals(identity),
+            FindingKind.UNUSABLE_FILE,
+            "The key file " + node.key() + (isMissing ? " is missing" : " has another key")
+                + ", so the node can't start as the member in " + node.memberFolder() + ".",
+            "Restore the key file from a backup. Or start the node with an invitation, so that it joins under a new identity.")
+        .addIf(
+            state == null && node.member().invitation() == null && MemberMarker.isIn(node.key()),
+            FindingKind.UNUSABLE_FILE,
+            "The key file " + node.key() + " is that of a member, but " + node.memberFolder()
+                + " has no membership, so the node can't start.",
+            "Restore that directory from a backup, or set network.invitation (--invitation).");
+  }
+
+  private static CheckOutcome addUnusable(CheckOutcome outcome, @Nullable String problem) {
+    return outcome.addIf(
+        true,
+        FindingKind.UNUSABLE_FILE,
+        "The node can't start: " + problem + ".",
+        "Correct the file or restore it from a backup, or name another file in the configuration.");
   }
 
   private static CheckOutcome membership(boolean isMember, @Nullable PolicyState state) {

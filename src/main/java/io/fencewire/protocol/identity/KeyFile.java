@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,7 +91,7 @@ public final class KeyFile {
       if (!Files.exists(path, NOFOLLOW_LINKS)) {
         file.create();
       }
-      return file.load();
+      return file.load(file::privacyRemedy);
     } catch (AccessDeniedException e) {
       IOException refused = file.refused("can't be read, and belongs to '" + Files.getOwner(path)
           + "': chown it to the user that runs the node, or set 'key' to another file");
@@ -100,6 +101,15 @@ public final class KeyFile {
       // Its own message is often no more than the path; the name of its class is what went wrong.
       throw new IOException("key file " + path + " can't be read or created: " + e, e);
     }
+  }
+
+  /**
+   * Reads an existing key as {@link #loadOrCreate} does. It writes nothing, so it does not try out
+   * whether the file system can make a file private.
+   */
+  public static SigningIdentity read(Path path, KeyFormat form) throws IOException {
+    KeyFile file = new KeyFile(path, form, new SecureRandom());
+    return file.load(file::chmodRemedy);
   }
 
   /** Fails or warns as a start would if the content of a key file is damaged. It changes nothing. */
@@ -186,7 +196,7 @@ public final class KeyFile {
     }
   }
 
-  private SigningIdentity load() throws IOException {
+  private SigningIdentity load(Supplier<String> remedy) throws IOException {
     BasicFileAttributes attributes = Files.readAttributes(path, BasicFileAttributes.class);
     if (attributes.isDirectory()) {
       throw refused("is a directory: name a file, such as " + path.resolve("fencewire.key"));
@@ -198,22 +208,29 @@ public final class KeyFile {
       throw refused(
           "has " + attributes.size() + " bytes, too many for one line '" + form.line() + "'");
     }
-    checkOwnerOnly();
+    checkOwnerOnly(remedy);
     Consumer<String> log = warning -> LOG.warn("Key file {} {}", path, warning);
     PrivateFiles.checkAcl(path, log); // earlier releases made such keys, which must still load
     return keyIn(Files.readAllBytes(path), log);
   }
 
-  private void checkOwnerOnly() throws IOException {
+  private void checkOwnerOnly(Supplier<String> remedy) throws IOException {
     if (PrivateFiles.isPosix(path) && !isPrivate(path)) {
-      String remedy = canBeMadePrivate()
-          ? "make it private with 'chmod 600 " + path + "'"
-          : "chmod can't change that here, so copy it with 'install -m 600 " + path + " "
-              + elsewhere() + "' and name the copy with 'key'";
       throw refused("is accessible to other users ("
           + PosixFilePermissions.toString(Files.getPosixFilePermissions(path))
-          + "): " + remedy + ", and consider who may have read it");
+          + "): " + remedy.get() + ", and consider who may have read it");
     }
+  }
+
+  private String privacyRemedy() {
+    return canBeMadePrivate()
+        ? chmodRemedy()
+        : "chmod can't change that here, so copy it with 'install -m 600 " + path + " "
+            + elsewhere() + "' and name the copy with 'key'";
+  }
+
+  private String chmodRemedy() {
+    return "make it private with 'chmod 600 " + path + "'";
   }
 
   private static boolean isPrivate(Path file) throws IOException {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.PortAllocator;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.house.TestCertificate;
 import io.fencewire.options.DataDirectory;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
@@ -16,6 +17,8 @@ import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +26,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.DisabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -108,6 +113,81 @@ class DoctorCommandTest {
     assertThat(ids(report)).isEmpty();
     assertThat(report.getBoolean("isReady")).isFalse();
     assertThat(report.encode()).contains("\"check\":\"policy\",\"status\":\"unknown\"");
+  }
+
+  @Test
+  void anUnusableKeyFileIsAnError() throws IOException {
+    succeed("keygen --out " + path("fencewire.key"));
+    assertThat(unusableFiles(new JsonObject())).isEmpty();
+
+    Files.writeString(directory.resolve("fencewire.key"), "");
+
+    assertThat(unusableFiles(new JsonObject())).singleElement().asString().contains("holds no key");
+  }
+
+  @Test
+  @DisabledOnOs(OS.WINDOWS)
+  void anUnusableKeyIsReportedWithoutProbingItsDirectory() throws IOException {
+    succeed("keygen --out " + path("fencewire.key"));
+    Files.setPosixFilePermissions(
+        directory.resolve("fencewire.key"), PosixFilePermissions.fromString("rw-r--r--"));
+    Files.setLastModifiedTime(directory, FileTime.fromMillis(0));
+
+    assertThat(unusableFiles(new JsonObject())).singleElement().asString().contains("chmod 600");
+    assertThat(Files.getLastModifiedTime(directory).toMillis()).isZero();
+  }
+
+  @Test
+  void anUnusableTokenIsAnErrorButAMissingOneIsNot() throws IOException {
+    JsonObject admin = JsonObject.of("enabled", true, "metricsTokenFile", path("metrics"));
+    assertThat(unusableFiles(admin)).isEmpty();
+    assertThat(directory).isEmptyDirectory();
+
+    Files.writeString(directory.resolve("admin.token"), "secret");
+    assertThat(unusableFiles(admin))
+        .singleElement()
+        .asString()
+        .contains("admin.tokenFile", "16 to")
+        .doesNotContain("secret");
+    assertThat(unusableFiles(JsonObject.of("enabled", false))).isEmpty();
+
+    Files.writeString(directory.resolve("admin.token"), "a".repeat(16));
+    Files.writeString(directory.resolve("metrics"), "a".repeat(16));
+    assertThat(unusableFiles(admin)).singleElement().asString().contains("has all rights");
+  }
+
+  @Test
+  void anUnusableCertificateOrTlsKeyIsAnError() throws Exception {
+    JsonObject admin = JsonObject.of(
+        "enabled", true, "certificateFile", path("tls/certificate"), "keyFile", path("tls/key"));
+    assertThat(unusableFiles(admin)).singleElement().asString().contains("admin.certificateFile");
+
+    TestCertificate tls = TestCertificate.create(directory.resolve("tls"), "-1d");
+    assertThat(unusableFiles(admin)).isEmpty();
+
+    TestCertificate.writePem(tls.key(), "PRIVATE KEY", new byte[32]);
+    assertThat(unusableFiles(admin)).singleElement().asString().contains("admin.keyFile");
+  }
+
+  @Test
+  @Tag("slow")
+  void aMemberNeedsBothItsKeyAndItsMembership() throws IOException {
+    runHubOnce();
+    Path key = directory.resolve("hub1").resolve(DataDirectory.KEY);
+    Path membership = key.resolveSibling(DataDirectory.MEMBERSHIP);
+    String[] hub = {"--preset", "hub", "--data", path("hub1")};
+    assertThat(ids(doctor(hub))).doesNotContain("unusable-file");
+
+    Files.move(membership, directory.resolve("moved"));
+    assertThat(doctor(hub).encode()).contains("unusable-file", "has no membership");
+    Files.move(directory.resolve("moved"), membership);
+
+    Files.delete(key);
+    assertThat(doctor(hub).encode()).contains("unusable-file", "is missing");
+    assertThat(key).doesNotExist();
+
+    succeed("keygen --out " + key);
+    assertThat(doctor(hub).encode()).contains("unusable-file", "has another key");
   }
 
   @Test
@@ -219,6 +299,29 @@ class DoctorCommandTest {
       Patience.until(
           () -> ofDevice("anna").encode().contains("suspended or removed this node"),
           () -> ofDevice("anna").encode());
+    } finally {
+      await(vertx.close());
+    }
+  }
+
+  /** The problems of that finding, for a hub in the test's directory with these admin settings. */
+  private List<String> unusableFiles(JsonObject admin) {
+    JsonObject conf = JsonObject.of("preset", "hub", "data", path(""), "admin", admin);
+    return findings(doctor("--conf", conf.encode()))
+        .filter(one -> one.getString("id").equals("unusable-file"))
+        .map(one -> one.getString("problem"))
+        .toList();
+  }
+
+  /** Leaves the data directory of a network's only hub in {@code hub1}. */
+  private void runHubOnce() {
+    Vertx vertx = Vertx.vertx();
+    try {
+      start(
+          vertx,
+          "hub1",
+          "hub",
+          succeed("network create shops --format 2 --hub-role --bootstrap 127.0.0.1:" + hubPort));
     } finally {
       await(vertx.close());
     }
