@@ -9,6 +9,7 @@ import static io.fencewire.app.doctor.FindingKind.LOOPBACK_ONLY;
 import static io.fencewire.app.doctor.FindingKind.MEMORY_ONLY;
 import static io.fencewire.app.doctor.FindingKind.NO_AUTHOR_LIMIT;
 import static io.fencewire.app.doctor.FindingKind.NO_BOOTSTRAP;
+import static io.fencewire.app.doctor.FindingKind.NO_INBOUND_SLOTS;
 import static io.fencewire.app.doctor.FindingKind.NO_PRESET;
 import static io.fencewire.app.doctor.FindingKind.NO_STORAGE;
 import static io.fencewire.app.doctor.FindingKind.OPEN_NETWORK;
@@ -219,6 +220,13 @@ final class ConfigurationChecks {
             "The node listens at " + options.server().listen().ip()
                 + ", so no other machine can dial it.",
             (isMember ? "Set" : "Once you control who may join, set") + " listen.host to 0.0.0.0.")
+        .addIf(
+            node.hasPreset("hub")
+                && options.roles().contains(Role.SERVER)
+                && options.server().inboundMax() == 0,
+            NO_INBOUND_SLOTS,
+            "With peers.inbound = 0, the hub has no slot for the devices that dial it.",
+            "Remove peers.inbound, or set it to more than the number of nodes that dial this hub.")
         .addIf(
             node.isEdge()
                 && !isMember

@@ -38,6 +38,10 @@ public enum FindingKind {
   ADMIN_NO_TLS(Severity.WARNING),
   /** A node that others must dial listens only on loopback. */
   LOOPBACK_ONLY(Severity.WARNING),
+  /** A hub has no inbound slots. */
+  NO_INBOUND_SLOTS(Severity.WARNING),
+  /** The only hub listens on a port that the policy does not announce. */
+  PORT_NOT_ANNOUNCED(Severity.NOTE),
   /** An edge node has no address to dial. */
   NO_BOOTSTRAP(Severity.WARNING),
   /** The node has no connection to its network. */

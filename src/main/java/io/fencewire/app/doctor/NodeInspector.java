@@ -178,9 +178,11 @@ public final class NodeInspector {
     boolean isHub = self.isActive() && (node.isHub() || self.role().equals(role));
     return List.of(
         PolicyChecks.rights(policy, node, self),
-        isHub || node.isEdge() || PolicyChecks.hubCount(policy, role) > 0
-            ? PolicyChecks.hubs(policy, role, isHub ? self : null, metHubs)
-            : CheckOutcome.skipped("hubs", "this node uses no hubs"));
+        isHub
+            ? PolicyChecks.ofHub(policy, node, self, metHubs)
+            : node.isEdge() || PolicyChecks.hubCount(policy, role) > 0
+                ? PolicyChecks.hubs(policy, role, null, metHubs)
+                : CheckOutcome.skipped("hubs", "this node uses no hubs"));
   }
 
   private static int metHubs(PolicyState state, String role) {

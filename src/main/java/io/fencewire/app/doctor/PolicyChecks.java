@@ -7,12 +7,15 @@ import static io.fencewire.app.doctor.FindingKind.ONE_HUB;
 import static io.fencewire.app.doctor.FindingKind.ONE_HUB_ADDRESS;
 import static io.fencewire.app.doctor.FindingKind.OPEN_INVITATION;
 import static io.fencewire.app.doctor.FindingKind.POLICY_FORMAT;
+import static io.fencewire.app.doctor.FindingKind.PORT_NOT_ANNOUNCED;
 import static io.fencewire.app.doctor.FindingKind.ROLE_ALL_RIGHTS;
 import static io.fencewire.app.doctor.FindingKind.ROLE_READS_ALL;
 import static io.fencewire.app.doctor.FindingKind.ROLE_READS_TOO_LITTLE;
 
+import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MemberStatus;
+import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleRights;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
@@ -107,6 +110,28 @@ final class PolicyChecks {
             "This node is to store and forward every topic, but its role '" + self.role()
                 + "' may not read all of them. So it acts as an edge node, and depends on a hub.",
             "As the owner, repeat that role's 'fencewire role set' with --read '*'.");
+  }
+
+  /** Checks the hubs of a network, and that the policy announces the port of this hub if it is the only one. */
+  static CheckOutcome ofHub(
+      Policy policy, ConfigurationFacts node, MemberStatus hub, @Nullable Integer metHubs) {
+    String role = node.hubRole();
+    int port = node.options().server().listen().port();
+    List<DialTarget> announced = policy.bootstrap();
+    // NAT or a proxy may forward another port, which no node can see. So this is only a note.
+    return hubs(policy, role, hub, metHubs)
+        .addIf(
+            hub.role().equals(role)
+                && hubCount(policy, role) == 1
+                && (metHubs == null || metHubs < 2)
+                && node.options().roles().contains(Role.SERVER)
+                && !announced.isEmpty()
+                && announced.stream().noneMatch(one -> one.isWebSocket() || one.port() == port),
+            PORT_NOT_ANNOUNCED,
+            "The only hub has listen.port = " + port + ", but the policy announces "
+                + shown(announced.stream().map(String::valueOf).toList())
+                + ". Nodes reach it there only if NAT or a proxy forwards the connection.",
+            "If nothing forwards it, set listen.port (--listen) to the announced port.");
   }
 
   /**

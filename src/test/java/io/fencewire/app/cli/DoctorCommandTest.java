@@ -51,6 +51,7 @@ class DoctorCommandTest {
         "no-preset | 'preset':null",
         "open-network | 'preset':'hub'",
         "loopback-only | 'preset':'hub'",
+        "no-inbound-slots | 'preset':'hub','peers':{'inbound':0}",
         "no-bootstrap | 'preset':'device'",
         "no-storage | 'preset':'hub','storage':{'directory':''}",
         "memory-only | 'preset':'device','storage':{'directory':''}",
@@ -188,6 +189,24 @@ class DoctorCommandTest {
 
     succeed("keygen --out " + key);
     assertThat(doctor(hub).encode()).contains("unusable-file", "has another key");
+  }
+
+  @Test
+  @Tag("slow")
+  void aSoleHubOnAPortThatIsNotAnnouncedGetsOnlyANote() {
+    runHubOnce();
+    String data = path("hub1");
+    assertThat(ids(doctor("--preset", "hub", "--data", data, "--listen", ":" + hubPort)))
+        .doesNotContain("port-not-announced");
+
+    String otherPort = ":" + PortAllocator.reserve();
+    assertThat(findings(doctor("--preset", "hub", "--data", data, "--listen", otherPort)))
+        .filteredOn(one -> one.getString("id").equals("port-not-announced"))
+        .singleElement()
+        .satisfies(one -> {
+          assertThat(one.getString("severity")).isEqualTo("note");
+          assertThat(one.getString("problem")).contains("127.0.0.1:" + hubPort);
+        });
   }
 
   @Test
