@@ -21,10 +21,10 @@ record AdminAddress(String authority, boolean isTls, String prefix) {
     return new AdminAddress(authority, parseTarget(authority).port() == HTTPS_PORT || isTls, "");
   }
 
-  /** Reads HOST:PORT or a URL. An error does not repeat a URL, which may hold the token. */
+  /** Reads HOST:PORT, a port on loopback, or a URL. An error does not repeat a URL, which may hold the token. */
   static AdminAddress parse(String text, boolean needsTls) {
     if (!text.contains("://")) {
-      return of(text, needsTls);
+      return of(text.replaceFirst("^:?(\\d+)$", "127.0.0.1:$1"), needsTls);
     }
     Matcher url = URL.matcher(text.strip());
     if (!url.matches()) {

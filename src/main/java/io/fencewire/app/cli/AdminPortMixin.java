@@ -35,8 +35,8 @@ final class AdminPortMixin {
       names = "--admin",
       scope = ScopeType.INHERIT,
       paramLabel = "HOST:PORT",
-      description = "The node's admin port, or its https:// URL. Default: FENCEWIRE_ADMIN_HOST and "
-          + "FENCEWIRE_ADMIN_PORT, else 127.0.0.1:4180.")
+      description = "The node's admin port, or its https:// URL. A port alone means loopback. "
+          + "Default: FENCEWIRE_ADMIN_HOST and FENCEWIRE_ADMIN_PORT, else 127.0.0.1:4180.")
   private @Nullable String target;
 
   @Option(

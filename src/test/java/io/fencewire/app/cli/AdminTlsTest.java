@@ -203,6 +203,15 @@ class AdminTlsTest {
   }
 
   @Test
+  void aPortAloneMeansLoopback() {
+    assertThat(AdminAddress.parse("4181", false))
+        .isEqualTo(new AdminAddress("127.0.0.1:4181", false, ""))
+        .isEqualTo(AdminAddress.parse(":4181", false));
+    assertThat(AdminAddress.parse("4181", true).isTls()).isTrue();
+    assertThatThrownBy(() -> AdminAddress.parse("0", false)).hasMessageContaining("1 to 65535");
+  }
+
+  @Test
   void port443AlwaysHasTls() {
     assertThat(AdminAddress.parse("hub.test:443", false))
         .isEqualTo(AdminAddress.parse("HTTPS://hub.test/", false));

@@ -250,7 +250,7 @@ class DoctorCommandTest {
       succeed("role set till --publish orders");
       MainVerticle device =
           start(vertx, "anna", "device", succeed("member invite anna --role till"));
-      String[] till = {"--admin", "127.0.0.1:" + device.adminPort(), "--data", path("anna")};
+      String[] till = {"--admin", String.valueOf(device.adminPort()), "--data", path("anna")};
       expect(till, "open-invitation", "role-reads-all");
       expect(hub, "open-invitation", "role-reads-all");
       succeed("role set till --publish orders --read prices");
