@@ -68,6 +68,12 @@ class MachineChecksTest {
   }
 
   @Test
+  void aMissingStandbyHasAFixForANetworkWithOneHub() {
+    assertThat(text(MachineChecks.health(Map.of(), Map.of("redundancy", "no standby"), null)))
+        .contains("machine-missing", "leave hubRole out");
+  }
+
+  @Test
   void theManualHasEveryFindingWithItsSeverity() throws IOException {
     String page = Files.readString(Path.of("docs/how-to/doctor.md"));
     for (FindingKind kind : FindingKind.values()) {
