@@ -65,7 +65,7 @@ public final class NetworkOwner {
   }
 
   /**
-   * The same, in a policy format.
+   * Creates a network of the given policy format, and its folder. Move {@code root.key} from there to a safe place.
    *
    * @param format 2 has read rights and templates. 1 also admits nodes of the third release
    */
@@ -75,7 +75,7 @@ public final class NetworkOwner {
   }
 
   /**
-   * The same, with the role {@code hub}, by which applications can name their hubs. It reads every
+   * Creates a network that has the role {@code hub}, by which applications can name their hubs. That role reads every
    * topic, which is enough to store, to forward and to run groups. Its only other rights are those of a witness of presence.
    *
    * @return the invitation of the first hub: member {@code first}, with the role {@code hub}
@@ -172,7 +172,7 @@ public final class NetworkOwner {
         files -> files.recover(Path.of(given(rootKey, "rootKey")), given(options, "options")));
   }
 
-  /** The same owner, whose calls use these options. */
+  /** Returns an owner of this network whose calls use these options. */
   public NetworkOwner with(OwnerOptions other) {
     return new NetworkOwner(folder, given(other, "options"));
   }
@@ -258,7 +258,7 @@ public final class NetworkOwner {
     return folder.run(options, (store, session) -> session.heldBack(null));
   }
 
-  /** The same for one member. */
+  /** Lists the void messages of one member that the replicas hold. */
   public Future<HeldBackReport> heldBack(String member) {
     return folder.run(options, (store, session) -> session.heldBack(given(member, "member")));
   }
@@ -286,7 +286,7 @@ public final class NetworkOwner {
         options, (store, session) -> setRole(store.policy(), session, given(role, "role"), null));
   }
 
-  /** The same, with a read list. A network of format 1 refuses read lists and templates. */
+  /** Adds or replaces a role, with its read list. A network of format 1 refuses read lists and templates. */
   public Future<OwnerReport> setRole(RoleOptions role) {
     return folder.run(options, (store, session) -> {
       RoleRights rights = given(role, "role").getRights();
