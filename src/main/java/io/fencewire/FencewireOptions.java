@@ -23,6 +23,15 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Every configuration key can be set, with {@link #set} or as JSON. An invalid value changes
  * nothing, and throws an {@link IllegalArgumentException} that names the key and the valid values.
+ *
+ * <pre>{@code
+ * FencewireOptions options = new FencewireOptions()
+ *     .setPreset(Preset.HUB)
+ *     .setDataDirectory("/var/lib/hub")
+ *     .setInvitation(invitation)
+ *     .set("storage.maxAge", "30d");
+ * Fencewire.start(vertx, options).onFailure(problem -> log("not started: " + problem));
+ * }</pre>
  */
 public final class FencewireOptions {
   private final String drawn;

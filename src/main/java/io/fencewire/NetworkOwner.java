@@ -40,6 +40,13 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A member is named by its name, or one of its nodes by the identity. A wrong argument fails with
  * an {@link IllegalArgumentException}, and all else with an {@link IllegalStateException}.
+ *
+ * <pre>{@code
+ * NetworkOwner.open(vertx, "shops")
+ *     .compose(owner -> owner.invite("anna", "till"))
+ *     .compose(invitation -> sendToAnna(invitation))
+ *     .onFailure(problem -> log("failed: " + problem));
+ * }</pre>
  */
 public final class NetworkOwner {
   /** The member name of the invitation that {@link #create} returns. */

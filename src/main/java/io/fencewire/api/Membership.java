@@ -21,7 +21,14 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.function.Consumer;
 
-/** A node's membership in a private network. Listeners may be added before the node starts. */
+/**
+ * A node's membership in a private network. Listeners may be added before the node starts.
+ *
+ * <pre>{@code
+ * Membership membership = network.membership();
+ * membership.onChange(status -> log(status.name() + " is " + status.state()));
+ * }</pre>
+ */
 public final class Membership {
   /** A listener remembers the revoked messages of this many logs, so that it gets each id once. */
   private static final int LOGS_MAX = 65_536;

@@ -33,6 +33,12 @@ import org.jspecify.annotations.Nullable;
  * Watches which nodes are online. It asks witnesses: nodes with {@code presence.witness}, which
  * report their peers. It ends with {@link #close}, or with the verticle that opened it. Its methods
  * may be called on any thread.
+ *
+ * <pre>{@code
+ * Presence presence = network.presence();
+ * presence.changeHandler(change -> log(change.node() + " is " + change.state()));
+ * presence.ready().onFailure(problem -> log("no witness answers: " + problem));
+ * }</pre>
  */
 public final class Presence {
   private static final long TICK_MILLIS = 250;

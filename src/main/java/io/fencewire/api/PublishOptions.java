@@ -23,6 +23,14 @@ import org.jspecify.annotations.Nullable;
  * <p>The keys {@code publish.copies}, {@code publish.replicaRole} and {@code publish.acceptLoss} change what is not set here.
  * With the preset {@code device}, new options wait for two nodes with the role {@code hub}. One hub is enough if no second
  * can be reached, or if no node has that role.
+ *
+ * <pre>{@code
+ * PublishOptions options =
+ *     new PublishOptions().setReplicaRole("hub").setCopies(2).setMinCopies(1);
+ * network
+ *     .publish("orders", Buffer.buffer("tea"), options)
+ *     .onFailure(problem -> log("not confirmed: " + problem));
+ * }</pre>
  */
 public final class PublishOptions {
   /** The maximum number of copies, and of named replicas. */

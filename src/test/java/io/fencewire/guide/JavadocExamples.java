@@ -14,9 +14,12 @@ import io.fencewire.api.FileTopic;
 import io.fencewire.api.From;
 import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
+import io.fencewire.api.Membership;
 import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerRequestOptions;
+import io.fencewire.api.Presence;
+import io.fencewire.api.PublishOptions;
 import io.fencewire.api.ReaderAdmin;
 import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.RoleOptions;
@@ -39,6 +42,8 @@ abstract class JavadocExamples {
   record Price(String article, int cents) {}
 
   abstract Future<Void> book(Message<?> order);
+
+  abstract Future<Void> sendToAnna(String invitation);
 
   abstract void log(String line);
 
@@ -175,5 +180,40 @@ abstract class JavadocExamples {
         .read(
             "updater",
             message -> firmware.fetch(message.body(), Path.of("next.bin")).future());
+  }
+
+  void fencewireOptions(Vertx vertx, String invitation) {
+    FencewireOptions options = new FencewireOptions()
+        .setPreset(Preset.HUB)
+        .setDataDirectory("/var/lib/hub")
+        .setInvitation(invitation)
+        .set("storage.maxAge", "30d");
+    Fencewire.start(vertx, options).onFailure(problem -> log("not started: " + problem));
+  }
+
+  void networkOwner(Vertx vertx) {
+    NetworkOwner.open(vertx, "shops")
+        .compose(owner -> owner.invite("anna", "till"))
+        .compose(invitation -> sendToAnna(invitation))
+        .onFailure(problem -> log("failed: " + problem));
+  }
+
+  void membership(PeerNetwork network) {
+    Membership membership = network.membership();
+    membership.onChange(status -> log(status.name() + " is " + status.state()));
+  }
+
+  void presence(PeerNetwork network) {
+    Presence presence = network.presence();
+    presence.changeHandler(change -> log(change.node() + " is " + change.state()));
+    presence.ready().onFailure(problem -> log("no witness answers: " + problem));
+  }
+
+  void publishOptions(PeerNetwork network) {
+    PublishOptions options =
+        new PublishOptions().setReplicaRole("hub").setCopies(2).setMinCopies(1);
+    network
+        .publish("orders", Buffer.buffer("tea"), options)
+        .onFailure(problem -> log("not confirmed: " + problem));
   }
 }
