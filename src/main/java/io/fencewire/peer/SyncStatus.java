@@ -1,7 +1,7 @@
 package io.fencewire.peer;
 
 /**
- * How a node, a replay, a durable consumer or a table compares with the replicas.
+ * How a node, a replay, a durable reader or a table compares with the replicas.
  *
  * @param replicas how many other stores with a folder were compared and are reachable
  * @param missingBatches how many batches a replica lists that are still to be fetched

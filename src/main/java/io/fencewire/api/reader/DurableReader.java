@@ -28,7 +28,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A durable consumer: reads a topic, calls the handler in the order of its {@link ReaderQueue}, and stores the offsets.
+ * A durable reader: reads a topic, calls the handler in the order of its {@link ReaderQueue}, and stores the offsets.
  * A failed batch is retried in halves. A failed message is retried after a backoff, or becomes a dead letter.
  * If all calls fail, its {@link ReaderCircuitBreaker} allows only probes.
  *

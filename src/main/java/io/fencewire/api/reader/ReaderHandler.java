@@ -31,7 +31,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Calls the application of a durable consumer: its codec, its handler with the timeout, and its gap
+ * Calls the application of a durable reader: its codec, its handler with the timeout, and its gap
  * handler.
  *
  * @param unreadable gets decoding failures, if there is no gap handler

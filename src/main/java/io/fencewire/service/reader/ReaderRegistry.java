@@ -58,7 +58,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The named readers (durable consumers) that this JVM knows, and which of them run.
+ * The durable readers that this JVM knows, and which of them run.
  * {@link ReaderCommands} executes commands for them, and {@link ReaderSync} replicates them between
  * the JVMs of the node.
  */

@@ -33,7 +33,7 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The offsets of a named reader (a durable consumer), in a file. Each log has two slots, which are
+ * The offsets of a durable reader, in a file. Each log has two slots, which are
  * written alternately. Finished runs move to an {@link OffsetArchive}.
  * docs/internals/formats.md has the format. A saved offset survives a process crash
  * immediately, and a power cut after {@link #fsync}.
