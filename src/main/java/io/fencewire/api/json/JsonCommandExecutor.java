@@ -226,7 +226,7 @@ public final class JsonCommandExecutor {
     });
   }
 
-  /** Deletes the messages of a topic, or one durable consumer. */
+  /** Deletes the messages of a topic, or one durable reader. */
   private Future<JsonObject> forget(JsonCommandParser request) {
     String topic = request.selector();
     String reader = request.has("as") ? request.text("as") : null;
