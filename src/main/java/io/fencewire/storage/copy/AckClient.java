@@ -689,12 +689,17 @@ public final class AckClient implements StoreWatcher {
     return hasProgress;
   }
 
-  /** On an edge link, the acknowledgement replaces a read of the catalog. */
+  /**
+   * On an edge link, the acknowledgement replaces a read of the catalog. That of a hub without a directory does not,
+   * because it also names what the cache has evicted.
+   */
   private void listAcknowledged(ReplicaState replica, AckQuery query, PeerCopy copy) {
     gossip.acknowledged(replica.peer(), query.log(), query.lastBatch());
     LogIndex log = store.signedLog(query.log());
     if (log != null && copy.received.has(MessageRanges.toSet(query.messages()).last())) {
-      RangeSet added = PushMonitor.extend(node, replica, log, query.lastBatch());
+      RangeSet added = replica.source().isPersistent() || topology.isCache(replica.peer())
+          ? PushMonitor.extend(node, replica, log, query.lastBatch())
+          : new RangeSet();
       BatchStore disk = store.disk();
       if (disk != null && replica.source().isPersistent() && copy.declined.isEmpty()) {
         disk.markReplicated(log.id(), added);

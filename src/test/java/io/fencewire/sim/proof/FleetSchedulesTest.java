@@ -19,4 +19,11 @@ class FleetSchedulesTest {
   void theAuthorOffersWhatTheHubsCacheHasEvicted() {
     assertNoViolation(Schedules.named("fleet"), 1081, 1082);
   }
+
+  /** In this seed, that hub acknowledges the batch after its notice of the eviction. */
+  @Test
+  @Tag("slow")
+  void theAuthorOffersWhatTheHubHasAcknowledgedButEvicted() {
+    assertNoViolation(Schedules.named("fleet"), 1006, 1007);
+  }
 }
