@@ -9,6 +9,9 @@ import java.util.List;
  * way to them. A gateway pulls those around a failover: from a hub in reserve, or from a device that has used another uplink.
  */
 final class FetchedBatchForwarder {
+  /** By then the devices have heard of a new batch, and have requested it. */
+  private static final long ANNOUNCED_NANOS = 3_000_000_000L;
+
   private final Collection<GossipLink> links;
   private final LogRegistry logs;
   private final BatchCache cache;
@@ -37,7 +40,8 @@ final class FetchedBatchForwarder {
     if (log == null
         || links.isEmpty()
         || log.isSettled(batch.number())
-        || batch.age() > TopicFilterExchange.LATE_NANOS / 1_000_000) {
+        || batch.age() > TopicFilterExchange.LATE_NANOS / 1_000_000
+        || (batch.number() < log.seen() && wouldEvictNewEnd(log, now))) {
       return;
     }
     if (batch.number() > log.seen() + 1) { // no later push would show this hole
@@ -46,5 +50,13 @@ final class FetchedBatchForwarder {
     List<GossipLink> others =
         links.stream().filter(link -> !wanted.isDevice(link)).toList();
     cache.acceptStored(log, batch, others, items.use(batch), order, now);
+  }
+
+  /** A subscriber learns of a hole from the batches after it, but nothing tells it of an evicted last batch. */
+  private boolean wouldEvictNewEnd(LogState log, long now) {
+    CachedBatch last = log.held(log.seen());
+    return last != null
+        && last.position() < cache.halfway()
+        && now - last.acceptedAt() < ANNOUNCED_NANOS;
   }
 }
