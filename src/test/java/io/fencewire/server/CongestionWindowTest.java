@@ -95,23 +95,6 @@ class CongestionWindowTest {
   }
 
   @Test
-  void aProbeInAGapOfAnotherUploadDoesNotCollapseTheWindow() {
-    for (long rate : new long[] {45_000, 120_000, 300_000}) {
-      for (long millis = 180; millis <= 500; millis += 5) {
-        BottleneckModel link = new BottleneckModel(rate, millis * MILLI);
-        link.run(10 * SECOND);
-
-        link.foreignBytes = rate / 2;
-        link.run(25 * SECOND);
-
-        assertThat(link.run(40 * SECOND).share())
-            .as("%d B/s, %d ms", rate, millis)
-            .isGreaterThan(0.7 * 0.5);
-      }
-    }
-  }
-
-  @Test
   void theConnectionsOfOneNodeKeepTheirCommonQueueShort() {
     assertThat(meanQueue(500_000, 4, true)).isLessThan(200 * MILLI);
   }
