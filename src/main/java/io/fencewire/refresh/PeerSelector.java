@@ -67,6 +67,9 @@ final class PeerSelector {
   /** By then the requests have arrived for which a gateway has dialled this device. */
   private static final long VISIT_NANOS = 5_000_000_000L;
 
+  /** After ten minutes, a server no longer refuses a close that would cut the peer's request or stream. */
+  private static final long PROTECTED_NANOS = 540_000_000_000L;
+
   // Of discovered gateways: the connections, and the dials in flight.
   private static final int LAN_GATEWAYS_MAX = 8;
   private static final int LAN_DIALS_MAX = 3;
@@ -492,6 +495,7 @@ final class PeerSelector {
   private void closeInboundGateways(List<DialTarget> candidates, long now) {
     peers.live().stream()
         .filter(peer -> peer.isInboundGateway() && now - peer.since() >= VISIT_NANOS)
+        .filter(peer -> now - peer.since() < PROTECTED_NANOS)
         .filter(peer -> isTrusted(peer)
             || lan.has(peer.id(), now)
             || peers.addressesOf(peer.id()).stream().anyMatch(candidates::contains))

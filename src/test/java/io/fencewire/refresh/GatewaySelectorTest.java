@@ -107,6 +107,17 @@ class GatewaySelectorTest {
   }
 
   @Test
+  void aGatewaysLongStreamIsNotCut() {
+    stage = device(List.of(HUB), List.of(FIRST));
+    ConnectionToken visit = dialledByGateway(FIRST);
+    run(1);
+
+    // The server protects a peer's requests and streams for ten minutes.
+    assertThat(stage.tickAfter(10).closes()).anyMatch(close -> close.token().equals(visit));
+    assertThat(stage.tickAfter(590).closes()).noneMatch(close -> close.token().equals(visit));
+  }
+
+  @Test
   void theGatewayOfAnotherSiteStaysConnected() {
     stage = device(List.of(HUB), List.of(FIRST));
     dialledByGateway(SECOND);
