@@ -39,6 +39,8 @@ public final class ExpirySchedule implements Schedule {
   /** Ages lack the time on the wire. */
   private static final long TRANSIT_NANOS = 1_000 * MILLI;
 
+  private static final long PUBLISH_TIMEOUT_NANOS = 5 * SECOND;
+
   private static final long ROUNDING_NANOS = 20 * MILLI;
 
   /** The first three hold bytes on the wire. The others change stored ages, or remove messages. */
@@ -69,6 +71,8 @@ public final class ExpirySchedule implements Schedule {
     private final World world;
     private final Choices choices;
     private final Map<Integer, Long> deadlines = new HashMap<>();
+    private final Map<Integer, Long> calledAt = new HashMap<>();
+    private final Map<Integer, Long> answeredAt = new HashMap<>();
     private final Map<String, Set<MessageId>> accounted = new HashMap<>();
 
     private ExpiryRun(ReplicaNetwork network) {
@@ -143,10 +147,12 @@ public final class ExpirySchedule implements Schedule {
           Buffer body = network.ledger.newBody(host.node.identity().peerId(), TOPIC);
           long nanos = choices.among(1, 4, 12, 40, 1_800) * SECOND;
           deadlines.put(MessageLedger.serial(body), world.now() + nanos);
+          calledAt.put(MessageLedger.serial(body), world.now());
           return peers
               .topic(TOPIC)
               .withHeaders()
-              .publish(Envelope.of(body).setTimeToLive(Duration.ofNanos(nanos)));
+              .publish(Envelope.of(body).setTimeToLive(Duration.ofNanos(nanos)))
+              .andThen(done -> answeredAt.put(MessageLedger.serial(body), world.now()));
         });
       }
     }
@@ -217,9 +223,16 @@ public final class ExpirySchedule implements Schedule {
       return world.now() - Objects.requireNonNull(deadlines.get(MessageLedger.serial(body)));
     }
 
+    /** A message's age starts when it leaves the publish queue, which is no later than the publish ends. */
+    private long publishNanos(Buffer body) {
+      int serial = MessageLedger.serial(body);
+      long start = Objects.requireNonNull(calledAt.get(serial));
+      return Math.min(PUBLISH_TIMEOUT_NANOS, answeredAt.getOrDefault(serial, world.now()) - start);
+    }
+
     private void checkInTime(String who, MessageId id, Buffer body) {
       world.note(706, () -> who + " gets " + MessageLedger.name(id));
-      if (overdueNanos(body) > TRANSIT_NANOS) {
+      if (overdueNanos(body) > TRANSIT_NANOS + publishNanos(body)) {
         world.fail(
             "TTL1",
             "%s gets %s %d ms late"
