@@ -31,6 +31,9 @@ import org.jspecify.annotations.Nullable;
  * nodes need neither offer themselves nor search the network.
  */
 public final class HolderServer {
+  /** Spreads the runs of an author's logs, which are consecutive numbers. */
+  private static final long GOLDEN_RATIO = 0x9E3779B97F4A7C15L;
+
   /** Holders of one log, beside its author. Most have the same. */
   private static final int COPIES_MAX = 3;
 
@@ -325,14 +328,19 @@ public final class HolderServer {
             || !one.ranges().minus(known).isEmpty()) {
           copies.add(one.replica());
           known.addAll(one.ranges());
-          name(one.replica(), one.ranges().last());
+          name(one.replica(), revision(log.id(), one.ranges().last()));
         }
       }
     }
 
-    private void name(ReplicaState replica, long last) {
+    /** A holder's revision is the sum of these. Each log has a weight, so that other logs' ends give another sum. */
+    private static long revision(LogId log, long last) {
+      return last * Integer.toUnsignedLong(Long.hashCode(log.run() * GOLDEN_RATIO) | 1);
+    }
+
+    private void name(ReplicaState replica, long revision) {
       if (holders.size() < HolderReply.HOLDERS_MAX || holders.containsKey(replica.peer())) {
-        holders.merge(replica.peer(), last, Long::sum);
+        holders.merge(replica.peer(), revision, Long::sum);
       }
     }
   }

@@ -13,6 +13,12 @@ class EdgeAuthorSchedulesTest {
     assertNoViolation(Schedules.named("authors"), 20);
   }
 
+  /** In this seed, an author first holds two logs of two batches, and later one log of four. */
+  @Test
+  void aReaderListsAHolderAgainThatHasOtherLogs() {
+    assertNoViolation(Schedules.named("authors"), 3009, 3010);
+  }
+
   @Test
   void devicesTalkOnlyToTheirHubs() {
     assertNoViolation(Schedules.named("hubs"), 10);

@@ -77,7 +77,9 @@ class EarlierRunsTest {
   void aReaderThatWaitsNoLongerIsSentToTheAuthor() {
     receive(SECOND, 1);
     list(List.of(entry(SECOND, 3), entry(THIRD, 1)));
-    assertThat(ask(false)).isEqualTo(new HolderReply(Map.of(DEVICE, 3L), false));
+    HolderReply reply = (HolderReply) ask(false);
+    assertThat(reply.holders()).containsOnlyKeys(DEVICE);
+    assertThat(reply.isPending()).isFalse();
   }
 
   private void sent(SendRequest command, Consumer<SyncReply> reply) {
