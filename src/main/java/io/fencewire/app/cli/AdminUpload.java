@@ -2,6 +2,7 @@ package io.fencewire.app.cli;
 
 import io.fencewire.app.launcher.VertxFileSettings;
 import io.fencewire.options.QuantityFormatter;
+import io.vertx.core.Context;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
@@ -21,6 +22,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 
 /**
  * One upload to an admin port. It uses Vert.x's client, because the JDK's read no response while they send, and so would
@@ -35,6 +37,7 @@ final class AdminUpload implements AutoCloseable {
   private final Vertx vertx =
       Vertx.vertx(VertxFileSettings.alone(new VertxOptions().setEventLoopPoolSize(1)));
   private final AdminClient admin;
+  private final Context context;
   private final HttpClient client;
   private final Promise<AdminClient.Answer> answer = Promise.promise();
   private volatile Consumer<JsonObject> progressListener = any -> {};
@@ -43,6 +46,7 @@ final class AdminUpload implements AutoCloseable {
 
   AdminUpload(AdminClient admin) {
     this.admin = admin;
+    this.context = vertx.getOrCreateContext();
     this.client = vertx.createHttpClient(admin.clientOptions());
   }
 
@@ -75,7 +79,8 @@ final class AdminUpload implements AutoCloseable {
       if (size > 0 && (sent > size || (sent == size && in.read() >= 0))) {
         throw new IOException("the file has grown while it was read; nothing is published");
       }
-      if (!write(request.write(Buffer.buffer().appendBytes(block, 0, count)), sent == size)) {
+      Buffer bytes = Buffer.buffer().appendBytes(block, 0, count);
+      if (!write(onContext(() -> request.write(bytes)), sent == size)) {
         return;
       }
       progress.accept(sent);
@@ -83,7 +88,15 @@ final class AdminUpload implements AutoCloseable {
     if (sent < size) {
       throw new IOException("the file has shrunk while it was read; nothing is published");
     }
-    var unused = request.end(); // the response tells the outcome
+    var unused = onContext(request::end); // the response tells the outcome
+  }
+
+  /** Vert.x handles a write to a closed connection on the caller's thread, which must be the connection's event loop. */
+  private Future<Void> onContext(Supplier<Future<Void>> write) {
+    Promise<Void> written = Promise.promise();
+    context.runOnContext(
+        unused -> Future.succeededFuture().compose(ready -> write.get()).onComplete(written));
+    return written.future();
   }
 
   /** Whether the node wants more. A failed write waits for the response, which may have the cause. */
