@@ -10,6 +10,7 @@ import io.fencewire.protocol.wire.Disconnect;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.HandshakeVerdict;
 import io.fencewire.server.flight.FlightEvent;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -164,7 +165,16 @@ final class ConnectionCloser {
       return Frame.encode(
           new HandshakeVerdict(false, reason.code(true), referrals.instead(connection, now)));
     }
-    return Frame.encode(new Disconnect(reason.code(extensions), 0));
+    byte[] disconnect = Frame.encode(new Disconnect(reason.code(extensions), 0));
+    if (reason != CloseReason.ROTATION || !extensions) {
+      return disconnect;
+    }
+    // A request may be on its way. The notice lets the peer send it again.
+    byte[] notice = Frame.encode(connection.requests().drain().closingNotice());
+    return ByteBuffer.allocate(notice.length + disconnect.length)
+        .put(notice)
+        .put(disconnect)
+        .array();
   }
 
   /** The referrals for a peer for which there is no slot. */

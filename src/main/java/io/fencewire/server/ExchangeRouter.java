@@ -255,8 +255,13 @@ final class ExchangeRouter {
     }
   }
 
-  /** Handles a drain notice or its acknowledgement; false for any other reply. */
+  /** Handles the notice of a drain or a close, or its acknowledgement; false for any other reply. */
   private boolean isOfDrain(ServerConnection connection, Reply reply) {
+    OptionalLong lastReadId = DrainNotice.parseClosing(reply);
+    if (lastReadId.isPresent()) {
+      connection.requests().peerCloses(lastReadId.getAsLong());
+      return true;
+    }
     OptionalLong lastId = DrainNotice.parse(reply);
     if (lastId.isPresent()) {
       if (connection.requests().peerDrains(lastId.getAsLong())) {
@@ -357,11 +362,12 @@ final class ExchangeRouter {
   /** The connection ends. */
   void end(ServerConnection connection, ServerPort.Ending ending, long now) {
     String why = ending.reason().name();
-    if (connection.isOnDemand()
-        && ending.reason() == CloseReason.ROTATION
-        && ending.origin() == CloseOrigin.PEER) {
-      // The peer had answered all that it had seen. Older requests stay in doubt.
-      connection.requests().endUnseen(now - ConnectionPromoter.INTERNAL_IDLE_NANOS / 10 * 9);
+    if (ending.reason() == CloseReason.ROTATION && ending.origin() == CloseOrigin.PEER) {
+      // A released peer sends no notice. It closes an on-demand connection only after a quiet time.
+      long idleSince = now - ConnectionPromoter.INTERNAL_IDLE_NANOS / 10 * 9;
+      connection
+          .requests()
+          .endUnseen(connection.isOnDemand() ? OptionalLong.of(idleSince) : OptionalLong.empty());
     }
     connection.requests().end(why, connection.queue()::withdraw);
     connection.streams().end().forEach(end -> port.ended(end, why));

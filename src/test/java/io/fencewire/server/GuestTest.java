@@ -9,6 +9,8 @@ import io.fencewire.peer.Failure;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.Disconnect;
+import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.server.ServerOptions.Purpose;
 import io.fencewire.server.exchange.ConnectionRequests.Answer;
@@ -64,25 +66,62 @@ class GuestTest {
 
   @Test
   void aRequestThatCrossesTheIdleCloseIsKnownToBeUnprocessed() {
-    ToyServer called = new ToyServer(
-        network,
-        3,
-        3,
-        ServerOptions.at(new ListenAddress("127.0.0.1", 4003)).forGuests(Purpose.VISITS));
+    ToyServer called = onDemandServer();
     ServerConnection connection = guest.dial(called);
     network.advance(Duration.ofSeconds(4));
     network.skip(Duration.ofSeconds(1));
     guest.server().tick(network.now());
     guest.server().wake(connection, network.now());
-    List<Answer> answers = new ArrayList<>();
-    Ask ask =
-        new Ask(guest.identity().peerId(), "sum", 1, Bytes.EMPTY, network.now() + 1_000_000_000L);
-    called.server().exchange(network.now(), all -> all.ask(ask, network.now(), answers::add));
-    assertThat(answers).as("the close is still on its way").isEmpty();
+    List<Answer> answers = askGuest(called);
     network.skip(Duration.ofMillis(100));
     network.settle();
 
     assertThat(connection.ending().reason()).isEqualTo(CloseReason.ROTATION);
     assertThat(answers).extracting(Answer::failure).containsExactly(Failure.NOT_CONNECTED);
+  }
+
+  @Test
+  void theAcceptingEndOfAnOrdinaryServerLearnsThatToo() {
+    ServerConnection connection = guest.dial(host);
+    network.advance(Duration.ofSeconds(4));
+    network.skip(Duration.ofSeconds(1));
+    guest.server().tick(network.now());
+    guest.server().wake(connection, network.now());
+    List<Answer> answers = askGuest(host);
+    network.settle();
+
+    assertThat(connection.ending().reason()).isEqualTo(CloseReason.ROTATION);
+    assertThat(answers).extracting(Answer::failure).containsExactly(Failure.NOT_CONNECTED);
+  }
+
+  @Test
+  void aReleasedPeerSendsNoNoticeSoOnlyTheAgeOfARequestTells() {
+    ToyServer called = onDemandServer();
+    ServerConnection connection = guest.dial(called);
+    byte[] disconnect = Frame.encode(new Disconnect(CloseReason.ROTATION.code(true), 0));
+    List<Answer> answers = askGuest(called);
+    called.server().received(called.only(), disconnect, network.now());
+
+    assertThat(connection.is(ConnectionState.LIVE))
+        .as("nothing has arrived here")
+        .isTrue();
+    assertThat(answers).extracting(Answer::failure).containsExactly(Failure.NOT_CONNECTED);
+  }
+
+  private ToyServer onDemandServer() {
+    return new ToyServer(
+        network,
+        3,
+        3,
+        ServerOptions.at(new ListenAddress("127.0.0.1", 4003)).forGuests(Purpose.VISITS));
+  }
+
+  private List<Answer> askGuest(ToyServer caller) {
+    List<Answer> answers = new ArrayList<>();
+    Ask ask =
+        new Ask(guest.identity().peerId(), "sum", 1, Bytes.EMPTY, network.now() + 1_000_000_000L);
+    caller.server().exchange(network.now(), all -> all.ask(ask, network.now(), answers::add));
+    assertThat(answers).as("the close is still on its way").isEmpty();
+    return answers;
   }
 }

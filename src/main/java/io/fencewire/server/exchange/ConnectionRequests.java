@@ -53,6 +53,9 @@ public final class ConnectionRequests {
   private final ConnectionDrain drain = new ConnectionDrain();
   private boolean isPeerDraining;
 
+  /** The last request that the peer has read, if it has said so before its close. */
+  private @Nullable Long lastReadId;
+
   /**
    * How a request has ended.
    *
@@ -352,13 +355,27 @@ public final class ConnectionRequests {
     return line.size() + asked.size() + handled.size();
   }
 
+  /** The peer is about to close the connection, and reads no request after this one. */
+  public void peerCloses(long lastId) {
+    lastReadId = lastId;
+  }
+
   /**
-   * The peer has closed the connection as idle, so it has seen no request that was sent after this
-   * time. Those are sent again on a new connection.
+   * The peer has closed the connection as unused. The requests that it has not read are sent again on
+   * a new connection.
+   *
+   * @param idleSince if the peer has not named the last one, it has read none that was sent after this time
    */
-  public void endUnseen(long since) {
+  public void endUnseen(OptionalLong idleSince) {
     List<Asked> unseen = new ArrayList<>();
-    asked.values().removeIf(one -> one.sentAt - since >= 0 && unseen.add(one));
+    new LinkedHashMap<>(asked).forEach((id, one) -> {
+      if (lastReadId != null
+          ? DrainNotice.isAfter(id, lastReadId)
+          : idleSince.isPresent() && one.sentAt - idleSince.getAsLong() >= 0) {
+        unseen.add(one);
+        asked.remove(id);
+      }
+    });
     unseen.forEach(one -> one.what.asker.accept(
         Answer.failed(Failure.NOT_CONNECTED, "the peer has closed the idle connection")));
   }

@@ -14,6 +14,7 @@ import io.fencewire.protocol.wire.Request;
 import io.fencewire.server.exchange.ConnectionRequests.Answer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -204,7 +205,21 @@ class ConnectionRequestsTest {
     ask(1_000, 0);
     next(500);
 
-    requests.endUnseen(400);
+    requests.endUnseen(OptionalLong.of(400));
+    requests.end("ROTATION", frame -> false);
+
+    assertThat(answers)
+        .extracting(Answer::failure)
+        .containsExactly(Failure.NOT_CONNECTED, Failure.PEER_GONE);
+  }
+
+  @Test
+  void aRequestThatThePeerSaysItHasReadStaysInDoubtHoweverRecentItIs() {
+    ask(1_000);
+    ask(1_000);
+
+    requests.peerCloses(1);
+    requests.endUnseen(OptionalLong.of(0));
     requests.end("ROTATION", frame -> false);
 
     assertThat(answers)
