@@ -23,7 +23,7 @@ public enum Right {
   private static final Set<String> SERVICES = Stream.of(
           "reach",
           "pass",
-          "pass.reserved",
+          "pass.internal",
           "come",
           "topology",
           "lookups",

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 class RelayLimitTest {
   private static final int DEVICES_MAX = 72;
   private static final String INTERNAL = TopicMessage.OF_KEEPERS + "echo";
+  private static final String SLOW_INTERNAL = TopicMessage.OF_KEEPERS + "slow";
 
   private final World world = new World(new SeededChoices(1), Trace.silent());
   private final ReplicaNetwork network = new ReplicaNetwork(world, 2 + DEVICES_MAX, Set.of());
@@ -75,6 +76,22 @@ class RelayLimitTest {
   }
 
   @Test
+  void anApplicationGetsACircuitWhileInternalRequestsTakeAllThatTheyMay() {
+    List<ReplicaHost> devices = start(DEVICES_MAX);
+    ReplicaHost backend = network.hosts.get(1);
+    devices.stream().skip(1).forEach(device -> request(0, device, backend, SLOW_INTERNAL));
+    devices.subList(1, 11).forEach(device -> request(0, devices.get(0), device, SLOW_INTERNAL));
+    world.runUntil(world.now() + 2 * SECOND);
+    replies.clear();
+
+    request(0, devices.get(0), backend, "quick");
+    request(0, backend, devices.get(0), "quick");
+    world.runUntil(world.now() + 2 * SECOND);
+
+    assertThat(replies).hasSize(2).allMatch(Future::succeeded);
+  }
+
+  @Test
   void slowRequestsToAllDevicesTakeTurns() {
     start(40).forEach(device -> request(0, network.hosts.get(1), device, "slow", 65));
     world.runUntil(world.now() + 40 * SECOND);
@@ -96,6 +113,8 @@ class RelayLimitTest {
       host.onStart = app -> {
         var unused = Future.all(
             app.peers().handle(INTERNAL, request -> Future.succeededFuture(request.body())),
+            app.peers()
+                .handle(SLOW_INTERNAL, request -> app.vertx().timer(10_000).map(request.body())),
             app.peers().handle("quick", request -> Future.succeededFuture(request.body())),
             app.peers().handle("slow", request -> app.vertx().timer(10_000).map(request.body())));
       };

@@ -61,7 +61,7 @@ public final class ReachVerticle extends VerticleBase {
 
   static final String RECORDS = TopicMessage.OF_NODES + "cards";
   static final String PASS = TopicMessage.OF_NODES + "pass";
-  static final String RESERVED_PASS = PASS + ".reserved";
+  static final String INTERNAL_PASS = PASS + ".internal";
   private static final String COME = TopicMessage.OF_NODES + "come";
 
   /** How many per-peer rate limits for published queries are kept. */
@@ -225,7 +225,7 @@ public final class ReachVerticle extends VerticleBase {
             .completion(),
         network.handle(NeighbourClient.TOPIC, this::answer),
         network.onStream(PASS, stream -> relay.open(stream, false)),
-        network.onStream(RESERVED_PASS, stream -> relay.open(stream, true)),
+        network.onStream(INTERNAL_PASS, stream -> relay.open(stream, true)),
         network.onStream(COME, onDemand::accept),
         network.handle(GatewayAnnouncer.DEVICES, router::devicesAnnounced),
         network.handle(GatewayAnnouncer.HUBS, router::hubsAnnounced)));
@@ -305,12 +305,12 @@ public final class ReachVerticle extends VerticleBase {
 
   private final class RelayPort implements RelayService.Port {
     @Override
-    public Future<PeerStream> onward(PeerId caller, PeerId target, boolean isReserved) {
+    public Future<PeerStream> onward(PeerId caller, PeerId target, boolean isInternal) {
       return router
           .nextHop(caller, target)
           .compose(next -> next.equals(target)
               ? network.openStream(target, COME)
-              : routes.openCircuit(next, target, isReserved));
+              : routes.openCircuit(next, target, isInternal));
     }
 
     @Override

@@ -25,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * Relays circuits between two peers. It sees only bytes that are encrypted end to end. All circuits
  * share one rate limit, and none is closed because of its length. At a limit, a new circuit replaces the least
  * recently used one. Only its ends know whether a reply is due, so one of them closes it.
+ *
+ * <p>A circuit is opened either for an application or for internal requests. The limits apply to each
+ * kind. Both together get a small reserve more, so one kind never takes all circuits.
  */
 final class RelayService {
   /** The default limit of concurrent circuits in an open network. */
@@ -33,7 +36,7 @@ final class RelayService {
   /** The same for one peer. */
   static final int STREAMS_PER_PEER_MAX = 8;
 
-  /** The circuits beyond those limits that are reserved for internal requests, at least. */
+  /** The circuits that remain for one kind if the other is at its limit, at least. */
   private static final int RESERVED_MIN = 8;
 
   /** How many of them one peer may have. */
@@ -57,6 +60,9 @@ final class RelayService {
   /** A circuit that has carried bytes within this time is not asked to close. */
   private static final long QUIET_NANOS = 100_000_000L;
 
+  /** Its ends keep an internal circuit this long, so an application does not wait for a younger one. */
+  private static final long INTERNAL_QUIET_NANOS = 5_000_000_000L;
+
   private final Vertx vertx;
   private final ReachOptions options;
   private final FairRateLimiter limiter;
@@ -65,7 +71,7 @@ final class RelayService {
   // Both have the least recently used first.
   private final Set<Circuit> circuits = new LinkedHashSet<>();
   private final Map<PeerId, Set<Circuit>> byCaller = new HashMap<>();
-  private int reserved;
+  private int internal;
   private long begun;
   private long refused;
   private long relayedBytes;
@@ -74,7 +80,7 @@ final class RelayService {
   /** The relay's access to its peers. */
   interface Port {
     /** Opens the next stream of a caller's circuit to a target. */
-    Future<PeerStream> onward(PeerId caller, PeerId target, boolean isReserved);
+    Future<PeerStream> onward(PeerId caller, PeerId target, boolean isInternal);
 
     /** See {@link NeighbourClient#release}. */
     Future<Boolean> release(PeerId neighbour, PeerId peer);
@@ -98,42 +104,61 @@ final class RelayService {
   }
 
   /** Opens a circuit for this stream, which begins with the target's peer id. */
-  void open(PeerStream from, boolean isReserved) {
-    Set<Circuit> own = openedBy(from.peer());
-    Predicate<Circuit> isSameKind = one -> one.isReserved == isReserved;
-    boolean isAtOwnLimit = own.stream().filter(isSameKind).count()
-        >= (isReserved ? RESERVED_PER_PEER : options.circuitsPerPeerMax());
+  void open(PeerStream from, boolean isInternal) {
     if (options.passBytes() == 0) {
       refused++;
       from.reset(0);
-    } else if (isAtOwnLimit || isAtLimit(isReserved)) {
-      Circuit idle = leastRecent(isAtOwnLimit ? own : circuits, isSameKind);
+      return;
+    }
+    Set<Circuit> own = openedBy(from.peer());
+    int ownOfKind =
+        (int) own.stream().filter(one -> one.isInternal == isInternal).count();
+    Usage ofCaller = new Usage(
+        isInternal, ownOfKind, own.size(), options.circuitsPerPeerMax(), RESERVED_PER_PEER);
+    Usage ofRelay = usage(isInternal);
+    Circuit circuit = new Circuit(from, isInternal);
+    if (ofCaller.isFull() || ofRelay.isFull()) {
+      Usage full = ofCaller.isFull() ? ofCaller : ofRelay;
+      Circuit idle = leastRecent(ofCaller.isFull() ? own : circuits, one -> one.makesRoomIn(full));
       if (idle == null) {
-        refuse(from);
+        refuse(circuit);
       } else {
-        idle.successor = from;
+        idle.successor = circuit;
         var unused = idle.release();
       }
     } else {
       begun++;
-      Circuit circuit = new Circuit(from, isReserved);
-      reserved += isReserved ? 1 : 0;
+      internal += isInternal ? 1 : 0;
       circuits.add(circuit);
       byCaller.computeIfAbsent(from.peer(), none -> new LinkedHashSet<>()).add(circuit);
       circuit.begin();
     }
   }
 
-  private boolean isAtLimit(boolean isReserved) {
-    return isReserved
-        ? reserved >= Math.max(RESERVED_MIN, options.circuitsMax() / 8)
-        : circuits.size() - reserved >= options.circuitsMax();
+  /** The circuits of one caller or of all, as they count for a new circuit of one kind. */
+  private record Usage(boolean isInternal, int ofKind, int total, int limit, int reserve) {
+    private boolean isKindFull() {
+      return ofKind >= (isInternal ? Math.max(limit, reserve) : limit);
+    }
+
+    private boolean isFull() {
+      return isKindFull() || total - reserve >= limit;
+    }
   }
 
-  private void refuse(PeerStream from) {
+  private Usage usage(boolean isInternal) {
+    return new Usage(
+        isInternal,
+        isInternal ? internal : circuits.size() - internal,
+        circuits.size(),
+        options.circuitsMax(),
+        Math.max(RESERVED_MIN, options.circuitsMax() / 8));
+  }
+
+  private void refuse(Circuit waiting) {
     refused++;
-    from.reset(FULL);
-    if (isAtLimit(false)) {
+    waiting.from.reset(FULL);
+    if (usage(waiting.isInternal).isFull()) {
       port.full();
     }
   }
@@ -193,7 +218,7 @@ final class RelayService {
   /** Two streams, spliced together. */
   private final class Circuit {
     private final PeerStream from;
-    private final boolean isReserved;
+    private final boolean isInternal;
     private final Buffer header = Buffer.buffer();
     private final SingleTimer timer = new SingleTimer(vertx);
     private final List<Direction> directions = new ArrayList<>();
@@ -202,12 +227,18 @@ final class RelayService {
     private long usedAt = nanoTime.getAsLong();
     private boolean isReleasing;
 
-    /** The stream that waits for its slot. */
-    private @Nullable PeerStream successor;
+    /** The circuit that waits for its slot. */
+    private @Nullable Circuit successor;
 
-    private Circuit(PeerStream from, boolean isReserved) {
+    private Circuit(PeerStream from, boolean isInternal) {
       this.from = from;
-      this.isReserved = isReserved;
+      this.isInternal = isInternal;
+    }
+
+    private boolean makesRoomIn(Usage full) {
+      return isInternal == full.isInternal
+          || (!full.isKindFull()
+              && (!isInternal || nanoTime.getAsLong() - usedAt >= INTERNAL_QUIET_NANOS));
     }
 
     private boolean leadsTo(PeerId next) {
@@ -259,13 +290,13 @@ final class RelayService {
         return false;
       }
       timer.disarm();
-      reserved -= isReserved ? 1 : 0;
+      internal -= isInternal ? 1 : 0;
       byCaller.computeIfPresent(
           from.peer(), (peer, own) -> own.remove(this) && own.isEmpty() ? null : own);
-      PeerStream next = successor;
+      Circuit next = successor;
       successor = null;
       if (next != null) {
-        open(next, isReserved);
+        open(next.from, next.isInternal);
       }
       return true;
     }
@@ -286,7 +317,7 @@ final class RelayService {
         if (header.length() >= PeerId.SIZE) {
           from.pause();
           timer.disarm();
-          port.onward(from.peer(), target(), isReserved)
+          port.onward(from.peer(), target(), isInternal)
               .onFailure(this::notOpened)
               .onSuccess(this::join);
         }

@@ -154,6 +154,7 @@ final class RouteFinder {
     private List<ListenAddress> onLan = List.of();
     private boolean wasRefused;
     private boolean isInternal;
+    private boolean isOfApplication;
     private int retries;
     private long retryNanos = Long.MAX_VALUE;
     private long retryUntil = now();
@@ -165,6 +166,7 @@ final class RouteFinder {
 
     private Future<Reached> await(boolean isForSync, long waitMillis) {
       isInternal |= isForSync;
+      isOfApplication |= !isForSync;
       long retryMillis = isForSync ? SYNC_RETRY_MILLIS : SLOT_POLL_MILLIS;
       retryNanos = Math.min(retryNanos, retryMillis * 1_000_000);
       retryUntil += Math.max(0, now() + waitMillis * 1_000_000 - retryUntil);
@@ -397,32 +399,34 @@ final class RouteFinder {
     return relayFailures.getOrDefault(neighbour, 0) >= RELAY_FAILURES_MAX;
   }
 
-  /** Opens a stream that a neighbour relays to a peer. An older relay has no reserved circuits. */
-  Future<PeerStream> openCircuit(PeerId relay, PeerId peer, boolean isReserved) {
-    Future<Boolean> usesReserve = isReserved
+  /** Opens a stream that a neighbour relays to a peer. An older relay has only one kind of circuit. */
+  Future<PeerStream> openCircuit(PeerId relay, PeerId peer, boolean isInternal) {
+    Future<Boolean> isMarked = isInternal
         ? neighbours.hasVersion(relay, RelayService.RESERVE_VERSION)
         : Future.succeededFuture(false);
-    return usesReserve
-        .compose(uses ->
-            network.openStream(relay, uses ? ReachVerticle.RESERVED_PASS : ReachVerticle.PASS))
+    return isMarked
+        .compose(marks ->
+            network.openStream(relay, marks ? ReachVerticle.INTERNAL_PASS : ReachVerticle.PASS))
         .map(stream -> {
           var unused = stream.write(Buffer.buffer(peer.toBytes())); // else reading fails, too
           return stream;
         });
   }
 
-  /** At a full relay, a lookup for an internal request tries a reserved circuit. */
+  /** Opens the kind of circuit that the lookup is for. If both kinds of request wait, either will do. */
   private Future<ConnectAnswer> connectThrough(PeerId relay, PeerId peer) {
-    return connectThrough(relay, peer, false).recover(problem -> {
-      RunningLookup running = lookups.get(peer);
-      return RelayService.isFull(problem) && running != null && running.isInternal
-          ? connectThrough(relay, peer, true)
-          : Future.failedFuture(problem);
-    });
+    RunningLookup running = lookups.get(peer);
+    if (running != null && !running.isOfApplication) {
+      return connectThrough(relay, peer, running.isInternal);
+    }
+    return connectThrough(relay, peer, false)
+        .recover(problem -> RelayService.isFull(problem) && running != null && running.isInternal
+            ? connectThrough(relay, peer, true)
+            : Future.failedFuture(problem));
   }
 
-  private Future<ConnectAnswer> connectThrough(PeerId relay, PeerId peer, boolean isReserved) {
-    return openCircuit(relay, peer, isReserved)
+  private Future<ConnectAnswer> connectThrough(PeerId relay, PeerId peer, boolean isInternal) {
+    return openCircuit(relay, peer, isInternal)
         .compose(
             stream -> onDemand.connect(stream, peer).compose(answer -> orRelayFull(stream, answer)))
         .onSuccess(answer -> {
