@@ -7,6 +7,7 @@ import io.fencewire.bus.message.LanPeer;
 import io.fencewire.bus.message.RoleAnswer.UplinkAnswer;
 import io.fencewire.bus.message.RoleMessage.Snapshot;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
+import io.fencewire.bus.message.ServerCommand.CloseConnection;
 import io.fencewire.bus.message.SyncMessage.GatewayChoice;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.CloseReason;
@@ -67,8 +68,8 @@ final class PeerSelector {
   /** By then the requests have arrived for which a gateway has dialled this device. */
   private static final long VISIT_NANOS = 5_000_000_000L;
 
-  /** After ten minutes, a server no longer refuses a close that would cut the peer's request or stream. */
-  private static final long PROTECTED_NANOS = 540_000_000_000L;
+  /** A close before this age reaches the server while that still spares the peer's requests and streams. */
+  private static final long PROTECTED_NANOS = CloseConnection.PEERS_USE_NANOS / 10 * 9;
 
   // Of discovered gateways: the connections, and the dials in flight.
   private static final int LAN_GATEWAYS_MAX = 8;

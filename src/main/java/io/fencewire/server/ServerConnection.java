@@ -1,6 +1,7 @@
 package io.fencewire.server;
 
 import io.fencewire.bus.message.LinkStatus;
+import io.fencewire.bus.message.ServerCommand.CloseConnection;
 import io.fencewire.peer.Budget;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.ConnectionToken;
@@ -29,7 +30,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class ServerConnection {
   private static final long RELEASE_NANOS = 50_000_000L;
-  private static final long PEERS_USE_NANOS = 600_000_000_000L;
 
   private final SocketPort socket;
   private final ServerPort observer;
@@ -540,7 +540,7 @@ final class ServerConnection {
   boolean isInUse(long now) {
     return isUsedByUs()
         || ((requests.isOpenByApplication() || streams.isOpenByPeer())
-            && age(now) < PEERS_USE_NANOS);
+            && age(now) < CloseConnection.PEERS_USE_NANOS);
   }
 
   /** Whether a request or a stream of our applications is open. */

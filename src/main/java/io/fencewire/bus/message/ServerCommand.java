@@ -60,7 +60,10 @@ public sealed interface ServerCommand extends BusRecord {
 
   /** Closes one generation; answered with an {@link ServerAnswer.Answer}. */
   record CloseConnection(ConnectionToken token, long deadline, CloseReason reason)
-      implements ServerCommand {}
+      implements ServerCommand {
+    /** Up to this age of a connection, a server refuses a rotation that would cut the peer's request or stream. */
+    public static final long PEERS_USE_NANOS = 600_000_000_000L;
+  }
 
   /**
    * Dials an address, or the current addresses of a host name one after the other; answered with a
