@@ -107,8 +107,7 @@ final class PathEstimator {
       long limit = floorNanos > lowestNanos + STEADY_NANOS + allowanceNanos()
           ? targetNanos()
           : toleratedNanos();
-      boolean isAboveLimit =
-          isNarrow() && probeNanos > limit && probeNanos < CEILING_RTTS * lowestNanos;
+      boolean isAboveLimit = isNarrow() && probeNanos > limit && probeNanos < ceilingNanos();
       floorNanos = isStarved || isAboveLimit ? probeNanos : floorNanos;
     }
     return wasOurs && isDelayed() && unloadedNanos < before * 3 / 4;
@@ -152,8 +151,11 @@ final class PathEstimator {
           least, Math.min(unloadedNanos, lowestNanos + STEADY_NANOS) + allowanceNanos());
     }
     long margin = Math.min(unloadedNanos, Math.max(allowanceNanos(), JITTER_NANOS));
-    long ceiling = CEILING_RTTS * lowestNanos + CEILING_NANOS;
-    return Math.max(least, Math.min(unloadedNanos + margin, ceiling));
+    return Math.max(least, Math.min(unloadedNanos + margin, ceilingNanos()));
+  }
+
+  private long ceilingNanos() {
+    return CEILING_RTTS * lowestNanos + CEILING_NANOS;
   }
 
   /** A pong is late above this RTT. Jitter inflates the highest rate, and so the window. */

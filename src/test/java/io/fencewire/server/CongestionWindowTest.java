@@ -95,6 +95,21 @@ class CongestionWindowTest {
   }
 
   @Test
+  void aSteadyDelayBelowTheCeilingLiftsTheTargetOfANarrowLink() {
+    PathEstimator path = new PathEstimator();
+    path.sampled(370 * MILLI, 16_000 / 1e9, 0);
+    for (int left = 32; left > 0; left--) {
+      path.spaced(1_000, 100 * MILLI);
+    }
+    path.probed(800 * MILLI, 0, 800 * MILLI, false); // while the RTT rises
+    assertThat(path.targetNanos()).isLessThan(1_100 * MILLI);
+
+    path.probed(2_170 * MILLI, 0, 2_300 * MILLI, false);
+
+    assertThat(path.targetNanos()).isGreaterThan(2_170 * MILLI);
+  }
+
+  @Test
   void theConnectionsOfOneNodeKeepTheirCommonQueueShort() {
     assertThat(meanQueue(500_000, 4, true)).isLessThan(200 * MILLI);
   }
