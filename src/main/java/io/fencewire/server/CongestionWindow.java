@@ -33,6 +33,9 @@ final class CongestionWindow {
   /** The share of the bytes in flight that a probe leaves. */
   private static final double PROBE_GAIN = 0.35;
 
+  /** A probe that found no delay can be corrected for so many target RTTs. */
+  private static final int CORRECTION_TARGETS = 4;
+
   /** Below the target, the window grows at least by this factor in each round trip. */
   private static final double GROWTH_MIN = 1.1;
 
@@ -46,6 +49,7 @@ final class CongestionWindow {
   private final PathEstimator path = new PathEstimator();
   private final RttProbeScheduler scheduler;
   private @Nullable Probe probe;
+  private @Nullable TimelyProbe timelyProbe;
   private long window = INITIAL;
   private long sent;
   private long marked;
@@ -75,6 +79,14 @@ final class CongestionWindow {
    * was written after the round has drained. The other values are from before the cut.
    */
   private record Probe(long position, Round round, long rttNanos, long window) {}
+
+  /**
+   * A probe that found no delay. It may have fallen into a gap of other traffic.
+   *
+   * @param bytes those in flight with its last marker
+   * @param peakWindow the largest window before it
+   */
+  private record TimelyProbe(long endedAt, long bytes, long loadedNanos, long peakWindow) {}
 
   /**
    * A marker in flight.
@@ -204,6 +216,9 @@ final class CongestionWindow {
       path.resumed(rttNanos, marker.bytes, now);
       scheduler.measured(now);
     }
+    if (timelyProbe != null) {
+      correctProbe(timelyProbe, marker, rttNanos, now);
+    }
     long target = path.targetNanos();
     lateNonce = rttNanos > path.toleratedNanos() ? Math.min(lateNonce, nonce + 1) : Long.MAX_VALUE;
     boolean staysLate = marker.nonce >= lateNonce;
@@ -236,12 +251,33 @@ final class CongestionWindow {
     }
     probe = null;
     lateNonce = Long.MAX_VALUE;
-    scheduler.measured(marker.at + rttNanos);
+    long now = marker.at + rttNanos;
+    scheduler.measured(now);
+    // After a shared round, the queues of the other connections return and look like other traffic.
+    timelyProbe = path.isDelayed() || rttNanos > path.targetNanos() || ended.round.isShared()
+        ? null
+        : new TimelyProbe(now, marker.bytes, ended.rttNanos, peakWindow);
     if (path.targetNanos() > before * 3 / 2) { // the window has shrunk in vain
       window = Math.max(window, peakWindow);
     }
     peakWindow = window;
     grow(marker, rttNanos, rate);
+  }
+
+  /** A pong replaces the probe's result if it is late even without the bytes that were added since. */
+  private void correctProbe(TimelyProbe ended, Marker marker, long rttNanos, long now) {
+    long before = path.targetNanos();
+    double addedNanos = Math.max(0, marker.bytes - ended.bytes) / path.bytesPerNano();
+    if (now - ended.endedAt >= CORRECTION_TARGETS * before) {
+      timelyProbe = null;
+    } else if (rttNanos - addedNanos > path.toleratedNanos()) {
+      timelyProbe = null;
+      path.probed(rttNanos, 0, Math.min(rttNanos, ended.loadedNanos), false);
+      if (path.targetNanos() > before) {
+        window = Math.max(window, ended.peakWindow);
+        peakWindow = Math.max(peakWindow, window);
+      }
+    }
   }
 
   private void grow(Marker marker, long rttNanos, double rate) {

@@ -51,6 +51,11 @@ final class RttProbeScheduler {
       this.excessNanos = excessNanos;
     }
 
+    /** Whether another connection has joined. */
+    boolean isShared() {
+      return isShared;
+    }
+
     /** Whether the other connections' queues have drained at this time. */
     boolean isDrained(long time) {
       return !isShared || time - at >= excessNanos;

@@ -23,6 +23,9 @@ final class BottleneckModel {
   /** Whether the receiver is paused at a given time. */
   LongPredicate isPaused = time -> false;
 
+  /** The bytes that another program sends at the start of each second. */
+  long foreignBytes;
+
   private final List<Sender> senders = new ArrayList<>();
   private final RttProbeScheduler.Group probes = new RttProbeScheduler.Group();
   private long now;
@@ -30,7 +33,7 @@ final class BottleneckModel {
   private long arrivesAt;
   private long returnsAt;
 
-  /** The share of the time in which the link was busy, and the delay in its queue. */
+  /** The share of the time in which the link carried the senders' data, and the delay in its queue. */
   record Usage(double share, long meanQueueNanos, long maxQueueNanos) {}
 
   private record Sender(CongestionWindow window, ArrayDeque<Pong> pongs) {}
@@ -56,6 +59,11 @@ final class BottleneckModel {
     long queueSum = 0;
     long queueMax = 0;
     for (long step = 0; step < steps; step++, now += STEP) {
+      if (now % SECOND == 0) {
+        long foreignNanos = foreignBytes * SECOND / bytesPerSecond;
+        freeAt = Math.max(freeAt, now) + foreignNanos;
+        busy -= foreignNanos;
+      }
       senders.forEach(this::step);
       long queue = Math.max(0, freeAt - now);
       busy += Math.min(STEP, queue);

@@ -95,6 +95,23 @@ class CongestionWindowTest {
   }
 
   @Test
+  void aProbeInAGapOfAnotherUploadDoesNotCollapseTheWindow() {
+    for (long rate : new long[] {45_000, 120_000, 300_000}) {
+      for (long millis = 180; millis <= 500; millis += 5) {
+        BottleneckModel link = new BottleneckModel(rate, millis * MILLI);
+        link.run(10 * SECOND);
+
+        link.foreignBytes = rate / 2;
+        link.run(25 * SECOND);
+
+        assertThat(link.run(40 * SECOND).share())
+            .as("%d B/s, %d ms", rate, millis)
+            .isGreaterThan(0.7 * 0.5);
+      }
+    }
+  }
+
+  @Test
   void aSteadyDelayBelowTheCeilingLiftsTheTargetOfANarrowLink() {
     PathEstimator path = new PathEstimator();
     path.sampled(370 * MILLI, 16_000 / 1e9, 0);
