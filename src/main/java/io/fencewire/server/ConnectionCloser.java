@@ -9,6 +9,7 @@ import io.fencewire.peer.Outcome;
 import io.fencewire.protocol.wire.Disconnect;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.HandshakeVerdict;
+import io.fencewire.protocol.wire.Reply;
 import io.fencewire.server.flight.FlightEvent;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -130,8 +131,9 @@ final class ConnectionCloser {
       ServerConnection connection, ServerPort.Ending ending, boolean fromOutside, long now) {
     ConnectionState before = connection.state();
     connection.ending(ending);
-    exchanges.end(connection, ending, now);
+    // The final frame lists the open requests, so it is made before they end.
     byte[] finalFrame = fromOutside ? null : finalFrame(connection, now);
+    exchanges.end(connection, ending, now);
     if (finalFrame == null) {
       finish(connection);
     } else {
@@ -166,11 +168,13 @@ final class ConnectionCloser {
           new HandshakeVerdict(false, reason.code(true), referrals.instead(connection, now)));
     }
     byte[] disconnect = Frame.encode(new Disconnect(reason.code(extensions), 0));
-    if (reason != CloseReason.ROTATION || !extensions) {
+    // A request may be on its way. The notice lets the peer send it again.
+    Reply begun =
+        reason == CloseReason.ROTATION && extensions ? connection.requests().closeNotice() : null;
+    if (begun == null) {
       return disconnect;
     }
-    // A request may be on its way. The notice lets the peer send it again.
-    byte[] notice = Frame.encode(connection.requests().drain().closingNotice());
+    byte[] notice = Frame.encode(begun);
     return ByteBuffer.allocate(notice.length + disconnect.length)
         .put(notice)
         .put(disconnect)

@@ -14,6 +14,7 @@ import io.fencewire.peer.Failure;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.CloseNotice;
 import io.fencewire.protocol.wire.DrainNotice;
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.fencewire.protocol.wire.Frame;
@@ -27,6 +28,7 @@ import io.fencewire.server.exchange.ConnectionDrain;
 import io.fencewire.server.exchange.ConnectionRequests.Answer;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -257,9 +259,9 @@ final class ExchangeRouter {
 
   /** Handles the notice of a drain or a close, or its acknowledgement; false for any other reply. */
   private boolean isOfDrain(ServerConnection connection, Reply reply) {
-    OptionalLong lastReadId = DrainNotice.parseClosing(reply);
-    if (lastReadId.isPresent()) {
-      connection.requests().peerCloses(lastReadId.getAsLong());
+    Set<Long> begun = CloseNotice.parse(reply);
+    if (begun != null) {
+      connection.requests().peerCloses(begun);
       return true;
     }
     OptionalLong lastId = DrainNotice.parse(reply);
@@ -311,10 +313,16 @@ final class ExchangeRouter {
 
   /** Writes the replies that fit; the others wait for earlier writes. */
   private void writeReplies(ServerConnection connection) {
-    connection
-        .requests()
-        .writeReplies(
-            reply -> isWritten(connection, reply) || connection.queue().bytes() == 0);
+    connection.requests().writeReplies(reply -> {
+      if (isWritten(connection, reply)) {
+        return true;
+      }
+      boolean isDropped = connection.queue().bytes() == 0; // no later write would make room
+      if (isDropped) {
+        connection.requests().replyDropped(reply.id());
+      }
+      return isDropped;
+    });
   }
 
   private boolean isWritten(ServerConnection connection, Reply reply) {

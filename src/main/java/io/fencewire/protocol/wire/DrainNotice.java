@@ -21,9 +21,7 @@ public final class DrainNotice {
   public static final Reply ACK = new Reply(ID, Failure.BUSY, utf8("drain noted"));
 
   private static final String PREFIX = "draining after ";
-  private static final String CLOSING_PREFIX = "closing after ";
   private static final Pattern NOTICE = Pattern.compile(PREFIX + "([0-9]{1,10})");
-  private static final Pattern CLOSING = Pattern.compile(CLOSING_PREFIX + "([0-9]{1,10})");
   private static final int NOTICE_BYTES_MAX = PREFIX.length() + 10;
 
   private DrainNotice() {}
@@ -35,26 +33,12 @@ public final class DrainNotice {
 
   /** The id that a notice names; empty if the reply is no notice. */
   public static OptionalLong parse(Reply reply) {
-    return parse(NOTICE, reply);
-  }
-
-  /** The notice before the close of an unused connection: no request that follows this one was read. */
-  public static Reply closingAfter(long lastId) {
-    return new Reply(ID, Failure.BUSY, utf8(CLOSING_PREFIX + lastId));
-  }
-
-  /** The id that a notice before a close names; empty if the reply is no such notice. */
-  public static OptionalLong parseClosing(Reply reply) {
-    return parse(CLOSING, reply);
-  }
-
-  private static OptionalLong parse(Pattern pattern, Reply reply) {
     if (reply.id() != ID
         || reply.failure() != Failure.BUSY
         || reply.body().size() > NOTICE_BYTES_MAX) {
       return OptionalLong.empty();
     }
-    Matcher notice = pattern.matcher(new String(reply.body().toArray(), StandardCharsets.UTF_8));
+    Matcher notice = NOTICE.matcher(new String(reply.body().toArray(), StandardCharsets.UTF_8));
     return notice.matches()
         ? OptionalLong.of(Long.parseLong(notice.group(1)))
         : OptionalLong.empty();

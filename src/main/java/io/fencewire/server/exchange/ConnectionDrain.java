@@ -61,11 +61,6 @@ public final class ConnectionDrain {
     return DrainNotice.after(lastId);
   }
 
-  /** The notice to write before a close. No request is read after it. */
-  public Reply closingNotice() {
-    return DrainNotice.closingAfter(lastId);
-  }
-
   /** The notice has been written. */
   public void notified(long now) {
     isNotified = true;

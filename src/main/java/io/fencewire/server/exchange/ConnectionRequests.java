@@ -3,6 +3,7 @@ package io.fencewire.server.exchange;
 import io.fencewire.bus.message.ServerCommand.Ask;
 import io.fencewire.peer.Failure;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.CloseNotice;
 import io.fencewire.protocol.wire.DrainNotice;
 import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.OpenRequestLimiter;
@@ -14,11 +15,14 @@ import io.fencewire.protocol.wire.WireMessage;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -53,8 +57,11 @@ public final class ConnectionRequests {
   private final ConnectionDrain drain = new ConnectionDrain();
   private boolean isPeerDraining;
 
-  /** The last request that the peer has read, if it has said so before its close. */
-  private @Nullable Long lastReadId;
+  /** The peer's requests whose replies found no room. It stops growing when a notice can't list them. */
+  private final Set<Long> droppedReplies = new HashSet<>();
+
+  /** Our requests that the peer has begun, if it has listed them before its close. */
+  private @Nullable Set<Long> begunByPeer;
 
   /**
    * How a request has ended.
@@ -355,22 +362,36 @@ public final class ConnectionRequests {
     return line.size() + asked.size() + handled.size();
   }
 
-  /** The peer is about to close the connection, and reads no request after this one. */
-  public void peerCloses(long lastId) {
-    lastReadId = lastId;
+  /** The reply to this request was not sent, and never will be. */
+  public void replyDropped(long id) {
+    if (droppedReplies.size() <= CloseNotice.IDS_MAX) {
+      droppedReplies.add(id);
+    }
+  }
+
+  /** The notice to write before a close; null if it can't list all requests that get no reply. */
+  public @Nullable Reply closeNotice() {
+    Set<Long> begun = new TreeSet<>(handled.keySet());
+    begun.addAll(droppedReplies);
+    return begun.size() > CloseNotice.IDS_MAX ? null : CloseNotice.of(begun);
+  }
+
+  /** The peer is about to close the connection. Of the requests without a reply, it has begun only these. */
+  public void peerCloses(Set<Long> begun) {
+    begunByPeer = begun;
   }
 
   /**
    * The peer has closed the connection as unused. The requests that it has not read are sent again on
    * a new connection.
    *
-   * @param idleSince if the peer has not named the last one, it has read none that was sent after this time
+   * @param idleSince without a notice, the peer has read none that was sent after this time
    */
   public void endUnseen(OptionalLong idleSince) {
     List<Asked> unseen = new ArrayList<>();
     new LinkedHashMap<>(asked).forEach((id, one) -> {
-      if (lastReadId != null
-          ? DrainNotice.isAfter(id, lastReadId)
+      if (begunByPeer != null
+          ? !begunByPeer.contains(id)
           : idleSince.isPresent() && one.sentAt - idleSince.getAsLong() >= 0) {
         unseen.add(one);
         asked.remove(id);

@@ -1,11 +1,13 @@
 package io.fencewire.server.exchange;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.bus.message.ServerCommand.Ask;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.CloseNotice;
 import io.fencewire.protocol.wire.DrainNotice;
 import io.fencewire.protocol.wire.GroupMessage;
 import io.fencewire.protocol.wire.OpenRequestLimiter;
@@ -15,6 +17,8 @@ import io.fencewire.server.exchange.ConnectionRequests.Answer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -214,17 +218,36 @@ class ConnectionRequestsTest {
   }
 
   @Test
-  void aRequestThatThePeerSaysItHasReadStaysInDoubtHoweverRecentItIs() {
+  void onlyARequestThatThePeerHasBegunStaysInDoubtEvenIfItOvertookAnother() {
+    ask(1_000);
     ask(1_000);
     ask(1_000);
 
-    requests.peerCloses(1);
+    requests.peerCloses(Set.of(2L));
     requests.endUnseen(OptionalLong.of(0));
+    assertThat(requests.isAsked(2)).isTrue();
     requests.end("ROTATION", frame -> false);
 
     assertThat(answers)
         .extracting(Answer::failure)
-        .containsExactly(Failure.NOT_CONNECTED, Failure.PEER_GONE);
+        .containsExactly(Failure.NOT_CONNECTED, Failure.NOT_CONNECTED, Failure.PEER_GONE);
+  }
+
+  @Test
+  void aCloseNoticeListsTheRequestsThatGetNoReply() {
+    assertThat(listedAtClose()).isEmpty();
+    List.of(1, 2, 3).forEach(id -> requests.begin(request(id, 1)));
+    reply(1);
+    reply(3);
+    requests.replyDropped(3);
+    assertThat(listedAtClose()).containsExactlyInAnyOrder(2L, 3L);
+
+    LongStream.range(4, 4 + CloseNotice.IDS_MAX).forEach(requests::replyDropped);
+    assertThat(requests.closeNotice()).as("a partial list would be wrong").isNull();
+  }
+
+  private Set<Long> listedAtClose() {
+    return requireNonNull(CloseNotice.parse(requireNonNull(requests.closeNotice())));
   }
 
   @Test
