@@ -77,18 +77,23 @@ class RelayLimitTest {
 
   @Test
   void anApplicationGetsACircuitWhileInternalRequestsTakeAllThatTheyMay() {
-    List<ReplicaHost> devices = start(DEVICES_MAX);
+    List<ReplicaHost> devices = takeAllInternalCircuits();
     ReplicaHost backend = network.hosts.get(1);
-    devices.stream().skip(1).forEach(device -> request(0, device, backend, SLOW_INTERNAL));
-    devices.subList(1, 11).forEach(device -> request(0, devices.get(0), device, SLOW_INTERNAL));
     world.runUntil(world.now() + 2 * SECOND);
     replies.clear();
 
     request(0, devices.get(0), backend, "quick");
-    request(0, backend, devices.get(0), "quick");
+    request(0, backend, devices.get(20), "quick");
     world.runUntil(world.now() + 2 * SECOND);
 
     assertThat(replies).hasSize(2).allMatch(Future::succeeded);
+  }
+
+  @Test
+  void internalRequestsGetTheLimitAndTheirReserve() {
+    takeAllInternalCircuits();
+    world.runUntil(world.now() + 14 * SECOND);
+    assertThat(replies).hasSize(DEVICES_MAX).allMatch(Future::succeeded);
   }
 
   @Test
@@ -96,6 +101,14 @@ class RelayLimitTest {
     start(40).forEach(device -> request(0, network.hosts.get(1), device, "slow", 65));
     world.runUntil(world.now() + 40 * SECOND);
     assertAnswered(40);
+  }
+
+  private List<ReplicaHost> takeAllInternalCircuits() {
+    List<ReplicaHost> devices = start(DEVICES_MAX);
+    for (int i = 0; i < DEVICES_MAX; i++) {
+      request(0, devices.get(i), devices.get((i + 1) % DEVICES_MAX), SLOW_INTERNAL);
+    }
+    return devices;
   }
 
   private List<ReplicaHost> takeAllCircuits() {

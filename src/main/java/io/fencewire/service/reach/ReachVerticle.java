@@ -319,14 +319,14 @@ public final class ReachVerticle extends VerticleBase {
     }
 
     @Override
-    public void full() {
+    public void full(int circuits) {
       if (!fullWarnings.isOver(now())) {
         fullWarnings.take(600, now()); // once in ten minutes
         LOG.warn(
             "{}: relays {} connections, which is the limit; further ones wait. Raise"
                 + " relay.maxCircuits, or make the nodes that many others call dialable",
             node,
-            options.circuitsMax());
+            circuits);
       }
     }
   }

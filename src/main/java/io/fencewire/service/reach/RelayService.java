@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  * share one rate limit, and none is closed because of its length. At a limit, a new circuit replaces the least
  * recently used one. Only its ends know whether a reply is due, so one of them closes it.
  *
- * <p>A circuit is opened either for an application or for internal requests. The limits apply to each
- * kind. Both together get a small reserve more, so one kind never takes all circuits.
+ * <p>A circuit is opened either for an application or for internal requests. Each kind has a small
+ * reserve, and beyond that they share the limit. So one kind never takes all circuits.
  */
 final class RelayService {
   /** The default limit of concurrent circuits in an open network. */
@@ -36,7 +36,7 @@ final class RelayService {
   /** The same for one peer. */
   static final int STREAMS_PER_PEER_MAX = 8;
 
-  /** The circuits that remain for one kind if the other is at its limit, at least. */
+  /** The circuits that are reserved for each kind, at least. */
   private static final int RESERVED_MIN = 8;
 
   /** How many of them one peer may have. */
@@ -85,8 +85,8 @@ final class RelayService {
     /** See {@link NeighbourClient#release}. */
     Future<Boolean> release(PeerId neighbour, PeerId peer);
 
-    /** A circuit was refused, because all others are in use. */
-    void full();
+    /** A circuit was refused, because this many are in use. */
+    void full(int circuits);
   }
 
   RelayService(Vertx vertx, ReachOptions options, Port port, LongSupplier nanoTime) {
@@ -137,12 +137,18 @@ final class RelayService {
 
   /** The circuits of one caller or of all, as they count for a new circuit of one kind. */
   private record Usage(boolean isInternal, int ofKind, int total, int limit, int reserve) {
+    /** Applications never get more than the limit, also with their reserve. */
     private boolean isKindFull() {
-      return ofKind >= (isInternal ? Math.max(limit, reserve) : limit);
+      return !isInternal && ofKind >= limit;
+    }
+
+    /** The shared circuits that the other kind has. */
+    private int sharedOfOther() {
+      return Math.max(0, total - ofKind - reserve);
     }
 
     private boolean isFull() {
-      return isKindFull() || total - reserve >= limit;
+      return isKindFull() || (ofKind >= reserve && ofKind - reserve + sharedOfOther() >= limit);
     }
   }
 
@@ -159,7 +165,7 @@ final class RelayService {
     refused++;
     waiting.from.reset(FULL);
     if (usage(waiting.isInternal).isFull()) {
-      port.full();
+      port.full(circuits.size());
     }
   }
 
@@ -238,6 +244,7 @@ final class RelayService {
     private boolean makesRoomIn(Usage full) {
       return isInternal == full.isInternal
           || (!full.isKindFull()
+              && full.sharedOfOther() > 0
               && (!isInternal || nanoTime.getAsLong() - usedAt >= INTERNAL_QUIET_NANOS));
     }
 
