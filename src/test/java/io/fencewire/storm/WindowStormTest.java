@@ -11,9 +11,11 @@ import io.fencewire.heartbeat.HeartbeatVerticle;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.protocol.wire.CloseNotice;
 import io.fencewire.protocol.wire.Disconnect;
 import io.fencewire.protocol.wire.NoncePing;
 import io.fencewire.protocol.wire.NoncePong;
+import io.fencewire.protocol.wire.Reply;
 import io.fencewire.protocol.wire.UnconfirmedSolution;
 import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.server.PeerServerVerticle;
@@ -101,6 +103,7 @@ class WindowStormTest {
       visitor.send(new UnconfirmedSolution(number, NOTHING), new NoncePing(number));
       assertThat(next(visitor)).isEqualTo(new NoncePong(number));
       if (rotated.contains(caller.identity().peerId())) {
+        assertThat(CloseNotice.parse((Reply) next(visitor))).isEmpty();
         assertThat(next(visitor)).isEqualTo(new Disconnect(CloseReason.ROTATION.code(true), 0));
       }
     }
