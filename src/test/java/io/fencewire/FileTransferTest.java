@@ -35,6 +35,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -284,9 +285,18 @@ class FileTransferTest {
     Node restarted = net.start(net.stored("hub"), author);
     assertFetches(net.start(net.options("player").set("gossip.edge", true), restarted), file);
 
+    // The hub checks its copy in the background, and lists it as stored until it finds the damage.
+    Patience.until(() -> hasContent(damaged, intact), () -> "the hub has not repaired its copy");
     Patience.until(
         () -> storedNames(restarted).equals(List.of("intro")), () -> "the hub has no copy");
-    assertThat(damaged).hasBinaryContent(intact);
+  }
+
+  private static boolean hasContent(Path file, byte[] content) {
+    try {
+      return Arrays.equals(Files.readAllBytes(file), content);
+    } catch (IOException renamedForTheRepair) {
+      return false;
+    }
   }
 
   @Test
