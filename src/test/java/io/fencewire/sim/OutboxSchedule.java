@@ -297,7 +297,9 @@ public final class OutboxSchedule implements Schedule {
       }
     }
 
+    /** The small hub must first take the outboxes. While it is full, it rightly gives no copy. */
     private void awaitCopies() {
+      net.run(30);
       expectCopies(net.runningHubs().size());
       startRoomyHub(1, StorageRules.NONE.retainingAll(List.of()));
       net.run(60);
