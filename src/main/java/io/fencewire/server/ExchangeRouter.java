@@ -228,7 +228,7 @@ final class ExchangeRouter {
         connection.rate().take(size, now);
       }
       Bytes body = EnvelopeFormat.fromPeer(version(connection), reply.body());
-      if (!isOfDrain(connection, reply)
+      if (!isNotice(connection, reply)
           && connection.requests().answered(new Reply(reply.id(), reply.failure(), body))) {
         connection.activity().served(now);
       }
@@ -257,8 +257,8 @@ final class ExchangeRouter {
     }
   }
 
-  /** Handles the notice of a drain or a close, or its acknowledgement; false for any other reply. */
-  private boolean isOfDrain(ServerConnection connection, Reply reply) {
+  /** Handles a close notice, a drain notice or the acknowledgement of one; false for other replies. */
+  private boolean isNotice(ServerConnection connection, Reply reply) {
     Set<Long> begun = CloseNotice.parse(reply);
     if (begun != null) {
       connection.requests().peerCloses(begun);

@@ -297,7 +297,7 @@ public final class OutboxSchedule implements Schedule {
       }
     }
 
-    /** The small hub must first take the outboxes. While it is full, it rightly gives no copy. */
+    /** The small hub gives no copy until it has taken the outboxes' backlog, so this waits first. */
     private void awaitCopies() {
       net.run(30);
       expectCopies(net.runningHubs().size());
