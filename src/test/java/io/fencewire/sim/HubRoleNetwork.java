@@ -9,9 +9,13 @@ import io.fencewire.api.NotReplicatedException;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.PublishResult;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.RuleStatus;
+import io.fencewire.bus.message.StoreMessage;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.Role;
 import io.fencewire.peer.RoleRights;
 import io.fencewire.policy.HubRole;
 import io.fencewire.policy.Invitation;
@@ -240,6 +244,20 @@ final class HubRoleNetwork {
         Future.future(done -> onApp(host, () -> action.apply(app(host).peers()).onComplete(done)));
     await("crash", 120, result::isComplete, () -> "a call of " + host + " hangs");
     return result;
+  }
+
+  /** How full the refusing rules of a node are. */
+  List<RuleStatus> rules(ReplicaHost host) {
+    return call(host, peers -> {
+          NodeBus bus = new NodeBus(app(host).vertx(), host.node.name());
+          return bus.askHere(
+              bus.addresses().role(Role.GOSSIP),
+              new StoreMessage.ListWaits(),
+              1_000,
+              StoreMessage.WaitList.class);
+        })
+        .result()
+        .rules();
   }
 
   Future<PublishResult> publish(ReplicaHost device, PublishOptions options) {

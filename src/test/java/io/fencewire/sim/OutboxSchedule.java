@@ -8,6 +8,7 @@ import static io.fencewire.sim.SiteNetwork.id;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.PublishResult;
 import io.fencewire.api.RetentionFullException;
+import io.fencewire.bus.message.RuleStatus;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.Backpressure;
@@ -32,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Devices fill their outboxes while no hub runs. Then a hub comes whose group is stopped, and which has too little space for
- * all their messages. docs/internals/testing.md states the rules, OB1 to OB11.
+ * all their messages. docs/internals/testing.md states the rules, OB1 to OB12.
  */
 public final class OutboxSchedule implements Schedule {
   private static final long OUTBOX_BYTES = 48 << 10;
@@ -287,6 +288,11 @@ public final class OutboxSchedule implements Schedule {
           }));
       net.await("OB3", 300, open::isEmpty, () -> open.size() + " messages are not handled");
       net.run(70);
+      List<RuleStatus> rules = net.rules(net.runningHubs().get(0));
+      require(
+          "OB12",
+          rules.stream().allMatch(rule -> rule.bytes() == 0 && !rule.isDeferring()),
+          () -> "the group has handled everything, but the idle hub reports " + rules);
       net.devices.forEach(device -> expectSpace("OB3", device));
     }
 
@@ -297,9 +303,7 @@ public final class OutboxSchedule implements Schedule {
       }
     }
 
-    /** The small hub gives no copy until it has taken the outboxes' backlog, so this waits first. */
     private void awaitCopies() {
-      net.run(30);
       expectCopies(net.runningHubs().size());
       startRoomyHub(1, StorageRules.NONE.retainingAll(List.of()));
       net.run(60);

@@ -328,6 +328,7 @@ final class RuleBacklog {
               if (quota.exemptBytes() < exemptBefore) { // their batches can go now
                 isOutdated = true;
               }
+              isOutdated |= size.hasQueued();
               sweptOwnBatches = seenOwnBatches;
               swept(Math.min(SWEEP_MILLIS, 10 + 2 * (node.clock().now() - begunAt)));
             },

@@ -8,5 +8,7 @@ import java.util.Map;
  *
  * @param authors the backlog of each author
  * @param letterBytes the batches that stay only because they have dead letters of other nodes
+ * @param hasQueued whether some batches still waited for the disk. They count as backlog even if the readers have handled
+ *     them, so the rule must measure again
  */
-public record BacklogSize(Map<PeerId, Long> authors, long letterBytes) {}
+public record BacklogSize(Map<PeerId, Long> authors, long letterBytes, boolean hasQueued) {}

@@ -109,6 +109,7 @@ final class BacklogSweeper {
     Map<PeerId, Long> authors = new HashMap<>();
     Map<SegmentBatchRange, Long> whole = new HashMap<>();
     SegmentBacklog others = new SegmentBacklog();
+    boolean hasQueued = false;
     for (LogLocations log : index.logs()) {
       if (store.ruleOf(log.id, log.topic) != retentionClass) {
         continue;
@@ -119,6 +120,7 @@ final class BacklogSweeper {
         extents = List.copyOf(log.extents());
         bytes = log.queuedBytes();
       }
+      hasQueued |= bytes > 0;
       LogBacklog backlog = backlogs.get(log.id);
       for (SegmentBatchRange extent : extents) {
         SegmentBacklog ofSegment = closed.getOrDefault(extent.segment(), others);
@@ -146,7 +148,8 @@ final class BacklogSweeper {
                 .mapToLong(one -> one.getValue().isOnlyLetters()
                     ? one.getKey().bytes
                     : one.getValue().letterBytes)
-                .sum());
+                .sum(),
+        hasQueued);
   }
 
   private long size(LogId log, SegmentBatchRange extent) throws IOException {

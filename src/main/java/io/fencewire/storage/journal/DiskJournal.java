@@ -353,7 +353,7 @@ public final class DiskJournal implements BatchStore, Closeable {
     }
     synchronized (rewriting) {
       return writer.hasEnded()
-          ? new BacklogSize(Map.of(), 0)
+          ? new BacklogSize(Map.of(), 0, false)
           : backlogSweepers
               .computeIfAbsent(
                   retentionClass, none -> new BacklogSweeper(store, this, retentionClass))
