@@ -77,7 +77,7 @@ class RelayLimitTest {
 
   @Test
   void anApplicationGetsACircuitWhileInternalRequestsTakeAllThatTheyMay() {
-    List<ReplicaHost> devices = takeAllInternalCircuits();
+    List<ReplicaHost> devices = takeAllInternalCircuits(SLOW_INTERNAL);
     ReplicaHost backend = network.hosts.get(1);
     world.runUntil(world.now() + 2 * SECOND);
     replies.clear();
@@ -90,8 +90,20 @@ class RelayLimitTest {
   }
 
   @Test
+  void anApplicationDoesNotWaitForInternalCircuitsThatTheirEndsKeep() {
+    List<ReplicaHost> devices = takeAllInternalCircuits(INTERNAL);
+    ReplicaHost backend = network.hosts.get(1);
+    devices.subList(0, 8).forEach(device -> request(SECOND, device, backend, "quick"));
+
+    request(2 * SECOND, devices.get(8), backend, "quick");
+    world.runUntil(world.now() + 3 * SECOND);
+
+    assertThat(replies).hasSize(DEVICES_MAX + 9).allMatch(Future::succeeded);
+  }
+
+  @Test
   void internalRequestsGetTheLimitAndTheirReserve() {
-    takeAllInternalCircuits();
+    takeAllInternalCircuits(SLOW_INTERNAL);
     world.runUntil(world.now() + 14 * SECOND);
     assertThat(replies).hasSize(DEVICES_MAX).allMatch(Future::succeeded);
   }
@@ -103,10 +115,10 @@ class RelayLimitTest {
     assertAnswered(40);
   }
 
-  private List<ReplicaHost> takeAllInternalCircuits() {
+  private List<ReplicaHost> takeAllInternalCircuits(String topic) {
     List<ReplicaHost> devices = start(DEVICES_MAX);
     for (int i = 0; i < DEVICES_MAX; i++) {
-      request(0, devices.get(i), devices.get((i + 1) % DEVICES_MAX), SLOW_INTERNAL);
+      request(0, devices.get(i), devices.get((i + 1) % DEVICES_MAX), topic);
     }
     return devices;
   }
