@@ -205,8 +205,11 @@ final class OwnLogCopies {
       }
       copies.put(peer, copy);
     }
+    if (isProvisional && !copy.isRetained) { // it has answered before its role was known here
+      copy.provisional.addAll(copy.fsynced);
+    }
     copy.isRetained = ack.isRetained();
-    if (isProvisional) { // what it has acknowledged earlier may have left the outbox
+    if (isProvisional) { // what has counted earlier may have left the outbox
       copy.provisional.addAll(
           MessageRanges.toSet(ack.fsynced()).intersect(tracked).minus(copy.fsynced));
     } else if (!copy.provisional.isEmpty()) {

@@ -133,6 +133,35 @@ class CopyFileTest {
   }
 
   @Test
+  void aCopyFromBeforeTheDeviceKnewTheHubsRoleIsProvisionalToo() {
+    OwnLogCopies log = new OwnLogCopies(LOG, "orders");
+    log.isInOutbox = true;
+    log.tracked.add(1, 20);
+    List<LogRange> first = List.of(new LogRange(LOG, 1, 10));
+    log.acknowledge(peer(2), 7, new LogAck(false, false, first, first), false);
+
+    List<LogRange> rest = List.of(new LogRange(LOG, 11, 20));
+    log.acknowledge(peer(2), 7, new LogAck(false, false, rest, rest), true).isRetained = true;
+    log.settle(Set.of(peer(2), peer(3)));
+
+    assertThat(log.backlog().all()).isEqualTo(Map.of(1L, 20L));
+  }
+
+  @Test
+  void aCopyThatHasCountedDoesNotBecomeProvisional() {
+    OwnLogCopies log = new OwnLogCopies(LOG, "orders");
+    log.isInOutbox = true;
+    log.tracked.add(1, 20);
+    List<LogRange> first = List.of(new LogRange(LOG, 1, 10));
+    log.acknowledge(peer(2), 7, new LogAck(true, false, first, first), false);
+
+    List<LogRange> all = List.of(new LogRange(LOG, 1, 20));
+    log.acknowledge(peer(2), 7, new LogAck(false, false, all, all), true).isRetained = true;
+
+    assertThat(log.backlog().all()).isEqualTo(Map.of(11L, 20L));
+  }
+
+  @Test
   void hubsThatDontRetainATopicEmptyAnOutboxOnceAllHaveIt() {
     OwnLogCopies log = new OwnLogCopies(LOG, "orders");
     log.isInOutbox = true;
