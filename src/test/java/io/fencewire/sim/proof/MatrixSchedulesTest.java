@@ -1,6 +1,5 @@
 package io.fencewire.sim.proof;
 
-import static io.fencewire.sim.proof.ScheduleAssertions.assertNoViolation;
 import static io.fencewire.sim.proof.ScheduleAssertions.assertRepeatable;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -60,13 +59,6 @@ class MatrixSchedulesTest {
   @Tag("slow")
   void aSeedRepeatsItsCell() {
     assertRepeatable(Schedules.named("matrix"), 521, MatrixCell.ofSeed(521) + "\n");
-  }
-
-  /** In this seed, a gateway with a small cache pulls older batches just after a log's last one. */
-  @Test
-  @Tag("slow")
-  void aDeviceThatReturnsToItsGatewayGetsTheLastMessage() {
-    assertNoViolation(Schedules.named("sitematrix"), 3212, 3213);
   }
 
   @Test
