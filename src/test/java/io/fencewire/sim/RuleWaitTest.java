@@ -132,6 +132,26 @@ class RuleWaitTest {
   }
 
   @Test
+  void aFullDiskIsNamedAlthoughTheReaderHasHandledEverything() {
+    start("inbox@bolt");
+    read(bolt, "cmd/bolt", "inbox");
+    expectCopies(2, "cmd/bolt");
+    hub.folder.resize(0);
+    for (int i = 0; i < 3; i++) {
+      net.get(office, peers -> peers.publish("cmd/bolt", net.newBody(office, "cmd/bolt")));
+    }
+    net.run(20);
+
+    assertThat(handled).hasSize(5);
+    assertThat(net.health(hub))
+        .contains("waits for the disk, which fails to write 3 messages on 'cmd/bolt'");
+
+    hub.folder.resize(Long.MAX_VALUE);
+    net.run(20);
+    assertThat(net.health(hub)).doesNotContain("waits for");
+  }
+
+  @Test
   void aLostRightAndADeviceThatHasNotStartedFreeNothing() {
     ReplicaHost unopened = net.addDevice(acme, hub);
     start("inbox@acme", "inbox@bolt", "audit");

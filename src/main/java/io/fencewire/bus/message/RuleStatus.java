@@ -32,13 +32,15 @@ public record RuleStatus(
     /** They are this node's own, and have no copy. */
     COPY,
     /** They are dead letters of a reader on another node, and take more than the space for those. */
-    DEAD_LETTERS
+    DEAD_LETTERS,
+    /** They are only in memory, because the disk fails or hangs. */
+    DISK
   }
 
   /**
    * What the messages of one topic wait for.
    *
-   * @param reader as in the metrics; null for a copy, and for an uncovered topic
+   * @param reader as in the metrics; null unless the messages wait for a reader
    * @param millis the longest time without progress among the topic's authors
    * @param text it continues the words "waits for"
    */

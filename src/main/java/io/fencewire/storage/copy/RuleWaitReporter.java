@@ -102,7 +102,9 @@ final class RuleWaitReporter {
         + (wait.messages == 1 ? " message on " : " messages on ")
         + InvisibleCharacters.quoted(log.topic().name);
     String text;
-    if (reader == null) {
+    if (reason == Reason.DISK) {
+      text = "the disk, which fails to write " + messages;
+    } else if (reader == null) {
       text = reason == Reason.COPY
           ? "a copy of its own " + messages + resolver.describeAwaitedReplicas(log)
               + (resolver.isCopyOptional(log) ? " (" + COPY_HINT + ")" : "")
@@ -172,12 +174,15 @@ final class RuleWaitReporter {
     String uncovered = null;
     Map<String, Long> uncopied = new LinkedHashMap<>();
     long letters = 0;
+    long unwritten = 0;
     boolean isCopyOptional = false;
     for (LogWait wait :
         logs.stream().flatMap(log -> resolver.waits(log).stream()).toList()) {
       OffsetClient reader = wait.reader();
       if (wait.reason() == Reason.DEAD_LETTERS) {
         letters += wait.messages();
+      } else if (wait.reason() == Reason.DISK) {
+        unwritten += wait.messages();
       } else if (reader != null) {
         lags.merge(reader, wait.messages(), Long::sum);
       } else if (wait.reason() == Reason.COPY) {
@@ -188,6 +193,9 @@ final class RuleWaitReporter {
       }
     }
     List<String> causes = new ArrayList<>();
+    if (unwritten > 0) {
+      causes.add("the disk fails to write " + unwritten + " messages");
+    }
     lags.forEach(
         (one, lag) -> causes.add("reader '" + one.reader + "' is " + lag + " messages behind"));
     if (letters > 0) {

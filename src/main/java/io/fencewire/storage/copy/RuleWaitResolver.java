@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>If the topic is outside the patterns of all readers, it waits until one covers it.
  *   <li>In an own log it also waits for a copy, unless the rule is a work queue.
  *   <li>It keeps the batches of other nodes' dead letters. They are a wait only once they exceed their own space.
+ *   <li>It can free no batch before that is written, so it also waits for a disk that fails.
  * </ul>
  */
 final class RuleWaitResolver {
@@ -44,7 +45,7 @@ final class RuleWaitResolver {
   /**
    * One thing that a log waits for.
    *
-   * @param reader null for a copy, and for an uncovered topic
+   * @param reader null unless the log waits for a reader
    * @param first the first message that waits
    */
   record LogWait(
@@ -115,6 +116,12 @@ final class RuleWaitResolver {
     RangeSet uncopied = uncopied(log);
     if (!uncopied.isEmpty()) {
       waits.add(new LogWait(log, Reason.COPY, null, uncopied.next(0), uncopied.count()));
+    }
+    RangeSet unwritten = disk.isFailing()
+        ? disk.storedMessages(log.id()).minus(disk.fsyncedMessages(log.id()))
+        : new RangeSet();
+    if (!unwritten.isEmpty()) {
+      waits.add(new LogWait(log, Reason.DISK, null, unwritten.next(0), unwritten.count()));
     }
     return waits;
   }
