@@ -124,6 +124,13 @@ final class GatewaySelector {
         || gateways().stream().anyMatch(one -> one.id().equals(gateway) && hasOtherHubs(one));
   }
 
+  /** Why a gateway without a fault has not replaced the hubs yet. */
+  String describeWait(Peer gateway) {
+    return usableSince.containsKey(gateway.id()) && auditor.isProven(gateway.id())
+        ? "the device returns to it once it has worked for " + holdNanos / SECOND + " s"
+        : "the device is still checking it";
+  }
+
   int usableCount() {
     return usableSince.size();
   }

@@ -87,7 +87,7 @@ final class UplinkReporter {
     gateways.gateways().stream()
         .filter(one -> options.prefersGateway())
         .forEach(one -> metGateways.add(one.address()));
-    String causes = causes();
+    String causes = causes(isFallback);
     String next;
     if (via.equals("none")
         && !peers.isGateway()
@@ -99,7 +99,6 @@ final class UplinkReporter {
           : causes.isEmpty() ? "" : "this node has no peer";
     } else if (isFallback) {
       next = "this device uses the hubs in place of a gateway";
-
     } else {
       next = lost == 0
           ? ""
@@ -139,12 +138,14 @@ final class UplinkReporter {
     return usable > 0 ? "gateway" : "none";
   }
 
-  /** The uplinks that are connected and can't be used, and the addresses that can't be dialled. */
-  private String causes() {
+  /** The uplinks that are connected and can't be used yet, and the addresses that can't be dialled. */
+  private String causes(boolean isFallback) {
     List<String> all = new ArrayList<>();
     for (Peer peer : peers.live()) {
       if (peer.isGateway() && !peers.isGateway() && !gateways.faultOf(peer).isEmpty()) {
         all.add("gateway " + peer.address() + ": " + gateways.faultOf(peer));
+      } else if (peer.isGateway() && isFallback) {
+        all.add("gateway " + peer.address() + ": " + gateways.describeWait(peer));
       } else if (peer.isDialled() && !peer.isEdge() && !peer.isResponsive()) {
         all.add(peer.address() + ": it does not respond");
       }

@@ -70,6 +70,25 @@ class GatewaySelectorTest {
   }
 
   @Test
+  void aDeviceSaysWhyItHasNotReturnedToAGatewayThatIsBack() {
+    stage = device(List.of(HUB), List.of(FIRST));
+    run(10);
+    down.add(FIRST);
+    run(5);
+    down.remove(FIRST);
+    for (int second = 0; second < 60 && !peers().contains(FIRST); second++) {
+      run(1);
+    }
+    run(5);
+
+    assertThat(stage.refresh.uplink().problem())
+        .isEqualTo("this device uses the hubs in place of a gateway. gateway " + address(FIRST)
+            + ": the device returns to it once it has worked for 10 s");
+    run(6);
+    assertThat(stage.refresh.uplink().problem()).isEmpty();
+  }
+
+  @Test
   void theCircuitsToHubsThroughAGatewayWithoutOneAreClosed() {
     hasNoHub.add(FIRST);
     run(10);
