@@ -122,11 +122,11 @@ final class AdminRouter {
     });
   }
 
-  /** Ends all streams. */
+  /** Ends all streams, and saves the pending revocations of tokens. */
   Future<?> close() {
     bus.close();
     metrics.close();
-    return streams.close();
+    return Future.join(streams.close(), tokens.close());
   }
 
   void everySecond(Instant now) {

@@ -12,7 +12,6 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +35,8 @@ final class TokenRegistry {
   private final Map<String, ScopedToken> byHash = new HashMap<>();
   private final Map<ScopedToken, TokenAccount> accounts = new HashMap<>();
   private final Map<TokenAccount.Use, Integer> totals = new EnumMap<>(TokenAccount.Use.class);
-  // The hashes of the tokens that are revoked, although the file still has them.
-  private final Set<String> unsavedRevocations = new HashSet<>();
+  // The names, by hash, of the tokens that are revoked although the file still has them.
+  private final Map<String, String> unsavedRevocations = new HashMap<>();
   private Future<?> lastAccess = Future.succeededFuture();
   private volatile String problem = "";
 
@@ -60,7 +59,7 @@ final class TokenRegistry {
           503, "the node can't read its scoped tokens, so it accepts none; see its log");
     }
     ScopedToken token = byHash.get(ScopedToken.hashOf(secret));
-    if (token == null || unsavedRevocations.contains(token.hash())) {
+    if (token == null || unsavedRevocations.containsKey(token.hash())) {
       throw HttpProblem.of(401, "the token is revoked, or was not created at this admin port");
     }
     if (token.isExpired(now)) {
@@ -75,7 +74,9 @@ final class TokenRegistry {
     new SecureRandom().nextBytes(random);
     String secret = ScopedTokenFile.SECRET_PREFIX + HexFormat.of().formatHex(random);
     ScopedToken token = ScopedToken.create(request, secret, now);
+    Set<String> revoked = Set.copyOf(unsavedRevocations.keySet());
     return update(tokens -> {
+          tokens.removeIf(old -> revoked.contains(old.hash()));
           boolean isFull = tokens.size() >= TOKENS_MAX;
           tokens.removeIf(old -> old.isExpired(now) && (isFull || old.name().equals(token.name())));
           if (tokens.stream().anyMatch(old -> old.name().equals(token.name()))) {
@@ -104,7 +105,7 @@ final class TokenRegistry {
     // A full disk must not keep a stolen token alive.
     byHash.values().stream()
         .filter(token -> token.name().equals(name))
-        .forEach(token -> unsavedRevocations.add(token.hash()));
+        .forEach(token -> unsavedRevocations.put(token.hash(), name));
     end(token -> token.name().equals(name), "the token is revoked");
     return update(tokens -> {
           if (!tokens.removeIf(token -> token.name().equals(name))) {
@@ -117,12 +118,8 @@ final class TokenRegistry {
           LOG.info("revoked token '{}'", name);
           return JsonObject.of("name", name);
         })
-        .recover(cause -> Future.failedFuture(isUnsaved(name) ? unsaved(name, cause) : cause));
-  }
-
-  private boolean isUnsaved(String name) {
-    return byHash.values().stream()
-        .anyMatch(token -> token.name().equals(name) && unsavedRevocations.contains(token.hash()));
+        .recover(cause -> Future.failedFuture(
+            unsavedRevocations.containsValue(name) ? unsaved(name, cause) : cause));
   }
 
   private static HttpProblem unsaved(String name, Throwable cause) {
@@ -151,11 +148,28 @@ final class TokenRegistry {
     if (unsavedRevocations.isEmpty()) {
       reload().onFailure(cause -> LOG.warn("can't apply the scoped tokens", cause));
     } else {
-      Set<String> revoked = Set.copyOf(unsavedRevocations);
-      update(tokens -> tokens.removeIf(token -> revoked.contains(token.hash())))
-          .onSuccess(saved -> LOG.info("saved the pending revocations of tokens"))
+      saveRevocations()
           .onFailure(cause -> LOG.debug("still can't save the revocations of tokens", cause));
     }
+  }
+
+  /** Makes a last try to save the pending revocations. If that fails, it logs which tokens become valid again. */
+  Future<?> close() {
+    return unsavedRevocations.isEmpty()
+        ? Future.succeededFuture()
+        : saveRevocations().recover(cause -> {
+          LOG.error(
+              "{}. The revoked tokens {} are valid again at the next start, so revoke them again",
+              cause.getMessage(),
+              unsavedRevocations.values());
+          return Future.succeededFuture();
+        });
+  }
+
+  private Future<?> saveRevocations() {
+    Set<String> revoked = Set.copyOf(unsavedRevocations.keySet());
+    return update(tokens -> tokens.removeIf(token -> revoked.contains(token.hash())))
+        .onSuccess(saved -> LOG.info("saved the pending revocations of tokens"));
   }
 
   /** Why the file can't be used; empty if it can. Any thread may call this. */
@@ -219,7 +233,7 @@ final class TokenRegistry {
     byHash.clear();
     tokens.forEach(token -> byHash.put(token.hash(), token));
     if (problem.isEmpty()) {
-      unsavedRevocations.retainAll(byHash.keySet());
+      unsavedRevocations.keySet().retainAll(byHash.keySet());
     }
     end(
         token -> !token.equals(byHash.get(token.hash())),

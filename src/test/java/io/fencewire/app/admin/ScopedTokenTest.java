@@ -298,9 +298,7 @@ class ScopedTokenTest {
   @Test
   void aRevocationThatCannotBeSavedTakesEffectAndIsSavedLater() throws IOException {
     String token = create("job", "'read':'a'");
-    Path lock = directory.resolve("admin.token.scoped.lock");
-    Files.delete(lock);
-    Files.createDirectory(lock);
+    Path lock = blockTokenFile();
 
     Http.Answer answer = ask(ADMIN, "POST /api/v1/tokens/revoke", "'name':'job'");
 
@@ -316,6 +314,43 @@ class ScopedTokenTest {
         () -> "the file still has the token");
     http = new Http(vertx, openPort().port());
     assertThat(ask(token, "GET /bus/info", "").status()).isEqualTo(401);
+  }
+
+  @Test
+  void aStopSavesAPendingRevocation() throws IOException {
+    String token = create("job", "'read':'a'");
+    revokeWithoutSaving("job");
+
+    await(vertx.undeploy(admin.deploymentID()));
+
+    http = new Http(vertx, openPort().port());
+    assertThat(ask(token, "GET /bus/info", "").status()).isEqualTo(401);
+  }
+
+  @Test
+  void aPendingRevocationFreesTheTokensName() throws IOException {
+    String revoked = create("job", "'read':'a'");
+    revokeWithoutSaving("job");
+
+    String successor = create("job", "'read':'a'");
+
+    assertThat(ask(revoked, "GET /bus/info", "").status()).isEqualTo(401);
+    assertThat(ask(successor, "GET /bus/info", "").status()).isEqualTo(200);
+  }
+
+  /** The token file is writable again afterwards. */
+  private void revokeWithoutSaving(String name) throws IOException {
+    Path lock = blockTokenFile();
+    assertThat(ask(ADMIN, "POST /api/v1/tokens/revoke", "'name':'" + name + "'").status())
+        .isEqualTo(503);
+    Files.delete(lock);
+  }
+
+  /** Returns the directory that is in the way. */
+  private Path blockTokenFile() throws IOException {
+    Path lock = directory.resolve("admin.token.scoped.lock");
+    Files.delete(lock);
+    return Files.createDirectory(lock);
   }
 
   @Test
