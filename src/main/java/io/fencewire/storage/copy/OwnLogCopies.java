@@ -205,11 +205,12 @@ final class OwnLogCopies {
       }
       copies.put(peer, copy);
     }
-    if (isProvisional && !copy.isRetained) { // it has answered before its role was known here
-      copy.provisional.addAll(copy.fsynced);
-    }
-    copy.isRetained = ack.isRetained();
-    if (isProvisional) { // what has counted earlier may have left the outbox
+    if (isProvisional) {
+      // Earlier copies stay final if they have counted, because the outbox may have freed them.
+      // They have not counted if the hub answered before this node knew its role.
+      if (!copy.isRetained) {
+        copy.provisional.addAll(copy.fsynced);
+      }
       copy.provisional.addAll(
           MessageRanges.toSet(ack.fsynced()).intersect(tracked).minus(copy.fsynced));
     } else if (!copy.provisional.isEmpty()) {
@@ -219,6 +220,7 @@ final class OwnLogCopies {
       copy.fsynced.removeAll(outdated);
       copy.provisional.removeAll(outdated);
     }
+    copy.isRetained = ack.isRetained();
     add(copy, copy.received, ack.received());
     add(copy, copy.fsynced, ack.fsynced());
     return copy;
