@@ -908,6 +908,7 @@
         <maven.test.skip>false</maven.test.skip>
         <proof.minutes/>
         <proof.schedules/>
+        <proof.rules/>
         <proof.from/>
         <proof.base/>
         <proof.shrink.seconds>20</proof.shrink.seconds>
@@ -931,6 +932,7 @@
                     <argument>-Xmx1g</argument>
                     <argument>-Dproof.minutes=${proof.minutes}</argument>
                     <argument>-Dproof.schedules=${proof.schedules}</argument>
+                    <argument>-Dproof.rules=${proof.rules}</argument>
                     <argument>-Dproof.from=${proof.from}</argument>
                     <argument>-Dproof.base=${proof.base}</argument>
                     <argument>-Dproof.shrink.seconds=${proof.shrink.seconds}</argument>

@@ -7,10 +7,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Virtual time and one queue of all that is to happen, in the order of time; what falls on the same
- * nanosecond comes in an order that is drawn. The first rule that is broken ends it.
+ * nanosecond comes in an order that is drawn. The first checked rule that is broken ends it.
  */
 public final class World {
   private static final int OVER_MAX = 256;
+  private static final int OVERDUE_STEPS_MAX = 1_000;
 
   private final Choices choices;
   private final Trace trace;
@@ -25,6 +26,8 @@ public final class World {
   private int over;
   private int generators;
   private int actors;
+  private boolean isOverdue;
+  private int overdueSteps;
 
   World(Choices choices, Trace trace) {
     this.choices = choices;
@@ -124,10 +127,16 @@ public final class World {
 
   /** Lets everything happen up to this time, or to the first rule that is broken. */
   void runUntil(long end) {
+    // A script that waits reports its rule between two steps, and relies on that to end the wait.
+    if (isOverdue && ++overdueSteps >= OVERDUE_STEPS_MAX) {
+      note(668, () -> "the run ends, because it waits for a rule that is not checked");
+      throw new RuleFilter.EndlessWaitException();
+    }
     while (violation == null) {
       Event next = queue.peek();
       if (next == null || next.at > end) {
         now = end;
+        isOverdue = false;
         return;
       }
       queue.poll();
@@ -153,9 +162,16 @@ public final class World {
     trace.note(now, event, sentence);
   }
 
-  /** A rule did not hold. */
+  /**
+   * A rule did not hold. If it is not {@linkplain Schedule#checking checked}, that is only noted. So
+   * a script must leave a wait after this call: if it reports such rules before each of 1,000 steps,
+   * the run ends there, without a violation. Reports from events don't count for that.
+   */
   public void fail(String rule, String what) {
-    if (violation == null) {
+    if (choices instanceof RuleFilter.FilteredChoices filter && !filter.checks(rule)) {
+      isOverdue = violation == null;
+      note(667, () -> "NOT CHECKED " + rule + ": " + what);
+    } else if (violation == null) {
       violation = new Violation(rule, now, what);
       note(666, () -> "VIOLATION " + rule + ": " + what);
     }

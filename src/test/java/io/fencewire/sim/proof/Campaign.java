@@ -113,7 +113,7 @@ final class Campaign {
         seeds.set(index, seed);
         Violation violation = violation(schedule, seed);
         if (violation != null) {
-          found(new Finding(schedule.name(), seed, violation));
+          found(new Finding(schedule.name(), schedule.checkedRules(), seed, violation));
         }
         if (System.nanoTime() - start >= limitNanos && next.get() - from >= schedule.cases()) {
           break;
@@ -143,7 +143,9 @@ final class Campaign {
             long spent = CLOCK.getThreadCpuTime(workers[i].getId()) - since.get(i);
             if (seed != IDLE && spent > patience.toNanos()) {
               String what = "it did not come to an end within " + patience;
-              found(new Finding(schedules.get().name(), seed, new Violation(HANG, 0, what)));
+              Schedule schedule = schedules.get();
+              found(new Finding(
+                  schedule.name(), schedule.checkedRules(), seed, new Violation(HANG, 0, what)));
               return;
             }
           }

@@ -103,7 +103,7 @@ class CampaignTest {
         1);
     Campaign.Result result = campaign.run(0, 10);
     assertThat(result.finding()).isNotNull();
-    assertThat(result.finding().violation().rule()).isEqualTo(Trial.CRASH);
+    assertThat(result.finding().violation().rule()).isEqualTo(Violation.CRASH);
     assertThat(result.finding().violation().what())
         .contains("ENDED is final")
         .contains(" at CampaignTest.java:");

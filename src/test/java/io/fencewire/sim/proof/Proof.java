@@ -71,6 +71,9 @@ final class Proof {
             System.getProperty("java.version"),
             options.threads(),
             text(options.time())));
+    if (!options.rules().isEmpty()) {
+      say("Only these rules are checked: " + String.join(", ", options.rules()));
+    }
     ProofBudget budget = new ProofBudget(options.time(), options.schedules(), changed);
     Table table = new Table("schedule", "weight", "seeds", "first", "last", "violations", "time");
     List<Finding> findings = new ArrayList<>();
@@ -79,7 +82,7 @@ final class Proof {
       long first = options.from().orElse(seeds.next(name));
       Duration share = budget.share(name, spent);
       Campaign.Result result =
-          new Campaign(schedules.get(name), options.threads()).runFor(first, share);
+          new Campaign(() -> schedule(name), options.threads()).runFor(first, share);
       // The time for all cases of a schedule comes on top, or it could leave the later ones none.
       boolean isExtended =
           schedules.get(name).get().cases() > 1 && result.time().compareTo(share) > 0;
@@ -106,13 +109,16 @@ final class Proof {
     say(table.toString());
     for (Finding finding : findings) {
       Path file = directory.resolve(finding.schedule() + "-" + finding.seed() + ".txt");
-      Files.writeString(
-          file, FailureReport.text(schedules.get(finding.schedule()).get(), finding));
+      Files.writeString(file, FailureReport.text(schedule(finding.schedule()), finding));
       say("FAILED: " + finding.line() + "; minimised in " + file);
     }
     say(findings.isEmpty() ? "proof: no violation" : "proof: FAILED");
     Files.writeString(directory.resolve("report.md"), report);
     return findings.isEmpty();
+  }
+
+  private Schedule schedule(String name) {
+    return schedules.get(name).get().checking(options.rules());
   }
 
   private static String text(Duration time) {

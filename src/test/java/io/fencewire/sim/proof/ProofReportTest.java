@@ -57,7 +57,7 @@ class ProofReportTest {
   /** The report, without the padding of its table. */
   private String prove(boolean correct, Duration time, Optional<Long> from) throws IOException {
     Proof proof = new Proof(
-        new ProofOptions(time, List.of("toy"), from, "", 2),
+        new ProofOptions(time, List.of("toy"), List.of(), from, "", 2),
         Map.of("toy", () -> new ToySchedule(correct)),
         new SeedFile(scratch.resolve("seeds")),
         scratch);

@@ -6,6 +6,7 @@ import io.fencewire.sim.Schedule;
 import io.fencewire.sim.SeededChoices;
 import io.fencewire.sim.Silence;
 import io.fencewire.sim.Trace;
+import java.util.List;
 import java.util.function.Supplier;
 
 /** Runs a sample of schedules in a test. -Dsim.times=10 runs ten times as many seeds. */
@@ -22,6 +23,11 @@ final class ScheduleAssertions {
   /** The same for so many schedules. */
   static void assertNoViolation(Supplier<Schedule> kind, int schedules) {
     assertNoViolation(kind, 0, (long) schedules * TIMES);
+  }
+
+  /** The same, but only these rules are checked, besides crashes, hangs and determinism. */
+  static void assertNoViolation(Supplier<Schedule> kind, int schedules, List<String> rules) {
+    assertNoViolation(() -> kind.get().checking(rules), schedules);
   }
 
   /** The same for the seeds from the first one up to the end, which is excluded. */

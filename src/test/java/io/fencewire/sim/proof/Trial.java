@@ -13,9 +13,6 @@ import org.jspecify.annotations.Nullable;
  * @param digest equal for equal courses
  */
 record Trial(@Nullable Violation violation, long digest) {
-  /** The rule that is broken when the code under test throws, or fails an assertion of its own. */
-  static final String CRASH = "crash";
-
   private static final String OURS = "io.fencewire.";
   private static final int FRAMES = 3;
 
@@ -24,7 +21,7 @@ record Trial(@Nullable Violation violation, long digest) {
     try {
       return new Trial(schedule.run(choices, trace), trace.digest());
     } catch (Exception | AssertionError | StackOverflowError | OutOfMemoryError e) {
-      return new Trial(new Violation(CRASH, 0, sentence(e)), trace.digest());
+      return new Trial(new Violation(Violation.CRASH, 0, sentence(e)), trace.digest());
     }
   }
 

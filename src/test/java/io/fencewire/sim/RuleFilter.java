@@ -1,0 +1,54 @@
+package io.fencewire.sim;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A schedule that checks only some of its rules. A violation of another one is noted in the trace,
+ * and the run goes on. A crash always counts.
+ */
+record RuleFilter(Schedule schedule, List<String> checkedRules) implements Schedule {
+  @Override
+  public String name() {
+    return schedule.name();
+  }
+
+  @Override
+  public int cases() {
+    return schedule.cases();
+  }
+
+  @Override
+  public @Nullable Violation run(Choices choices, Trace trace) {
+    FilteredChoices filtered = new FilteredChoices(choices, checkedRules);
+    try {
+      Violation found = schedule.run(filtered, trace);
+      // A schedule without a world returns any violation.
+      return found != null && filtered.checks(found.rule()) ? found : null;
+    } catch (EndlessWaitException e) {
+      return null;
+    }
+  }
+
+  /** Carries the rules to the world, which each schedule builds from its choices. */
+  record FilteredChoices(Choices choices, List<String> rules) implements Choices {
+    boolean checks(String rule) {
+      return rule.equals(Violation.CRASH) || rules.contains(rule);
+    }
+
+    @Override
+    public int pick(int bound) {
+      return choices.pick(bound);
+    }
+
+    @Override
+    public int inTurn(int bound) {
+      return choices.inTurn(bound);
+    }
+  }
+
+  /** Ends a run whose script waits for a rule that is not checked, and does not come to hold. */
+  static final class EndlessWaitException extends RuntimeException {
+    private static final long serialVersionUID = 1;
+  }
+}
