@@ -911,7 +911,7 @@
         <proof.rules/>
         <proof.from/>
         <proof.base/>
-        <proof.shrink.seconds>20</proof.shrink.seconds>
+        <proof.shrink.seconds/>
       </properties>
       <build>
         <plugins>

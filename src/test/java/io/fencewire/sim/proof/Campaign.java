@@ -1,5 +1,6 @@
 package io.fencewire.sim.proof;
 
+import io.fencewire.sim.Choices;
 import io.fencewire.sim.Schedule;
 import io.fencewire.sim.SeededChoices;
 import io.fencewire.sim.Trace;
@@ -7,17 +8,17 @@ import io.fencewire.sim.Violation;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Duration;
-import java.util.concurrent.CountDownLatch;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs a schedule once for each seed of a range, on several threads, until one breaks a rule. The
- * finding is the lowest seed that does, however many threads there are. One seed in a thousand runs
+ * Runs a schedule once for each of some seeds, on several threads. One seed in a thousand runs
  * twice: a world that depends on anything but its choices can't be replayed, and is a finding too.
  */
 final class Campaign {
@@ -29,6 +30,9 @@ final class Campaign {
 
   /** The rule that is broken when a seed does not come to an end. */
   static final String HANG = "hang";
+
+  /** No seed starts after so many hangs, because one that makes no choices keeps its core. */
+  static final int HANGS_MAX = 3;
 
   private static final ThreadMXBean CLOCK = ManagementFactory.getThreadMXBean();
 
@@ -51,124 +55,176 @@ final class Campaign {
   /**
    * How a campaign ended.
    *
-   * @param seeds how many there were up to the finding, or all of them
-   * @param finding null if every rule held
+   * @param seeds how many have run, from the first one on
+   * @param findings in the order of the seeds
    */
-  record Result(long seeds, Duration time, @Nullable Finding finding) {}
-
-  /** Runs the seeds from {@code from} on, and before {@code to}. */
-  Result run(long from, long to) {
-    return new Run(from, to, Long.MAX_VALUE).run();
+  record Result(long seeds, Duration time, List<Finding> findings) {
+    /** The first finding; null if every rule held. */
+    @Nullable
+    Finding finding() {
+      return findings.isEmpty() ? null : findings.get(0);
+    }
   }
 
   /**
-   * Runs consecutive seeds, at least one on each thread and one for each {@linkplain Schedule#cases
-   * case}, and starts no more after this time.
+   * Runs the seeds from {@code from} on, and before {@code to}, until one breaks a rule. The result
+   * ends with the lowest seed that does, however many threads there are.
    */
-  Result runFor(long from, Duration time) {
-    return new Run(from, Long.MAX_VALUE, time.toNanos()).run();
+  Result run(long from, long to) {
+    return new Run(index -> from + index, to - from, Long.MAX_VALUE, Duration.ZERO, true).run();
   }
 
-  /** What the threads of one run share. */
+  /**
+   * Runs consecutive seeds, also after violations, and starts no more after this time. It runs at
+   * least one for each thread and one for each {@linkplain Schedule#cases case}.
+   */
+  Result runFor(long from, Duration time) {
+    long least = Math.max(threads, schedules.get().cases());
+    return new Run(index -> from + index, Long.MAX_VALUE, least, time, false).run();
+  }
+
+  /** Runs these seeds in their order, for this time, but at least one for each thread. */
+  Result repeatFor(List<Long> seeds, Duration time) {
+    return new Run(index -> seeds.get((int) index), seeds.size(), threads, time, false).run();
+  }
+
+  /** What the threads of one run share, under its monitor. */
   private final class Run {
-    private static final long IDLE = Long.MIN_VALUE;
+    private static final long NONE = -1;
 
-    private final long from;
-    private final long to;
-    private final AtomicLong next;
-    private final long limitNanos;
+    private final LongUnaryOperator seedAt;
+    private final long least;
+    private final Duration limit;
+    private final boolean endsAtFinding;
     private final long start = System.nanoTime();
-    private final AtomicReference<@Nullable Finding> lowest = new AtomicReference<>();
-    private final CountDownLatch done = new CountDownLatch(threads);
-    private final Thread[] workers = new Thread[threads];
-    private final AtomicLongArray seeds = new AtomicLongArray(threads);
-    private final AtomicLongArray since = new AtomicLongArray(threads);
+    private final List<Worker> workers = new ArrayList<>();
+    private final Map<Long, Finding> findings = new TreeMap<>();
+    private long end;
+    private long next;
+    private int hangs;
 
-    private Run(long from, long to, long limitNanos) {
-      this.from = from;
-      this.to = to;
-      this.limitNanos = limitNanos;
-      this.next = new AtomicLong(from);
+    private Run(
+        LongUnaryOperator seedAt, long end, long least, Duration limit, boolean endsAtFinding) {
+      this.seedAt = seedAt;
+      this.end = end;
+      this.least = least;
+      this.limit = limit;
+      this.endsAtFinding = endsAtFinding;
     }
 
-    private Result run() {
+    private synchronized Result run() {
       for (int i = 0; i < threads; i++) {
-        int index = i;
-        seeds.set(index, IDLE);
-        workers[i] = new Thread(() -> work(index), "campaign-" + index);
-        workers[i].setDaemon(true); // one that hangs must not keep the process
-        workers[i].start();
+        addWorker();
       }
-      await();
-      Finding finding = lowest.get();
-      long seeds = (finding == null ? Math.min(to, next.get()) : finding.seed() + 1) - from;
-      return new Result(seeds, Duration.ofNanos(System.nanoTime() - start), finding);
-    }
-
-    private void work(int index) {
-      Schedule schedule = schedules.get();
-      long seed = next.getAndIncrement();
-      while (seed < to && !isBeaten(seed)) {
-        since.set(index, CLOCK.getCurrentThreadCpuTime());
-        seeds.set(index, seed);
-        Violation violation = violation(schedule, seed);
-        if (violation != null) {
-          found(new Finding(schedule.name(), schedule.checkedRules(), seed, violation));
-        }
-        if (System.nanoTime() - start >= limitNanos && next.get() - from >= schedule.cases()) {
-          break;
-        }
-        seed = next.getAndIncrement();
-      }
-      seeds.set(index, IDLE);
-      done.countDown();
-    }
-
-    private boolean isBeaten(long seed) {
-      Finding finding = lowest.get();
-      return finding != null && finding.seed() <= seed;
-    }
-
-    private void found(Finding finding) {
-      lowest.accumulateAndGet(
-          finding, (old, young) -> old != null && old.seed() <= young.seed() ? old : young);
-    }
-
-    /** Waits for the threads, but not for one that hangs. */
-    private void await() {
       try {
-        while (!done.await(1, TimeUnit.SECONDS)) {
-          for (int i = 0; i < threads; i++) {
-            long seed = seeds.get(i);
-            long spent = CLOCK.getThreadCpuTime(workers[i].getId()) - since.get(i);
-            if (seed != IDLE && spent > patience.toNanos()) {
-              String what = "it did not come to an end within " + patience;
-              Schedule schedule = schedules.get();
-              found(new Finding(
-                  schedule.name(), schedule.checkedRules(), seed, new Violation(HANG, 0, what)));
-              return;
-            }
-          }
+        while (!workers.isEmpty()) {
+          TimeUnit.NANOSECONDS.timedWait(this, Math.min(patience.toNanos(), 1_000_000_000));
+          List.copyOf(workers).stream().filter(Worker::hangs).forEach(this::replace);
         }
       } catch (InterruptedException e) {
+        workers.forEach(worker -> worker.isStopped = true);
         Thread.currentThread().interrupt();
         throw new IllegalStateException("interrupted in the middle of a campaign", e);
       }
+      return new Result(
+          Math.min(next, end),
+          elapsed(),
+          findings.values().stream().limit(endsAtFinding ? 1 : Long.MAX_VALUE).toList());
     }
-  }
 
-  private static @Nullable Violation violation(Schedule schedule, long seed) {
-    Trial once = trial(schedule, seed);
-    if (once.violation() != null || seed % TWICE_EVERY != 0) {
-      return once.violation();
+    private Duration elapsed() {
+      return Duration.ofNanos(System.nanoTime() - start);
     }
-    Trial again = trial(schedule, seed);
-    return once.equals(again)
-        ? null
-        : new Violation(DETERMINISM, 0, "two runs of this seed took different courses");
-  }
 
-  private static Trial trial(Schedule schedule, long seed) {
-    return Trial.of(schedule, new SeededChoices(seed), Trace.silent());
+    private void addWorker() {
+      Schedule schedule = schedules.get();
+      RuleKind.requireKnown(List.of(schedule.name()), schedule.checkedRules());
+      Worker worker = new Worker(schedule);
+      workers.add(worker);
+      worker.thread.setDaemon(true); // one that hangs must not keep the process
+      worker.thread.start();
+    }
+
+    private void replace(Worker worker) {
+      finish(worker, new Violation(HANG, 0, "it did not come to an end within " + patience));
+      worker.isStopped = true;
+      workers.remove(worker);
+      if (++hangs >= HANGS_MAX) {
+        end = Math.min(end, next);
+      }
+      addWorker();
+    }
+
+    /** Gives a worker its next seed, or else takes it off the list. */
+    private synchronized boolean begin(Worker worker) {
+      if (worker.isStopped || next >= end || (next >= least && elapsed().compareTo(limit) >= 0)) {
+        workers.remove(worker);
+        notifyAll();
+        return false;
+      }
+      worker.index = next++;
+      worker.seed = seedAt.applyAsLong(worker.index);
+      worker.sinceNanos = CLOCK.getCurrentThreadCpuTime();
+      return true;
+    }
+
+    private synchronized void finish(Worker worker, @Nullable Violation violation) {
+      if (violation != null && !worker.isStopped) {
+        Schedule schedule = worker.schedule;
+        findings.put(
+            worker.index,
+            new Finding(schedule.name(), schedule.checkedRules(), worker.seed, violation));
+        if (endsAtFinding) {
+          end = Math.min(end, worker.index + 1);
+        }
+      }
+      worker.index = NONE;
+    }
+
+    /** A thread that runs one seed after the other. */
+    private final class Worker {
+      private final Schedule schedule;
+      private final Thread thread = new Thread(this::work, "campaign");
+      private volatile boolean isStopped;
+      private long index = NONE;
+      private long seed;
+      private long sinceNanos;
+
+      private Worker(Schedule schedule) {
+        this.schedule = schedule;
+      }
+
+      private void work() {
+        while (begin(this)) {
+          Violation violation;
+          try {
+            violation = violation();
+          } catch (Error e) { // such as a class that can't be initialised
+            violation = new Violation(Violation.CRASH, 0, e.toString());
+          }
+          finish(this, violation);
+        }
+      }
+
+      private boolean hangs() {
+        return index != NONE
+            && CLOCK.getThreadCpuTime(thread.getId()) - sinceNanos > patience.toNanos();
+      }
+
+      private @Nullable Violation violation() {
+        Trial once = trial();
+        if (once.violation() != null || seed % TWICE_EVERY != 0) {
+          return once.violation();
+        }
+        return once.equals(trial())
+            ? null
+            : new Violation(DETERMINISM, 0, "two runs of this seed took different courses");
+      }
+
+      private Trial trial() {
+        Choices choices = new StoppableChoices(new SeededChoices(seed), () -> isStopped);
+        return Trial.of(schedule, choices, Trace.silent());
+      }
+    }
   }
 }

@@ -1,15 +1,21 @@
 package io.fencewire.sim.proof;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.sim.Choices;
 import io.fencewire.sim.SeededChoices;
 import io.fencewire.sim.Trace;
 import io.fencewire.sim.Violation;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntConsumer;
+import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +30,7 @@ class CampaignTest {
           }
         },
         2);
-    assertThat(campaign.runFor(7, Duration.ZERO).seeds()).isBetween(50L, 51L);
+    assertThat(campaign.runFor(7, Duration.ZERO).seeds()).isEqualTo(50);
   }
 
   @Test
@@ -123,6 +129,58 @@ class CampaignTest {
     assertThat(result.finding()).isNotNull();
     assertThat(result.finding().seed()).isEqualTo(7);
     assertThat(result.finding().violation().rule()).isEqualTo(Campaign.HANG);
+  }
+
+  @Test
+  void aRunForSomeTimeGoesOnAfterViolations() {
+    List<Long> failing = LongStream.range(0, 50)
+        .filter(seed -> Trial.of(new ToySchedule(false), new SeededChoices(seed), Trace.silent())
+            .breaks("S2"))
+        .boxed()
+        .toList();
+    Campaign campaign = new Campaign(
+        () -> new ToySchedule(false) {
+          @Override
+          public int cases() {
+            return 50;
+          }
+        },
+        3);
+    assertThat(campaign.runFor(0, Duration.ZERO).findings())
+        .extracting(Finding::seed)
+        .hasSizeGreaterThan(3)
+        .isEqualTo(failing);
+  }
+
+  @Test
+  void seedsThatHangAreStoppedAndOthersRunUpToALimit() throws InterruptedException {
+    Semaphore stopped = new Semaphore(0);
+    Campaign campaign = new Campaign(
+        () -> new ToySchedule(true) {
+          @Override
+          public @Nullable Violation run(Choices choices, Trace trace) {
+            try {
+              while (choices.inTurn(2) == 1) {
+                LongStream.range(0, 100_000).forEach(turn -> Thread.onSpinWait());
+              }
+            } catch (CancellationException e) {
+              stopped.release();
+            }
+            return null;
+          }
+        },
+        1,
+        Duration.ofMillis(100));
+    Campaign.Result result = campaign.runFor(1, Duration.ofHours(1));
+    assertThat(result.findings()).extracting(Finding::seed).containsExactly(1L, 3L, 5L);
+    assertThat(result.seeds()).isEqualTo(5);
+    assertThat(stopped.tryAcquire(Campaign.HANGS_MAX, 1, TimeUnit.MINUTES)).isTrue();
+  }
+
+  @Test
+  void aMisspeltRuleIsRefused() {
+    Campaign campaign = new Campaign(() -> new ToySchedule(false).checking(List.of("S22")), 1);
+    assertThatThrownBy(() -> campaign.run(0, 1)).hasMessage("there is no rule 'S22' in toy");
   }
 
   private static IntConsumer count(AtomicInteger runs) {

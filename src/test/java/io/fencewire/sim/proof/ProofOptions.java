@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  * @param from the first seed of each schedule; empty to resume
  * @param base the revision for {@link ChangedFiles#since}
  * @param threads how many seeds at a time
+ * @param shrinkTime for minimising all failures together, from {@code proof.shrink.seconds}
  */
 record ProofOptions(
     Duration time,
@@ -20,7 +21,8 @@ record ProofOptions(
     List<String> rules,
     Optional<Long> from,
     String base,
-    int threads) {
+    int threads,
+    Duration shrinkTime) {
   static ProofOptions ofSystem() {
     double minutes = property("minutes").map(Double::parseDouble).orElse(30.0);
     return new ProofOptions(
@@ -31,7 +33,15 @@ record ProofOptions(
         property("base").orElse(""),
         property("threads")
             .map(Integer::parseInt)
-            .orElse(Runtime.getRuntime().availableProcessors()));
+            .orElse(Runtime.getRuntime().availableProcessors()),
+        Duration.ofSeconds(property("shrink.seconds").map(Long::parseLong).orElse(120L)));
+  }
+
+  /** Whether a violation of this rule counts. */
+  boolean checks(String schedule, String rule) {
+    return rules.isEmpty()
+        || rules.contains(rule)
+        || RuleKind.of(schedule, rule).equals(Optional.of(RuleKind.CRASH));
   }
 
   /** The names between commas. */

@@ -32,6 +32,7 @@ class ReplaySeedTest {
     String name = System.getProperty("sim.schedule", "node");
     Trace trace = Trace.told();
     List<String> rules = ProofOptions.list(System.getProperty("sim.rules", ""));
+    RuleKind.requireKnown(List.of(name), rules);
     Trial trial =
         Trial.of(Schedules.named(name).get().checking(rules), new SeededChoices(seed), trace);
     System.out.printf("%s schedule %d on %s%n%s", name, seed, Revision.current(), trace.text());

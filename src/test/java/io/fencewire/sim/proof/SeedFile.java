@@ -1,34 +1,43 @@
 package io.fencewire.sim.proof;
 
 import java.io.IOException;
-import java.io.StringReader;
-import java.io.StringWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.util.Properties;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
-/** The next seed of each schedule, kept between runs of the proof. */
+/** The next seed of each schedule and its failing seeds, kept between runs of the proof. */
 final class SeedFile {
-  private final Path file;
-  private final Properties seeds = new Properties();
+  private static final String FAILED = ".failed";
+
+  private final PropertyFile file;
 
   SeedFile(Path file) throws IOException {
-    this.file = file;
-    if (Files.exists(file)) {
-      seeds.load(new StringReader(Files.readString(file)));
-    }
+    this.file = new PropertyFile(file);
   }
+
+  /** A seed that has broken a rule, and has not passed it since. */
+  record FailedSeed(long seed, String rule) {}
 
   long next(String schedule) {
-    return Long.parseLong(seeds.getProperty(schedule, "0"));
+    return file.get(schedule).map(Long::parseLong).orElse(0L);
   }
 
-  void save(String schedule, long next) throws IOException {
-    seeds.setProperty(schedule, String.valueOf(next));
-    StringWriter text = new StringWriter();
-    seeds.store(text, "The next seed of each schedule");
-    Path draft = Files.writeString(Path.of(file + ".tmp"), text.toString());
-    Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+  List<FailedSeed> failed(String schedule) {
+    return ProofOptions.list(file.get(schedule + FAILED).orElse("")).stream()
+        .map(text -> text.split(" "))
+        .map(parts -> new FailedSeed(Long.parseLong(parts[0]), parts[1]))
+        .toList();
+  }
+
+  void save(String schedule, long next, Collection<FailedSeed> failed) throws IOException {
+    file.put(Map.of(
+        schedule,
+        String.valueOf(next),
+        schedule + FAILED,
+        failed.stream()
+            .map(one -> one.seed() + " " + one.rule())
+            .collect(Collectors.joining(","))));
   }
 }

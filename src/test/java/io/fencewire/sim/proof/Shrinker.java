@@ -5,6 +5,8 @@ import io.fencewire.sim.ReplayedChoices;
 import io.fencewire.sim.Schedule;
 import io.fencewire.sim.Trace;
 import java.util.Arrays;
+import java.util.concurrent.CancellationException;
+import java.util.function.BooleanSupplier;
 
 /**
  * Makes a failing run short: cuts its choices off, replaces them by the plain one, takes them out,
@@ -13,14 +15,14 @@ import java.util.Arrays;
 final class Shrinker {
   private final Schedule schedule;
   private final String rule;
-  private int triesLeft;
+  private final BooleanSupplier isOutOfTime;
   private int[] best = new int[0];
 
-  /** Shrinks failures of this rule, with so many runs at the most. */
-  Shrinker(Schedule schedule, String rule, int tries) {
+  /** Shrinks failures of this rule, until it is out of time, which also ends the current run. */
+  Shrinker(Schedule schedule, String rule, BooleanSupplier isOutOfTime) {
     this.schedule = schedule;
     this.rule = rule;
-    this.triesLeft = tries;
+    this.isOutOfTime = isOutOfTime;
   }
 
   /**
@@ -30,19 +32,23 @@ final class Shrinker {
    */
   int[] shrink(int[] picks) {
     best = picks;
-    if (!accepts(picks)) {
-      throw new IllegalArgumentException(
-          "these %d choices don't break %s".formatted(picks.length, rule));
+    try {
+      if (!accepts(picks)) {
+        throw new IllegalArgumentException(
+            "these %d choices don't break %s".formatted(picks.length, rule));
+      }
+      int[] before;
+      do {
+        before = best;
+        truncate();
+        zeroOut();
+        delete();
+        lower();
+      } while (!Arrays.equals(before, best));
+      return best.clone();
+    } catch (CancellationException outOfTime) {
+      return best.clone();
     }
-    int[] before;
-    do {
-      before = best;
-      truncate();
-      zeroOut();
-      delete();
-      lower();
-    } while (!Arrays.equals(before, best) && triesLeft > 0);
-    return best.clone();
   }
 
   /** Cuts off the end: halves of it first, then ever less. */
@@ -58,6 +64,7 @@ final class Shrinker {
   private void zeroOut() {
     for (int size = best.length; size > 0; size /= 2) {
       for (int from = 0; from < best.length; from += size) {
+        requireTime();
         int[] shorter = best.clone();
         Arrays.fill(shorter, from, Math.min(from + size, best.length), 0);
         if (!Arrays.equals(shorter, best)) {
@@ -98,16 +105,20 @@ final class Shrinker {
 
   /** Keeps the candidate if it breaks the rule; what it leaves unread at its end is cut off. */
   private boolean accepts(int[] candidate) {
-    if (triesLeft-- <= 0) {
-      return false;
-    }
     Counted counted = new Counted(candidate);
-    Trial trial = Trial.of(schedule, counted, Trace.silent());
-    boolean broken = trial.violation() != null && trial.violation().rule().equals(rule);
+    Trial trial = Trial.of(schedule, new StoppableChoices(counted, isOutOfTime), Trace.silent());
+    requireTime();
+    boolean broken = trial.breaks(rule);
     if (broken) {
       best = trimmed(candidate, counted.count);
     }
     return broken;
+  }
+
+  private void requireTime() {
+    if (isOutOfTime.getAsBoolean()) {
+      throw new CancellationException();
+    }
   }
 
   /** The plain choices at the end need not be written: they are made anyhow. */

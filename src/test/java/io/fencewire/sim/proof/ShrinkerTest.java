@@ -16,7 +16,8 @@ class ShrinkerTest {
     for (long seed = 0; seed < 300; seed++) {
       SeededChoices choices = new SeededChoices(seed);
       if (Trial.of(new ToySchedule(false), choices, Trace.silent()).violation() != null) {
-        int[] picks = new Shrinker(new ToySchedule(false), "S2", 10_000).shrink(choices.picks());
+        int[] picks =
+            new Shrinker(new ToySchedule(false), "S2", () -> false).shrink(choices.picks());
         assertThat(picks).as("seed " + seed).containsExactly(1, 2, 3, 4);
         shrunk++;
       }
@@ -27,18 +28,18 @@ class ShrinkerTest {
   @Test
   void onlyTheSameRuleCounts() {
     int[] picks = {0, 5, 1, 2, 3, 0, 4, 6};
-    assertThatThrownBy(() -> new Shrinker(new ToySchedule(false), "S3", 100).shrink(picks))
+    assertThatThrownBy(() -> new Shrinker(new ToySchedule(false), "S3", () -> false).shrink(picks))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("these 8 choices don't break S3");
   }
 
   @Test
-  void itRunsNoMoreOftenThanItIsTold() {
+  void itReturnsItsBestWhenItIsOutOfTime() {
     AtomicInteger runs = new AtomicInteger();
     ToySchedule counted = new ToySchedule(false, step -> runs.addAndGet(step == 0 ? 1 : 0));
     int[] picks = {0, 5, 1, 7, 7, 2, 0, 0, 3, 0, 0, 6, 4, 6};
-    int[] shrunk = new Shrinker(counted, "S2", 7).shrink(picks);
-    assertThat(runs.get()).isEqualTo(7);
+    int[] shrunk = new Shrinker(counted, "S2", () -> runs.get() > 7).shrink(picks);
+    assertThat(runs.get()).isEqualTo(8);
     assertThat(shrunk.length).isBetween(5, 13);
     assertThat(Trial.of(new ToySchedule(false), new ReplayedChoices(shrunk), Trace.silent())
             .violation())

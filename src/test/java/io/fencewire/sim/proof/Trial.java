@@ -25,6 +25,10 @@ record Trial(@Nullable Violation violation, long digest) {
     }
   }
 
+  boolean breaks(String rule) {
+    return violation != null && violation.rule().equals(rule);
+  }
+
   /** What was thrown, and the innermost places of ours it came from. */
   private static String sentence(Throwable thrown) {
     StringBuilder sentence = new StringBuilder(thrown.toString());
