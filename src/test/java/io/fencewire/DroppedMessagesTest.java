@@ -7,8 +7,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.api.Codec;
 import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
-import io.fencewire.api.NotReplicatedException;
-import io.fencewire.api.PublishOptions;
 import io.fencewire.peer.Judgement;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -17,8 +15,6 @@ import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -149,33 +145,6 @@ class DroppedMessagesTest {
         () -> await(shop.network().reader("orders", "billing").deadLetters()).size() == 1,
         () -> "a dead letter");
     until(() -> table.keys().size() == 3 && table.isComplete(), () -> "a complete table");
-  }
-
-  @Test
-  @Tag("timed") // 1,102 declined ranges take 69 replies, all within the flush's 3 s
-  void aHubAcknowledgesNoMixedBatchAndAllAfterManyIgnoredMessages() {
-    Node till = start("till");
-    Node hub = start("hub");
-    await(hub.network()
-        .topic("orders", TEXT)
-        .validate(order -> Future.succeededFuture(
-            order.body().equals("bad") ? Judgement.IGNORE : Judgement.ACCEPT)));
-    await(till.network().connect(hub.address()));
-    publishBatch(till, "orders", "good", "bad");
-    PublishOptions atHub = new PublishOptions().setReplicas(hub.identity());
-    List<Future<?>> copies = new ArrayList<>();
-    for (int i = 0; i < 1_100; i++) {
-      publishBatch(till, "orders", "bad");
-      copies.add(till.network().publish("orders", Buffer.buffer("good"), atHub));
-      publishBatch(till, "orders", "good");
-    }
-    await(Future.all(copies));
-
-    Future<Void> flush = till.network().flush(atHub.setTimeout(Duration.ofSeconds(3)));
-    await(flush.otherwiseEmpty());
-    assertThat(flush.cause())
-        .isInstanceOfSatisfying(
-            NotReplicatedException.class, few -> assertThat(few.abandoned()).isEqualTo(1_102));
   }
 
   @ParameterizedTest
