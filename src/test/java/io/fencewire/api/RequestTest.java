@@ -48,6 +48,9 @@ import org.junit.jupiter.api.Test;
 class RequestTest {
   private static final Buffer QUESTION = Buffer.buffer("e4");
 
+  /** For requests that wait behind many others: on a busy CPU they need more than the default. */
+  private static final Duration QUEUED_TIMEOUT = Duration.ofMinutes(1);
+
   private final TwoNodes nodes = new TwoNodes();
   private final PeerNetwork alpha = PeerNetwork.of(nodes.vertx, "alpha");
   private final PeerNetwork beta = PeerNetwork.of(nodes.vertx, "beta");
@@ -108,11 +111,11 @@ class RequestTest {
 
     Promise<List<Future<Buffer>>> asked = Promise.promise();
     nodes.vertx.runOnContext(turn -> asked.complete(IntStream.range(0, 1_000)
-        .mapToObj(i -> alpha.request(nodes.betaId(), "echo", QUESTION))
+        .mapToObj(i -> alpha.request(nodes.betaId(), "echo", QUESTION, QUEUED_TIMEOUT))
         .toList()));
 
     for (Future<Buffer> answer : await(asked.future())) {
-      assertThat(await(answer)).isEqualTo(QUESTION);
+      assertThat(await(answer, QUEUED_TIMEOUT)).isEqualTo(QUESTION);
     }
   }
 
@@ -162,10 +165,10 @@ class RequestTest {
     await(beta.handle("long", request -> Future.succeededFuture(page)));
 
     List<Future<Buffer>> answers = IntStream.range(0, 60)
-        .mapToObj(i -> alpha.request(nodes.betaId(), "long", QUESTION))
+        .mapToObj(i -> alpha.request(nodes.betaId(), "long", QUESTION, QUEUED_TIMEOUT))
         .toList();
 
-    answers.forEach(answer -> assertThat(await(answer)).isEqualTo(page));
+    answers.forEach(answer -> assertThat(await(answer, QUEUED_TIMEOUT)).isEqualTo(page));
   }
 
   @Test

@@ -5,6 +5,7 @@ import static io.fencewire.storm.Patience.until;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fencewire.Ear;
 import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
@@ -17,6 +18,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.net.NetServer;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -33,6 +35,9 @@ class AbuseTest {
   private static final String QUESTIONS = "\0fencewire.reach";
   private static final String CARDS = "\0fencewire.cards";
   private static final int RATE = 200_000;
+
+  /** A question that times out may still be published, and would not be counted. */
+  private static final Duration QUEUED_TIMEOUT = Duration.ofMinutes(1);
 
   private final Vertx vertx = Vertx.vertx();
 
@@ -97,11 +102,16 @@ class AbuseTest {
           return curious
               .network()
               .request(
-                  relay.identity(), QUESTIONS, ReachRequestCodec.ASK_NETWORK.of(PeerId.of(nobody)));
+                  relay.identity(),
+                  QUESTIONS,
+                  ReachRequestCodec.ASK_NETWORK.of(PeerId.of(nobody)),
+                  QUEUED_TIMEOUT);
         })
         .toList();
     long published = answers.stream()
-        .filter(answer -> await(answer.otherwise(Buffer.buffer(1))).toString().equals("\1"))
+        .filter(answer -> Ear.await(answer.otherwise(Buffer.buffer(1)), QUEUED_TIMEOUT)
+            .toString()
+            .equals("\1"))
         .count();
 
     long seconds = (System.nanoTime() - begun) / 1_000_000_000L + 1;
