@@ -10,7 +10,9 @@ import io.vertx.core.Completable;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
+import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.eventbus.EventBusOptions;
+import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.internal.VertxInternal;
 import io.vertx.core.shareddata.Lock;
 import io.vertx.core.spi.cluster.ClusterManager;
@@ -91,12 +93,27 @@ public final class TestCluster implements AutoCloseable {
               .getAddress()
               .getPort();
     }
+    List<Vertx> others = List.copyOf(members);
     members.add(vertx);
     // While partitions move to the new member, a lookup of listeners waits for Hazelcast's retries.
     until(
         manager.getHazelcastInstance().getPartitionService()::isClusterSafe,
         () -> "the new member has no partitions");
+    others.forEach(other -> connect(vertx, other));
     return vertx;
+  }
+
+  /**
+   * Sends a request and its reply. The first message between two members loads classes and opens connections, which on a busy
+   * CPU takes longer than a node waits for its other JVMs.
+   */
+  private static void connect(Vertx from, Vertx to) {
+    String address = "connect-" + UUID.randomUUID();
+    MessageConsumer<String> echo = to.eventBus().consumer(address, asked -> asked.reply(""));
+    await(echo.completion(), JOIN_TIMEOUT);
+    DeliveryOptions patient = new DeliveryOptions().setSendTimeout(JOIN_TIMEOUT.toMillis());
+    await(from.eventBus().request(address, "", patient), JOIN_TIMEOUT);
+    await(echo.unregister(), JOIN_TIMEOUT);
   }
 
   /**
