@@ -4,8 +4,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A schedule that checks only some of its rules. A violation of another one is noted in the trace,
- * and the run goes on. A crash always counts.
+ * A schedule that checks only some of its rules, or all if none is given. A violation of another one
+ * is noted in the trace, and the run goes on. A crash always counts, unless a violation came first.
  */
 record RuleFilter(Schedule schedule, List<String> checkedRules) implements Schedule {
   @Override
@@ -19,6 +19,11 @@ record RuleFilter(Schedule schedule, List<String> checkedRules) implements Sched
   }
 
   @Override
+  public Schedule checking(List<String> rules) {
+    return schedule.checking(rules);
+  }
+
+  @Override
   public @Nullable Violation run(Choices choices, Trace trace) {
     FilteredChoices filtered = new FilteredChoices(choices, checkedRules);
     try {
@@ -27,13 +32,32 @@ record RuleFilter(Schedule schedule, List<String> checkedRules) implements Sched
       return found != null && filtered.checks(found.rule()) ? found : null;
     } catch (EndlessWaitException e) {
       return null;
+    } catch (RuntimeException | AssertionError e) {
+      // A violation stops the world, so a script that goes on finds its results missing.
+      if (filtered.violation == null) {
+        throw e;
+      }
+      return filtered.violation;
     }
   }
 
-  /** Carries the rules to the world, which each schedule builds from its choices. */
-  record FilteredChoices(Choices choices, List<String> rules) implements Choices {
+  /** Carries the rules to the world, which a schedule builds from its choices, and its violation back. */
+  static final class FilteredChoices implements Choices {
+    private final Choices choices;
+    private final List<String> rules;
+    private @Nullable Violation violation;
+
+    private FilteredChoices(Choices choices, List<String> rules) {
+      this.choices = choices;
+      this.rules = rules;
+    }
+
+    void found(Violation first) {
+      violation = first;
+    }
+
     boolean checks(String rule) {
-      return rule.equals(Violation.CRASH) || rules.contains(rule);
+      return rules.isEmpty() || rule.equals(Violation.CRASH) || rules.contains(rule);
     }
 
     @Override

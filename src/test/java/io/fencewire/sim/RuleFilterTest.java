@@ -1,6 +1,7 @@
 package io.fencewire.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
 import java.util.function.Consumer;
@@ -26,6 +27,17 @@ class RuleFilterTest {
   @Test
   void aCrashIsAlwaysChecked() {
     assertThat(run(world -> world.fail(Violation.CRASH, "thrown"), "A1")).isNotNull();
+  }
+
+  @Test
+  void anExceptionDoesNotHideTheViolationBeforeIt() {
+    Consumer<World> script = world -> {
+      world.fail("A1", "lost");
+      throw new IllegalStateException("no result");
+    };
+    assertThat(run(script)).isEqualTo(new Violation("A1", 0, "lost"));
+    assertThat(run(script, "A1")).isEqualTo(new Violation("A1", 0, "lost"));
+    assertThatThrownBy(() -> run(script, "A2")).hasMessage("no result");
   }
 
   @Test

@@ -15,7 +15,7 @@ public interface Schedule {
 
   /** This schedule with only these rules checked, or with all if none is given. */
   default Schedule checking(List<String> rules) {
-    return rules.isEmpty() ? this : new RuleFilter(this, List.copyOf(rules));
+    return new RuleFilter(this, List.copyOf(rules));
   }
 
   /** The rules that it checks besides crashes, hangs and determinism; empty if it checks all. */

@@ -173,6 +173,9 @@ public final class World {
       note(667, () -> "NOT CHECKED " + rule + ": " + what);
     } else if (violation == null) {
       violation = new Violation(rule, now, what);
+      if (choices instanceof RuleFilter.FilteredChoices filter) {
+        filter.found(violation);
+      }
       note(666, () -> "VIOLATION " + rule + ": " + what);
     }
   }

@@ -19,7 +19,9 @@ record Trial(@Nullable Violation violation, long digest) {
   /** Lets a schedule run its course; whatever is thrown is a violation too. */
   static Trial of(Schedule schedule, Choices choices, Trace trace) {
     try {
-      return new Trial(schedule.run(choices, trace), trace.digest());
+      // Also with all rules, because the filter keeps a violation that an exception follows.
+      Schedule filtered = schedule.checking(schedule.checkedRules());
+      return new Trial(filtered.run(choices, trace), trace.digest());
     } catch (Exception | AssertionError | StackOverflowError | OutOfMemoryError e) {
       return new Trial(new Violation(Violation.CRASH, 0, sentence(e)), trace.digest());
     }
