@@ -71,8 +71,8 @@ record Mutant(String name, String about, Optional<MutantKiller> killer, List<Edi
     for (String line : text.lines().filter(each -> !each.isBlank()).toList()) {
       if (line.startsWith("#")) {
         about.add(line.substring(1).strip());
-      } else if (line.matches(KILLER + MutantKiller.SYNTAX)) {
-        killer = Optional.of(MutantKiller.parse(line.substring(KILLER.length())));
+      } else if (line.startsWith(KILLER)) {
+        killer = Optional.of(killer(name, line));
       } else if (line.startsWith(FILE)) {
         edits.add(new Edit(line.substring(FILE.length()).strip(), "", ""));
       } else if (line.matches("[-+ ].*") && !edits.isEmpty()) {
@@ -85,6 +85,18 @@ record Mutant(String name, String about, Optional<MutantKiller> killer, List<Edi
       throw new IllegalArgumentException(name + " needs a '#' line that describes it, and an edit");
     }
     return new Mutant(name, String.join(" ", about), killer, List.copyOf(edits));
+  }
+
+  private static MutantKiller killer(String name, String line) {
+    try {
+      return MutantKiller.parse(line.substring(KILLER.length()));
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException(name + " has a wrong killer: " + e.getMessage(), e);
+    }
+  }
+
+  Mutant withKiller(MutantKiller other) {
+    return new Mutant(name, about, Optional.of(other), edits);
   }
 
   /** Writes a killer into the file, after the comment. */

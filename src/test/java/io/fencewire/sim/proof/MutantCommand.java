@@ -1,5 +1,6 @@
 package io.fencewire.sim.proof;
 
+import io.fencewire.sim.proof.KillerSearch.Failure;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -35,10 +36,12 @@ final class MutantCommand implements Callable<Integer> {
   @Parameters(paramLabel = "NAME", description = "Run these mutants.")
   List<String> names = new ArrayList<>();
 
-  @Option(names = "--all", description = "Run all mutants.")
+  @Option(
+      names = "--all",
+      description = "Run all mutants that have not been killed on these sources.")
   boolean all;
 
-  @Option(names = "--unrecorded", description = "Run those without a recorded method or seed.")
+  @Option(names = "--unrecorded", description = "Run those without a recorded method or rule.")
   boolean unrecorded;
 
   @Option(
@@ -49,7 +52,10 @@ final class MutantCommand implements Callable<Integer> {
   @Nullable
   String base;
 
-  @Option(names = "--by", paramLabel = "KILLER", description = "Use this test class or schedule.")
+  @Option(
+      names = "--by",
+      paramLabel = "KILLER",
+      description = "Use this test, or schedule and rules.")
   @Nullable
   String by;
 
@@ -105,6 +111,7 @@ final class MutantCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException, InterruptedException, ExecutionException {
+    MutantCache cache = new MutantCache(root);
     List<Mutant> mutants;
     try {
       mutants = select().stream().distinct().map(this::withChosenKiller).toList();
@@ -112,10 +119,19 @@ final class MutantCommand implements Callable<Integer> {
       out.println(e.getMessage());
       return 2;
     }
+    List<Mutant> open = mutants.stream()
+        .filter(mutant -> !all || names.contains(mutant.name()) || !cache.isKilled(mutant))
+        .toList();
+    if (open.size() < mutants.size()) {
+      out.printf(
+          "%d were killed on these sources before, as %s says%n",
+          mutants.size() - open.size(), MutantCache.FILE);
+    }
     ExecutorService pool = Executors.newFixedThreadPool(Math.max(1, workers));
     try (MutantRunner runner = new MutantRunner(root, root.resolve(OUTPUT))) {
-      for (Future<Optional<String>> line :
-          mutants.stream().map(mutant -> pool.submit(() -> run(runner, mutant))).toList()) {
+      for (Future<Optional<String>> line : open.stream()
+          .map(mutant -> pool.submit(() -> run(runner, cache, mutant)))
+          .toList()) {
         line.get().ifPresent(out::println);
       }
     } finally {
@@ -160,14 +176,11 @@ final class MutantCommand implements Callable<Integer> {
   }
 
   private Mutant withChosenKiller(Mutant mutant) {
-    return by == null
-        ? mutant
-        : new Mutant(
-            mutant.name(), mutant.about(), Optional.of(MutantKiller.parse(by)), mutant.edits());
+    return by == null ? mutant : mutant.withKiller(MutantKiller.parse(by));
   }
 
   /** Returns the mutant's line of the report, if there was time to start it. */
-  private Optional<String> run(MutantRunner runner, Mutant mutant)
+  private Optional<String> run(MutantRunner runner, MutantCache cache, Mutant mutant)
       throws IOException, InterruptedException, ExecutionException {
     String name = mutant.name();
     long begun = System.nanoTime();
@@ -176,19 +189,18 @@ final class MutantCommand implements Callable<Integer> {
       leftOut.add(name);
       return Optional.empty();
     }
-    String suite = mutant.killer().map(MutantKiller::suite).orElse("node, loops and company");
+    String suite = mutant.killer().map(MutantKiller::toString).orElse("node, loops and company");
     String line;
+    cache.saveKilled(mutant, false);
     try {
       Duration timeout = Duration.ofMillis((long) (Math.min(minutesLeft, mutantMinutes) * 60_000));
-      Optional<MutantKiller> killer = runner.run(mutant, timeout);
-      if (killer.isEmpty()) {
+      Optional<Failure> kill = runner.run(mutant, cache.seed(mutant), timeout);
+      if (kill.isEmpty()) {
         failed.add(name);
-      } else if (record) {
-        mutant.record(root, killer.get());
-      } else if (by == null && !killer.equals(mutant.killer())) {
-        outdated.add(name);
+      } else {
+        noteKill(cache, mutant, kill.get());
       }
-      line = name + killer.map(found -> " is killed by " + found).orElse(" SURVIVED " + suite);
+      line = name + kill.map(found -> " is killed by " + found).orElse(" SURVIVED " + suite);
     } catch (TimeoutException e) {
       (minutesLeft < mutantMinutes ? leftOut : failed).add(name);
       line = name + " is NOT KILLED in time by " + suite;
@@ -197,6 +209,20 @@ final class MutantCommand implements Callable<Integer> {
       line = e.getMessage();
     }
     return Optional.of("%5.1f s  %s".formatted((System.nanoTime() - begun) / 1e9, line));
+  }
+
+  private void noteKill(MutantCache cache, Mutant mutant, Failure kill) throws IOException {
+    if (kill.seed().isPresent()) {
+      cache.saveSeed(mutant, kill.killer(), kill.seed().get());
+    }
+    MutantKiller killer =
+        mutant.killer().map(old -> old.after(kill.killer())).orElse(kill.killer());
+    if (record) {
+      mutant.record(root, killer);
+    } else if (by == null && !mutant.killer().equals(Optional.of(killer))) {
+      outdated.add(mutant.name());
+    }
+    cache.saveKilled(mutant.withKiller(killer), true);
   }
 
   private void list(String title, List<String> mutants) {

@@ -9,7 +9,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -37,22 +36,43 @@ class MutantCommandTest {
   }
 
   @Test
-  void aSeedIsRecordedAndTheRecordedOneRunsFirst() throws IOException {
-    run(0, "newest-wins", "--by", "loops", "--record");
-    assertThat(killer().toString()).matches("loops \\d+");
+  void theRuleIsRecordedAndTheCachedSeedRunsFirst() throws IOException {
+    String first = run(0, "newest-wins", "--by", "loops", "--record");
+    assertThat(killer().toString()).matches("loops [A-Z]\\d");
+    Mutant mutant = Mutant.read(root, "newest-wins");
+    assertThat(first).contains(", seed " + new MutantCache(root).seed(mutant).orElseThrow() + "\n");
     // A search would end at the lowest seed that kills.
-    assertThat(Stream.of("loops 101", "loops 102", "loops 103", "loops 104", "loops 105")
-            .anyMatch(seed -> run(0, "newest-wins", "--by", seed).contains("killed by " + seed)))
-        .isTrue();
+    boolean isUsed = false;
+    for (long seed = 101; seed < 120 && !isUsed; seed++) {
+      new MutantCache(root).saveSeed(mutant, killer(), seed);
+      isUsed = run(0, "newest-wins").contains(", seed " + seed + "\n");
+    }
+    assertThat(isUsed).isTrue();
+  }
+
+  @Test
+  void aRunOfAllMutantsResumesUntilASourceOrTheMutantChanges() throws IOException {
+    String edit = "file: ConnectionTieBreaker.java\n- <= 0\n+ > 0\n";
+    mutant("newest-wins", TEST, edit);
+    run(0, "--all", "--record");
+    String recorded = killer().toString();
+    assertThat(run(0, "--all", "--minutes", "0")).contains("1 killed, 0 failed, 0 left out");
+    assertThat(run(0, "newest-wins", "--minutes", "0")).contains("1 left out");
+    mutant("newest-wins", recorded, edit.replace("> 0", "> 1"));
+    assertThat(run(0, "--all", "--minutes", "0")).contains("1 left out");
+    mutant("newest-wins", recorded, edit);
+    assertThat(run(0, "--all", "--minutes", "0")).contains("0 left out");
+    write("src/test/java/BTest.java", "new");
+    assertThat(run(0, "--all", "--minutes", "0")).contains("1 left out");
   }
 
   @Test
   void anOutdatedRecordIsRewrittenOnlyOnRequest() throws IOException {
     mutant("newest-wins", TEST + "#renamed", "file: ConnectionTieBreaker.java\n- <= 0\n+ > 0\n");
     assertThat(run(0, "--all")).contains("run with --record: newest-wins");
-    assertThat(killer().item()).isEqualTo("renamed");
+    assertThat(killer().items()).containsExactly("renamed");
     run(0, "--all", "--record");
-    assertThat(killer().item()).isIn(new TestMethodRunner(TEST).methods());
+    assertThat(killer().items()).hasSize(1).isSubsetOf(new TestMethodRunner(TEST).methods());
   }
 
   @Test

@@ -68,6 +68,21 @@ class MutantTest {
         .isEmpty();
   }
 
+  /** A seed does not parse. */
+  @Test
+  void everyScheduleIsRecordedWithRulesThatItHas() throws IOException {
+    RuleScanner scanner = new RuleScanner();
+    assertThat(Mutant.all(ROOT))
+        .filteredOn(mutant -> mutant
+            .killer()
+            .filter(killer -> Schedules.names().contains(killer.suite()))
+            .filter(killer ->
+                !killer.isExact() || !scanner.rules(killer.suite()).containsAll(killer.items()))
+            .isPresent())
+        .extracting(Mutant::name)
+        .isEmpty();
+  }
+
   /** Mutants of different files are compiled together, because the compiler starts slowly. */
   @Test
   @Tag("slow")
@@ -120,7 +135,9 @@ class MutantTest {
         "- one~file: C.java~- one | edits C.java, which does not exist",
         "- int one~file: B.java~- one = | has edits that overlap",
         "@@ -1 +1 @@ | has an unexpected line: @@",
-        "killed by: node x | has an unexpected line: killed by"
+        "killed by: node x | has a wrong killer: 'node x'",
+        "killed by: node 17 | has a wrong killer: 'node 17'",
+        "killed by: node S1 17 | has a wrong killer: 'node S1 17'"
       })
   void aMutantThatDoesNotFitIsNamed(String edit, String message) {
     assertThatThrownBy(() -> apply("# A bug.~file: B.java~" + edit))
