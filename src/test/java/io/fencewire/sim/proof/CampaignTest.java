@@ -171,7 +171,8 @@ class CampaignTest {
         },
         1,
         Duration.ofMillis(100));
-    Campaign.Result result = campaign.runFor(1, Duration.ofHours(1));
+    Campaign.Result result =
+        campaign.repeatFor(List.of(1L, 2L, 3L, 4L, 5L, 6L, 7L), Duration.ofHours(1));
     assertThat(result.findings()).extracting(Finding::seed).containsExactly(1L, 3L, 5L);
     assertThat(result.seeds()).isEqualTo(5);
     assertThat(stopped.tryAcquire(Campaign.HANGS_MAX, 1, TimeUnit.MINUTES)).isTrue();
