@@ -3,12 +3,18 @@ package io.fencewire.released;
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.Node;
 import io.fencewire.PrivateNetworkFixture;
 import io.fencewire.TwoNodes;
+import io.fencewire.api.FilePublishOptions;
+import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.api.PublishOptions;
+import io.vertx.core.buffer.Buffer;
 import io.vertx.core.eventbus.EventBus;
 import io.vertx.core.eventbus.Message;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
@@ -25,6 +31,7 @@ class BusTest {
   private static final String ALPHA = "fencewire.alpha.json";
   private static final String BETA = "fencewire.beta.json";
   private static final String HUB = "fencewire.hub.json";
+  private static final String ANNA = "fencewire.anna.json";
 
   private final TwoNodes nodes = new TwoNodes();
   private EventBus bus = nodes.vertx.eventBus();
@@ -99,6 +106,61 @@ class BusTest {
     // Whether a change comes within that second is open.
     now.removeIf(line -> line.contains("[cursor, seconds] -> nodes"));
     new Released("bus-hub.txt").mustBeAmong(now);
+  }
+
+  @Test
+  @Tag("slow")
+  void hubsWithPresetsTakeWhatTheyTookAndAnswerWithWhatTheyDid(@TempDir Path folder)
+      throws Exception {
+    try (PrivateNetworkFixture network = new PrivateNetworkFixture(folder, 2)) {
+      Node anna = StandbyFixture.start(network);
+      bus = network.vertx.eventBus();
+      String copies = "'copies': 2, 'minCopies': 1, 'replicaRole': 'hub', 'seconds': 60}";
+      ask(ANNA, "{'do': 'publish', 'topic': 'news', 'text': 'rain', " + copies);
+      ask(ANNA, "{'do': 'flush', " + copies);
+      ask(HUB, "{'do': 'publish', 'topic': 'orders', 'text': 'a hub may not publish this'}");
+      succeed("{'do': 'groups'}");
+      String reader = "{'topic': 'news', 'as': 'board', 'do': ";
+      succeed(reader + "'deleteReader'}");
+      listen(
+          succeed(reader + "'continue', 'acknowledgeExpired': true}").getString("address"),
+          "a reader");
+      succeed(reader + "'cancel'}");
+
+      network.until(
+          () -> send(HUB, JsonObject.of("do", "presence")).encode().contains("anna"),
+          "anna is seen");
+      succeed("{'do': 'presence', 'members': ['an*']}");
+      Path firmware = Files.writeString(folder.resolve("a.bin"), "firmware 2");
+      FilePublishOptions options =
+          new FilePublishOptions().setMetadata(JsonObject.of("version", 2));
+      await(network.hub.network().files("firmware").publish(firmware, options).future());
+      JsonObject page = send(HUB, JsonObject.of("do", "read", "topic", "firmware"));
+      take(
+          "the text of a file's reference",
+          new JsonObject(page.getJsonArray("messages").getJsonObject(0).getString("text")));
+      hearOfRevocation(network, anna);
+    }
+
+    // Only the active hub lists instances, and either may be active.
+    now.removeIf(line -> line.contains("members[]"));
+    new Released("bus-presets.txt").mustBeAmong(now);
+  }
+
+  private void hearOfRevocation(PrivateNetworkFixture network, Node author) throws Exception {
+    String instance = succeed("{'do': 'consume', 'group': 'billing', 'topic': 'orders',"
+            + " 'hubRole': 'hub', 'invalidated': true}")
+        .getString("address");
+    bus.<JsonObject>localConsumer(instance, call -> {
+      if (call.body().containsKey("invalidated")) {
+        take("an instance is told", call.body());
+        heard.add(call.body());
+      }
+      call.reply(new JsonObject());
+    });
+    await(author.network().publish("orders", Buffer.buffer("tea"), new PublishOptions()));
+    await(network.owner.with(new OwnerOptions().setPurge(true)).remove("anna"));
+    next("invalidated");
   }
 
   private void useHeaders(String anna) throws InterruptedException {

@@ -2,12 +2,15 @@ package io.fencewire.released;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.Preset;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.nio.file.Files;
+import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -36,10 +39,77 @@ class ConfigurationTest {
       }
     });
 
+    values(settings.toJson(NodeSettings.Names.NEW)).forEach((key, value) -> {
+      now.add(key + " = " + Json.encode(value));
+      now.add(key + " is the variable " + variable(settings, key));
+    });
+
     assertThat(now).contains("gossip.give = \"256MiB\"");
     now.add("gossip.give = \"8MiB\""); // a limit that was raised breaks no program
 
     new Released("configuration.txt").mustBeAmong(now);
+  }
+
+  @Test
+  void everyPresetSetsWhatItDidAndNoOtherReleasedKey() throws Exception {
+    Set<String> now = new TreeSet<>();
+    for (String network : List.of("an open", "a private")) {
+      JsonObject plain = JsonObject.of("storage", JsonObject.of("directory", "messages"));
+      if (network.equals("a private")) {
+        plain.put("network", JsonObject.of("folder", "network"));
+      }
+      for (Preset preset : Preset.values()) {
+        String name = preset.name().toLowerCase(Locale.ROOT);
+        changes(plain, plain.copy().put("preset", name))
+            .forEach(change -> now.add(change + " for a " + name + " in " + network + " network"));
+      }
+    }
+    changes(new JsonObject(), JsonObject.of("data", "d"))
+        .forEach(change -> now.add(change.replace("\\\\", "/") + " with the data directory d"));
+
+    Released released = new Released("presets.txt");
+    released.mustBeAmong(now);
+    Set<String> releasedKeys = new Released("configuration.txt")
+        .lines().stream().map(ConfigurationTest::keyOf).collect(Collectors.toSet());
+    assertThat(now)
+        .filteredOn(line -> releasedKeys.contains(keyOf(line)))
+        .as("a preset changes no further default of a released key")
+        .isSubsetOf(released.lines());
+  }
+
+  /** The values that the second configuration has, and the first has not. */
+  private static List<String> changes(JsonObject before, JsonObject after) {
+    Map<String, Object> earlier = values(NodeSettings.read(before).toJson(NodeSettings.Names.NEW));
+    return values(NodeSettings.read(after).toJson(NodeSettings.Names.NEW)).entrySet().stream()
+        .filter(key -> !key.getValue().equals(earlier.get(key.getKey())))
+        .map(key -> key.getKey() + " = " + Json.encode(key.getValue()))
+        .toList();
+  }
+
+  private static String keyOf(String line) {
+    return line.substring(0, line.indexOf(' '));
+  }
+
+  @Test
+  void groupsAndRulesTakeTheFieldsThatTheyTook() {
+    String lists =
+        """
+        {"storage": {"directory": "messages"}, "network": {"folder": "network"},
+         "groups": [{"name": "billing", "topic": "orders/*", "hubRole": "hub"},
+                    {"name": "shipping", "topic": "parcels", "hubs": ["HUB1", "HUB2"]}],
+         "gossip": {"retention": [
+           {"pattern": "scans", "maxBytes": "2MiB", "maxAge": "5h", "whenFull": "refuse",
+            "requireCopy": false, "readers": [{"name": "archive", "hubRole": "hub"},
+                                              {"name": "audit", "hubs": ["HUB1", "HUB2"]}]}]}}
+        """.replace("HUB1", FilesTest.SHOP.toString()).replace("HUB2", FilesTest.BAKER.toString());
+
+    Map<String, Object> read = values(NodeSettings.read(new JsonObject(lists)).toJson());
+
+    assertThat(Json.encode(read.get("groups")))
+        .contains("\"pattern\":\"orders/*\"", "\"hubRole\":\"hub\"", FilesTest.BAKER.toString());
+    assertThat(Json.encode(read.get("gossip.retention")))
+        .contains("\"topic\":\"scans\"", "\"keep\":\"2MiB\"", "\"keepFor\":\"5h\"")
+        .contains("\"requireCopy\":false", "\"hubRole\":\"hub\"", FilesTest.BAKER.toString());
   }
 
   @ParameterizedTest

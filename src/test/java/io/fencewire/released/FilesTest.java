@@ -30,9 +30,9 @@ import org.junit.jupiter.api.io.TempDir;
 class FilesTest {
   static final Path FOLDER = Path.of("src/test/resources/released/files");
 
-  private static final PeerId SHOP =
+  static final PeerId SHOP =
       PeerId.parse("6d30620ef237701dd53ef91054f325c6b4405b43f66f5cf3545f9cae1afa73e4");
-  private static final PeerId BAKER =
+  static final PeerId BAKER =
       PeerId.parse("2e8e35145a14664482871449b32dd2bb23e2d86e8194b1127bc51dc48a84285a");
 
   @TempDir

@@ -9,16 +9,22 @@ import io.fencewire.api.Envelope;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.app.admin.Http.Answer;
 import io.fencewire.app.admin.Http.Events;
+import io.fencewire.app.doctor.FindingKind;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.monitor.DegradationProbe;
 import io.fencewire.released.DeadLetters;
 import io.fencewire.released.HubFixture;
 import io.fencewire.released.Nobody;
 import io.fencewire.released.Released;
 import io.fencewire.released.Shape;
+import io.fencewire.released.StandbyFixture;
 import io.vertx.core.Future;
 import io.vertx.core.http.HttpMethod;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -26,6 +32,7 @@ import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -36,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ReleasedAnswersTest {
   private final AdminPort port = new AdminPort();
   private Http http = port.http;
+  private Map<String, String> authorization = Map.of();
   private final Set<String> now = new TreeSet<>();
 
   @AfterEach
@@ -186,6 +194,102 @@ class ReleasedAnswersTest {
     new Released("admin-hub.txt").mustBeAmong(now);
   }
 
+  @Test
+  @Tag("slow")
+  void hubsAndADeviceWithPresetsAnswerWithWhatTheyDid(@TempDir Path folder) throws Exception {
+    try (PrivateNetworkFixture network = new PrivateNetworkFixture(folder, 2)) {
+      StandbyFixture.start(network);
+      Path tokenFile = folder.resolve("admin.token");
+      http = new Http(network.vertx, StandbyFixture.openAdmin(network, tokenFile));
+      authorization =
+          Map.of("Authorization", "Bearer " + Files.readString(tokenFile).strip());
+      for (String path : List.of("node", "groups", "rules", "doctor")) {
+        get(path, path);
+      }
+      JsonObject copies = JsonObject.of("copies", 2, "minCopies", 1, "replicaRole", "hub");
+      post("publish?node=anna", copies.copy().put("topic", "orders").put("text", "tea"));
+      post("flush?node=anna", copies);
+      post("publish", JsonObject.of("topic", "orders", "text", "a hub may not publish this"));
+      post("readers/delete", JsonObject.of("topic", "news", "as", "board"));
+      useFiles();
+      useTokens();
+      listMetrics(ask(HttpMethod.GET, "/metrics", "").text());
+      DegradationProbe.checks(new NodeBus(network.vertx, "hub"))
+          .keySet()
+          .forEach(cause -> now.add("GET /health/ready may have the cause " + cause));
+    }
+    for (FindingKind kind : FindingKind.values()) {
+      now.add("GET /api/v1/doctor may have the finding " + kind.id());
+    }
+
+    now.removeIf(line -> line.matches("(?!fencewire_group_hubs_)[a-z].*"));
+    // Only the active hub lists instances, and either may be active.
+    now.removeIf(line -> line.contains("members[]"));
+    new Released("admin-presets.txt").mustBeAmong(now);
+  }
+
+  private void useFiles() {
+    String upload = "/api/v1/files?topic=firmware&name=a.bin&key=a&metadata=%7B%22version%22:2%7D"
+        + "&copies=1&replicaRole=hub&seconds=60";
+    JsonObject reference = take("POST " + upload, ask(HttpMethod.POST, upload, "firmware 2"))
+        .getJsonObject("reference");
+    for (String path : List.of(
+        "files?topic=firmware&most=5",
+        "files?activeFirst=true",
+        "files/reference?topic=firmware&file=a.bin",
+        "files/reference?topic=firmware&file=b.bin")) {
+      get(path, path);
+    }
+    String download = "/api/v1/files/content?topic=firmware&hash=";
+    for (String range : List.of("", "bytes=9-", "bytes=99-")) {
+      Map<String, String> headers = new HashMap<>(authorization);
+      if (!range.isEmpty()) {
+        headers.put("Range", range);
+      }
+      Answer answer = http.ask(HttpMethod.GET, download + reference.getString("hash"), headers, "");
+      String asked = "GET " + download + "HASH [" + range + "] -> " + answer.status();
+      now.add(asked);
+      Stream.of("etag", "accept-ranges", "content-range")
+          .filter(answer.headers()::containsKey)
+          .forEach(header -> now.add(asked + " has the header " + header));
+    }
+    String last = ask(HttpMethod.POST, upload + "&progress=true", "firmware 3")
+        .text()
+        .lines()
+        .reduce("", (earlier, later) -> later);
+    describe("POST /api/v1/files?progress=true ends with", new JsonObject(last));
+  }
+
+  private void useTokens() {
+    JsonObject rights = new JsonObject("""
+        {"name": "shop", "publish": ["news"], "read": ["orders*"], "request": ["stock"],
+         "handle": ["refunds"], "readers": ["audit"], "groups": ["billing"], "presence": true,
+         "expires": "30d"}
+        """);
+    String secret = post("tokens", rights).getString("token");
+    assertThat(secret).startsWith("fwtoken1_");
+    post("tokens", rights); // its name is taken
+    post("tokens", JsonObject.of("name", "acme", "presenceOf", JsonArray.of("acme-*")));
+    get("tokens", "tokens");
+    take(
+        "GET /api/v1/tokens with a scoped token",
+        http.get("/api/v1/tokens?access_token=" + secret));
+    String files = "/api/v1/files?topic=orders&access_token=";
+    now.add("GET " + files + "TOKEN -> " + http.get(files + secret).status());
+    post("tokens/revoke", JsonObject.of("name", "shop"));
+    post("tokens/revoke", JsonObject.of("name", "shop")); // which is gone
+    take("GET " + files + "REVOKED", http.get(files + secret));
+  }
+
+  private Answer ask(HttpMethod method, String path, String body) {
+    Map<String, String> headers = new HashMap<>(authorization);
+    if (method.equals(HttpMethod.POST)) {
+      boolean isUpload = path.startsWith("/api/v1/files");
+      headers.put("Content-Type", isUpload ? "application/octet-stream" : "application/json");
+    }
+    return http.ask(method, path, headers, body);
+  }
+
   private void useHeaders(Node peer) {
     await(peer.network()
         .handleWithHeaders(
@@ -286,11 +390,11 @@ class ReleasedAnswersTest {
   }
 
   private void get(String called, String path) {
-    take("GET /api/v1/" + called, http.get("/api/v1/" + path));
+    take("GET /api/v1/" + called, ask(HttpMethod.GET, "/api/v1/" + path, ""));
   }
 
   private JsonObject post(String path, JsonObject body) {
-    Answer answer = http.post("/api/v1/" + path, body);
+    Answer answer = ask(HttpMethod.POST, "/api/v1/" + path, body.encode());
     return take("POST /api/v1/" + path + " " + new TreeSet<>(body.fieldNames()), answer);
   }
 

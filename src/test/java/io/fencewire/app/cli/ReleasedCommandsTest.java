@@ -15,8 +15,10 @@ import io.fencewire.released.HubFixture;
 import io.fencewire.released.Nobody;
 import io.fencewire.released.Released;
 import io.fencewire.released.Shape;
+import io.fencewire.released.StandbyFixture;
 import io.vertx.core.json.Json;
 import io.vertx.core.json.JsonObject;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -79,9 +81,6 @@ class ReleasedCommandsTest {
   @Test
   @Tag("slow")
   void anOwnersSessionHasTheSameCodesAndFields() throws Exception {
-    Released released = new Released("session.txt");
-    List<String> now = new ArrayList<>();
-    Set<String> fields = new TreeSet<>();
     try (PrivateNetworkFixture network = new PrivateNetworkFixture(folder)) {
       HubFixture.restart(network);
       AdminVerticle admin = new AdminVerticle(AdminOptions.at(0), List.of("hub"), new JsonObject());
@@ -94,18 +93,46 @@ class ReleasedCommandsTest {
           "{hub}", network.hub.address().toString(),
           "{stranger}", Ed25519Identity.fromSeed(new byte[32]).peerId().toString(),
           "{admin}", "127.0.0.1:" + admin.port());
-      for (String line : released.lines()) {
-        String[] words = line.split(" ", 3);
-        CommandRun run = CommandRun.in(folder, fill(words[2], places));
-        now.add(words[0] + " " + run.code() + " " + words[2]);
-        if (run.code() == 0 && line.contains("--json")) {
-          Shape.of(JsonObject.of("out", Json.decodeValue(run.out())))
-              .forEach(field -> fields.add(words[2] + " -> " + field));
-        }
+      runSession("session.txt", "command-output.txt", places);
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void aSessionWithPresetsHasTheSameCodesAndFields() throws Exception {
+    Files.writeString(folder.resolve("a.bin"), "firmware 2");
+    Files.writeString(
+        Files.createDirectory(folder.resolve("damaged")).resolve("copies.state"), "no such format");
+    try (PrivateNetworkFixture network = new PrivateNetworkFixture(folder, 2);
+        Nobody nobody = new Nobody()) {
+      StandbyFixture.start(network);
+      Path tokenFile = folder.resolve("admin.token");
+      Map<String, String> places = Map.of(
+          "{folder}", folder.toString(),
+          "{nobody}", nobody.address(),
+          "{hub}", network.hub.address(),
+          "{admin}", StandbyFixture.openAdmin(network, tokenFile) + " --token-file " + tokenFile);
+      runSession("session-presets.txt", "command-output-presets.txt", places);
+    }
+  }
+
+  /** Runs the commands of one list, and compares the fields of their JSON with another. */
+  private void runSession(String commands, String output, Map<String, String> places)
+      throws IOException {
+    Released released = new Released(commands);
+    List<String> now = new ArrayList<>();
+    Set<String> fields = new TreeSet<>();
+    for (String line : released.lines()) {
+      String[] words = line.split(" ", 3);
+      CommandRun run = CommandRun.in(folder, fill(words[2], places));
+      now.add(words[0] + " " + run.code() + " " + words[2]);
+      if (!run.out().isEmpty() && line.contains("--json")) {
+        Shape.of(JsonObject.of("out", Json.decodeValue(run.out())))
+            .forEach(field -> fields.add(words[2] + " -> " + field));
       }
     }
 
-    new Released("command-output.txt").mustBeAmong(fields);
+    new Released(output).mustBeAmong(fields);
     released.mustBeAmong(now);
   }
 
