@@ -119,7 +119,8 @@ class ConfigurationTest {
         "aleo-configuration.json",
         "second/configuration.json",
         "third/configuration.json",
-        "fourth/configuration.json"
+        "fourth/configuration.json",
+        "fifth/configuration.json"
       })
   void aFileOfTheReleaseMeansTheSameHereAndInTheEnvironment(String name) throws Exception {
     JsonObject file = new JsonObject(Files.readString(FilesTest.FOLDER.resolve(name)));

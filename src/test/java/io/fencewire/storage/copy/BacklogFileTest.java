@@ -36,4 +36,24 @@ class BacklogFileTest {
     assertThat(BacklogFile.decode(sample)).isEqualTo(file);
     assertThat(file.encode()).isEqualTo(sample);
   }
+
+  @Test
+  void aHubOfTheFifthReleaseHasSavedDeadLettersAndSelectors() throws Exception {
+    Backpressure.AwaitedReader archive = new Backpressure.AwaitedReader("archive", "anna");
+
+    BacklogFile file = BacklogFile.decode(Files.readAllBytes(
+        Path.of("src/test/resources/released/files/fifth/hub2/messages/backlog.state")));
+
+    assertThat(file.readers().get(archive))
+        .flatMap(saved -> saved.report().letters())
+        .map(letter -> letter.from() + " to " + letter.to())
+        .containsExactly("2 to 2");
+    assertThat(file.coverage().get(new BacklogFile.RuleReader("scans/*", archive)))
+        .flatMap(ReaderCoverage.NodeAnswer::selectors)
+        .containsExactly("scans/north");
+    assertThat(file.coverage().values().stream().flatMap(List::stream))
+        .flatMap(ReaderCoverage.NodeAnswer::selectors)
+        .as("with the topic of the group that only the other hub has")
+        .contains("parcels");
+  }
 }
