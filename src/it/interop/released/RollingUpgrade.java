@@ -21,6 +21,9 @@ import released.Network.Version;
  * Billing must book each order in the order of its log, and a newcomer must find all.
  */
 final class RollingUpgrade {
+  /** The suffix of the file in which a till lists the orders that it has published twice. */
+  static final String REPEATS = ".repeats";
+
   private static final List<String> TILLS = List.of("till1", "till2");
   private static final String STOLEN = "stolen";
   private static final int ORDERS_PER_STEP = 200;
@@ -32,6 +35,7 @@ final class RollingUpgrade {
   private final Network network;
   private final Path folder;
   private final Map<String, Member> members = new HashMap<>();
+  private final Map<String, Version> versions = new HashMap<>();
   private final Map<String, String> invitations = new HashMap<>();
   private String hubAddress = "";
   private int ordersOfRemoved;
@@ -49,13 +53,8 @@ final class RollingUpgrade {
     for (String name : List.of("hub", "billing", "till1", "till2")) {
       start(name, released);
     }
-    // A reader of release 2 skips a new till's order that it is still fetching when its hub stops.
     for (String till : TILLS) {
       awaitMoreOrders(till, ORDERS_PER_STEP);
-      Network.same(
-          "unbooked orders of " + till + " before any upgrade",
-          List.of(),
-          awaitBookings(till, lines(till).size()));
     }
     upgradeNodes(built, names);
     finish(built, names + " were upgraded in this order");
@@ -154,7 +153,11 @@ final class RollingUpgrade {
       if (TILLS.contains(name)) {
         members.get(name).must("pause", true);
       }
-      members.get(name).stop();
+      if (name.equals("hub") && isSecondRelease("billing")) {
+        stopIdleHub();
+      } else {
+        members.get(name).stop();
+      }
       awaitMoreOrders(
           name.equals("till1") ? "till2" : "till1",
           name.equals("hub") ? ORDERS_WITHOUT_HUB : ORDERS_PER_STEP);
@@ -168,6 +171,29 @@ final class RollingUpgrade {
     }
   }
 
+  /** A reader of release 2 skips an order that it is still fetching when its hub stops. */
+  private void stopIdleHub() throws Exception {
+    for (String till : TILLS) {
+      members.get(till).must("pause", true);
+      Network.same(
+          "unbooked orders of " + till + " before the hub stops",
+          List.of(),
+          awaitBookings(till, lines(till).size()));
+    }
+    members.get("hub").stop();
+    for (String till : TILLS) {
+      sell(till);
+    }
+  }
+
+  private boolean isSecondRelease(String name) {
+    return versions.get(name).name().equals("second");
+  }
+
+  private void sell(String till) throws IOException {
+    members.get(till).must("sell " + till + " " + folder.resolve(till), true);
+  }
+
   private void finish(Version built, String what) throws Exception {
     awaitMoreOrders("booked", ORDERS_PER_STEP);
     int orders = check(built);
@@ -178,6 +204,7 @@ final class RollingUpgrade {
   }
 
   private void start(String name, Version version) throws IOException {
+    versions.put(name, version);
     String home = folder.getFileName() + "-" + name;
     List<String> keys =
         new ArrayList<>(List.of("gossip.folder=" + folder.resolve(name + ".messages")));
@@ -186,7 +213,7 @@ final class RollingUpgrade {
     } else if (!hubAddress.isEmpty()) {
       keys.add("listen.port=" + hubAddress.substring(hubAddress.lastIndexOf(':') + 1));
     }
-    if (name.equals("billing") && version.name().equals("second")) {
+    if (name.equals("billing") && isSecondRelease(name)) {
       // On a busy CPU the release drops input beyond these limits, and its reader may skip it.
       keys.addAll(List.of("server.inboundBytes=16MiB", "server.inboundMessages=65536"));
     }
@@ -204,7 +231,11 @@ final class RollingUpgrade {
     } else if (name.equals("billing")) {
       member.must("book " + folder.resolve("booked"), true);
     } else if (TILLS.contains(name) || name.equals(STOLEN)) {
-      member.must("sell " + name + " " + folder.resolve(name), true);
+      if (isSecondRelease(name)) {
+        // Its publish has a fixed timeout of 5 s, which a busy CPU or disk can exceed.
+        member.must("retry", true);
+      }
+      sell(name);
     }
   }
 
@@ -220,7 +251,7 @@ final class RollingUpgrade {
       Network.same("unbooked orders of " + till, List.of(), awaitBookings(till, sold.size()));
       checkOrder(till);
       totals.add(till + "=" + sold.size());
-      orders += sold.size();
+      orders += sold.size() + lines(till + REPEATS).size();
     }
     start("newcomer", built);
     members.get("newcomer").must("orders", orders);
@@ -248,13 +279,17 @@ final class RollingUpgrade {
     return IntStream.range(0, sold).filter(i -> !booked.contains(i)).boxed().toList();
   }
 
-  /** The tail of a run may follow the next run. Billing's restart may redeliver one order. */
+  /**
+   * The tail of a run may follow the next run. Billing's restart may redeliver one order, and a
+   * till may have repeated some.
+   */
   private void checkOrder(String till) throws IOException {
     Map<String, Integer> last = new HashMap<>();
     int redelivered = 0;
+    int permitted = 1 + lines(till + REPEATS).size();
     for (Booking booking : bookings(till)) {
       Integer before = last.put(booking.log, booking.number);
-      if (before != null && (booking.number != before || ++redelivered > 1)) {
+      if (before != null && (booking.number != before || ++redelivered > permitted)) {
         Network.same("the next booking of " + till, before + 1, booking.number);
       }
     }

@@ -7,10 +7,13 @@ import io.fencewire.api.Codec;
 import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.peer.MessageId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.eventbus.ReplyException;
+import io.vertx.core.eventbus.ReplyFailure;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -24,8 +27,10 @@ import org.jspecify.annotations.Nullable;
 /** A till or a billing service, compiled against the second release. It appends what it does to files. */
 public final class ShopNeighbour extends Neighbour {
   private final Vertx vertx;
-  private final Promise<Integer> sold = Promise.promise();
-  private volatile boolean isSelling = true;
+  private volatile Promise<Integer> sold = Promise.promise();
+  private volatile boolean isSelling;
+  private volatile boolean retriesTimeouts;
+  private volatile @Nullable MessageId lastOrder;
   private volatile int intervalMillis = 2;
   private @Nullable Latest<JsonObject> totals;
 
@@ -44,12 +49,15 @@ public final class ShopNeighbour extends Neighbour {
     switch (order[0]) {
       case "sell" -> {
         Path file = Path.of(order[2]);
+        sold = Promise.promise();
+        isSelling = true;
         sell(order[1], Files.exists(file) ? Files.readAllLines(file).size() : 0, file);
       }
       case "pause" -> {
         isSelling = false;
         await(sold.future());
       }
+      case "retry" -> retriesTimeouts = true;
       case "interval" -> intervalMillis = Integer.parseInt(order[1]);
       case "book" -> book(Path.of(order[1]));
       case "totals" -> {
@@ -77,13 +85,37 @@ public final class ShopNeighbour extends Neighbour {
     }
     Buffer order = Buffer.buffer(String.format("%-1024s", till + " " + number));
     Future.all(
-            network.publish("orders", order),
-            network.publish(
-                "totals", JsonObject.of("till", till, "total", number + 1).toBuffer()))
+            publish("orders", order).map(id -> noteRepeats(id, file)),
+            publish("totals", JsonObject.of("till", till, "total", number + 1).toBuffer()))
         .onSuccess(published -> append(file, till + " " + number))
         .onComplete(
             published -> vertx.setTimer(intervalMillis, fired -> sell(till, number + 1, file)),
             sold::fail);
+  }
+
+  private Future<MessageId> publish(String topic, Buffer body) {
+    return network
+        .publish(topic, body)
+        .recover(problem -> retriesTimeouts && isTimeout(problem)
+            ? publish(topic, body)
+            : Future.failedFuture(problem));
+  }
+
+  private static boolean isTimeout(@Nullable Throwable problem) {
+    return problem instanceof ReplyException reply
+        ? reply.failureType() == ReplyFailure.TIMEOUT
+        : problem != null && isTimeout(problem.getCause());
+  }
+
+  /** An attempt that timed out may have been published. It has then used a message number. */
+  private MessageId noteRepeats(MessageId order, Path file) {
+    long expected =
+        lastOrder != null && lastOrder.log().equals(order.log()) ? lastOrder.number() + 1 : 1;
+    for (long number = expected; number < order.number(); number++) {
+      append(Path.of(file + RollingUpgrade.REPEATS), order.log() + " " + number);
+    }
+    lastOrder = order;
+    return order;
   }
 
   private void book(Path file) throws Exception {
