@@ -18,11 +18,11 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** A {@link ThirdNeighbour} with groups and read rights, compiled against the fourth release. */
-public final class FourthNeighbour extends ThirdNeighbour {
+public class FourthNeighbour extends ThirdNeighbour {
   private final Vertx vertx;
-  private final Topic<Envelope<Buffer>> orders = network.topic("orders").withHeaders();
+  final Topic<Envelope<Buffer>> orders = network.topic("orders").withHeaders();
 
-  private FourthNeighbour(Vertx vertx, PeerNetwork network) {
+  FourthNeighbour(Vertx vertx, PeerNetwork network) {
     super(vertx, network);
     this.vertx = vertx;
   }
@@ -91,7 +91,7 @@ public final class FourthNeighbour extends ThirdNeighbour {
     return to;
   }
 
-  private static int number(Message<Envelope<Buffer>> order) {
+  static int number(Message<Envelope<Buffer>> order) {
     return Integer.parseInt(order.body().headers().get("number"));
   }
 

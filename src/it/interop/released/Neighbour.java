@@ -51,10 +51,13 @@ public class Neighbour {
     Vertx vertx = Vertx.vertx();
     FencewireOptions options = new FencewireOptions()
         .setName(NAME)
-        .setKeyFile(args[0] + "/node.key")
-        .set("peers.dialled", 0) // it connects to whom it is told
         .set("server.dial", "30s") // however busy the machine is
         .set("server.handshake", "30s");
+    // A node with a data directory keeps the defaults of its preset.
+    if (Arrays.stream(args).noneMatch(key -> key.startsWith("data="))) {
+      options.setKeyFile(args[0] + "/node.key");
+      options.set("peers.dialled", 0); // it connects to whom it is told
+    }
     for (int i = 1; i < args.length; i++) {
       options.set(args[i].split("=")[0], args[i].split("=")[1]);
     }
@@ -95,7 +98,7 @@ public class Neighbour {
   }
 
   /** Hears messages, answers requests with what they say, and streams with their sum. */
-  private void serve() throws Exception {
+  void serve() throws Exception {
     network.subscribe("numbers").handler(message -> {
       int number = message.body().getInt(0);
       // Each once, and in order: else there is no right number any more.

@@ -68,23 +68,26 @@ public final class Network {
     this.hosts = new HostPool(folder);
   }
 
-  /** Takes the four released jars, the new one, the applications' classes, a folder and the part. */
+  /** Takes the five released jars, the new one, the applications' classes, a folder and the part. */
   public static void main(String[] args) throws Exception {
-    Network network = new Network(Path.of(args[6]));
-    Version first = new Version("first", args[0] + ":" + args[5], "released.Neighbour");
-    Version second = new Version("second", args[1] + ":" + args[5], "released.SecondNeighbour");
-    Version third = new Version("third", args[2] + ":" + args[5], "released.ThirdNeighbour");
-    Version fourth = new Version("fourth", args[3] + ":" + args[5], "released.ThirdNeighbour");
-    Version built = new Version("new", args[4] + ":" + args[5], "released.ThirdNeighbour");
+    Network network = new Network(Path.of(args[7]));
+    Version first = new Version("first", args[0] + ":" + args[6], "released.Neighbour");
+    Version second = new Version("second", args[1] + ":" + args[6], "released.SecondNeighbour");
+    Version third = new Version("third", args[2] + ":" + args[6], "released.ThirdNeighbour");
+    Version fourth = new Version("fourth", args[3] + ":" + args[6], "released.ThirdNeighbour");
+    Version fifth = new Version("fifth", args[4] + ":" + args[6], "released.ThirdNeighbour");
+    Version built = new Version("new", args[5] + ":" + args[6], "released.ThirdNeighbour");
     int status = 0;
     try {
-      switch (args[7]) {
+      switch (args[8]) {
+        case "fifth" -> network.besideFifth(fifth, built);
         case "fourth" -> network.besideFourth(fourth, built);
         case "third" -> {
           network.besideThird(third, built);
           network.overlapping.add(() -> network.headers(List.of(third), built));
         }
         default -> {
+          network.besideFifth(fifth, built);
           network.besideFourth(fourth, built);
           network.besideThird(third, built);
           network.besideAll(first, second, third, built);
@@ -154,6 +157,16 @@ public final class Network {
     }
     System.out.println(
         ENVELOPES + " envelopes have crossed the releases, which got bare requests and replies");
+  }
+
+  private void besideFifth(Version fifth, Version built) {
+    Version released = fifth.running("released.FifthNeighbour");
+    Version current = built.running("released.FifthNeighbour");
+    overlapping.add(new PresetShop(this, folder, released, current)::run);
+    overlapping.add(() -> {
+      relay(built, fifth, fifth);
+      relay(fifth, built, built);
+    });
   }
 
   private void besideFourth(Version fourth, Version built) {
