@@ -36,4 +36,5 @@ module io.fencewire {
   exports io.fencewire.peer;
 
   opens io.fencewire to spring.beans, spring.core;
+  opens io.fencewire.spring to spring.beans, spring.core;
 }

@@ -1,10 +1,12 @@
 package io.fencewire;
 
 import io.fencewire.api.Discovery;
+import io.fencewire.assembly.NodeReservations;
 import io.fencewire.common.EnumNames;
 import io.fencewire.options.DataDirectory;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
+import io.fencewire.options.ProxyOptionsConverter;
 import io.fencewire.server.net.HandshakeWarmUp;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
@@ -12,8 +14,6 @@ import io.vertx.core.net.ProxyOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.HexFormat;
-import java.util.concurrent.ThreadLocalRandom;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
@@ -45,7 +45,7 @@ public final class FencewireOptions {
   public FencewireOptions() {
     LoggerFactory.getILoggerFactory(); // SLF4J warns if two threads log during its set-up
     HandshakeWarmUp.begin(); // the earliest sign that a node will start
-    drawn = drawName();
+    drawn = NodeReservations.drawName();
     keys = new JsonObject()
         .put("node", drawn)
         .put("listen", new JsonObject().put("port", 0))
@@ -218,13 +218,6 @@ public final class FencewireOptions {
         && (peers.containsKey("addressBook") || peers.containsKey("book"));
     isPortSet |=
         overrides.getValue("listen") instanceof JsonObject listen && listen.containsKey("port");
-  }
-
-  /** Generates a random node name. */
-  static String drawName() {
-    byte[] drawn = new byte[4];
-    ThreadLocalRandom.current().nextBytes(drawn);
-    return "node-" + HexFormat.of().formatHex(drawn);
   }
 
   /** Returns the argument, or throws if it is null. */

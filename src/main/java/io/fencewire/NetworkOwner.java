@@ -8,6 +8,8 @@ import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
 import io.fencewire.api.RoleOptions;
 import io.fencewire.api.SilentReplicaException;
+import io.fencewire.assembly.OwnerFolder;
+import io.fencewire.options.DialKeys;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleRights;
@@ -113,7 +115,7 @@ public final class NetworkOwner {
       return Future.failedFuture(
           new IllegalArgumentException("the policy format must be 1 or 2, not " + format));
     }
-    return OwnerFolder.call(
+    return withFolder(
         vertx,
         folder,
         files -> files.exclusive(() -> {
@@ -146,6 +148,38 @@ public final class NetworkOwner {
         }));
   }
 
+  /** Calls a function with a folder. Any error fails the future. */
+  private static <T> Future<T> withFolder(
+      Vertx vertx, String folder, Function<OwnerFolder, Future<T>> call) {
+    return Future.succeededFuture()
+        .compose(begun -> call.apply(new OwnerFolder(
+            given(vertx, "vertx"),
+            Path.of(given(folder, "folder")),
+            (invitation, options) -> startNode(vertx, invitation, options))));
+  }
+
+  /** The node of a command is an edge node without topics. It listens for nobody, and stores nothing. */
+  private static Future<OwnerFolder.CommandNode> startNode(
+      Vertx vertx, Invitation invitation, OwnerOptions options) {
+    FencewireOptions config = new FencewireOptions()
+        .setInvitation(invitation.encode(Invitation.Kind.INVITATION))
+        .set("peers.outbound", 0)
+        .set("peers.inbound", 0)
+        .set("gossip.edge", true)
+        .set("relay.rateLimit", 0)
+        .set("server.handshake", "15s");
+    options.getProxy().ifPresent(config::setProxy);
+    options.getDialKeys().forEach((key, value) -> {
+      if (!DialKeys.names().contains(key)) {
+        throw new IllegalArgumentException(
+            "'" + key + "' is no key for dials; these are " + DialKeys.names());
+      }
+      config.set(key, value);
+    });
+    return Fencewire.start(vertx, config)
+        .map(node -> new OwnerFolder.CommandNode(node.name(), node.identity(), node::close));
+  }
+
   private static List<DialTarget> addresses(String... typed) {
     List<DialTarget> addresses =
         Stream.of(given(typed, "bootstrap")).map(DialTarget::parse).distinct().toList();
@@ -159,7 +193,7 @@ public final class NetworkOwner {
 
   /** Opens the folder of a network. */
   public static Future<NetworkOwner> open(Vertx vertx, String folder) {
-    return OwnerFolder.call(
+    return withFolder(
         vertx, folder, files -> files.read().map(new NetworkOwner(files, new OwnerOptions())));
   }
 
@@ -173,7 +207,7 @@ public final class NetworkOwner {
    */
   public static Future<OwnerReport> recover(
       Vertx vertx, String folder, String rootKey, OwnerOptions options) {
-    return OwnerFolder.call(
+    return withFolder(
         vertx,
         folder,
         files -> files.recover(Path.of(given(rootKey, "rootKey")), given(options, "options")));

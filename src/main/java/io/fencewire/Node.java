@@ -1,6 +1,8 @@
 package io.fencewire;
 
 import io.fencewire.api.PeerNetwork;
+import io.fencewire.assembly.NodeAccess;
+import io.fencewire.assembly.NodeLayer;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.VertxInternals;
@@ -45,6 +47,10 @@ public final class Node {
 
   private static final String SPRING_DESTROYER =
       "org.springframework.beans.factory.support.DisposableBeanAdapter";
+
+  static {
+    NodeAccess.install(node -> ((Node) node).drain());
+  }
 
   private final Vertx vertx;
   private final String name;
@@ -165,7 +171,7 @@ public final class Node {
   }
 
   /** Takes no more jobs, and waits for the running ones. It ends in time even if a handler blocks an event loop. */
-  Future<Void> drain() {
+  private Future<Void> drain() {
     JobRegistry jobs =
         isClosed() || VertxInternals.isClosed(vertx) ? null : JobRegistry.find(vertx, name);
     return jobs == null

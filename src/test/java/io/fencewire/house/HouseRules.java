@@ -124,7 +124,7 @@ final class HouseRules {
       "io.fencewire.refresh.HubWatcher",
       "io.fencewire.refresh.AddressBookFile",
       "io.fencewire.refresh.AddressBookSaver",
-      "io.fencewire.ClusterIdentityCheck",
+      "io.fencewire.assembly.ClusterIdentityCheck",
       "io.fencewire.service.members.MembershipFolder",
       "io.fencewire.service.members.MembershipStore",
       "io.fencewire.service.members.OwnerStore",
@@ -136,7 +136,7 @@ final class HouseRules {
       "io.fencewire.protocol.identity.CorrettoAccelerator",
       "io.fencewire.protocol.identity.KeyFile",
       "io.fencewire.protocol.identity.MemberMarker",
-      "io.fencewire.MembershipCheck",
+      "io.fencewire.assembly.MembershipCheck",
       "io.fencewire.protocol.identity.StartCounter",
       "io.fencewire.protocol.identity.TlsIdentity",
       "io.fencewire.protocol.identity.TlsSignatureProvider");
@@ -262,7 +262,7 @@ final class HouseRules {
   private static final String REACHABLE_MEMBERS =
       "io.fencewire.app.launcher.ReachableClusterMembers";
 
-  /** Packages that exist for I/O: the root, the program around a node, sockets and configuration. */
+  /** Packages that exist for I/O: the root and its assembly, the program around a node, sockets and configuration. */
   private static final Set<String> IMPURE_ROOMS = Set.of(
       "",
       "app.admin",
@@ -271,6 +271,8 @@ final class HouseRules {
       "app.devnet",
       "app.doctor",
       "app.launcher",
+      "assembly",
+      "spring",
       "server.net",
       "cli",
       "launcher",

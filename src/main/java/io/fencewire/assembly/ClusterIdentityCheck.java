@@ -1,4 +1,4 @@
-package io.fencewire;
+package io.fencewire.assembly;
 
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.MemberMessage.PolicyNotice;
@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * node would connect to each other. A starting JVM asks a running one. After a timeout it starts
  * anyway: a hung JVM must not block the others, and the servers compare their identities later.
  */
-record ClusterIdentityCheck(NodeBus bus, PeerId own, Bytes privateNetwork) {
+public record ClusterIdentityCheck(NodeBus bus, PeerId own, Bytes privateNetwork) {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterIdentityCheck.class);
   private static final long ANSWER_MILLIS = 1_500;
   private static final int TRIES = 2;
@@ -26,7 +26,7 @@ record ClusterIdentityCheck(NodeBus bus, PeerId own, Bytes privateNetwork) {
    *
    * @param leave stops this JVM's part of the node, if only the others turn out to have a policy
    */
-  Future<Void> begin(Runnable leave) {
+  public Future<Void> begin(Runnable leave) {
     if (!bus.isClustered()) {
       return answer();
     }

@@ -1,4 +1,4 @@
-package io.fencewire;
+package io.fencewire.assembly;
 
 import io.fencewire.options.ConfigurationException;
 import io.fencewire.options.DataDirectory;
@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Keeps a member's key and data out of open networks. The methods block. */
-final class MembershipCheck {
+public final class MembershipCheck {
   private static final Logger LOG = LoggerFactory.getLogger(MembershipCheck.class);
 
   private MembershipCheck() {}
@@ -30,7 +30,7 @@ final class MembershipCheck {
    * The key file of a member that has a directory and names none; null for other nodes. With a new key
    * at each start, it would leave silent replicas behind. A node with a preset keeps its key in an open network, too.
    */
-  static @Nullable Path keyInDirectory(NodeOptions node, boolean hasPreset) {
+  public static @Nullable Path keyInDirectory(NodeOptions node, boolean hasPreset) {
     Path folder = node.journal().folder();
     if (folder == null
         || (!hasPreset
@@ -46,13 +46,13 @@ final class MembershipCheck {
     return folder.resolve(DataDirectory.EMBEDDED_KEY);
   }
 
-  static ConfigurationException wrongDirectory(Path folder, IOException problem) {
+  public static ConfigurationException wrongDirectory(Path folder, IOException problem) {
     return new ConfigurationException("storage.directory = " + folder + " is wrong: "
         + (problem instanceof FileSystemException ? problem.toString() : problem.getMessage()));
   }
 
   /** Refuses a member's key or start number without the membership. It runs before a key is created. */
-  static void checkKey(NodeOptions node) {
+  public static void checkKey(NodeOptions node) {
     if (node.member().invitation() != null
         || !Files.notExists(node.memberFolder().resolve(MembershipFile.NAME))) {
       return;
@@ -70,7 +70,7 @@ final class MembershipCheck {
     }
   }
 
-  static void markKey(NodeOptions node) {
+  public static void markKey(NodeOptions node) {
     boolean isMarked = false;
     for (Path file : keyFiles(node)) {
       isMarked |= MemberMarker.addTo(file);
@@ -90,7 +90,7 @@ final class MembershipCheck {
   }
 
   /** Locks a directory. An open node refuses a member's. */
-  static StorageDirectory openDirectory(Path folder, Bytes network, boolean isMember)
+  public static StorageDirectory openDirectory(Path folder, Bytes network, boolean isMember)
       throws IOException {
     StorageDirectory disk = StorageDirectory.folder(folder);
     try {

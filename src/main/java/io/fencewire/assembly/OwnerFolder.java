@@ -1,4 +1,4 @@
-package io.fencewire;
+package io.fencewire.assembly;
 
 import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
@@ -6,10 +6,10 @@ import io.fencewire.bus.EventLoopRegistry;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.common.PrivateFiles;
 import io.fencewire.common.TextFileDecoder;
-import io.fencewire.options.DialKeys;
 import io.fencewire.options.InvitationMasker;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Invitation;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyVersion;
@@ -46,11 +46,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /** The owner's folder on disk: its keys, its lock, and the short-lived node of each command. */
-final class OwnerFolder {
+public final class OwnerFolder {
   private static final String LOCK = "lock";
   private static final long KEY_BYTES_MAX = 64 * 1024;
   private static final SecureRandom RANDOM = new SecureRandom();
@@ -60,40 +59,44 @@ final class OwnerFolder {
 
   private final Vertx vertx;
   private final Path path;
+  private final NodeStarter starter;
   private final MembershipFolder files;
   private final Context context;
   private Future<?> last = Future.succeededFuture();
 
   /** What a command needs. */
-  record Content(OwnerStore store, Bytes ownerSeed) {}
+  public record Content(OwnerStore store, Bytes ownerSeed) {}
 
-  private OwnerFolder(Vertx vertx, Path path) {
+  /** The running node of one command. */
+  public record CommandNode(String name, PeerId identity, Supplier<Future<Void>> closer) {}
+
+  /** Starts the node of one command. */
+  public interface NodeStarter {
+    /** The node joins with this invitation, and dials as the options say. */
+    Future<CommandNode> start(Invitation invitation, OwnerOptions options);
+  }
+
+  /** The folder at this path, which need not exist yet. */
+  public OwnerFolder(Vertx vertx, Path path, NodeStarter starter) {
+    this.starter = starter;
     this.vertx = vertx;
     this.path = path;
     this.files = MembershipFolder.at(path);
     this.context = VertxInternals.createEventLoopContext(vertx);
   }
 
-  /** Calls a function with a folder. Any error fails the future. */
-  static <T> Future<T> call(Vertx vertx, String folder, Function<OwnerFolder, Future<T>> call) {
-    return Future.succeededFuture()
-        .compose(begun -> call.apply(new OwnerFolder(
-            FencewireOptions.given(vertx, "vertx"),
-            Path.of(FencewireOptions.given(folder, "folder")))));
-  }
-
-  static Bytes newSeed() {
+  public static Bytes newSeed() {
     byte[] seed = new byte[Ed25519Identity.SEED_SIZE];
     RANDOM.nextBytes(seed);
     return Bytes.wrap(seed);
   }
 
-  static SigningIdentity key(Bytes seed) {
+  public static SigningIdentity key(Bytes seed) {
     return Ed25519Identity.fromSeed(seed.toArray());
   }
 
   /** Runs a task after the earlier ones, on the folder's context. Its result comes on the caller's. */
-  synchronized <T> Future<T> exclusive(Supplier<Future<T>> task) {
+  public synchronized <T> Future<T> exclusive(Supplier<Future<T>> task) {
     if (VertxInternals.isClosed(vertx)) {
       return Future.failedFuture(new IllegalStateException("this Vert.x is closed"));
     }
@@ -169,7 +172,8 @@ final class OwnerFolder {
     return unlock;
   }
 
-  Future<?> create(Policy policy, List<DialTarget> addresses, Bytes rootSeed, Bytes ownerSeed) {
+  public Future<?> create(
+      Policy policy, List<DialTarget> addresses, Bytes rootSeed, Bytes ownerSeed) {
     return locked(() -> vertx.executeBlocking(
         () -> {
           for (String name :
@@ -222,7 +226,7 @@ final class OwnerFolder {
   }
 
   /** Checks that the folder has a network. */
-  Future<Content> read() {
+  public Future<Content> read() {
     return exclusive(this::load);
   }
 
@@ -254,7 +258,8 @@ final class OwnerFolder {
   }
 
   /** Runs a command. */
-  <T> Future<T> run(OwnerOptions options, BiFunction<OwnerStore, OwnerSession, Future<T>> command) {
+  public <T> Future<T> run(
+      OwnerOptions options, BiFunction<OwnerStore, OwnerSession, Future<T>> command) {
     return exclusive(() -> locked(() -> load()
         .compose(content -> withNode(
             content.store.policy().network(),
@@ -271,7 +276,7 @@ final class OwnerFolder {
             }))));
   }
 
-  Future<Void> setAddresses(OwnerOptions options, Supplier<List<DialTarget>> typed) {
+  public Future<Void> setAddresses(OwnerOptions options, Supplier<List<DialTarget>> typed) {
     return run(options, (store, session) -> {
           List<DialTarget> addresses = typed.get();
           return session
@@ -284,7 +289,7 @@ final class OwnerFolder {
         .mapEmpty();
   }
 
-  Future<OwnerReport> recover(Path rootFile, OwnerOptions options) {
+  public Future<OwnerReport> recover(Path rootFile, OwnerOptions options) {
     return exclusive(() -> vertx
         .executeBlocking(() -> readKey(rootFile, Invitation.Kind.ROOT_KEY), false)
         .compose(root -> locked(() -> {
@@ -332,40 +337,25 @@ final class OwnerFolder {
     return Optional.ofNullable(store);
   }
 
-  /** The node is an edge node without topics, listens for nobody, and stores nothing. */
   private <T> Future<T> withNode(
       PrivateNetwork network,
       Bytes issuerSeed,
       OwnerOptions options,
       List<DialTarget> known,
       BiFunction<String, List<DialTarget>, Future<T>> task) {
-    FencewireOptions config = new FencewireOptions()
-        .setInvitation(
-            new Invitation(network, issuerSeed, PolicyVersion.NONE, List.of(), Bytes.EMPTY)
-                .encode(Invitation.Kind.INVITATION))
-        .set("peers.outbound", 0)
-        .set("peers.inbound", 0)
-        .set("gossip.edge", true)
-        .set("relay.rateLimit", 0)
-        .set("server.handshake", "15s");
-    options.getProxy().ifPresent(config::setProxy);
-    options.getDialKeys().forEach((key, value) -> {
-      if (!DialKeys.names().contains(key)) {
-        throw new IllegalArgumentException(
-            "'" + key + "' is no key for dials; these are " + DialKeys.names());
-      }
-      config.set(key, value);
-    });
-    return Fencewire.start(vertx, config)
+    return starter
+        .start(
+            new Invitation(network, issuerSeed, PolicyVersion.NONE, List.of(), Bytes.EMPTY),
+            options)
         .compose(node -> Future.succeededFuture()
             .compose(begun -> scanLan(network, node, options, known))
             .compose(onLan -> task.apply(node.name(), onLan))
-            .eventually(node::close));
+            .eventually(node.closer()));
   }
 
   /** The node must not dial by itself, because it has no policy before its session begins. */
   private Future<List<DialTarget>> scanLan(
-      PrivateNetwork network, Node node, OwnerOptions options, List<DialTarget> known) {
+      PrivateNetwork network, CommandNode node, OwnerOptions options, List<DialTarget> known) {
     boolean hasAddress = !known.isEmpty() || !options.getPeers().isEmpty();
     if ((hasAddress && !options.isLanDiscovery()) || options.isOffline()) {
       return Future.succeededFuture(List.of());

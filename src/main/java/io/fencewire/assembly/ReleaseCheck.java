@@ -1,4 +1,4 @@
-package io.fencewire;
+package io.fencewire.assembly;
 
 import io.fencewire.options.ConfigurationException;
 import io.fencewire.options.NodeOptions;
@@ -13,10 +13,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Refuses the directories of a newer release, before the start changes any file. It blocks. */
-final class ReleaseCheck {
+public final class ReleaseCheck {
   private ReleaseCheck() {}
 
-  static void run(NodeOptions node, boolean hasKeyFile) {
+  public static void run(NodeOptions node, boolean hasKeyFile) {
     Path storage = node.journal().folder();
     if (storage != null && node.roles().contains(Role.GOSSIP) && Files.isDirectory(storage)) {
       try (StorageDirectory disk = StorageDirectory.readOnly(storage)) {

@@ -1,4 +1,4 @@
-package io.fencewire;
+package io.fencewire.assembly;
 
 import io.fencewire.api.PeerStream;
 import io.fencewire.bus.EventLoopRegistry;
@@ -31,7 +31,7 @@ import java.util.function.Supplier;
  * The node's servers for on-demand and relayed connections. Each starts on first use, and stops
  * with this part. They are no deployments: those begin on a loop that a handler may block.
  */
-final class OnDemandServers implements ReachVerticle.Guests, Deployable {
+public final class OnDemandServers implements ReachVerticle.Guests, Deployable {
   private final Promise<Context> deployed = Promise.promise();
   private final List<Supplier<Future<?>>> stops = new ArrayList<>();
   private final NodeOptions options;
@@ -41,7 +41,7 @@ final class OnDemandServers implements ReachVerticle.Guests, Deployable {
   private boolean isStopped;
 
   /** {@code listening} gives the address of the node's other servers, once they have started. */
-  OnDemandServers(
+  public OnDemandServers(
       NodeOptions options, SigningIdentity identity, Supplier<ListenAddress> listening) {
     this.listening = listening;
     this.options = options;

@@ -1,4 +1,4 @@
-package io.fencewire;
+package io.fencewire.assembly;
 
 import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.HealthRegistry;
@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Shows the damaged and the unwritable files of a running node in its health. It retries their writes, and has old segments verified. */
-final class FileMonitor {
+public final class FileMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(FileMonitor.class);
   private static final long TICK_MILLIS = 2_000;
 
@@ -39,7 +39,7 @@ final class FileMonitor {
   private boolean isClosed;
 
   /** Begins when all parts of the node have read their files. Blocks. */
-  FileMonitor(
+  public FileMonitor(
       Vertx vertx,
       NodeOptions node,
       List<DirectoryGuard> directories,
@@ -114,7 +114,7 @@ final class FileMonitor {
   }
 
   /** Retries the failed writes a last time. Blocks. */
-  synchronized void close() {
+  public synchronized void close() {
     vertx.cancelTimer(timer);
     healthChecks.forEach(Runnable::run);
     retry();

@@ -1,4 +1,4 @@
-package io.fencewire;
+package io.fencewire.assembly;
 
 import io.fencewire.bus.VertxInternals;
 import io.vertx.core.Context;
@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The parts share an event loop, because waking another thread costs more than most of their tasks.
  */
-final class NodeLayer implements Deployable {
+public final class NodeLayer implements Deployable {
   private final Deployable part;
   private final ArrayDeque<Deployable> above;
   private final BiFunction<Deployable, Context, Context> loops;
@@ -30,7 +30,7 @@ final class NodeLayer implements Deployable {
    *
    * @param loops moves a part's context to its event loop
    */
-  NodeLayer(ArrayDeque<Deployable> parts, BiFunction<Deployable, Context, Context> loops) {
+  public NodeLayer(ArrayDeque<Deployable> parts, BiFunction<Deployable, Context, Context> loops) {
     this.part = parts.remove();
     this.above = parts;
     this.loops = loops;
@@ -55,17 +55,17 @@ final class NodeLayer implements Deployable {
   }
 
   /** Whether Vert.x has begun to undeploy this layer or one above. */
-  boolean isUndeploying() {
+  public boolean isUndeploying() {
     return isUndeploying || (next != null && next.isUndeploying());
   }
 
   /** The part's context, once it is deployed. */
-  Context context() {
+  public Context context() {
     return Objects.requireNonNull(context);
   }
 
   /** Stops the layers above and then this one, once. It needs only the node's own event loops. */
-  synchronized Future<?> stop() {
+  public synchronized Future<?> stop() {
     if (stopped == null) {
       Context own = context();
       Future<?> dependants = next == null ? Future.succeededFuture() : next.stop();
@@ -78,7 +78,7 @@ final class NodeLayer implements Deployable {
   }
 
   /** Runs a step of a deployment on a context. */
-  static Future<?> run(Context context, Callable<Future<?>> step) {
+  public static Future<?> run(Context context, Callable<Future<?>> step) {
     return Future.future(ended -> context.runOnContext(turn -> {
       try {
         step.call().onComplete(result -> ended.succeed(), ended::fail);

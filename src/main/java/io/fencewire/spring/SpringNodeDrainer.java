@@ -1,5 +1,7 @@
-package io.fencewire;
+package io.fencewire.spring;
 
+import io.fencewire.Node;
+import io.fencewire.assembly.NodeAccess;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.List;
@@ -46,7 +48,7 @@ final class SpringNodeDrainer
       List<Future<Void>> drains = Stream.of(context.getBeanNamesForType(Node.class, false, false))
           .map(context.getBeanFactory()::getSingleton)
           .filter(Node.class::isInstance)
-          .map(bean -> ((Node) bean).drain())
+          .map(NodeAccess::drain)
           .toList();
       if (!Context.isOnVertxThread()) {
         Future.join(drains).await();

@@ -1,4 +1,4 @@
-package io.fencewire;
+package io.fencewire.options;
 
 import io.fencewire.common.EnumNames;
 import io.vertx.core.json.JsonObject;
@@ -9,11 +9,11 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Turns the proxy options of Vert.x into configuration keys. What has no key is refused, and never dropped. */
-final class ProxyOptionsConverter {
+public final class ProxyOptionsConverter {
   private ProxyOptionsConverter() {}
 
   /** The keys below {@code proxy}. */
-  static JsonObject keys(ProxyOptions proxy) {
+  public static JsonObject keys(ProxyOptions proxy) {
     String host = proxy.getHost();
     String scheme = EnumNames.of(proxy.getType());
     return JsonObject.of(
@@ -39,7 +39,7 @@ final class ProxyOptionsConverter {
   }
 
   /** Null if it has the default. */
-  static @Nullable Duration connectTimeout(ProxyOptions proxy) {
+  public static @Nullable Duration connectTimeout(ProxyOptions proxy) {
     try {
       Duration timeout = proxy.getConnectTimeout();
       return timeout.isZero() || timeout.equals(new ProxyOptions().getConnectTimeout())

@@ -1,4 +1,4 @@
-package io.fencewire;
+package io.fencewire.assembly;
 
 import io.fencewire.bus.EventLoopRegistry;
 import io.fencewire.options.ConfigurationException;
@@ -7,31 +7,40 @@ import io.fencewire.peer.PeerId;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
 import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * Reserves a node's name, port and identity within one Vert.x. Vert.x itself would let two nodes
  * share them, and distribute connections and messages round-robin.
  */
-final class NodeReservations {
+public final class NodeReservations {
   private final LocalMap<String, String> taken;
   private final EventLoopRegistry loops;
   private String node;
   private final List<String> own = new ArrayList<>();
 
-  NodeReservations(Vertx vertx, String node) {
+  public NodeReservations(Vertx vertx, String node) {
     this.taken = vertx.sharedData().getLocalMap("fencewire.reservations");
     this.loops = EventLoopRegistry.of(vertx);
     this.node = node;
   }
 
+  /** Generates a random node name. */
+  public static String drawName() {
+    byte[] drawn = new byte[4];
+    ThreadLocalRandom.current().nextBytes(drawn);
+    return "node-" + HexFormat.of().formatHex(drawn);
+  }
+
   /** The node's name. */
-  String node() {
+  public String node() {
     return node;
   }
 
   /** Reserves the name. If it is in use, a node that may be renamed gets a free one. */
-  void name(boolean mayRename) {
+  public void name(boolean mayRename) {
     if (!mayRename) {
       reserve(
           "name " + node,
@@ -40,12 +49,12 @@ final class NodeReservations {
       return;
     }
     while (taken.putIfAbsent("name " + node, node) != null) {
-      node = FencewireOptions.drawName();
+      node = drawName();
     }
     own.add("name " + node);
   }
 
-  void port(ListenAddress listen) {
+  public void port(ListenAddress listen) {
     if (listen.port() != 0) {
       reserve(
           "port " + listen,
@@ -54,14 +63,14 @@ final class NodeReservations {
     }
   }
 
-  void identity(PeerId identity) {
+  public void identity(PeerId identity) {
     reserve(
         "identity " + identity,
         "the identity " + identity.brief() + " is that of %s in this"
             + " Vert.x; give each node a key of its own, with another file in 'key' or none");
   }
 
-  void release() {
+  public void release() {
     if (!own.isEmpty()) { // else the name is another node's
       loops.remove(node);
     }

@@ -1,0 +1,5 @@
+/** Puts a node together: checks its files, opens its storage, and creates its verticles in their order. */
+@NullMarked
+package io.fencewire.assembly;
+
+import org.jspecify.annotations.NullMarked;
