@@ -1,42 +1,28 @@
 package io.fencewire;
 
-import io.fencewire.api.ConfiguredTable;
 import io.fencewire.api.Discovery;
-import io.fencewire.api.GroupHub;
-import io.fencewire.api.JsonGateway;
-import io.fencewire.api.ReaderOptions;
 import io.fencewire.assembly.ClusterIdentityCheck;
-import io.fencewire.assembly.FileMonitor;
 import io.fencewire.assembly.MembershipCheck;
+import io.fencewire.assembly.NodeAssembly;
+import io.fencewire.assembly.NodeCredentials;
+import io.fencewire.assembly.NodeEnvironment;
 import io.fencewire.assembly.NodeLayer;
 import io.fencewire.assembly.NodeReservations;
-import io.fencewire.assembly.OnDemandServers;
 import io.fencewire.assembly.ReleaseCheck;
+import io.fencewire.assembly.SystemEnvironment;
 import io.fencewire.bus.DiskExecutor;
-import io.fencewire.bus.DrainVerticle;
 import io.fencewire.bus.EventLoopRegistry;
-import io.fencewire.bus.HealthRegistry;
-import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
-import io.fencewire.bus.PolicyRegistry;
-import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
-import io.fencewire.bus.message.LanPeer;
 import io.fencewire.common.InvisibleCharacters;
-import io.fencewire.gossip.GossipOptions;
-import io.fencewire.gossip.GossipVerticle;
-import io.fencewire.heartbeat.HeartbeatVerticle;
 import io.fencewire.options.ConfigurationException;
 import io.fencewire.options.DataDirectory;
-import io.fencewire.options.GroupSpec;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.options.NodeSettings;
 import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
-import io.fencewire.peer.Role;
 import io.fencewire.peer.ServerId;
-import io.fencewire.policy.HubRole;
 import io.fencewire.policy.Invitation;
 import io.fencewire.protocol.identity.CorrettoAccelerator;
 import io.fencewire.protocol.identity.Ed25519Identity;
@@ -44,31 +30,10 @@ import io.fencewire.protocol.identity.KeyFile;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.identity.StartCounter;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.protocol.wire.NodeKind;
-import io.fencewire.refresh.RefreshVerticle;
-import io.fencewire.server.BeaconVerticle;
 import io.fencewire.server.PeerServerVerticle;
-import io.fencewire.server.WebSocketSettings;
-import io.fencewire.server.net.MulticastTransport;
-import io.fencewire.service.blob.BlobSettings;
-import io.fencewire.service.blob.BlobVerticle;
-import io.fencewire.service.blob.TemporaryDirectory;
-import io.fencewire.service.history.HistoryVerticle;
 import io.fencewire.service.members.MembershipFolder;
 import io.fencewire.service.members.MembershipStore;
-import io.fencewire.service.members.MembershipVerticle;
-import io.fencewire.service.presence.WitnessVerticle;
-import io.fencewire.service.reach.ReachVerticle;
-import io.fencewire.service.work.WorkVerticle;
-import io.fencewire.storage.file.DirectoryGuard;
 import io.fencewire.storage.file.StorageDirectory;
-import io.fencewire.storage.journal.ConfiguredTableSpec;
-import io.fencewire.storage.journal.DiskJournal;
-import io.fencewire.storage.journal.JournalContext;
-import io.fencewire.storage.journal.JournalOptions;
-import io.fencewire.storage.journal.MemberDirectoryMarker;
-import io.fencewire.storage.journal.NetworkBatchFilter;
-import io.fencewire.storage.journal.SegmentScrubber;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
 import io.vertx.core.Future;
@@ -82,28 +47,22 @@ import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One whole node: the composition root. It deploys the node's verticles, which communicate only
- * over the event bus.
- *
- * <p>First come the membership of a private network, heartbeat, history, the file service, gossip and the configured tables, so that they are ready for
- * the first connection. Then come the servers, which share a port, and the refresher, which starts
- * to dial. Last come reach, work, the LAN beacons, the JSON gateway and the verticle that drains running jobs. They
- * are undeployed with this verticle, in reverse order.
+ * One whole node. It loads the node's key and membership, and deploys the verticles of its {@link NodeAssembly}, which
+ * communicate only over the event bus. They are undeployed with this verticle, in reverse order.
  */
 public final class NodeVerticle extends VerticleBase {
   private static final Logger LOG = LoggerFactory.getLogger(NodeVerticle.class);
@@ -117,15 +76,11 @@ public final class NodeVerticle extends VerticleBase {
   private Duration closeWait = Duration.ZERO;
   private @Nullable Context caller;
   private @Nullable StartCounter starts;
-  private @Nullable FileMonitor fileMonitor;
   private @Nullable NodeReservations reservations;
   private @Nullable Closeable keyLock;
-  private @Nullable DiskJournal journal;
   private @Nullable MembershipStore membership;
-  private @Nullable JobRegistry jobs;
-  private Runnable removeExposure = () -> {};
+  private @Nullable NodeAssembly assembly;
   private UnaryOperator<StorageDirectory> diskWrapper = UnaryOperator.identity();
-  private final List<PeerServerVerticle> servers = new ArrayList<>();
   private final Set<Supplier<Future<?>>> stopListeners = ConcurrentHashMap.newKeySet();
   private @Nullable NodeLayer layers;
   private final AtomicBoolean isStopped = new AtomicBoolean();
@@ -214,7 +169,7 @@ public final class NodeVerticle extends VerticleBase {
 
   /** The ids of the node's servers in this JVM. They change with each start. */
   public List<ServerId> serverIds() {
-    return servers.stream().map(PeerServerVerticle::serverId).toList();
+    return servers().stream().map(PeerServerVerticle::serverId).toList();
   }
 
   @Override
@@ -267,35 +222,27 @@ public final class NodeVerticle extends VerticleBase {
       identity = known;
       CorrettoAccelerator.loadLater(vertx);
       made.identity(known.peerId());
-      return join(given, known, hasKeyFile)
-          .map(this::checked)
-          .compose(chosen -> agreed(chosen, known)
-              .compose(agreed -> openJournal(chosen, known))
-              .compose(opened -> deployAndMonitor(chosen, known)));
+      return join(given, known, hasKeyFile).compose(chosen -> assemble(chosen, known));
     });
   }
 
-  private NodeOptions checked(NodeOptions chosen) {
-    if (membership == null) {
-      chosen.mustSuitOpenNetwork();
-    }
-    return chosen;
+  private Future<?> assemble(NodeOptions chosen, SigningIdentity known) {
+    NodeEnvironment environment = new SystemEnvironment(vertx, diskWrapper);
+    NodeAssembly parts = new NodeAssembly(
+        vertx, chosen, new NodeCredentials(known, startNumber, starts, membership), environment);
+    assembly = parts;
+    return agreed(chosen, known)
+        .compose(agreed -> startStepIf(parts.hasStorage(), parts::openStorage))
+        .compose(opened -> deployAll(chosen, parts, environment))
+        .compose(deployed -> startStepIf(parts.hasFiles(), parts::monitorFiles));
   }
 
-  private Future<?> deployAndMonitor(NodeOptions chosen, SigningIdentity known) {
-    List<DirectoryGuard> directories = Stream.concat(
-            Stream.ofNullable(journal).map(DiskJournal::guard),
-            Stream.ofNullable(membership).map(MembershipStore::guard))
-        .toList();
-    SegmentScrubber scrubber = journal == null ? null : journal.scrubber();
-    Future<?> deployed = deployAll(chosen, known);
-    return directories.isEmpty() && starts == null && chosen.refresh().book() == null
-        ? deployed
-        : deployed.compose(done -> startStep(
-            () -> fileMonitor = new FileMonitor(vertx, chosen, directories, starts, scrubber)));
+  /** A node without files starts no disk thread for a step that has no work. */
+  private Future<?> startStepIf(boolean hasWork, Runnable step) {
+    return hasWork ? startStep(Executors.callable(step)) : Future.succeededFuture();
   }
 
-  /** A stored membership counts without an invitation, too. Returns the options for its network. */
+  /** A stored membership counts without an invitation, too. A member may get an address book. */
   private Future<NodeOptions> join(NodeOptions given, SigningIdentity known, boolean hasKeyFile) {
     Invitation invitation = given.member().invitation();
     boolean isOnDisk = hasKeyFile || given.member().folder() != null;
@@ -328,8 +275,7 @@ public final class NodeVerticle extends VerticleBase {
               given.node());
         }
         membership = store;
-        NodeOptions joined = given.in(store.state().network());
-        return isOnDisk && mayChooseBook && !vertx.isClustered() ? joined.withMemberBook() : joined;
+        return isOnDisk && mayChooseBook && !vertx.isClustered() ? given.withMemberBook() : given;
       } catch (FileSystemException problem) {
         throw new ConfigurationException("network.folder = " + given.memberFolder() + " is wrong: "
             + problem + "; set it to a directory that this node can write");
@@ -388,16 +334,10 @@ public final class NodeVerticle extends VerticleBase {
   }
 
   private Future<?> release() {
-    if (jobs != null) {
-      jobs.reopen();
-      jobs.release();
-      jobs = null;
+    if (assembly != null) {
+      assembly.release();
     }
     if (reservations != null) {
-      if (membership != null) {
-        PolicyRegistry.set(vertx, reservations.node(), null); // also after a failed start
-      }
-      removeExposure.run();
       reservations.release();
     }
     return diskThreads
@@ -409,11 +349,8 @@ public final class NodeVerticle extends VerticleBase {
 
   private @Nullable Void closeFiles() throws IOException {
     try {
-      if (fileMonitor != null) {
-        fileMonitor.close();
-      }
-      if (journal != null) {
-        journal.close();
+      if (assembly != null) {
+        assembly.closeFiles();
       }
     } finally {
       if (keyLock != null) {
@@ -455,49 +392,6 @@ public final class NodeVerticle extends VerticleBase {
     });
   }
 
-  private Future<?> openJournal(NodeOptions chosen, SigningIdentity known) {
-    JournalOptions config = chosen.journal();
-    return config.folder() == null || !chosen.roles().contains(Role.GOSSIP)
-        ? Future.succeededFuture()
-        : startStep(() -> {
-          Path folder = Objects.requireNonNull(config.folder());
-          try {
-            journal = DiskJournal.open(
-                diskWrapper.apply(MembershipCheck.openDirectory(
-                    folder, chosen.gossip().network(), membership != null)),
-                config,
-                journalContext(chosen.gossip(), known));
-            if (membership != null) {
-              MemberDirectoryMarker.addTo(journal.guard());
-            }
-          } catch (IOException problem) {
-            throw MembershipCheck.wrongDirectory(folder, problem);
-          }
-          return config;
-        });
-  }
-
-  private JournalContext journalContext(GossipOptions gossip, SigningIdentity known) {
-    RuntimeEnvironment environment = RuntimeEnvironment.of(vertx);
-    return new JournalContext(
-        networkFilter(gossip, known),
-        known.peerId(),
-        gossip.journalBytes(),
-        environment.wallMillis(),
-        environment.nanoTime(),
-        environment.random(),
-        environment.sleptNanos());
-  }
-
-  /** In a network without signatures, a batch has zeros in their place. */
-  private static NetworkBatchFilter networkFilter(GossipOptions gossip, SigningIdentity known) {
-    return new NetworkBatchFilter(
-        gossip.network(),
-        batch -> gossip.signs()
-            ? known.verify(batch.log().author(), batch.digest(gossip.network()), batch.signature())
-            : batch.signature().equals(Bytes.wrap(new byte[batch.signature().size()])));
-  }
-
   private Future<Void> agreed(NodeOptions chosen, SigningIdentity known) {
     return new ClusterIdentityCheck(
             new NodeBus(vertx, chosen.node()),
@@ -512,134 +406,22 @@ public final class NodeVerticle extends VerticleBase {
         .onFailure(problem -> LOG.warn("Failed to stop the node", problem));
   }
 
-  private Future<?> deployAll(NodeOptions chosen, SigningIdentity known) {
-    String node = chosen.node();
-    Set<Role> roles = chosen.roles();
-    String exposure = membership == null ? chosen.exposure() : null;
-    if (exposure != null) {
-      LOG.warn("{}: {}", node, exposure);
-      removeExposure = new HealthRegistry(vertx, node)
-          .add(HealthRegistry.Subject.EXPOSURE, () -> Future.succeededFuture(exposure));
-    }
-    ArrayDeque<Deployable> parts = new ArrayDeque<>();
-    if (membership != null) {
-      MembershipVerticle member = new MembershipVerticle(node, membership);
-      WebSocketSettings webSocket = chosen.server().run().webSocket();
-      parts.add(webSocket.listen() == null ? member : member.withWebSocket(webSocket.url()));
-    }
-    NodeKind kind =
-        NodeKind.of(chosen.gossip().carry() != GossipOptions.Carry.ALL, journal != null);
-    if (roles.contains(Role.HEARTBEAT)) {
-      parts.add(new HeartbeatVerticle(node, chosen.heartbeat()));
-    }
-    if (roles.contains(Role.GOSSIP)) {
-      GossipOptions gossip = chosen.gossip();
-      HistoryVerticle history = new HistoryVerticle(
-          node, known.peerId(), kind, gossip.signs(), chosen.journal(), journal);
-      parts.add(history.asGateway(chosen.reach().isGateway()));
-      parts.add(fileService(chosen, known, kind));
-      parts.add(new GossipVerticle(node, gossip, known, startNumber, journal)
-          .withCopyDefaults(chosen.journal().copies())
-          .savingStarts(starts == null ? number -> {} : starts::raise)
-          .replicating(chosen.journal().givePerSecond(), history.failures()));
-      for (ConfiguredTableSpec table : chosen.journal().rules().tables()) {
-        parts.add(
-            new ConfiguredTable(node, table.topic(), table.name(), table.key(), table.removed()));
-      }
-      if (!chosen.groups().isEmpty()) {
-        parts.add(groupHub(chosen, known.peerId()));
-      }
-    } else {
-      parts.add(fileService(chosen, known, kind));
-    }
-    if (roles.contains(Role.SERVER)) {
-      servers.add(new PeerServerVerticle(node, chosen.server().share(0), known));
-      for (int loop = 1; loop < chosen.server().loops(); loop++) {
-        servers.add(first().beside(chosen.server().share(loop)));
-      }
-      parts.addAll(servers);
-    }
-    LanPeer.Kind lanKind = LanPeer.Kind.of(kind == NodeKind.EDGE, chosen.reach().isGateway());
-    boolean isDialable = chosen.server().inboundMax() > 0;
-    if (roles.contains(Role.REFRESH)) {
-      RefreshVerticle refresher = new RefreshVerticle(node, chosen.refresh(), this::discover)
-          .withBootstrap(membership == null ? List::of : membership::bootstrap);
-      parts.add(
-          chosen.reach().usesLan()
-              ? refresher.withLan(known.peerId(), lanKind, isDialable)
-              : refresher);
-    }
-    if (roles.contains(Role.SERVER) && chosen.gossip().signs()) {
-      OnDemandServers onDemand = new OnDemandServers(chosen, known, servers.get(0)::listening);
-      parts.add(new ReachVerticle(node, known.peerId(), kind, chosen.reach(), onDemand));
-      parts.add(onDemand);
-      parts.add(new WorkVerticle(node, known.peerId()));
-    }
-    if (roles.contains(Role.SERVER) && chosen.reach().usesLan()) {
-      servers.forEach(PeerServerVerticle::pollAddressesOften);
-      parts.add(new BeaconVerticle(
-          node,
-          chosen.gossip().network(),
-          known.peerId(),
-          lanKind,
-          () -> isDialable ? listening().port() : 0,
-          new MulticastTransport(node, chosen.server().listen(), isDialable)));
-    }
-    if (roles.contains(Role.SERVER) && chosen.isWitness()) {
-      parts.add(new WitnessVerticle(node, known.peerId()));
-    }
-    parts.add(new JsonGateway(node, chosen.groups().isEmpty() ? null : known.peerId()));
-    parts.add(DrainVerticle.ofNode(context, node)); // on top: draining jobs need all other parts
-    jobs = JobRegistry.acquire(vertx, node);
-    jobs.setLimit(chosen.drain());
+  private Future<?> deployAll(NodeOptions chosen, NodeAssembly parts, NodeEnvironment environment) {
+    ArrayDeque<Deployable> verticles = new ArrayDeque<>(parts.parts(context, this::discover));
     closeWait = chosen.drain().plus(chosen.gossip().linger());
-    EventLoopRegistry loops = EventLoopRegistry.of(vertx);
-    loops.add(node, Objects.requireNonNullElse(caller, context), caller != null);
+    EventLoopRegistry.of(vertx)
+        .add(chosen.node(), Objects.requireNonNullElse(caller, context), caller != null);
     layers = new NodeLayer(
-        parts,
-        (part, given) -> loops.onLoop(
-            given, node, part instanceof PeerServerVerticle server ? servers.indexOf(server) : 0));
+        verticles,
+        (part, given) -> environment.serverContext(
+            given,
+            chosen.node(),
+            part instanceof PeerServerVerticle server ? servers().indexOf(server) : 0));
     return vertx.deployVerticle(layers).andThen(deployed -> {
       if (deployed.succeeded()) {
-        journal = null; // its users close it
+        parts.deployed();
       }
     });
-  }
-
-  /** It starts before gossip, so that it sees every stored message. */
-  private BlobVerticle fileService(NodeOptions chosen, SigningIdentity known, NodeKind kind) {
-    return new BlobVerticle(
-        new BlobSettings(
-            chosen.node(),
-            known.peerId(),
-            kind,
-            chosen.reach().isGateway(),
-            chosen.gossip().network(),
-            chosen.journal()),
-        journal,
-        TemporaryDirectory::create);
-  }
-
-  private GroupHub groupHub(NodeOptions chosen, PeerId self) {
-    GroupHub hub = new GroupHub(chosen.node(), self);
-    for (GroupSpec group : chosen.groups()) {
-      hub.add(
-          group.name(),
-          group.selector(),
-          group.instances(),
-          new ReaderOptions()
-              .setMaxAttempts(group.maxAttempts())
-              .setBackoff(group.backoff(), group.maxBackoff())
-              .setHandlerTimeout(group.timeout())
-              .setFromNow(group.isFromNow()));
-      HubRole role = group.hubs().role();
-      if (role == null) {
-        hub.setHubs(group.name(), group.hubs().identities());
-      } else {
-        hub.setHubRole(group.name(), role.name());
-      }
-    }
-    return hub;
   }
 
   private Future<List<DialTarget>> discover() {
@@ -654,10 +436,14 @@ public final class NodeVerticle extends VerticleBase {
     return addresses.future().map(found -> found.stream().map(DialTarget::parse).toList());
   }
 
+  private List<PeerServerVerticle> servers() {
+    return assembly == null ? List.of() : assembly.servers();
+  }
+
   private PeerServerVerticle first() {
-    if (servers.isEmpty()) {
+    if (servers().isEmpty()) {
       throw new IllegalStateException("the node has not started, or has no server in this JVM");
     }
-    return servers.get(0);
+    return servers().get(0);
   }
 }

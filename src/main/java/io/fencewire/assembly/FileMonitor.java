@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Shows the damaged and the unwritable files of a running node in its health. It retries their writes, and has old segments verified. */
-public final class FileMonitor {
+final class FileMonitor {
   private static final Logger LOG = LoggerFactory.getLogger(FileMonitor.class);
   private static final long TICK_MILLIS = 2_000;
 
@@ -39,7 +39,7 @@ public final class FileMonitor {
   private boolean isClosed;
 
   /** Begins when all parts of the node have read their files. Blocks. */
-  public FileMonitor(
+  FileMonitor(
       Vertx vertx,
       NodeOptions node,
       List<DirectoryGuard> directories,
@@ -114,7 +114,7 @@ public final class FileMonitor {
   }
 
   /** Retries the failed writes a last time. Blocks. */
-  public synchronized void close() {
+  synchronized void close() {
     vertx.cancelTimer(timer);
     healthChecks.forEach(Runnable::run);
     retry();

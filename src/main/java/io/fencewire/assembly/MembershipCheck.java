@@ -46,7 +46,7 @@ public final class MembershipCheck {
     return folder.resolve(DataDirectory.EMBEDDED_KEY);
   }
 
-  public static ConfigurationException wrongDirectory(Path folder, IOException problem) {
+  static ConfigurationException wrongDirectory(Path folder, IOException problem) {
     return new ConfigurationException("storage.directory = " + folder + " is wrong: "
         + (problem instanceof FileSystemException ? problem.toString() : problem.getMessage()));
   }
@@ -89,18 +89,15 @@ public final class MembershipCheck {
         .toList();
   }
 
-  /** Locks a directory. An open node refuses a member's. */
-  public static StorageDirectory openDirectory(Path folder, Bytes network, boolean isMember)
-      throws IOException {
-    StorageDirectory disk = StorageDirectory.folder(folder);
+  /** Refuses a member's directory for a node of this open network, and then closes it. */
+  static void checkDirectory(StorageDirectory disk, Bytes network) throws IOException {
     try {
-      if (!isMember && MemberDirectoryMarker.isIn(disk, network)) {
+      if (MemberDirectoryMarker.isIn(disk, network)) {
         throw new IOException(
             "it belongs to a member of a private network, and this node has no membership;"
                 + " restore the key and network.folder, or set network.invitation."
                 + " To leave the network on purpose, use an empty directory");
       }
-      return disk;
     } catch (IOException problem) {
       disk.close();
       throw problem;

@@ -1,7 +1,6 @@
 package io.fencewire.assembly;
 
 import io.fencewire.api.PeerStream;
-import io.fencewire.bus.EventLoopRegistry;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.LocalAddress;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
@@ -11,7 +10,6 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.ServerId;
 import io.fencewire.protocol.identity.SigningIdentity;
-import io.fencewire.server.LocalAddressReader;
 import io.fencewire.server.PeerServerVerticle;
 import io.fencewire.server.RelayCircuit;
 import io.fencewire.server.ServerOptions.Purpose;
@@ -31,18 +29,23 @@ import java.util.function.Supplier;
  * The node's servers for on-demand and relayed connections. Each starts on first use, and stops
  * with this part. They are no deployments: those begin on a loop that a handler may block.
  */
-public final class OnDemandServers implements ReachVerticle.Guests, Deployable {
+final class OnDemandServers implements ReachVerticle.Guests, Deployable {
   private final Promise<Context> deployed = Promise.promise();
   private final List<Supplier<Future<?>>> stops = new ArrayList<>();
   private final NodeOptions options;
   private final SigningIdentity identity;
+  private final NodeEnvironment environment;
   private final Supplier<ListenAddress> listening;
   private final Map<Purpose, Future<PeerServerVerticle>> servers = new EnumMap<>(Purpose.class);
   private boolean isStopped;
 
   /** {@code listening} gives the address of the node's other servers, once they have started. */
-  public OnDemandServers(
-      NodeOptions options, SigningIdentity identity, Supplier<ListenAddress> listening) {
+  OnDemandServers(
+      NodeOptions options,
+      SigningIdentity identity,
+      NodeEnvironment environment,
+      Supplier<ListenAddress> listening) {
+    this.environment = environment;
     this.listening = listening;
     this.options = options;
     this.identity = identity;
@@ -68,10 +71,10 @@ public final class OnDemandServers implements ReachVerticle.Guests, Deployable {
 
   private Future<PeerServerVerticle> start(Purpose purpose) {
     PeerServerVerticle server =
-        PeerServerVerticle.forGuests(options.node(), options.server(), identity, purpose);
+        environment.newGuestServer(options.node(), options.server(), identity, purpose);
     int number = options.server().loops() + servers.size();
     return deployed.future().compose(context -> {
-      Context own = EventLoopRegistry.of(context.owner()).onLoop(context, options.node(), number);
+      Context own = environment.serverContext(context, options.node(), number);
       Promise<PeerServerVerticle> started = VertxInternals.promise(context);
       NodeLayer.run(own, () -> server.deploy(own)).map(server).onComplete(started);
       stops.add(() ->
@@ -120,7 +123,8 @@ public final class OnDemandServers implements ReachVerticle.Guests, Deployable {
     ListenAddress address =
         options.server().inboundMax() == 0 ? ListenAddress.NOWHERE : listening.get();
     return with(Purpose.VISITS, server -> deployed.future())
-        .compose(context -> context.executeBlocking(() -> LocalAddressReader.read(address), false));
+        .compose(
+            context -> context.executeBlocking(() -> environment.localAddresses(address), false));
   }
 
   @Override

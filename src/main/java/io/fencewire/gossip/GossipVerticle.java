@@ -141,7 +141,8 @@ public final class GossipVerticle extends VerticleBase {
         System::currentTimeMillis);
   }
 
-  GossipVerticle(
+  /** The same with this randomness and these clocks. */
+  public GossipVerticle(
       String node,
       GossipOptions options,
       SigningIdentity identity,

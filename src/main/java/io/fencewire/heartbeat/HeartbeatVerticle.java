@@ -68,7 +68,8 @@ public final class HeartbeatVerticle extends VerticleBase {
     this(node, options, new SecureRandom(), System::nanoTime);
   }
 
-  HeartbeatVerticle(
+  /** The same with this clock. Peers see nonces from the generator, so it must be unpredictable. */
+  public HeartbeatVerticle(
       String node, HeartbeatOptions options, RandomGenerator random, LongSupplier nanoTime) {
     this.node = node;
     this.nanoTime = nanoTime;

@@ -155,7 +155,8 @@ public final class RefreshVerticle extends VerticleBase {
     this(node, options, discovery, new SplittableRandom(), System::nanoTime);
   }
 
-  RefreshVerticle(
+  /** The same with this randomness and this clock. */
+  public RefreshVerticle(
       String node,
       RefreshOptions options,
       Supplier<Future<List<DialTarget>>> discovery,

@@ -184,7 +184,7 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
 
   /** A peer comes through another one. */
   public void accept(RelayCircuit passage, PeerId relay) {
-    context.runOnContext(turn -> ((RelayedSocketProvider) network).accept(passage, relay));
+    context.runOnContext(turn -> ((CircuitSocketProvider) network).accept(passage, relay));
   }
 
   /** Goes to a peer through another one; answers once there is a LIVE connection, or none. */
@@ -200,7 +200,7 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
   private Future<ConnectAnswer> dialThrough(
       RelayCircuit passage, PeerId relay, PeerId peer, boolean looks) {
     Promise<ConnectAnswer> promise = Promise.promise();
-    context.runOnContext(turn -> ((RelayedSocketProvider) network)
+    context.runOnContext(turn -> ((CircuitSocketProvider) network)
         .lead(passage, relay)
         .onSuccess(address -> dial(address, peer, looks, promise))
         .onFailure(promise::tryFail));
@@ -253,7 +253,8 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
     return promise.future();
   }
 
-  void dial(ListenAddress address, PeerId peer, boolean looks, Promise<ConnectAnswer> promise) {
+  private void dial(
+      ListenAddress address, PeerId peer, boolean looks, Promise<ConnectAnswer> promise) {
     ServerConnection connection = server().dial(address, peer, server().dialNanos(), now());
     connection.looks(looks);
     bus.whenDialled(connection, promise::tryComplete);

@@ -21,7 +21,7 @@ import javax.net.ssl.SSLEngine;
  * per-address limit applies per relay.
  */
 @SuppressWarnings("NullAway.Init") // some fields are set when it starts
-final class RelayedSocketProvider implements SocketProvider {
+final class RelayedSocketProvider implements CircuitSocketProvider {
   private final ServerOptions options;
   private final SigningIdentity identity;
   private final Set<RelayedSocket> open = new HashSet<>();
@@ -55,15 +55,15 @@ final class RelayedSocketProvider implements SocketProvider {
         });
   }
 
-  /** Accepts an inbound circuit through a relay. */
-  void accept(RelayCircuit circuit, PeerId relay) {
+  @Override
+  public void accept(RelayCircuit circuit, PeerId relay) {
     RelayedSocket socket = socket(circuit, tlsFactory.responder());
     events.accepted(socket, next(relay));
     socket.begin();
   }
 
-  /** Registers an outbound circuit, and returns the address at which to dial it. */
-  Future<ListenAddress> lead(RelayCircuit circuit, PeerId relay) {
+  @Override
+  public Future<ListenAddress> lead(RelayCircuit circuit, PeerId relay) {
     return tlsFactory.initiator().map(engine -> {
       ListenAddress address = next(relay);
       ready.put(address, new PendingCircuit(circuit, engine));

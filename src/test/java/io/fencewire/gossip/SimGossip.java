@@ -1,34 +1,12 @@
 package io.fencewire.gossip;
 
-import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.sim.Actor;
-import io.fencewire.storage.journal.DiskJournal;
 import io.vertx.core.Deployable;
-import org.jspecify.annotations.Nullable;
 
 /** Makes the verticle of this room for the simulator: its clocks and its dice are an actor's. */
 public final class SimGossip {
   private SimGossip() {}
-
-  /** The real verticle, with a folder if there is a journal. */
-  public static GossipVerticle of(
-      String node,
-      GossipOptions options,
-      SigningIdentity identity,
-      long start,
-      @Nullable DiskJournal journal,
-      RuntimeEnvironment environment) {
-    return new GossipVerticle(
-        node,
-        options,
-        identity,
-        start,
-        journal,
-        environment.random(),
-        environment.nanoTime(),
-        environment.wallMillis());
-  }
 
   /** The real verticle, on simulated ground. */
   public static Deployable of(

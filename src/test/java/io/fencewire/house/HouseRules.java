@@ -46,6 +46,7 @@ final class HouseRules {
       "io.fencewire.server.LocalAddressReader",
       "io.fencewire.server.TcpSocketProvider",
       "io.fencewire.server.RelayCircuit",
+      "io.fencewire.server.CircuitSocketProvider",
       "io.fencewire.server.RelayedSocketProvider",
       "io.fencewire.server.RelayedSocket",
       "io.fencewire.server.ServerBus",

@@ -9,25 +9,28 @@ import io.fencewire.sim.SimNet;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /** One server's part of the simulated network. */
 final class SimNetwork implements SocketProvider {
-  private final Actor actor;
+  private final Supplier<Actor> current;
   private final SimNet net;
   private final int host;
   private final ServerOptions options;
   private final BiConsumer<ServerConnection, byte[]> written;
+  private Actor actor;
   private SocketEvents events;
   private TimerSet<SimSocket> timers;
   private int sockets;
 
+  /** It belongs to the actor whose turn it is when it listens. */
   SimNetwork(
-      Actor actor,
+      Supplier<Actor> current,
       SimNet net,
       int host,
       ServerOptions options,
       BiConsumer<ServerConnection, byte[]> written) {
-    this.actor = actor;
+    this.current = current;
     this.net = net;
     this.host = host;
     this.options = options;
@@ -36,13 +39,17 @@ final class SimNetwork implements SocketProvider {
 
   @Override
   public Future<ListenAddress> listen(Context context, SocketEvents told) {
+    actor = current.get();
     events = told;
     timers = new TimerSet<>(context.owner(), actor::nanoTime);
     if (options.areForGuests()) {
       return Future.succeededFuture(ListenAddress.NOWHERE);
     }
-    net.listen(actor, options.listen(), this::accept);
-    return Future.succeededFuture(options.listen());
+    ListenAddress asked = options.listen();
+    int port = asked.port() == 0 ? SimNet.address(host).port() : asked.port();
+    String ip = asked.inetAddress().isAnyLocalAddress() ? SimNet.address(host).ip() : asked.ip();
+    net.listen(actor, new ListenAddress(ip, port), this::accept);
+    return Future.succeededFuture(new ListenAddress(asked.ip(), port));
   }
 
   private void accept(SimEnd end, ListenAddress remote) {

@@ -1,6 +1,5 @@
 package io.fencewire.server;
 
-import io.fencewire.api.PeerStream;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.TimerSet;
 import io.fencewire.peer.CloseReason;
@@ -19,8 +18,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** {@link RelayedSocketProvider} without TLS, which is neither cheap nor deterministic. */
-final class SimRelayNetwork implements SocketProvider {
-  private final Map<ListenAddress, PeerStream> ready = new HashMap<>();
+final class SimRelayNetwork implements CircuitSocketProvider {
+  private final Map<ListenAddress, RelayCircuit> ready = new HashMap<>();
   private Context context;
   private SocketEvents events;
   private TimerSet<StreamSocket> timers;
@@ -40,20 +39,21 @@ final class SimRelayNetwork implements SocketProvider {
     return Future.succeededFuture(ListenAddress.NOWHERE);
   }
 
-  void accept(PeerStream stream) {
-    context.runOnContext(turn -> events.accepted(new StreamSocket(stream).begin(), next(stream)));
+  @Override
+  public void accept(RelayCircuit circuit, PeerId relay) {
+    events.accepted(new StreamSocket(circuit).begin(), next(relay));
   }
 
-  /** Tells the dialer at which address this stream is. */
-  void lead(PeerStream stream, Consumer<ListenAddress> dialer) {
-    ListenAddress address = next(stream);
-    ready.put(address, stream);
-    context.runOnContext(turn -> dialer.accept(address));
+  @Override
+  public Future<ListenAddress> lead(RelayCircuit circuit, PeerId relay) {
+    ListenAddress address = next(relay);
+    ready.put(address, circuit);
+    return Future.succeededFuture(address);
   }
 
-  private ListenAddress next(PeerStream stream) {
+  private ListenAddress next(PeerId relay) {
     count = count % ListenAddress.THROUGH_MAX + 1;
-    return ListenAddress.through(stream.peer(), count);
+    return ListenAddress.through(relay, count);
   }
 
   @Override
@@ -80,19 +80,19 @@ final class SimRelayNetwork implements SocketProvider {
   }
 
   private final class StreamSocket implements SocketPort {
-    private final PeerStream stream;
+    private final RelayCircuit circuit;
     private @Nullable ServerConnection connection;
     private boolean isClosed;
 
-    private StreamSocket(PeerStream stream) {
-      this.stream = stream;
+    private StreamSocket(RelayCircuit circuit) {
+      this.circuit = circuit;
     }
 
     private StreamSocket begin() {
       sockets++;
-      stream.exceptionHandler(problem -> end(CloseReason.SOCKET_FAILED));
-      stream.endHandler(end -> end(CloseReason.SOCKET_CLOSED));
-      stream.handler(bytes -> later(owner -> events.received(owner, bytes.getBytes())));
+      circuit.from().exceptionHandler(problem -> end(CloseReason.SOCKET_FAILED));
+      circuit.from().endHandler(end -> end(CloseReason.SOCKET_CLOSED));
+      circuit.from().handler(bytes -> later(owner -> events.received(owner, bytes.getBytes())));
       return this;
     }
 
@@ -126,17 +126,17 @@ final class SimRelayNetwork implements SocketProvider {
       Buffer joined = Buffer.buffer();
       frames.forEach(joined::appendBytes);
       frames.forEach(frame -> tap.accept(Objects.requireNonNull(connection), frame));
-      stream.write(joined).onSuccess(written -> later(events::written));
+      circuit.to().write(joined).onSuccess(written -> later(events::written));
     }
 
     @Override
     public void pause() {
-      stream.pause();
+      circuit.from().pause();
     }
 
     @Override
     public void resume() {
-      stream.resume();
+      circuit.from().resume();
     }
 
     @Override
@@ -144,8 +144,7 @@ final class SimRelayNetwork implements SocketProvider {
       if (!isClosed) {
         isClosed = true;
         sockets--;
-        stream.resume();
-        var unused = stream.end(); // fails only if the stream has ended
+        circuit.cut().run();
       }
     }
 

@@ -37,7 +37,7 @@ public final class SimServer implements Deployable {
       int host) {
     this.actor = actor;
     this.rules = new SimRules(actor, options);
-    this.network = new SimNetwork(actor, net, host, options, rules::written);
+    this.network = new SimNetwork(() -> actor, net, host, options, rules::written);
     this.verticle = new PeerServerVerticle(
         node,
         extensions ? options : options.withProfile(plain(options.profile()), options.nodeType()),

@@ -1,76 +1,50 @@
 package io.fencewire.server;
 
-import io.fencewire.api.PeerStream;
-import io.fencewire.bus.message.LocalAddress;
-import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
-import io.fencewire.bus.message.SocketEnds;
 import io.fencewire.common.EnumNames;
 import io.fencewire.peer.ConnectionState;
-import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
-import io.fencewire.peer.ServerId;
 import io.fencewire.peer.Transport;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.server.ServerOptions.Purpose;
 import io.fencewire.server.flight.FlightEvent;
-import io.fencewire.service.reach.ReachVerticle;
 import io.fencewire.sim.Actor;
 import io.fencewire.sim.SimNet;
-import io.vertx.core.Deployable;
-import io.vertx.core.Future;
+import io.fencewire.sim.World;
 import java.net.InetAddress;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Creates the servers of one simulated JVM: the one for peers, and those for guests on demand. */
-public final class SimServers implements ReachVerticle.Guests {
-  private final String node;
-  private final ServerOptions options;
-  private final SigningIdentity identity;
+/** Creates the servers of one simulated JVM, and knows their connections. They use no TLS. */
+public final class SimServers {
+  private final World world;
   private final SimNet net;
   private final int host;
-  private final Deployer deployer;
-  private final SimRelayNetwork relayed = new SimRelayNetwork(this::written);
-  private final Map<Purpose, Future<PeerServerVerticle>> guests = new EnumMap<>(Purpose.class);
+  private final Supplier<Actor> current;
+  private final LongSupplier nanoTime;
   private final Map<PeerConnection, Long> connectedAt = new HashMap<>();
   private final Set<PeerConnection> live = new HashSet<>();
 
   private BiConsumer<PeerConnection, byte[]> tap = (connection, frame) -> {};
 
-  /** Starts verticles. */
-  public interface Deployer {
-    /** Starts one on a new event loop. */
-    <V extends Deployable> Future<V> deploy(String role, Function<Actor, V> factory);
-  }
-
-  /** The servers of this host. */
+  /**
+   * The servers of this host.
+   *
+   * @param current the event loop whose turn it is
+   */
   public SimServers(
-      String node,
-      ServerOptions options,
-      SigningIdentity identity,
-      SimNet net,
-      int host,
-      Deployer deployer) {
-    this.node = node;
-    this.options = options;
-    this.identity = identity;
+      World world, SimNet net, int host, Supplier<Actor> current, LongSupplier nanoTime) {
+    this.world = world;
     this.net = net;
     this.host = host;
-    this.deployer = deployer;
-  }
-
-  /** The options of a simulated server. */
-  public static ServerOptions options(ListenAddress address, boolean isEdge) {
-    ServerOptions options = ServerOptions.at(address).withTransport(Transport.PLAIN);
-    return isEdge ? options.withProfile(options.profile().asEdge(), options.nodeType()) : options;
+    this.current = current;
+    this.nanoTime = nanoTime;
   }
 
   /** Shows each frame that is written to an admitted peer, also within a relayed connection. */
@@ -84,23 +58,22 @@ public final class SimServers implements ReachVerticle.Guests {
     }
   }
 
-  /** Starts a server. */
-  public Future<PeerServerVerticle> start(Purpose purpose) {
-    ServerOptions own = purpose == Purpose.PEERS ? options : options.forGuests(purpose);
-    return deployer.deploy(
-        EnumNames.of(purpose),
-        actor -> new PeerServerVerticle(
-            node,
-            own,
-            identity,
-            InetAddress::getAllByName,
-            null,
-            purpose == Purpose.RELAYED
-                ? relayed
-                : new SimNetwork(actor, net, host, own, this::written),
-            actor.world().generator(),
-            actor::nanoTime,
-            (connection, note) -> noted(actor, purpose, connection, note)));
+  /** A server that is not deployed yet. */
+  public PeerServerVerticle create(
+      String node, ServerOptions options, SigningIdentity identity, Purpose purpose) {
+    ServerOptions plain = options.withTransport(Transport.PLAIN);
+    return new PeerServerVerticle(
+        node,
+        plain,
+        identity,
+        InetAddress::getAllByName,
+        null,
+        purpose == Purpose.RELAYED
+            ? new SimRelayNetwork(this::written)
+            : new SimNetwork(current, net, host, plain, this::written),
+        world.generator(),
+        nanoTime,
+        (connection, note) -> noted(purpose, connection, note));
   }
 
   /** Since when this is a direct peer, on the world's clock; {@code Long.MAX_VALUE} if it is none. */
@@ -117,84 +90,27 @@ public final class SimServers implements ReachVerticle.Guests {
     return live.stream().anyMatch(one -> one.peer().equals(peer));
   }
 
-  private void noted(
-      Actor actor, Purpose purpose, @Nullable ServerConnection connection, FlightEvent note) {
+  private void noted(Purpose purpose, @Nullable ServerConnection connection, FlightEvent note) {
     if (connection == null || !(note instanceof FlightEvent.Became became)) {
       return;
     }
     boolean isLive = connection.is(ConnectionState.LIVE);
     if (isLive || became.from() == ConnectionState.LIVE) {
       PeerId peer = connection.facts().peer();
-      actor
-          .world()
-          .note(
-              702,
-              () -> actor + (isLive ? ": connected to " : ": disconnected from ") + peer.brief()
-                  + ": " + became.why());
+      Actor actor = current.get();
+      world.note(
+          702,
+          () -> actor + " " + EnumNames.of(purpose)
+              + (isLive ? ": connected to " : ": disconnected from ") + peer.brief() + ": "
+              + became.why());
       if (isLive) {
         live.add(connection.facts());
       } else {
         live.remove(connection.facts());
       }
       if (purpose != Purpose.RELAYED) {
-        connectedAt.put(connection.facts(), isLive ? actor.world().now() : Long.MAX_VALUE);
+        connectedAt.put(connection.facts(), isLive ? world.now() : Long.MAX_VALUE);
       }
     }
-  }
-
-  private Future<PeerServerVerticle> guest(Purpose purpose) {
-    return guests.computeIfAbsent(purpose, this::start);
-  }
-
-  @Override
-  public void accept(PeerStream stream) {
-    guest(Purpose.RELAYED).onSuccess(server -> relayed.accept(stream));
-  }
-
-  @Override
-  public Future<ConnectAnswer> connect(PeerStream stream, PeerId peer) {
-    return guest(Purpose.RELAYED)
-        .compose(server -> Future.future(
-            answer -> relayed.lead(stream, address -> server.dial(address, peer, false, answer))));
-  }
-
-  @Override
-  public Future<ConnectAnswer> look(PeerStream stream, PeerId peer) {
-    return guest(Purpose.RELAYED)
-        .compose(server -> Future.future(
-            answer -> relayed.lead(stream, address -> server.dial(address, peer, true, answer))));
-  }
-
-  @Override
-  public Future<ConnectAnswer> visit(ListenAddress address, PeerId peer) {
-    return guest(Purpose.VISITS).compose(server -> server.visit(address, peer));
-  }
-
-  @Override
-  public Future<ConnectAnswer> upgrade(ListenAddress address, PeerId peer) {
-    return guest(Purpose.VISITS).compose(server -> server.upgrade(address, peer));
-  }
-
-  @Override
-  public Future<ConnectAnswer> punch(SocketEnds ends, PeerId peer, long timeoutNanos) {
-    return guest(Purpose.VISITS).compose(server -> server.punch(ends, peer, timeoutNanos));
-  }
-
-  @Override
-  public Future<List<LocalAddress>> localAddresses() {
-    return guest(Purpose.VISITS).map(List.of(net.localAddress(host)));
-  }
-
-  @Override
-  public Future<Boolean> release(PeerId peer, PeerId relay) {
-    return guest(Purpose.RELAYED).compose(server -> server.release(peer, relay));
-  }
-
-  @Override
-  public List<ServerId> servers() {
-    return guests.values().stream()
-        .filter(Future::succeeded)
-        .map(one -> one.result().serverId())
-        .toList();
   }
 }

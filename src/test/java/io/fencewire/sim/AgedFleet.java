@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.api.DeadLetter;
 import io.fencewire.api.Latest;
 import io.fencewire.api.ReaderOptions;
-import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
@@ -23,7 +22,6 @@ import io.fencewire.storage.journal.NetworkBatchFilter;
 import io.fencewire.storage.journal.RetentionClass;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
-import io.vertx.core.json.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,8 +36,7 @@ final class AgedFleet {
   static final String TOPIC = "busy";
   static final int AUTHORS = 70;
   static final int KEEP_SECONDS = 60;
-  private static final Bytes NETWORK =
-      NodeOptions.fromJson(new JsonObject()).gossip().network();
+  private static final Bytes NETWORK = HostConfiguration.OPEN_NETWORK;
 
   final World world;
   final ReplicaHost hub;

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.LoggedWarnings;
 import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.Envelope;
-import io.fencewire.api.GroupHub;
+import io.fencewire.api.GroupSpecs;
 import io.fencewire.api.GroupStatus;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerNetwork.Subscription;
@@ -55,8 +55,8 @@ class ConsumerGroupTest {
     hub = net.add("hub", kind, "none", "*");
     net.edit(draft -> draft.setRole(new RoleRights("hub", List.of(), List.of(), List.of())));
     ReplicaHost[] jvms = net.replicas.hosts.toArray(ReplicaHost[]::new);
-    net.replicas.hosts.forEach(jvm ->
-        jvm.groups = () -> new GroupHub("hub", id(hub)).add("db", "jobs", List.of(), options));
+    net.replicas.hosts.forEach(
+        jvm -> jvm.groups = () -> List.of(GroupSpecs.of("db", "jobs", List.of(), options)));
     one = net.add("one", Kind.EDGE, "jobs", "jobs", jvms);
     two = net.add("two", Kind.EDGE, "jobs", "jobs", jvms);
     how.setHubs(id(hub));

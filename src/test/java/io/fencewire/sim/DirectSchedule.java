@@ -9,7 +9,6 @@ import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.PathKind;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
-import io.fencewire.service.reach.ReachOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -115,12 +114,11 @@ public final class DirectSchedule implements Schedule {
       boolean areEdges = choices.oneIn(2);
       for (int address = 0; address < 3; address++) {
         DrainHost host = new DrainHost(world, net, address);
-        ReachOptions reach =
-            address == without ? ReachOptions.DEFAULT : ReachOptions.DEFAULT.withDirect();
-        int dialled = Math.min(address, 1);
+        host.configuration
+            .set("discovery.direct", address != without)
+            .set("gossip.edge", areEdges && address > 0);
         hosts.add(host);
-        host.main.post(
-            () -> host.start(0, reach, dialled, areEdges && dialled > 0).onFailure(this::crashed));
+        host.main.post(() -> host.start(0).onFailure(this::crashed));
         run(2 * SECOND);
       }
       for (int end : ENDS) {

@@ -4,7 +4,6 @@ import io.fencewire.api.Asking;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.PeerRequest;
-import io.fencewire.service.reach.ReachOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -132,12 +131,11 @@ public final class DrainSchedule implements Schedule {
 
     private DrainHost start(int address, Runnable then) {
       DrainHost host = new DrainHost(world, net, address);
-      ReachOptions reach = new ReachOptions(
-          ReachOptions.Ask.NETWORK,
-          ReachOptions.DEFAULT.passBytes(),
-          route == Route.ON_DEMAND ? ReachOptions.Tells.ADDRESSES : ReachOptions.DEFAULT.card());
+      if (route == Route.ON_DEMAND) {
+        host.configuration.set("discovery.advertise", "addresses");
+      }
       host.main.post(
-          () -> host.start(starts++, reach).onSuccess(up -> then.run()).onFailure(this::crashed));
+          () -> host.start(starts++).onSuccess(up -> then.run()).onFailure(this::crashed));
       return host;
     }
 
@@ -197,7 +195,7 @@ public final class DrainSchedule implements Schedule {
           Future<?> drained = switch (stop) {
             case NODE -> old.stop();
             case CANCEL -> Objects.requireNonNull(draining.subscription).cancel();
-            case UNDEPLOY -> old.call(draining.context, draining.context::undeploy);
+            case UNDEPLOY -> old.process.call(draining.context, draining.context::undeploy);
           };
           if (overlaps) {
             deploy(then);

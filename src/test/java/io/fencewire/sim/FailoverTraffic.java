@@ -5,7 +5,7 @@ import static io.fencewire.sim.FleetSchedule.onApp;
 import static io.fencewire.sim.SiteNetwork.id;
 
 import io.fencewire.api.ConsumerOptions;
-import io.fencewire.api.GroupHub;
+import io.fencewire.api.GroupSpecs;
 import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.Message;
@@ -50,12 +50,11 @@ final class FailoverTraffic {
   FailoverTraffic(FailoverNetwork site) {
     this.site = site;
     ReplicaHost hub = site.hubs.get(0);
-    hub.groups = () -> new GroupHub(hub.node.name(), id(hub))
-        .add(
-            "work",
-            JOBS,
-            site.devices.stream().map(SiteNetwork::id).toList(),
-            new ReaderOptions().setHandlerTimeout(Duration.ofMinutes(1)));
+    hub.groups = () -> List.of(GroupSpecs.of(
+        "work",
+        JOBS,
+        site.devices.stream().map(SiteNetwork::id).toList(),
+        new ReaderOptions().setHandlerTimeout(Duration.ofMinutes(1))));
   }
 
   private Set<MessageId> published(String topic) {

@@ -37,7 +37,7 @@ class FileHealthTest {
     site.net.edit(draft -> draft
         .setRole(new RoleRights(StandbyNetwork.ROLE, List.of("*"), List.of(), List.of()))
         .setReads(StandbyNetwork.ROLE, List.of("*")));
-    site.hubs.forEach(hub -> hub.groups = null);
+    site.hubs.forEach(hub -> hub.groups = List::of);
     site.workers.forEach(worker -> worker.onStart = started -> {});
     site.net.replicas.hosts.forEach(host -> host.hasFiles = true);
     site.net.replicas.net.shape(second.address, SLOW);

@@ -9,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.LoggedWarnings;
 import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.Envelope;
-import io.fencewire.api.GroupHub;
+import io.fencewire.api.GroupSpecs;
 import io.fencewire.api.GroupStatus;
 import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork;
@@ -47,7 +47,6 @@ class GroupFaultTest {
   private final ReaderOptions options = new ReaderOptions()
       .setHandlerTimeout(Duration.ofSeconds(10))
       .setMaxAttempts(1)
-      .setExceptionHandler(denied -> {})
       .setBackoff(Duration.ofSeconds(1), Duration.ofSeconds(30));
   private final List<Throwable> errors = new ArrayList<>();
   private final ReplicaHost hub = net.add("hub", Kind.DEFAULT, "none", "*");
@@ -66,7 +65,7 @@ class GroupFaultTest {
   @BeforeEach
   void start() {
     assign(hub, PolicyEditor.RELAY_ROLE);
-    hub.groups = () -> new GroupHub("hub", id(hub)).add("thumbs", "photos", List.of(), options);
+    hub.groups = () -> List.of(GroupSpecs.of("thumbs", "photos", List.of(), options));
     one.configure(JournalOptions.NONE);
     two.configure(JournalOptions.NONE);
     net.replicas.hosts.forEach(host -> host.onFrame = (connection, frame) -> {});
@@ -434,7 +433,7 @@ class GroupFaultTest {
 
   @Test
   void aGroupWithAnotherTopicWarnsOnce() {
-    hub.groups = () -> new GroupHub("hub", id(hub)).add("thumbs", "scans", List.of(), options);
+    hub.groups = () -> List.of(GroupSpecs.of("thumbs", "scans", List.of(), options));
     silence.close();
     try (LoggedWarnings log = new LoggedWarnings()) {
       restartHub();

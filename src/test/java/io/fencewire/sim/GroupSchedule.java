@@ -7,7 +7,7 @@ import static io.fencewire.sim.SiteNetwork.id;
 
 import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.Envelope;
-import io.fencewire.api.GroupHub;
+import io.fencewire.api.GroupSpecs;
 import io.fencewire.api.GroupStatus;
 import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork;
@@ -115,8 +115,8 @@ public final class GroupSchedule implements Schedule {
           .setMaxAttempts(isCalm ? 1 : (int) choices.among(Integer.MAX_VALUE, 100))
           .setBackoff(Duration.ofMillis(100), Duration.ofSeconds(1))
           .setHandlerTimeout(Duration.ofSeconds(9));
-      hubs.forEach(hub ->
-          hub.groups = () -> new GroupHub("hub", id(hub)).add(GROUP, selector, listed, options));
+      hubs.forEach(
+          hub -> hub.groups = () -> List.of(GroupSpecs.of(GROUP, selector, listed, options)));
       for (ReplicaHost host : net.replicas.hosts) {
         if (isOpen) {
           host.member = null;

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.peer.PeerEvent;
-import io.fencewire.service.reach.ReachOptions;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.util.ArrayList;
@@ -193,8 +192,7 @@ class HedgedRouteTest {
       DrainHost host = new DrainHost(world, net, address);
       int dialled = Math.min(address, RELAYS);
       hosts.add(host);
-      host.main.post(
-          () -> host.start(0, ReachOptions.DEFAULT, dialled, false).onFailure(this::failed));
+      host.main.post(() -> host.dialFirst(dialled).start(0).onFailure(this::failed));
       run(2 * SECOND);
     }
     for (int end : List.of(CALLER, TARGET)) {

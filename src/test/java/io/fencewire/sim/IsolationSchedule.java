@@ -6,7 +6,7 @@ import static io.fencewire.sim.SiteNetwork.id;
 
 import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.Envelope;
-import io.fencewire.api.GroupHub;
+import io.fencewire.api.GroupSpecs;
 import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork.Subscription;
 import io.fencewire.api.PublishOptions;
@@ -117,11 +117,9 @@ public final class IsolationSchedule implements Schedule {
       ReaderOptions options = new ReaderOptions()
           .setBackoff(Duration.ofSeconds(1), Duration.ofSeconds(20))
           .setHandlerTimeout(Duration.ofSeconds(4));
-      hub.groups = () -> {
-        GroupHub verticle = new GroupHub("hub", id(hub));
-        groups.forEach((name, selector) -> verticle.add(name, selector, List.of(), options));
-        return verticle;
-      };
+      hub.groups = () -> groups.entrySet().stream()
+          .map(group -> GroupSpecs.of(group.getKey(), group.getValue(), List.of(), options))
+          .toList();
     }
 
     private void run() {

@@ -4,11 +4,9 @@ import static io.fencewire.sim.ReplicaNetwork.SECOND;
 import static io.fencewire.sim.SiteNetwork.id;
 
 import io.fencewire.bus.message.LanPeer;
-import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.server.Beacon;
-import io.vertx.core.json.JsonObject;
 import java.util.Arrays;
 import java.util.List;
 import java.util.random.RandomGenerator;
@@ -57,9 +55,7 @@ public final class LanSchedule implements Schedule {
       this.hasNoise = choices.oneIn(2);
       SimMembership member = site.hub.member;
       this.tag = Beacon.tagOf(
-          member == null
-              ? NodeOptions.fromJson(new JsonObject()).gossip().network()
-              : member.network().id());
+          member == null ? HostConfiguration.OPEN_NETWORK : member.network().id());
       stranger.start();
     }
 

@@ -4,7 +4,6 @@ import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.SimPeers;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.peer.PeerEvent;
-import io.fencewire.service.reach.ReachOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.ArrayList;
@@ -69,8 +68,8 @@ final class LinkNetwork {
 
   private DrainHost start(int address, boolean isEdge) {
     DrainHost host = new DrainHost(world, net, address);
-    host.main.post(() -> host.startHistory()
-        .compose(done -> host.start(0, ReachOptions.DEFAULT, address, isEdge))
+    host.dialFirst(address).configuration.set("gossip.edge", isEdge);
+    host.main.post(() -> host.start(0)
         .compose(done -> serve(PeerNetwork.of(host.jvm.vertx(), host.node)))
         .onFailure(this::crashed));
     run(100 * MILLI);

@@ -5,13 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
-import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.Direction;
-import io.fencewire.refresh.RefreshOptions;
-import io.fencewire.service.reach.ReachOptions;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -31,23 +28,21 @@ class LostHubTest {
   void aRestartedHubGetsItsPeersBack(long seed, int downSeconds, boolean isCrash) {
     world = new World(new SeededChoices(seed), Trace.silent());
     net = new SimNet(world, new Weather(world), TILLS + 1, 1 << 20);
-    DrainHost hub = start(0, 0, List.of());
+    DrainHost hub = start(0, 0);
     List<DrainHost> tills = new ArrayList<>();
     for (int till = 1; till <= TILLS; till++) {
-      tills.add(
-          start(till, 0, List.of(SimNet.address(0), SimNet.address(till == 1 ? 2 : till - 1))));
+      tills.add(start(till, 0, 0, till == 1 ? 2 : till - 1));
     }
     for (int restart = 1; restart <= 2; restart++) {
       int before = peers(hub).size();
       if (isCrash) {
-        hub.jvm.kill();
-        hub.jvm.actors().forEach(actor -> net.crash(actor, 0, true));
+        hub.process.kill(true);
       } else {
         DrainHost stopping = hub;
         hub.main.post(() -> stopping.stop().onFailure(this::failed));
       }
       run(downSeconds);
-      hub = start(0, restart, List.of());
+      hub = start(0, restart);
       run(20);
       assertThat(peers(hub)).isNotEmpty().hasSizeGreaterThanOrEqualTo(before);
       run(20);
@@ -60,12 +55,14 @@ class LostHubTest {
     assertThat(world.violation()).isNull();
   }
 
-  private DrainHost start(int address, long startNumber, List<DialTarget> bootstrap) {
+  private DrainHost start(int address, long startNumber, int... bootstrap) {
     DrainHost host = new DrainHost(world, net, address);
-    RefreshOptions refresh = new RefreshOptions(
-        address == 0 ? 0 : DIALLED, Duration.ofDays(100), bootstrap, List.of(), null, false);
-    host.main.post(() ->
-        host.start(startNumber, ReachOptions.DEFAULT, refresh, false).onFailure(this::failed));
+    host.dialFirst(0)
+        .configuration
+        .set("peers.outbound", address == 0 ? 0 : DIALLED)
+        .set("peers.rotationInterval", "100d")
+        .setHosts("peers.bootstrap", IntStream.of(bootstrap));
+    host.main.post(() -> host.start(startNumber).onFailure(this::failed));
     run(2);
     return host;
   }

@@ -53,14 +53,15 @@ final class MatrixApp {
       List<ReplicaHost> hubs = hasStandbys
           ? Stream.concat(Stream.of(reader), network.hubs.stream()).distinct().toList()
           : List.of();
-      hubs.forEach(hub -> hub.groups = () -> groupHub(hub, hubs));
-      reader.groups = () -> {
+      hubs.forEach(hub -> hub.verticles = () -> List.of(groupHub(hub, hubs)));
+      reader.verticles = () -> {
         checker.restarted();
-        return groupHub(reader, hubs);
+        return List.of(groupHub(reader, hubs));
       };
     }
   }
 
+  /** The application deploys it, because a configured group has no gap handler. */
   private GroupHub groupHub(ReplicaHost host, List<ReplicaHost> hubs) {
     return new GroupHub(host.node.name(), id(host))
         .add(

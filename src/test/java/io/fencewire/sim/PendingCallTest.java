@@ -9,7 +9,6 @@ import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerId;
-import io.fencewire.service.reach.ReachOptions;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
@@ -100,7 +99,7 @@ class PendingCallTest {
     List<Future<?>> calls = new ArrayList<>();
 
     Future<?> stopped = on(CALLER, peers -> {
-      Future<?> stop = hosts.get(CALLER).undeployAll();
+      Future<?> stop = hosts.get(CALLER).process.stop();
       callRepeatedly(peers, calls);
       return stop;
     });
@@ -189,7 +188,7 @@ class PendingCallTest {
 
   private void stopCaller() {
     run(500 * MILLI);
-    Future<?> stopped = on(CALLER, peers -> hosts.get(CALLER).undeployAll());
+    Future<?> stopped = on(CALLER, peers -> hosts.get(CALLER).process.stop());
     run(2 * SECOND);
     assertThat(stopped.succeeded()).isTrue();
   }
@@ -210,7 +209,7 @@ class PendingCallTest {
     for (int address = 0; address <= TARGET; address++) {
       DrainHost host = new DrainHost(world, net, address);
       hosts.add(host);
-      Future<?> started = on(address, peers -> host.start(0, ReachOptions.DEFAULT));
+      Future<?> started = on(address, peers -> host.start(0));
       run(10 * SECOND);
       assertThat(started.succeeded()).isTrue();
     }

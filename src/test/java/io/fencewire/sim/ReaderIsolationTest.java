@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.Envelope;
-import io.fencewire.api.GroupHub;
+import io.fencewire.api.GroupSpecs;
 import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.ReaderOptions;
@@ -91,7 +91,7 @@ class ReaderIsolationTest {
   }
 
   private void startGroup() {
-    hub.groups = () -> new GroupHub("hub", id(hub)).add("sort", "parcels", List.of(), options);
+    hub.groups = () -> List.of(GroupSpecs.of("sort", "parcels", List.of(), options));
     net.start();
   }
 

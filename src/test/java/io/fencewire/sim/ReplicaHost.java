@@ -3,7 +3,8 @@ package io.fencewire.sim;
 import static io.fencewire.sim.ReplicaNetwork.MILLI;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
-import io.fencewire.api.GroupHub;
+import io.fencewire.assembly.NodeCredentials;
+import io.fencewire.options.GroupSpec;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.protocol.wire.Batch;
@@ -14,6 +15,8 @@ import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.journal.SimFolder;
 import io.fencewire.storage.journal.SimFolder.BatchRecord;
+import io.vertx.core.Deployable;
+import io.vertx.core.Future;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -40,15 +43,18 @@ final class ReplicaHost {
   boolean isGateway;
   boolean relays = true;
 
-  /** Whether it runs the file service. */
+  /** Whether its schedule publishes files, whose references the ledger does not know. */
   boolean hasFiles;
 
   /** The hubs of a device with {@code peers.preferGateway}; null without that option. */
   @Nullable
   List<ReplicaHost> fallback;
 
-  @Nullable
-  Supplier<GroupHub> groups;
+  /** The key {@code groups} of its next start. */
+  Supplier<List<GroupSpec>> groups = List::of;
+
+  /** Verticles of the application, for its next start. */
+  Supplier<List<Deployable>> verticles = List::of;
 
   ReplicaApp.Plan plan;
   Consumer<ReplicaApp> onStart = started -> {};
@@ -72,7 +78,7 @@ final class ReplicaHost {
   private final String name;
   private final Set<MessageId> acknowledged = new LinkedHashSet<>();
   private final Set<MessageId> excused = new HashSet<>();
-  private @Nullable ReplicaProcess process;
+  private @Nullable NodeProcess process;
   private @Nullable ReplicaApp app;
   private long skewMillis;
   private long disturbedUntil;
@@ -156,20 +162,59 @@ final class ReplicaHost {
         node.cluster(),
         name + "#" + start,
         () -> EPOCH_MILLIS + world.now() / MILLI + skewMillis);
-    ReplicaProcess started = new ReplicaProcess(network, this, jvm);
+    NodeProcess started =
+        new NodeProcess(jvm, new SimEnvironment.Machine(network.net, address, folder, lan));
     process = started;
-    started.servers.tap(onFrame);
-    started.start(start, context -> {
-      disturb(0);
-      checkAcknowledged();
-      app = new ReplicaApp(network, this, context);
-      if (member instanceof MemberHost checked) {
-        checked.started(app);
-      } else {
-        app.start(plan);
-        onStart.accept(app);
-      }
-    });
+    started.environment.servers.tap(onFrame);
+    SimMembership membership = member;
+    Future<?> all = started.start(
+        configuration().scaledDown(memoryBytes, journal, groups.get()),
+        () -> new NodeCredentials(
+            node.identity(), start, null, membership == null ? null : membership.open()));
+    for (Deployable verticle : verticles.get()) {
+      all = all.compose(done -> started.deploy("verticle", verticle));
+    }
+    all.compose(done -> started.deployApplication(this::startApp)).onFailure(this::failed);
+  }
+
+  /** It dials only the peers that the schedule has chosen. */
+  private HostConfiguration configuration() {
+    // A node does not relay between its JVMs, so the nodes behind it must name their addresses.
+    boolean isClustered = network.has(Fault.SEVERAL_JVMS);
+    boolean isRelay = network.hasRelays && relays;
+    HostConfiguration keys = HostConfiguration.plain(node.name(), address)
+        .set("peers.inbound", network.inboundMax)
+        .setHosts("peers.trusted", dialled.stream().mapToInt(peer -> peer.address))
+        .set("gossip.edge", node.isEdge())
+        .set("gossip.gateway", isGateway)
+        .set("discovery.lan", lan != null);
+    if (isClustered || !isRelay) {
+      keys.set("discovery.advertise", "addresses");
+    }
+    if (!isClustered && !isRelay) {
+      keys.stopRelaying();
+    }
+    return fallback == null
+        ? keys.set("peers.outbound", lan == null ? outbound : 1) // for a hub that it discovers
+        : keys.set("peers.outbound", 1)
+            .set("peers.preferGateway", true)
+            .setHosts("peers.bootstrap", fallback.stream().mapToInt(hub -> hub.address));
+  }
+
+  private void startApp(SimContext context) {
+    disturb(0);
+    checkAcknowledged();
+    app = new ReplicaApp(network, this, context);
+    if (member instanceof MemberHost checked) {
+      checked.started(app);
+    } else {
+      app.start(plan);
+      onStart.accept(app);
+    }
+  }
+
+  private void failed(Throwable problem) {
+    world.fail("crash", name + " does not start or stop: " + Actor.describe(problem));
   }
 
   /** Undeploys the node, and ends the process. */
@@ -177,10 +222,11 @@ final class ReplicaHost {
     note(() -> "stops");
     Objects.requireNonNull(app).stop();
     app = null;
-    Objects.requireNonNull(process).stop(() -> {
+    NodeProcess running = Objects.requireNonNull(process);
+    running.main.post(() -> running.stop().onFailure(this::failed).onSuccess(stopped -> {
       end(false, 0);
       then.run();
-    });
+    }));
   }
 
   void crash(boolean isPowerCut) {
@@ -193,13 +239,12 @@ final class ReplicaHost {
   }
 
   private void end(boolean hostToo, long detectionNanos) {
-    SimJvm jvm = Objects.requireNonNull(process).jvm;
+    NodeProcess ended = Objects.requireNonNull(process);
     process = null;
     app = null;
     folder.beforeFsync(null);
-    jvm.kill();
-    jvm.actors().forEach(actor -> network.net.crash(actor, address, hostToo));
-    world.after(detectionNanos, () -> node.cluster().leave(jvm));
+    ended.kill(hostToo);
+    world.after(detectionNanos, () -> node.cluster().leave(ended.jvm));
     if (journal.folder() == null) {
       node.handled().clear();
     }
@@ -291,11 +336,13 @@ final class ReplicaHost {
 
   /** Whether it runs and has any connection to this node, also a relayed one. */
   boolean isConnectedTo(Node other) {
-    return process != null && process.servers.isConnected(other.identity().peerId());
+    return process != null
+        && process.environment.servers.isConnected(other.identity().peerId());
   }
 
   private long connectedAt(ReplicaHost other) {
     return Objects.requireNonNull(process)
+        .environment
         .servers
         .connectedAt(other.node.identity().peerId());
   }

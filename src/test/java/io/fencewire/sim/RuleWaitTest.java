@@ -5,7 +5,7 @@ import static io.fencewire.sim.SiteNetwork.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.ConsumerOptions;
-import io.fencewire.api.GroupHub;
+import io.fencewire.api.GroupSpecs;
 import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerNetwork.Subscription;
@@ -257,7 +257,7 @@ class RuleWaitTest {
   }
 
   private void changeGroup(String selector) {
-    hub.groups = () -> new GroupHub("hub", id(hub)).add("audit", selector, List.of(), group);
+    hub.groups = () -> List.of(GroupSpecs.of("audit", selector, List.of(), group));
     hub.onStart = app -> app.after(
         0,
         () -> app.peers()

@@ -5,6 +5,7 @@ import static io.fencewire.sim.SimVertx.proxy;
 
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
+import io.fencewire.api.PermissionDeniedException;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -179,7 +180,10 @@ final class SimContext {
                 "reader .* has not handled .*|(the reader|instance \\w+) has crashed .*")
             || message.matches(
                 "(" + INJECTED + "|the handler has not finished .*) \\(instance \\w+\\)");
-        if (!INJECTED.equals(message) && !isFailedAttempt) {
+        // A configured group has no exception handler, so it logs that its hub has lost a right.
+        boolean isDeniedGroup =
+            args[0] instanceof PermissionDeniedException && actor.toString().endsWith("GroupHub");
+        if (!INJECTED.equals(message) && !isFailedAttempt && !isDeniedGroup) {
           world.fail("crash", actor + ": " + Actor.describe((Throwable) args[0]));
         }
         yield null;

@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
 /**
  * A LAN on the simulated network. Its hosts hear each other's beacons unless their link is cut, and
@@ -67,23 +68,28 @@ final class SimLan {
     });
   }
 
-  /** The transport of one run of a host's node. */
-  BeaconTransport transport(Actor actor, int host) {
-    return new Socket(actor, host);
+  /** The transport of one run of a host's node. It belongs to the actor that opens it. */
+  BeaconTransport transport(Supplier<Actor> current, int host) {
+    return new Socket(current, host);
   }
 
   private final class Socket implements BeaconTransport {
-    private final Actor actor;
+    private final Supplier<Actor> current;
     private final int host;
+
+    @SuppressWarnings("NullAway.Init") // set before the socket is among those of the LAN
+    private Actor actor;
+
     private BiConsumer<String, byte[]> receiver = (ip, datagram) -> {};
 
-    private Socket(Actor actor, int host) {
-      this.actor = actor;
+    private Socket(Supplier<Actor> current, int host) {
+      this.current = current;
       this.host = host;
     }
 
     @Override
     public Future<Boolean> update(Vertx vertx, BiConsumer<String, byte[]> told) {
+      actor = current.get();
       receiver = told;
       return down.contains(host)
           ? close().map(false)

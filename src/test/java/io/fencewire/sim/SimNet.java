@@ -380,7 +380,7 @@ public final class SimNet {
   }
 
   /** Where a host's node listens. */
-  static ListenAddress address(int host) {
+  public static ListenAddress address(int host) {
     return new ListenAddress(ip(host), 4130);
   }
 

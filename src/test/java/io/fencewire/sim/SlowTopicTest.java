@@ -5,7 +5,7 @@ import static io.fencewire.sim.SiteNetwork.id;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.ConsumerOptions;
-import io.fencewire.api.GroupHub;
+import io.fencewire.api.GroupSpecs;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.ReaderOptions;
 import io.fencewire.bus.FutureLoops;
@@ -41,12 +41,11 @@ class SlowTopicTest {
     hub = isRelayed ? net.add("hub", Kind.DEFAULT, "none", "*", first) : first;
     till = net.add("till", Kind.EDGE, "orders", "orders", first);
     shop = net.add("shop", Kind.EDGE, "none", "orders", first);
-    hub.groups = () -> new GroupHub(hub.node.name(), id(hub))
-        .add(
-            "billing",
-            "orders",
-            List.of(),
-            new ReaderOptions().setHandlerTimeout(Duration.ofSeconds(10)));
+    hub.groups = () -> List.of(GroupSpecs.of(
+        "billing",
+        "orders",
+        List.of(),
+        new ReaderOptions().setHandlerTimeout(Duration.ofSeconds(10))));
     net.replicas.hosts.forEach(host -> host.onFrame = (connection, frame) -> {});
     net.replicas.net.hideFrom(1);
     net.start();
@@ -85,8 +84,9 @@ class SlowTopicTest {
     return took.result();
   }
 
+  /** A segment takes from 1 to 120 ms, so the median needs many samples. */
   private long medianStockNanos() {
-    return LongStream.generate(this::stockNanos).limit(9).sorted().toArray()[4];
+    return LongStream.generate(this::stockNanos).limit(41).sorted().toArray()[20];
   }
 
   @ParameterizedTest

@@ -8,8 +8,9 @@ import static io.fencewire.sim.StandbyNetwork.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.ConsumerOptions;
-import io.fencewire.api.GroupHub;
+import io.fencewire.api.GroupSpecs;
 import io.fencewire.api.ReaderAdmin;
+import io.fencewire.options.GroupSpec;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MessageId;
 import io.fencewire.policy.GroupHubList;
@@ -289,7 +290,7 @@ class StandbyHubTest {
 
   @Test
   void hubsWithoutAGroupReportALostHubUntilItsReplacementHasTheMessages() {
-    site.hubs.forEach(hub -> hub.groups = null);
+    site.hubs.forEach(hub -> hub.groups = List::of);
     site.workers.forEach(worker -> worker.onStart = started -> {});
     site.padding = 100_000;
     site.net.start();
@@ -364,10 +365,10 @@ class StandbyHubTest {
 
   /** The hubs store ten orders, and then get the group. Returns those orders. */
   private Set<MessageId> startWithHistory() {
-    Map<ReplicaHost, Supplier<GroupHub>> groups = new HashMap<>();
+    Map<ReplicaHost, Supplier<List<GroupSpec>>> groups = new HashMap<>();
     for (ReplicaHost hub : site.hubs) {
       groups.put(hub, Objects.requireNonNull(hub.groups));
-      hub.groups = null;
+      hub.groups = List::of;
       hub.start();
     }
     site.till.start();
@@ -399,9 +400,8 @@ class StandbyHubTest {
   void aGroupThatGetsAStandbyKeepsItsStart() {
     Set<MessageId> history = startWithHistory();
     ReplicaHost first = site.hubs.get(0);
-    Supplier<GroupHub> shared = first.groups;
-    first.groups =
-        () -> new GroupHub(first.node.name(), id(first)).add(GROUP, TOPIC, List.of(), site.options);
+    Supplier<List<GroupSpec>> shared = first.groups;
+    first.groups = () -> List.of(GroupSpecs.of(GROUP, TOPIC, List.of(), site.options));
     first.start();
     site.net.run(5);
     first.stop(() -> first.groups = shared);
@@ -503,9 +503,8 @@ class StandbyHubTest {
     site.net.edit(
         draft -> draft.assign(List.of(StandbyNetwork.key(outsider)), outsider.node.name()));
     site.net.setReads(outsider, "other");
-    site.hubs.forEach(hub -> hub.groups = () -> new GroupHub(hub.node.name(), id(hub))
-        .add(GROUP, TOPIC, List.of(), site.options)
-        .setHubs(GROUP, site.hubIds()));
+    site.hubs.forEach(hub -> hub.groups = () -> List.of(GroupSpecs.of(
+        GROUP, TOPIC, List.of(), site.options, new GroupHubList(site.hubIds(), null))));
     site.net.start();
     publishAndWait(1, 1, true);
     site.net.run(20);

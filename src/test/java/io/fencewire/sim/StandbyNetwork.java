@@ -7,7 +7,7 @@ import static io.fencewire.sim.SiteNetwork.id;
 import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.DeadLetter;
 import io.fencewire.api.Envelope;
-import io.fencewire.api.GroupHub;
+import io.fencewire.api.GroupSpecs;
 import io.fencewire.api.GroupStatus;
 import io.fencewire.api.Message;
 import io.fencewire.api.PeerNetwork;
@@ -15,9 +15,12 @@ import io.fencewire.api.PublishOptions;
 import io.fencewire.api.ReaderAdmin;
 import io.fencewire.api.ReaderOptions;
 import io.fencewire.bus.FutureLoops;
+import io.fencewire.options.GroupSpec;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleRights;
+import io.fencewire.policy.GroupHubList;
+import io.fencewire.policy.HubRole;
 import io.fencewire.sim.CustomerNetwork.Kind;
 import io.fencewire.storage.journal.JournalOptions;
 import io.vertx.core.Future;
@@ -97,7 +100,7 @@ final class StandbyNetwork {
       worker.onStart = started -> started.after(0, () -> join(worker));
       workers.add(worker);
     }
-    hubs.forEach(hub -> hub.groups = () -> groupHub(hub));
+    hubs.forEach(hub -> hub.groups = () -> List.of(group()));
     for (ReplicaHost host : net.replicas.hosts) {
       host.onFrame = (connection, frame) -> {};
       if (!isByRole) {
@@ -115,14 +118,16 @@ final class StandbyNetwork {
     return hubs.stream().map(SiteNetwork::id).distinct().toList();
   }
 
-  private GroupHub groupHub(ReplicaHost hub) {
-    GroupHub group = new GroupHub(hub.node.name(), id(hub))
-        .add(
+  private GroupSpec group() {
+    return isByRole
+        ? GroupSpecs.of(
+            GROUP, selector, List.of(), options, new GroupHubList(List.of(), new HubRole(ROLE)))
+        : GroupSpecs.of(
             GROUP,
             selector,
-            isByRole ? List.of() : workers.stream().map(SiteNetwork::id).toList(),
-            options);
-    return isByRole ? group.setHubRole(GROUP, ROLE) : group.setHubs(GROUP, hubIds());
+            workers.stream().map(SiteNetwork::id).toList(),
+            options,
+            new GroupHubList(hubIds(), null));
   }
 
   void join(ReplicaHost worker) {
