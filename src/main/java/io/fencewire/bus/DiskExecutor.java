@@ -43,8 +43,8 @@ public final class DiskExecutor {
   /** As in Vert.x, the task and its future have the caller's context. */
   public <T extends @Nullable Object> Future<T> executeBlocking(
       Callable<T> task, boolean isOrdered) {
-    if (vertx instanceof RuntimeEnvironment.Provider) { // the simulator has no threads
-      return vertx.executeBlocking(task, isOrdered);
+    if (vertx instanceof RuntimeEnvironment.Provider simulator) { // it has no threads
+      return simulator.executeOnDisk(task, isOrdered);
     }
     Context context = vertx.getOrCreateContext();
     Promise<T> result = VertxInternals.promise(context);

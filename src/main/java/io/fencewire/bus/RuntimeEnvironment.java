@@ -1,15 +1,18 @@
 package io.fencewire.bus;
 
 import io.fencewire.common.SleepClock;
+import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
 
 /** The clocks and the randomness of one Vert.x. The simulator supplies its own. */
 public record RuntimeEnvironment(
@@ -34,6 +37,9 @@ public record RuntimeEnvironment(
   public interface Provider {
     /** Its environment. */
     RuntimeEnvironment environment();
+
+    /** Runs file I/O, which the product runs on threads of its own. The result has the caller's context. */
+    <T extends @Nullable Object> Future<T> executeOnDisk(Callable<T> task, boolean isOrdered);
   }
 
   /** The environment of this Vert.x. It may be used on any thread. */

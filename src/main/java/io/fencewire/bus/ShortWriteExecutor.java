@@ -48,8 +48,8 @@ public final class ShortWriteExecutor {
   /** The result is often complete on return. Otherwise its listeners run on the writing thread. */
   public Future<?> execute(Runnable write) {
     Callable<Object> task = Executors.callable(write);
-    if (vertx instanceof RuntimeEnvironment.Provider) { // the simulator has no threads
-      return vertx.executeBlocking(task, true);
+    if (vertx instanceof RuntimeEnvironment.Provider simulator) { // it has no threads
+      return simulator.executeOnDisk(task, true);
     }
     Promise<Object> result = Promise.promise();
     AtomicBoolean isDone = new AtomicBoolean(); // asking the future would contend for its lock

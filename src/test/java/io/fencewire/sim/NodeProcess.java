@@ -34,8 +34,7 @@ final class NodeProcess {
 
   /** Starts the node. The result comes on {@link #main}. */
   Future<?> start(NodeOptions options, Callable<NodeCredentials> credentials) {
-    return main.executeBlocking(() -> open(options, credentials.call()), true)
-        .compose(this::deployParts);
+    return main.onDisk(() -> open(options, credentials.call()), true).compose(this::deployParts);
   }
 
   private NodeAssembly open(NodeOptions options, NodeCredentials credentials) {
@@ -53,7 +52,7 @@ final class NodeProcess {
     }
     return all.compose(done -> {
       opened.deployed();
-      return main.executeBlocking(
+      return main.onDisk(
           () -> {
             opened.monitorFiles();
             return opened;
@@ -96,7 +95,7 @@ final class NodeProcess {
       return Future.succeededFuture();
     }
     stopped.release();
-    return main.executeBlocking(
+    return main.onDisk(
         () -> {
           stopped.closeFiles();
           return stopped;

@@ -3,9 +3,10 @@ package io.fencewire.sim;
 import static io.fencewire.sim.SimVertx.handler;
 import static io.fencewire.sim.SimVertx.proxy;
 
+import io.fencewire.api.PermissionDeniedException;
+import io.fencewire.options.ConfigurationException;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.ScheduledFuture;
-import io.fencewire.api.PermissionDeniedException;
 import io.vertx.core.Closeable;
 import io.vertx.core.Context;
 import io.vertx.core.Deployable;
@@ -98,6 +99,18 @@ final class SimContext {
   /** Runs blocking work later, in one step. Its result takes some more time. */
   <T> Future<T> executeBlocking(Callable<T> work, boolean isOrdered) {
     Promise<T> promise = promise();
+    begin(work, isOrdered, promise);
+    return promise.future();
+  }
+
+  /** The same for file I/O, which waits while the disk hangs. */
+  <T> Future<T> onDisk(Callable<T> work, boolean isOrdered) {
+    Promise<T> promise = promise();
+    jvm.whenDiskWorks(() -> begin(work, isOrdered, promise));
+    return promise.future();
+  }
+
+  private <T> void begin(Callable<T> work, boolean isOrdered, Promise<T> promise) {
     long beginsAt = Math.max(world.now(), isOrdered ? orderedWorkEndsAt : 0) + workNanos();
     long endsAt = beginsAt + workNanos();
     if (isOrdered) {
@@ -107,19 +120,19 @@ final class SimContext {
       Future<T> result = attempt(work);
       world.at(Math.max(endsAt, world.now() + 1), actor, () -> promise.handle(result));
     });
-    return promise.future();
   }
 
   private long workNanos() {
     return world.choices().among(50_000, 500_000, 8_000_000);
   }
 
-  /** An unchecked exception is a bug, and ends the schedule; except the refusal of a stopped node. */
+  /** An unchecked exception is a bug, and ends the schedule; except the refusal of a stopped node, or of a start. */
   private <T> Future<T> attempt(Callable<T> work) {
     try {
       return Future.succeededFuture(work.call());
     } catch (RuntimeException bug) {
-      if (!"the node has stopped".equals(bug.getMessage())) {
+      if (!"the node has stopped".equals(bug.getMessage())
+          && !(bug instanceof ConfigurationException)) {
         throw bug;
       }
       return Future.failedFuture(bug);

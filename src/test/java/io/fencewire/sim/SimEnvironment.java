@@ -102,8 +102,12 @@ final class SimEnvironment implements NodeEnvironment {
     if (open != null && open.millisUntilStep() != Long.MAX_VALUE) {
       writerTimer = main.actor()
           .setTimer(open.millisUntilStep() + world.choices().among(1, 1, 10), due -> {
-            open.step();
-            scheduleWriter();
+            if (jvm.isDiskHung()) {
+              jvm.whenDiskWorks(() -> main.post(this::scheduleWriter));
+            } else {
+              open.step();
+              scheduleWriter();
+            }
           });
     }
   }

@@ -17,9 +17,11 @@ import io.vertx.core.internal.ContextBuilder;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.SharedData;
 import java.lang.reflect.Method;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -45,7 +47,9 @@ final class SimJvm {
   private final Map<Actor, SimContext> contexts = new LinkedHashMap<>();
   private final Map<Long, Runnable> timerCancellers = new HashMap<>();
   private final Map<Object, Object> localMaps = new HashMap<>();
+  private final List<Runnable> waitingForDisk = new ArrayList<>();
   private long timerIds;
+  private boolean isDiskHung;
   private boolean isDead;
   boolean hasBootClock = true;
 
@@ -95,6 +99,27 @@ final class SimJvm {
   void sleep(long nanos) {
     clockOffset -= nanos;
     actors().forEach(actor -> actor.sleep(nanos));
+  }
+
+  /** While the disk hangs, no task that uses it begins. Everything else goes on. */
+  void hangDisk(boolean hangs) {
+    isDiskHung = hangs;
+    List<Runnable> waiting = List.copyOf(waitingForDisk);
+    waitingForDisk.clear();
+    waiting.forEach(this::whenDiskWorks);
+  }
+
+  boolean isDiskHung() {
+    return isDiskHung;
+  }
+
+  /** Runs a step now, or when the disk works again. That need not be in a turn of this JVM. */
+  void whenDiskWorks(Runnable step) {
+    if (isDiskHung) {
+      waitingForDisk.add(step);
+    } else {
+      step.run();
+    }
   }
 
   void kill() {
@@ -168,6 +193,7 @@ final class SimJvm {
         timer((Long) args[0], args.length == 1 ? TimeUnit.MILLISECONDS : (TimeUnit) args[1]);
       case "executeBlocking" ->
         current().executeBlocking((Callable<?>) args[0], args.length == 1 || (Boolean) args[1]);
+      case "executeOnDisk" -> current().onDisk((Callable<?>) args[0], (Boolean) args[1]);
       case "createSharedWorkerExecutor" -> proxy(WorkerExecutor.class, this::invoke);
       case "close" -> Future.succeededFuture(); // of a worker executor
       default -> throw new UnsupportedOperationException("Vertx." + method.getName());

@@ -55,7 +55,7 @@ final class SimVertx {
       case "setTimer" -> actor.setTimer((Long) args[0], handler(args[1]));
       case "cancelTimer" -> actor.cancelTimer((Long) args[0]);
       case "getOrCreateContext" -> context();
-      case "executeBlocking" -> work((Callable<?>) args[0]);
+      case "executeBlocking", "executeOnDisk" -> work((Callable<?>) args[0]);
       case "createSharedWorkerExecutor" -> workers();
       default -> throw new UnsupportedOperationException("Vertx." + method.getName());
     });
