@@ -450,6 +450,19 @@ class ReaderStoreTest {
     assertThat(ReaderState.decode(Files.readAllBytes(sample)).attempts()).isEqualTo(saved);
   }
 
+  @Test
+  void aGroupOfTheFifthReleaseHasSavedTheMarksOfARevokedMessage() throws Exception {
+    Path sample = Path.of("src/test/resources/released/files/fifth/hub1/messages")
+        .resolve("52bc982255cb735d5d0a691bfc701ba9.cursor");
+
+    assertThat(ReaderState.decode(Files.readAllBytes(sample)).revocations(null))
+        .allMatch(mark -> mark.range().log().author().toString().startsWith("c395d6a8"))
+        .allMatch(mark -> mark.range().from() == 1 && mark.range().to() == 1)
+        .allMatch(mark -> mark.revision() == 1)
+        .map(mark -> mark.isBatches() ? "batch" : "message")
+        .containsExactly("message", "batch");
+  }
+
   /** The third release takes the topic for a part of the body, and writes each letter as kind 1. */
   @Test
   void aDeadLetterKeepsItsTopicThroughARollback() throws Exception {
