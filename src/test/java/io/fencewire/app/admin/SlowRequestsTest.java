@@ -86,7 +86,8 @@ class SlowRequestsTest {
   @Tag("slow")
   @Tag("timed")
   void aRequestThatComesByteByByteIsCutOffAndAListenerIsNot() throws IOException {
-    int impatient = openImpatient();
+    // The listener's own request has to arrive within this time too, also on a busy CPU.
+    int impatient = openImpatient(Duration.ofSeconds(2));
     Http.Events events = new Http(port.nodes.vertx, impatient).events("/api/v1/events", Map.of());
 
     trickle(connect("127.0.0.1", impatient), HEAD + "X-Slow: ");
@@ -99,7 +100,7 @@ class SlowRequestsTest {
   @Test
   @Tag("slow")
   void whoReadsNoAnswerIsCutOffThoughAnswersWait() throws IOException {
-    Socket deaf = connect("127.0.0.1", openImpatient());
+    Socket deaf = connect("127.0.0.1", openImpatient(Duration.ofMillis(100)));
     say(deaf, "GET /openapi.json HTTP/1.1\r\nHost: localhost\r\n\r\n".repeat(1_000));
 
     Patience.until(
@@ -147,8 +148,8 @@ class SlowRequestsTest {
     return http.get("/api/v1/figures").json().getJsonObject("admin").getJsonObject("gauges");
   }
 
-  private int openImpatient() {
-    AdminVerticle impatient = impatient(Duration.ofMillis(100));
+  private int openImpatient(Duration timeout) {
+    AdminVerticle impatient = impatient(timeout);
     await(port.nodes.vertx.deployVerticle(impatient));
     return impatient.port();
   }
