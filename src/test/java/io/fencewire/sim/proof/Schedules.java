@@ -27,6 +27,7 @@ import io.fencewire.sim.OperationsSchedule;
 import io.fencewire.sim.OutboxSchedule;
 import io.fencewire.sim.OwnerSchedule;
 import io.fencewire.sim.PatternSchedule;
+import io.fencewire.sim.PresetSchedule;
 import io.fencewire.sim.ReadRightsSchedule;
 import io.fencewire.sim.ReaderSchedule;
 import io.fencewire.sim.ReplicaSchedule;
@@ -64,6 +65,7 @@ final class Schedules {
       Map.entry("copies", CopySchedule::new),
       Map.entry("roles", HubRoleSchedule::new),
       Map.entry("outbox", OutboxSchedule::new),
+      Map.entry("presets", PresetSchedule::new),
       Map.entry("members", MemberSchedule::new),
       Map.entry("owner", OwnerSchedule::new),
       Map.entry("links", LinkSchedule::new),

@@ -38,6 +38,7 @@ public final class SimFolder {
   private ForgetfulDisk disk = new ForgetfulDisk();
   private ForgetfulDisk backup = new ForgetfulDisk();
   private @Nullable Runnable beforeFsync;
+  private Consumer<String> nameListener = name -> {};
 
   /** An intact record, and since when it is durable. */
   public record BatchRecord(String file, int offset, int length, Batch batch, long storedAt) {}
@@ -54,6 +55,25 @@ public final class SimFolder {
     List<BatchRecord> all = new ArrayList<>();
     segments.values().forEach(all::addAll);
     return all;
+  }
+
+  /** The names of all files. */
+  public List<String> names() {
+    return disk.names();
+  }
+
+  /** The bytes of a file. */
+  public byte[] read(String name) {
+    try {
+      return disk.readAll(name);
+    } catch (IOException problem) {
+      throw new UncheckedIOException(problem);
+    }
+  }
+
+  /** Sets who is told the name of each file that the node renames, replaces or deletes. */
+  public void onNameChange(Consumer<String> listener) {
+    nameListener = listener;
   }
 
   /** Sets what happens between the next write to a segment and its fsync. */
@@ -127,6 +147,7 @@ public final class SimFolder {
               case "create" ->
                 result = new WatchedOutput((String) args[0], (StorageDirectory.Output) result);
               case "delete" -> deleted((String) args[0]);
+              case "replace" -> nameListener.accept((String) args[0]);
               case "rename" -> {
                 deleted((String) args[0]);
                 deleted((String) args[1]);
@@ -140,6 +161,7 @@ public final class SimFolder {
   }
 
   private void deleted(String file) {
+    nameListener.accept(file);
     segments.getOrDefault(file, List.of()).forEach(record -> onDeleted.accept(record.batch));
     segments.remove(file);
     parsedBytes.remove(file);

@@ -1,0 +1,200 @@
+package io.fencewire.sim;
+
+import io.fencewire.policy.HubRole;
+import io.fencewire.protocol.identity.SigningIdentity;
+import io.vertx.core.json.JsonArray;
+import io.vertx.core.json.JsonObject;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/** The machines and links of the schedule {@code presets}, and which of them work now. */
+final class PresetFleet {
+  static final int ADDRESSES = 14;
+
+  /** Only the first addresses can be dialled from everywhere. */
+  static final int HUBS_MAX = 3;
+
+  final World world;
+  final SimNet net;
+  final PublicationLedger ledger = new PublicationLedger();
+
+  /** All that have ever existed. */
+  final List<PresetHost> hosts = new ArrayList<>();
+
+  /** Null in an open network. */
+  final @Nullable PresetOwner owner;
+
+  /** The instances whose handlers don't return. */
+  final Set<PresetHost> hangingInstances = new HashSet<>();
+
+  private long changedAt;
+  private int keys;
+
+  PresetFleet(World world, boolean isPrivate) {
+    this.world = world;
+    this.net = new SimNet(world, new Weather(world), ADDRESSES, 64 * 1024);
+    net.hideFrom(HUBS_MAX);
+    IntStream.range(0, ADDRESSES)
+        .forEach(address -> net.shape(address, ReplicaNetwork.NORMAL_LINK));
+    this.owner = isPrivate ? new PresetOwner(this, ADDRESSES - 1) : null;
+  }
+
+  SigningIdentity newIdentity() {
+    return new ToyIdentity(keys++);
+  }
+
+  /** The hosts of this kind that may work again. */
+  List<PresetHost> all(PresetHost.Kind kind) {
+    return hosts.stream().filter(host -> host.kind == kind && !host.isRetired()).toList();
+  }
+
+  /** All hubs that have ever existed. */
+  Stream<PresetHost> everyHub() {
+    return hosts.stream().filter(host -> host.kind == PresetHost.Kind.HUB);
+  }
+
+  /** The hubs that the others wait for: also lost ones, until the owner removes them. */
+  List<PresetHost> memberHubs() {
+    return everyHub().filter(hub -> !hub.isRemoved()).toList();
+  }
+
+  /** The devices and the office, unless they are retired. */
+  List<PresetHost> authors() {
+    return Stream.concat(all(PresetHost.Kind.OFFICE).stream(), all(PresetHost.Kind.DEVICE).stream())
+        .toList();
+  }
+
+  PresetHost office() {
+    return all(PresetHost.Kind.OFFICE).get(0);
+  }
+
+  /** Whether another machine can do the work of this one for good. */
+  boolean canDoWithout(PresetHost host) {
+    return switch (host.kind) {
+      case GATEWAY, STRANGER -> true;
+      case OFFICE -> false;
+      case HUB, DEVICE, INSTANCE ->
+        all(host.kind).stream()
+            .anyMatch(other -> !other.equals(host)
+                && !other.isRemoved()
+                && counts(other.groups, PresetTopic.ORDERS) == (host.kind == PresetHost.Kind.HUB));
+    };
+  }
+
+  /** The value of the key {@code groups}. */
+  JsonArray groupKeys(Collection<String> names) {
+    JsonArray groups = new JsonArray();
+    for (String name : names) {
+      JsonObject group = JsonObject.of(
+          "name",
+          name,
+          "topic",
+          PresetTopic.ofGroup(name).pattern(),
+          "maxAttempts",
+          3,
+          "backoff",
+          "1s",
+          "maxBackoff",
+          "4s",
+          "timeout",
+          "20s");
+      groups.add(
+          owner == null
+              ? group
+                  .put("hubs", identities(PresetHost.Kind.HUB))
+                  .put("instances", identities(PresetHost.Kind.INSTANCE))
+              : group.put("hubRole", HubRole.USUAL_NAME));
+    }
+    return groups;
+  }
+
+  private JsonArray identities(PresetHost.Kind kind) {
+    return new JsonArray(hosts.stream()
+        .filter(host -> host.kind == kind)
+        .map(host -> host.id().toString())
+        .toList());
+  }
+
+  /** A machine or a link has failed or come back. */
+  void changed() {
+    changedAt = world.now();
+  }
+
+  /** When that last happened. */
+  long changedAt() {
+    return changedAt;
+  }
+
+  /** Whether both work, and a node can reach this hub: by itself, through its site's gateway, or through another hub. */
+  boolean reaches(PresetHost node, PresetHost hub) {
+    return dials(node, hub)
+        || everyHub()
+            .anyMatch(other -> !other.equals(hub) && dials(node, other) && isLinked(other, hub));
+  }
+
+  private boolean dials(PresetHost node, PresetHost hub) {
+    return isLinked(node, hub)
+        || all(PresetHost.Kind.GATEWAY).stream()
+            .anyMatch(gateway -> Objects.equals(gateway.lan, node.lan)
+                && isLinked(node, gateway)
+                && isLinked(gateway, hub));
+  }
+
+  private boolean isLinked(PresetHost one, PresetHost other) {
+    return one.works() && other.works() && !net.isCut(one.address, other.address);
+  }
+
+  /** Each stay of an accepted message or file on a hub's disk. */
+  List<DiskHistory.Copy> hubCopies(Publication item) {
+    return everyHub().flatMap(hub -> hub.disk.copies(item).stream()).toList();
+  }
+
+  /** Whether a hub with these groups counts for a topic: it has the group that the topic has had from the start. */
+  boolean counts(Set<String> groups, PresetTopic topic) {
+    return Stream.of(PresetTopic.BILLING, PresetTopic.ARCHIVE)
+        .filter(group -> PresetTopic.ofGroup(group) == topic && ledger.group(group) != null)
+        .allMatch(groups::contains);
+  }
+
+  /** Says which machines and links to hubs are broken now, for the text of a violation. */
+  String describeFaults() {
+    List<PresetHost> members = hosts.stream().filter(host -> !host.isRemoved()).toList();
+    List<String> faults = new ArrayList<>(
+        members.stream().map(PresetHost::fault).filter(text -> !text.isEmpty()).toList());
+    for (PresetHost hub : memberHubs()) {
+      List<PresetHost> cut =
+          members.stream().filter(host -> net.isCut(hub.address, host.address)).toList();
+      if (!cut.isEmpty()) {
+        faults.add(hub + " can't reach " + cut);
+      }
+    }
+    return "faults: " + faults;
+  }
+
+  /** Says which disks have had it, for the text of a violation. */
+  String describeCopies(Publication item) {
+    String messages = describe(item, disk -> disk.references(item));
+    return item.topic.hasFiles
+        ? "its content: " + describe(item, disk -> disk.contents(item)) + ". Its reference: "
+            + messages
+        : "copies: " + messages;
+  }
+
+  private String describe(Publication item, Function<DiskHistory, List<DiskHistory.Copy>> copies) {
+    return hosts.stream()
+        .flatMap(host -> copies.apply(host.disk).stream())
+        .map(copy -> copy.host().kind == PresetHost.Kind.HUB && !counts(copy.groups(), item.topic)
+            ? copy + " (without the group)"
+            : copy.toString())
+        .collect(Collectors.joining("; "));
+  }
+}
