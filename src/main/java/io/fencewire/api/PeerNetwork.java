@@ -48,6 +48,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
@@ -108,7 +109,9 @@ public final class PeerNetwork {
     this.blocks = new Blocks(bus, servers, nanoTime);
     PeerDirectory peers = new PeerDirectory(vertx, bus, servers, nanoTime);
     this.requests = new RequestClient(vertx, bus, peers, nanoTime);
-    this.streams = new StreamClient(vertx, bus, peers, nanoTime, PeerStream.SPARE);
+    AtomicLong spare =
+        vertx instanceof RuntimeEnvironment.Provider own ? own.streamBudget() : PeerStream.SPARE;
+    this.streams = new StreamClient(vertx, bus, peers, nanoTime, spare);
     this.anyNode = new AnycastClient(
         vertx,
         owner,

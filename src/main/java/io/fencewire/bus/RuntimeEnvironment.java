@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,9 @@ public record RuntimeEnvironment(
   public interface Provider {
     /** Its environment. */
     RuntimeEnvironment environment();
+
+    /** The bytes that its stream windows may grow by. Real nodes share one such budget in their JVM. */
+    AtomicLong streamBudget();
 
     /** Runs file I/O, which the product runs on threads of its own. The result has the caller's context. */
     <T extends @Nullable Object> Future<T> executeOnDisk(Callable<T> task, boolean isOrdered);

@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -36,11 +37,15 @@ import org.jspecify.annotations.Nullable;
  * simulated throws, so that a new use is noticed.
  */
 final class SimJvm {
+  /** What the windows of its streams may grow by, as with a heap of 1 GiB. */
+  static final long STREAM_BYTES = 64 << 20;
+
   private final World world;
   private final SimCluster cluster;
   private final String name;
   private long clockOffset;
   private final RuntimeEnvironment environment;
+  private final AtomicLong streamBudget = new AtomicLong(STREAM_BYTES);
   private final EventBus bus;
   private final Vertx vertx = proxy(SimVertx.Simulated.class, this::invoke);
   private final SharedData sharedData = proxy(SharedData.class, this::invokeShared);
@@ -172,6 +177,7 @@ final class SimJvm {
   private @Nullable Object invoke(Object self, Method method, Object[] args) {
     return switch (method.getName()) {
       case "environment" -> environment;
+      case "streamBudget" -> streamBudget;
       case "eventBus" -> bus;
       case "isClustered" -> cluster.isClustered();
       case "clusterManager" -> cluster.managerOf(this);

@@ -16,6 +16,7 @@ import java.lang.reflect.Proxy;
 import java.util.Collections;
 import java.util.SplittableRandom;
 import java.util.concurrent.Callable;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * As much of Vert.x as the shells of the roles use, for one actor: timers on virtual time, turns of
@@ -43,11 +44,13 @@ final class SimVertx {
     this.disk = disk;
     RuntimeEnvironment environment = new RuntimeEnvironment(
         actor::nanoTime, actor::wallMillis, new SplittableRandom(actor.number()));
+    AtomicLong streamBudget = new AtomicLong(SimJvm.STREAM_BYTES);
     SimBus.Port port = bus.portOf(actor);
     SharedData sharedData = // nothing is shared: each actor has its own Vert.x
         proxy(SharedData.class, (proxy, method, args) -> new SimJvm.OrderedLocalMap());
     this.vertx = proxy(Simulated.class, (proxy, method, args) -> switch (method.getName()) {
       case "environment" -> environment;
+      case "streamBudget" -> streamBudget;
       case "eventBus" -> port;
       case "isClustered" -> false;
       case "sharedData" -> sharedData;
