@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SplittableRandom;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
@@ -93,7 +94,8 @@ public final class SimFolder {
 
   /** Replaces the files with the backup. */
   public void restore() {
-    replaceDisk(backup);
+    replaceDisk(
+        backup.afterPowerCut(new SplittableRandom(0))); // a copy: all of a backup is durable
   }
 
   /** Loses all files. */
