@@ -20,6 +20,7 @@ final class ConsumerHistory {
   final @Nullable PresetHost device;
 
   private final Set<MessageId> handled = new HashSet<>();
+  private final Set<MessageId> attempted = new HashSet<>();
   private final Set<MessageId> deadLetters = new HashSet<>();
   private final Set<Gap> gaps = new LinkedHashSet<>();
   private final Set<Publication> skipped = new HashSet<>();
@@ -33,6 +34,7 @@ final class ConsumerHistory {
 
   /** A handler was called, whatever its result will be. */
   void called(MessageId id, long now) {
+    attempted.add(id);
     progressAt.put(id.log().author(), now);
   }
 
@@ -67,7 +69,26 @@ final class ConsumerHistory {
     return handled.contains(item.id()) || deadLetters.contains(item.id()) || skipped.contains(item);
   }
 
-  /** The same, or the message is inside a reported gap. */
+  /** Whether it needs none of its data any more. A dead letter has a message's body, but not a file's content. */
+  boolean needsNoData(Publication item) {
+    return item.topic.hasFiles
+        ? handled.contains(item.id()) || skipped.contains(item)
+        : isDoneWith(item);
+  }
+
+  /** Whether a handler has been called with it, so that it may have become a dead letter. */
+  boolean hasAttempted(Publication item) {
+    return attempted.contains(item.id());
+  }
+
+  /** Whether it has handled a later message of the same log, which proves that this one has existed. */
+  boolean hasPassed(Publication item) {
+    MessageId id = item.id();
+    return handled.stream()
+        .anyMatch(other -> other.log().equals(id.log()) && other.number() > id.number());
+  }
+
+  /** Whether it {@linkplain #isDoneWith is done with} the message, or that is inside a reported gap. */
   boolean accountsFor(Publication item) {
     MessageId id = item.id();
     return isDoneWith(item)
@@ -83,10 +104,6 @@ final class ConsumerHistory {
         .mapToLong(Publication::acceptedAt)
         .max()
         .orElse(-1);
-  }
-
-  boolean hasDeadLetters() {
-    return !deadLetters.isEmpty();
   }
 
   @Override

@@ -1,19 +1,55 @@
 package io.fencewire.sim;
 
+import static io.fencewire.sim.ReplicaNetwork.SECOND;
+
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** PR7: in the end each accepted message is handled, a dead letter, or inside a reported gap. */
+/**
+ * PR7: in the end each accepted message is handled, a dead letter, or inside a reported gap. PR14: until then, no
+ * hub of its group deletes it.
+ */
 final class DeliveryChecker {
+  /** Monitoring lists the dead letters within this time. */
+  private static final long LISTING_NANOS = 10 * SECOND;
+
   private final PresetFleet fleet;
+  private final Set<Publication> evicted = new HashSet<>();
 
   /** A message for which a consumer has not accounted. */
   record Debt(ConsumerHistory consumer, Publication item) {}
 
   DeliveryChecker(PresetFleet fleet) {
     this.fleet = fleet;
+  }
+
+  /** Call it every few seconds. */
+  void tick() {
+    for (Publication item : fleet.ledger.accepted) {
+      ConsumerHistory group = fleet.ledger.firstGroup(item.topic);
+      boolean isNeeded = group != null
+          && !group.needsNoData(item)
+          && !item.author.isRemoved()
+          && (item.topic.hasFiles || !group.hasAttempted(item));
+      if (isNeeded
+          && !evicted.contains(item)
+          && fleet.hubCopies(item).stream().anyMatch(copy -> isEviction(copy, item))) {
+        evicted.add(item);
+        fleet.world.fail(
+            "PR14",
+            "a hub has deleted " + item + ", which " + group + " has yet to handle; "
+                + fleet.describeCopies(item));
+      }
+    }
+  }
+
+  private boolean isEviction(DiskHistory.Copy copy, Publication item) {
+    return copy.fate() == DiskHistory.Fate.DELETED
+        && copy.until() < fleet.world.now() - LISTING_NANOS
+        && fleet.counts(copy.groups(), item.topic)
+        && !copy.host().disk.has(item);
   }
 
   /** What the consumers still owe, by the guarantees. */
@@ -55,7 +91,8 @@ final class DeliveryChecker {
       return false;
     }
     if (device == null) {
-      // A new group begins with what its hubs store.
+      // A new group begins with the oldest stored message, so it is owed only what its hubs have
+      // stored since.
       return !consumer.equals(fleet.ledger.audit)
           || fleet.hubCopies(item).stream()
               .anyMatch(copy ->
@@ -69,8 +106,15 @@ final class DeliveryChecker {
     return !device.isRetired() && !device.isRemoved() && !isOrderUnknown;
   }
 
-  /** The guarantees hold while some node stores a message. A hub must store it until its groups are done, unless its disk is lost. */
+  /** The guarantees hold while some node stores a message. A hub must store it until its groups are done, unless its disk is lost.
+   * A consumer that has gone on in the same log owes a gap in any case. */
   private boolean isBeyondReach(ConsumerHistory consumer, Publication item) {
+    // A table reports no gaps, and a new group may begin in the middle of a log.
+    if (consumer.topic != PresetTopic.PRICES
+        && !consumer.equals(fleet.ledger.audit)
+        && consumer.hasPassed(item)) {
+      return false;
+    }
     List<DiskHistory.Copy> copies = Stream.concat(Stream.of(item.author), fleet.everyHub())
         .flatMap(host -> host.disk.references(item).stream())
         .filter(copy -> !(copy.isPresent() && copy.host().isRemoved()))

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * What the disk of a {@link PresetHost} has stored whole, and when. It reads the segments and the
@@ -125,6 +126,12 @@ final class DiskHistory {
   /** Whether it has this message now, or this file's reference. */
   boolean hasReference(Publication item) {
     return presentMessages.contains(item.id());
+  }
+
+  /** Whether its node has deleted this message, or this file's reference or content, since the disk was last replaced. */
+  boolean hasEvicted(Publication item) {
+    return Stream.concat(references(item).stream(), contents(item).stream())
+        .anyMatch(copy -> copy.fate == Fate.DELETED && copy.until > replacedAt);
   }
 
   /** Whether its node has deleted anything, or has stored so many bytes of messages and content. */

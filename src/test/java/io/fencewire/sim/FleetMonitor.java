@@ -22,6 +22,7 @@ final class FleetMonitor {
   private final World world;
   private final Map<PresetHost, Health> health = new HashMap<>();
   private long ticks;
+  private String lastWarning = "nothing";
 
   /** The health checks of one host. */
   private static final class Health {
@@ -61,12 +62,18 @@ final class FleetMonitor {
         .anyMatch(known -> !known.warnedAt.subSet(from, true, until, true).isEmpty());
   }
 
+  /** What a hub has last reported when it was not well. */
+  String lastWarning() {
+    return lastWarning;
+  }
+
   private void check(PresetHost hub, PresetApplication application, Health known) {
     DegradationProbe.causes(new NodeBus(application.vertx(), hub.toString())).onSuccess(causes -> {
       boolean isWell = !causes.containsKey("redundancy") && !causes.containsKey("membership");
       if (isWell != known.isWell) {
         hub.note(() -> "its health has the causes " + causes);
       }
+      lastWarning = isWell ? lastWarning : causes + " at " + hub;
       known.isWell = isWell;
       known.wellAt = world.now();
     });

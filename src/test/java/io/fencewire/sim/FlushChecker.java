@@ -2,6 +2,7 @@ package io.fencewire.sim;
 
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -30,16 +31,26 @@ final class FlushChecker {
   }
 
   private void check(PublicationLedger.Flush flush) {
-    for (Publication item : flush.only() == null ? fleet.ledger.accepted : List.of(flush.only())) {
-      if (!item.author.equals(flush.author()) || item.author.isRemoved()) {
-        continue;
-      }
-      if (flush.lost() > 0) {
-        item.isReportedLost |= item.begunAt < flush.endedAt()
+    List<Publication> own = (flush.only() == null ? fleet.ledger.accepted : List.of(flush.only()))
+        .stream()
+            .filter(item -> item.author.equals(flush.author())
+                && !item.author.isRemoved()
+                && !item.isReportedLost)
+            .toList();
+    // A report has only a count. It is taken to mean the lost messages first, and then the lost
+    // files.
+    own.stream()
+        .filter(item -> flush.lost() > 0)
+        .filter(item -> isKnown(item)
             && !item.author.disk.has(item)
-            && !hasCopies(item, flush, 1, flush.endedAt());
-      } else if (flush.copies() > 0
-          && covers(flush, item)
+            && !hasCopies(item, flush, 1, flush.endedAt()))
+        .sorted(Comparator.comparing(item -> item.topic.hasFiles))
+        .limit(flush.lost())
+        .forEach(item -> item.isReportedLost = true);
+    for (Publication item : flush.copies() > 0 ? own : List.<Publication>of()) {
+      boolean isCovered =
+          flush.only() != null || (item.acceptedAt() < flush.begunAt() && isKnown(item));
+      if (isCovered
           && !hasCopies(item, flush, flush.copies(), flush.begunAt() - NOTICE_NANOS)
           && failed.add(item)) {
         fleet.world.fail(
@@ -54,27 +65,22 @@ final class FlushChecker {
     }
   }
 
-  /** An author that has lost its directory, or is restored, does not know what it has published since. */
-  private static boolean covers(PublicationLedger.Flush flush, Publication item) {
-    return flush.only() != null
-        || (item.acceptedAt() < flush.begunAt()
-            && !item.isReportedLost
-            && item.author.disk.replacedAt() < item.begunAt);
+  /** An author that has lost its directory, or is restored, need not know what it has published before. */
+  private static boolean isKnown(Publication item) {
+    return item.author.disk.replacedAt() < item.begunAt;
   }
 
-  /** A copy that was destroyed up to {@code lostBy} does not count. */
+  /** So many hubs have had it. One of them must not have lost it with its directory by the time {@code lostBy}. */
   private boolean hasCopies(
       Publication item, PublicationLedger.Flush flush, int count, long lostBy) {
-    if (fleet.ledger.isDone(item)) {
-      return true;
-    }
     List<DiskHistory.Copy> copies = fleet.hubCopies(item).stream()
         .filter(copy -> copy.since() <= flush.endedAt())
-        .filter(copy -> copy.fate() != DiskHistory.Fate.DESTROYED || copy.until() > lostBy)
         .toList();
     // Only a flush needs a copy that empties the outbox.
-    return copies.stream().map(DiskHistory.Copy::host).distinct().count() >= count
-        && (flush.only() != null
-            || copies.stream().anyMatch(copy -> fleet.counts(copy.groups(), item.topic)));
+    boolean isSafe = copies.stream()
+        .filter(copy -> copy.fate() != DiskHistory.Fate.DESTROYED || copy.until() > lostBy)
+        .anyMatch(copy -> flush.only() != null || fleet.counts(copy.groups(), item.topic));
+    return fleet.ledger.isDone(item)
+        || (isSafe && copies.stream().map(DiskHistory.Copy::host).distinct().count() >= count);
   }
 }

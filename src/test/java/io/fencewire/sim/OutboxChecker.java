@@ -6,6 +6,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * PR1 to PR3: when a message or a file may leave the disk of its author. It leaves when its node deletes
@@ -98,46 +100,57 @@ final class OutboxChecker {
       unreported.put(part, leftAt);
       return;
     }
+    Set<PresetHost> holders =
+        copies.stream().map(DiskHistory.Copy::host).collect(Collectors.toSet());
     long firstAt = copies.stream().mapToLong(DiskHistory.Copy::since).min().orElseThrow();
-    boolean hasOneCopy = copies.stream().map(DiskHistory.Copy::host).distinct().count() == 1;
+    List<PresetHost> lacking = fleet.memberHubs().stream()
+        .filter(hub -> !holders.contains(hub)
+            && hub.addedAt <= firstAt
+            && fleet.counts(hub.groups, item.topic))
+        .toList();
     // Without a role for hubs, a device asks for one copy.
-    boolean hasSecondHub = fleet.owner != null
-        && fleet.memberHubs().stream()
-                .filter(hub -> hub.addedAt <= firstAt && fleet.counts(hub.groups, item.topic))
-                .count()
-            > 1;
-    if (hasOneCopy
-        && hasSecondHub
-        && !fleet.ledger.isDone(item)
-        && !monitor.hasWarned(firstAt, leftAt + SAMPLE_NANOS)) {
+    if (fleet.owner == null
+        || holders.size() > 1
+        || lacking.isEmpty()
+        || fleet.ledger.isDone(item)) {
+      return;
+    }
+    // It may have left the outbox during an outage, and be deleted only now. Then the second hub
+    // may never get it.
+    boolean canBeCopied = holders.stream().anyMatch(hub -> hub.disk.has(item))
+        && lacking.stream().anyMatch(hub -> fleet.mustKeep(hub, item));
+    if (!monitor.hasWarned(canBeCopied ? leftAt - SAMPLE_NANOS : firstAt, leftAt + SAMPLE_NANOS)) {
       world.fail(
           "PR3",
-          item
-              + " has left its outbox with one copy of two, and no hub has reported lost redundancy; "
+          part + " has left its outbox with one copy of two, while no hub reports lost redundancy; "
               + fleet.describeCopies(item));
     }
   }
 
+  /** The first flush that begins after the loss must report it, unless a flush that ran then has done so. */
   private void expectReport(PublicationLedger.Flush flush) {
     PresetHost author = flush.author();
-    List<Part> due = unreported.entrySet().stream()
-        .filter(one -> flush.only() == null
-            && one.getKey().item.author.equals(author)
-            && one.getValue() < flush.begunAt())
-        .map(Map.Entry::getKey)
-        .toList();
-    due.forEach(unreported::remove);
-    // A directory that was lost since can't remember the loss.
-    List<Part> known = due.stream()
-        .filter(part -> part.item.begunAt > author.disk.replacedAt())
-        .toList();
-    long count = known.stream().map(Part::item).distinct().count();
-    if (count > flush.lost() && !author.isRemoved()) {
-      Part part = known.get(0);
+    Map<Part, Long> due = new LinkedHashMap<>(unreported);
+    due.entrySet()
+        .removeIf(one -> flush.only() != null
+            || !one.getKey().item.author.equals(author)
+            || one.getValue() >= flush.begunAt());
+    unreported.keySet().removeAll(due.keySet());
+    due.values()
+        .removeIf(leftAt ->
+            leftAt < author.disk.replacedAt()); // a lost directory can't remember the loss
+    long firstAt = due.values().stream().min(Long::compare).orElse(Long.MAX_VALUE);
+    long reported = fleet.ledger.flushes.stream()
+        .filter(one -> one.author().equals(author) && one.endedAt() >= firstAt)
+        .mapToLong(PublicationLedger.Flush::lost)
+        .sum();
+    long count = due.keySet().stream().map(Part::item).distinct().count();
+    if (count > reported && !author.isRemoved()) {
+      Part part = due.keySet().iterator().next();
       world.fail(
           part.rule(),
-          "%s has left its outbox without a copy at a hub that counts. Of %d such, the next flush reports %d as lost; %s"
-              .formatted(part, count, flush.lost(), fleet.describeCopies(part.item)));
+          "%s has left its outbox without a copy at a hub that counts. Of %d such, flushes report %d as lost; %s"
+              .formatted(part, count, reported, fleet.describeCopies(part.item)));
     }
   }
 }

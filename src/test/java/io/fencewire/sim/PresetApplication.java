@@ -24,8 +24,10 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +44,7 @@ final class PresetApplication {
   private final PresetHost host;
   private final SimContext context;
   private final Set<String> joinedGroups = new HashSet<>();
-  private boolean isFlushing;
+  private final List<PublicationLedger.Action> openCalls = new ArrayList<>();
   private boolean acceptsLoss;
   private boolean isStopped;
 
@@ -121,20 +123,22 @@ final class PresetApplication {
     } else {
       result = peers.publish(topic, Buffer.buffer(item.content())).map(id -> new Receipt(id, 0));
     }
-    return result
-        .recover(problem -> problem instanceof NotReplicatedException stored && stored.id() != null
+    Future<Receipt> accepted = result.recover(
+        problem -> problem instanceof NotReplicatedException stored && stored.id() != null
             ? Future.succeededFuture(new Receipt(stored.id(), 0))
-            : Future.failedFuture(problem))
+            : Future.failedFuture(problem));
+    return track(
+            item.topic.hasFiles
+                ? PublicationLedger.Action.PUBLISH_FILE
+                : PublicationLedger.Action.PUBLISH_MESSAGE,
+            accepted)
         .andThen(end -> published(item, begunAt, end));
   }
 
   private record Receipt(MessageId id, int copies) {}
 
   private void published(Publication item, long begunAt, AsyncResult<Receipt> end) {
-    PublicationLedger.Action action = item.topic.hasFiles
-        ? PublicationLedger.Action.PUBLISH_FILE
-        : PublicationLedger.Action.PUBLISH_MESSAGE;
-    ledger.ended(new PublicationLedger.Call(host, action), begunAt, world.now(), end.cause());
+
     if (end.failed()) {
       host.note(() -> "can't publish " + item + ": " + end.cause());
       return;
@@ -152,21 +156,16 @@ final class PresetApplication {
 
   /** Flushes, unless a flush runs. After a reported loss, the next flush accepts that, as the manual says. */
   void flush() {
-    if (isFlushing) {
+    if (isOpen(PublicationLedger.Action.FLUSH)) {
       return;
     }
-    isFlushing = true;
+
     long begunAt = world.now();
-    peers
-        .flushAndCount(
-            acceptsLoss ? new PublishOptions().setAcceptLoss(true) : new PublishOptions())
+    track(
+            PublicationLedger.Action.FLUSH,
+            peers.flushAndCount(
+                acceptsLoss ? new PublishOptions().setAcceptLoss(true) : new PublishOptions()))
         .onComplete(end -> {
-          isFlushing = false;
-          ledger.ended(
-              new PublicationLedger.Call(host, PublicationLedger.Action.FLUSH),
-              begunAt,
-              world.now(),
-              end.cause());
           host.note(() ->
               "its flush ends: " + (end.succeeded() ? end.result() + " copies" : end.cause()));
           if (end.succeeded()) {
@@ -181,26 +180,35 @@ final class PresetApplication {
         });
   }
 
-  boolean isFlushing() {
-    return isFlushing;
+  /** Whether a call of this kind has not returned yet. */
+  boolean isOpen(PublicationLedger.Action action) {
+    return openCalls.contains(action);
+  }
+
+  /** Notes that a call has begun, and how it ends. */
+  private <T> Future<T> track(PublicationLedger.Action action, Future<T> call) {
+    long begunAt = world.now();
+    openCalls.add(action);
+    return call.andThen(end -> {
+      openCalls.remove(action);
+      ledger.ended(new PublicationLedger.Call(host, action), begunAt, world.now(), end.cause());
+    });
   }
 
   /** Sends the office a request, which that returns. */
   void request() {
     long begunAt = world.now();
     Buffer body = Buffer.buffer(host + " at " + begunAt);
-    peers.request(fleet.office().id(), PresetOwner.OFFICE_TOPIC, body).onComplete(reply -> {
-      ledger.ended(
-          new PublicationLedger.Call(host, PublicationLedger.Action.REQUEST),
-          begunAt,
-          world.now(),
-          reply.cause());
-      if (reply.failed()) {
-        host.note(() -> "its request fails: " + reply.cause());
-      } else if (!reply.result().equals(body)) {
-        world.fail("PR8", host + " has got the reply to another request: " + reply.result());
-      }
-    });
+    track(
+            PublicationLedger.Action.REQUEST,
+            peers.request(fleet.office().id(), PresetOwner.OFFICE_TOPIC, body))
+        .onComplete(reply -> {
+          if (reply.failed()) {
+            host.note(() -> "its request fails: " + reply.cause());
+          } else if (!reply.result().equals(body)) {
+            world.fail("PR8", host + " has got the reply to another request: " + reply.result());
+          }
+        });
   }
 
   // Receiving.

@@ -31,8 +31,10 @@ final class PresetFaults {
   private enum Fault {
     /** An orderly stop, a kill or a power cut. */
     OUTAGE,
-    /** One link is cut. */
+    /** The link between a machine and a hub is cut. */
     CUT,
+    /** The link between two hubs is cut. */
+    HUB_LINK,
     /** A machine reaches nobody, or a site loses its uplink. */
     ISOLATION,
     SLOW_LINK,
@@ -77,6 +79,7 @@ final class PresetFaults {
     switch (kind) {
       case OUTAGE -> takeDown(host);
       case CUT -> cutFromHub(host);
+      case HUB_LINK -> cutFromHub(any(fleet.all(PresetHost.Kind.HUB)));
       case ISOLATION -> isolate(host);
       case SLOW_LINK -> slowDown(host);
       case HUNG_DISK -> until(() -> host.hangDisk(true), () -> host.hangDisk(false));

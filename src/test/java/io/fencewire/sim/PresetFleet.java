@@ -160,9 +160,36 @@ final class PresetFleet {
 
   /** Whether a hub with these groups counts for a topic: it has the group that the topic has had from the start. */
   boolean counts(Set<String> groups, PresetTopic topic) {
-    return Stream.of(PresetTopic.BILLING, PresetTopic.ARCHIVE)
-        .filter(group -> PresetTopic.ofGroup(group) == topic && ledger.group(group) != null)
-        .allMatch(groups::contains);
+    ConsumerHistory group = ledger.firstGroup(topic);
+    return group == null || groups.contains(group.name);
+  }
+
+  /**
+   * Whether a hub must keep a message or a file. It keeps what its groups have yet to handle. Of the rest it
+   * evicts what has arrived first, and declines what is older than all that it keeps.
+   */
+  boolean mustKeep(PresetHost hub, Publication item) {
+    if (isNeededAt(hub, item)) {
+      return true;
+    }
+    if (hub.disk.hasEvicted(item)) {
+      return false;
+    }
+    boolean keepsOlder = false;
+    for (Publication other : ledger.accepted) {
+      if (other.topic.hasFiles == item.topic.hasFiles && !isNeededAt(hub, other)) {
+        if (other.serial > item.serial && hub.disk.hasEvicted(other)) {
+          return false;
+        }
+        keepsOlder |= other.serial < item.serial && hub.disk.has(other);
+      }
+    }
+    return keepsOlder || !hub.disk.isFilled(PresetLayout.HUB_BYTES_MIN / 2);
+  }
+
+  private boolean isNeededAt(PresetHost hub, Publication item) {
+    ConsumerHistory group = ledger.firstGroup(item.topic);
+    return group != null && hub.runningGroups().contains(group.name) && !group.accountsFor(item);
   }
 
   /** Says which machines and links to hubs are broken now, for the text of a violation. */

@@ -229,7 +229,13 @@ final class PresetHost {
       }
       ended.tryComplete();
     }));
-    world.after(STOP_NANOS, ended::tryComplete);
+    long begunAt = world.now();
+    world.after(STOP_NANOS, () -> {
+      boolean hasCause = fleet.changedAt() > begunAt || isDiskHung || world.now() < frozenUntil;
+      if (ended.tryComplete() && process == running && !hasCause) {
+        world.fail("PR13", name + " does not stop");
+      }
+    });
     ended
         .future()
         .onSuccess(end -> world.after(0, () -> {

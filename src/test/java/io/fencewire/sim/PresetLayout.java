@@ -44,6 +44,7 @@ final class PresetLayout {
       add(PresetHost.Kind.HUB, "hub" + address, address, null)
           .groups
           .addAll(lacksGroups ? List.of() : groups);
+      drawLink(address, 4);
     }
     add(PresetHost.Kind.OFFICE, "office", addresses++, null);
     for (long left = choices.among(1, 1, 2); left > 0; left--) {
@@ -75,10 +76,14 @@ final class PresetLayout {
     for (long left = choices.among(1, 2); left > 0; left--) {
       int address = addresses++;
       add(PresetHost.Kind.DEVICE, "device" + site + left, address, lan);
-      if (choices.oneIn(3)) {
-        links.put(address, THIN_LINK);
-        fleet.net.shape(address, THIN_LINK);
-      }
+      drawLink(address, 3);
+    }
+  }
+
+  private void drawLink(int address, int thinOneIn) {
+    if (choices.oneIn(thinOneIn)) {
+      links.put(address, THIN_LINK);
+      fleet.net.shape(address, THIN_LINK);
     }
   }
 

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /** What the devices and the office of the schedule {@code presets} do by themselves: always a little, and at times a lot. */
 final class PresetLoad {
-  /** The topics on which the devices of this schedule publish. */
+  /** The topics of which this schedule draws. A device that is not busy also publishes small orders. */
   private final List<PresetTopic> topics = new ArrayList<>();
 
   private final PresetFleet fleet;
@@ -25,10 +25,12 @@ final class PresetLoad {
     this.fleet = fleet;
     this.world = fleet.world;
     this.choices = world.choices();
-    topics.add(PresetTopic.ORDERS);
-    Stream.of(PresetTopic.ORDERS, PresetTopic.LOGS)
-        .filter(topic -> choices.oneIn(2))
-        .forEach(topics::add);
+    if (!hasFiles || !choices.oneIn(3)) {
+      topics.add(PresetTopic.ORDERS);
+      Stream.of(PresetTopic.ORDERS, PresetTopic.LOGS)
+          .filter(topic -> choices.oneIn(2))
+          .forEach(topics::add);
+    }
     if (hasFiles) {
       topics.addAll(
           choices.oneIn(2)
@@ -56,8 +58,39 @@ final class PresetLoad {
     busyUntil = world.now() + nanos;
   }
 
+  /** Ends the load. Each author then makes each of its calls once more. */
   void stop() {
     isStopped = true;
+    for (PresetHost author : fleet.authors()) {
+      Stream.of(PublicationLedger.Action.values())
+          .forEach(action -> repeat(new PublicationLedger.Call(author, action)));
+    }
+  }
+
+  /** Makes a small call of this kind, unless one is open, or this author makes none. */
+  void repeat(PublicationLedger.Call call) {
+    PresetHost host = call.host();
+    boolean isDevice = host.kind == PresetHost.Kind.DEVICE;
+    host.onApplication(application -> {
+      if (application.isOpen(call.action())) {
+        return;
+      }
+      switch (call.action()) {
+        case PUBLISH_MESSAGE ->
+          publish(host, application, isDevice ? PresetTopic.ORDERS : PresetTopic.COMMANDS, 500, 1);
+        case PUBLISH_FILE -> {
+          if (isDevice && topics.contains(PresetTopic.SCANS)) {
+            publish(host, application, PresetTopic.SCANS, 1_000, 1);
+          }
+        }
+        case FLUSH -> application.flush();
+        case REQUEST -> {
+          if (isDevice) {
+            application.request();
+          }
+        }
+      }
+    });
   }
 
   private void step(int address) {

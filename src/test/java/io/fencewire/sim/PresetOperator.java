@@ -16,6 +16,12 @@ import java.util.stream.Stream;
 
 /** The operator of the schedule {@code presets}: seeks, changes groups, and replaces and removes members, as the manual says. */
 final class PresetOperator {
+  /** A seek that has not ended after this time may never end. */
+  private static final long SEEK_NANOS = 8 * SECOND;
+
+  /** Only its text tells a refused seek from one that has failed half way. */
+  private static final String REFUSAL = "can't seek until all its hubs answer";
+
   private static final long RETRY_NANOS = 20 * SECOND;
 
   private final PresetFleet fleet;
@@ -111,11 +117,18 @@ final class PresetOperator {
       Future<Void> result = backSeconds > 0
           ? admin.seek(Instant.ofEpochMilli(hub.wallMillis()).minusSeconds(backSeconds))
           : backSeconds < 0 ? admin.seekToStart() : admin.seekToEnd();
-      if (backSeconds >= 0) { // it may take effect although the hub dies, or the call fails
-        excuseSkipped(group, target, backSeconds == 0);
-        result.onComplete(
-            end -> excuseSkipped(group, backSeconds == 0 ? world.now() : target, backSeconds == 0));
-      }
+      // A seek may take effect although the hub dies or the call fails, unless it is refused.
+      Runnable excuse = () -> {
+        if (backSeconds >= 0 && !String.valueOf(result.cause()).contains(REFUSAL)) {
+          excuseSkipped(group, backSeconds == 0 ? world.now() : target, backSeconds == 0);
+        }
+      };
+      result.onComplete(end -> excuse.run());
+      world.after(SEEK_NANOS, () -> {
+        if (!result.isComplete()) {
+          excuse.run();
+        }
+      });
       result.onComplete(
           end -> hub.note(() -> "its seek ends: " + (end.succeeded() ? "done" : end.cause())));
     });
@@ -220,10 +233,13 @@ final class PresetOperator {
       host.markRemoved();
     }
     long begunAt = world.now();
+    List<PresetHost> working =
+        fleet.all(PresetHost.Kind.HUB).stream().filter(PresetHost::works).toList();
     Objects.requireNonNull(fleet.owner).remove(member, isForced).onComplete(end -> {
+      boolean hasAnsweringHub = working.stream().anyMatch(PresetHost::works);
       for (Publication item : ledger.all()) {
         if (item.author.equals(host)
-            && (end.failed() || item.acceptedAt() > begunAt || !isOnEveryHub(item, begunAt))) {
+            && (!hasAnsweringHub || item.acceptedAt() > begunAt || !isOnEveryHub(item, begunAt))) {
           item.mayBeRevoked = true;
         }
       }

@@ -8,11 +8,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A whole network of nodes with presets, under a drawn mix of load, faults and an operator's actions. No case is scripted.
- * Its checks read the disks and what the applications saw. docs/internals/testing.md states the rules, PR1 to PR13.
+ * Its checks read the disks and what the applications saw. docs/internals/testing.md states the rules, PR1 to PR15.
  */
 public final class PresetSchedule implements Schedule {
-  /** A group holds an author's messages back for ten minutes, while it waits for a lost hub. */
-  private static final long SETTLE_SECONDS = 15 * 60;
+  /** A group may hold messages back before it goes on, and its backlog then needs time too. */
+  private static final long SETTLE_NANOS = ProgressChecker.HOLD_NANOS + 180 * SECOND;
 
   @Override
   public String name() {
@@ -37,8 +37,8 @@ public final class PresetSchedule implements Schedule {
     private final FleetMonitor monitor;
     private final DeliveryChecker deliveries;
     private final ProgressChecker progress;
+    private final RecoveryChecker recovery;
     private final List<Runnable> eachSecond;
-    private final List<Runnable> eachFifthSecond;
 
     private Run(World world) {
       this.world = world;
@@ -53,9 +53,12 @@ public final class PresetSchedule implements Schedule {
       this.monitor = new FleetMonitor(fleet);
       this.deliveries = new DeliveryChecker(fleet);
       this.progress = new ProgressChecker(fleet, deliveries);
+      this.recovery = new RecoveryChecker(fleet, monitor, progress);
       this.eachSecond = List.of(
-          monitor::tick, new FlushChecker(fleet)::tick, new OutboxChecker(fleet, monitor)::tick);
-      this.eachFifthSecond = List.of(new RedundancyChecker(fleet, monitor)::tick, progress::tick);
+          monitor::tick,
+          new FlushChecker(fleet)::tick,
+          new OutboxChecker(fleet, monitor)::tick,
+          new RedundancyChecker(fleet, monitor)::tick);
     }
 
     private void run() {
@@ -76,7 +79,8 @@ public final class PresetSchedule implements Schedule {
     private void tick(long seconds) {
       eachSecond.forEach(Runnable::run);
       if (seconds % 5 == 0) {
-        eachFifthSecond.forEach(Runnable::run);
+        deliveries.tick();
+        progress.tick();
       }
       world.after(SECOND, () -> tick(seconds + 1));
     }
@@ -91,7 +95,7 @@ public final class PresetSchedule implements Schedule {
       if (!choices.oneIn(4)) {
         load.rush(choices.among(30, 50) * SECOND);
       }
-      for (long steps = choices.among(1, 2, 3); steps > 0; steps--) {
+      for (long steps = choices.among(1, 2, 3, 4); steps > 0; steps--) {
         world.runUntil(world.now() + choices.pick(10_000) * MILLI);
         faults.begin();
       }
@@ -99,12 +103,12 @@ public final class PresetSchedule implements Schedule {
         pass(choices.among(1, 15));
         operator.act();
       }
-      pass(choices.oneIn(3) ? ProgressChecker.STEADY_NANOS / SECOND + 25 : choices.among(10, 40));
+      pass(choices.oneIn(2) ? ProgressChecker.STEADY_NANOS / SECOND + 40 : choices.among(10, 40));
       faults.repair(false);
       pass(choices.among(0, 10));
     }
 
-    /** All that can return does. Then the load ends, each author flushes, and each consumer must account for everything. */
+    /** All that can return does. Then the load ends, each call must succeed again, and each consumer must account for everything. */
     private void recover() {
       world.note(755, () -> "the faults end");
       faults.repair(true);
@@ -114,17 +118,18 @@ public final class PresetSchedule implements Schedule {
       world.runUntil(Math.max(world.now(), lastLoss + FlushChecker.NOTICE_NANOS + SECOND));
       operator.completeChanges();
       load.stop();
-      long deadline = world.now() + SETTLE_SECONDS * SECOND;
-      List<PresetHost> unflushed = fleet.authors();
-      do {
-        unflushed.forEach(author -> author.onApplication(PresetApplication::flush));
-        pass(5);
-        unflushed = progress.unflushedAuthors();
-      } while (world.violation() == null
+      long deadline = world.now() + SETTLE_NANOS;
+      pass(5);
+      while (world.violation() == null
           && world.now() < deadline
-          && !(operator.isIdle() && unflushed.isEmpty() && deliveries.debts().isEmpty()));
+          && !(operator.isIdle() && recovery.isRecovered() && deliveries.debts().isEmpty())) {
+        recovery.unfinishedCalls().stream()
+            .filter(fleet.ledger.failing::containsKey)
+            .forEach(load::repeat);
+        pass(5);
+      }
       deliveries.checkEnd();
-      progress.checkEnd();
+      recovery.checkEnd();
       if (!operator.isIdle()) {
         world.fail("PR13", "the owner can't invite or remove a member; " + fleet.describeFaults());
       }

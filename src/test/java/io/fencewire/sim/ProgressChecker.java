@@ -2,18 +2,23 @@ package io.fencewire.sim;
 
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
-import io.fencewire.common.EnumNames;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
 /**
- * PR9 to PR13: work goes on whenever a working route and a working hub exist. It judges only after no machine
+ * PR9 to PR12: work goes on whenever a working route and a working hub exist. It judges only after no machine
  * and no link has failed or returned for {@link #STEADY_NANOS}.
  */
 final class ProgressChecker {
-  /** Work that has not moved for so long is stalled. That is more than any documented failover takes. */
-  static final long STEADY_NANOS = 100 * SECOND;
+  /** Work that has not moved for so long is stalled. That is three times the longest documented failover. */
+  static final long STEADY_NANOS = 60 * SECOND;
+
+  /** The ten minutes for which a group holds messages back, and the time to go on. */
+  static final long HOLD_NANOS = 600 * SECOND + STEADY_NANOS;
+
+  /** One author may fill half of a share of 1 MiB, less a message that does not fit. */
+  private static final long FULL_SHARE_BYTES = 300_000;
 
   private final PresetFleet fleet;
   private final DeliveryChecker deliveries;
@@ -39,6 +44,7 @@ final class ProgressChecker {
         }
       }
     }
+    // A flush may time out while a backlog moves, so it is judged only in the end.
     fleet.ledger.failing.forEach((call, failures) -> {
       if (call.action() != PublicationLedger.Action.FLUSH
           && failures.lastAt() - Math.max(failures.firstAt(), fleet.changedAt()) > STEADY_NANOS) {
@@ -47,40 +53,9 @@ final class ProgressChecker {
     });
   }
 
-  /** The authors whose flush runs or has failed, although a hub could take all that they have. */
-  List<PresetHost> unflushedAuthors() {
-    return fleet.authors().stream()
-        .filter(author -> {
-          PresetApplication application = author.application();
-          List<PresetHost> hubs = fleet.all(PresetHost.Kind.HUB).stream()
-              .filter(hub -> fleet.reaches(author, hub) && emptiesOutboxes(hub))
-              .toList();
-          return application != null
-              && (application.isFlushing() || fleet.ledger.failing.containsKey(flushOf(author)))
-              && !hubs.isEmpty()
-              && !mayBeFull(hubs, Set.of(PresetTopic.values()));
-        })
-        .toList();
-  }
-
-  private static PublicationLedger.Call flushOf(PresetHost author) {
-    return new PublicationLedger.Call(author, PublicationLedger.Action.FLUSH);
-  }
-
-  /** Call it when the faults and the load have long ended. A flush may time out while a backlog moves, so it is judged only now. */
-  void checkEnd() {
-    for (PresetHost author : unflushedAuthors()) {
-      PublicationLedger.Failures failures = fleet.ledger.failing.get(flushOf(author));
-      world.fail(
-          "PR13",
-          author + " can't flush; " + fleet.describeFaults() + ": "
-              + (failures == null ? "the call hangs" : failures.cause()));
-    }
-  }
-
   private void checkDelivery(ConsumerHistory consumer, PresetHost author, long since) {
     List<PresetHost> hubs = fleet.all(PresetHost.Kind.HUB).stream()
-        .filter(hub -> fleet.reaches(author, hub) && serves(hub, consumer))
+        .filter(hub -> serves(hub, consumer))
         .toList();
     List<Publication> open = hubs.isEmpty() ? List.of() : open(consumer, author);
     if (open.isEmpty() || open.get(0).acceptedAt() > since || isHeldBack(open, hubs)) {
@@ -94,6 +69,7 @@ final class ProgressChecker {
         .findFirst()
         .orElse(null);
     if (waiting != null
+        && isAvailable(waiting, hubs)
         && !isRefused(waiting, hubs)
         && failed.add(List.of(consumer, author, fleet.changedAt()))) {
       world.fail(
@@ -124,55 +100,68 @@ final class ProgressChecker {
                 .anyMatch(instance -> fleet.reaches(instance, hub));
   }
 
-  /** A consumer waits for a message that only an absent hub has, in case that returns. */
-  private static boolean isHeldBack(List<Publication> open, List<PresetHost> hubs) {
-    return open.stream()
-        .anyMatch(item -> !item.author.disk.hasReference(item)
-            && hubs.stream().noneMatch(hub -> hub.disk.hasReference(item)));
+  /** A consumer waits ten minutes for a message that only an absent machine has, in case that returns. */
+  private boolean isHeldBack(List<Publication> open, List<PresetHost> hubs) {
+    return world.now() < fleet.changedAt() + HOLD_NANOS
+        && open.stream().anyMatch(item -> !isAvailable(item, hubs));
   }
 
-  /** Backpressure: a hub takes no more of a topic while one of its groups there is held back. */
+  private boolean isAvailable(Publication item, List<PresetHost> hubs) {
+    return hubs.stream()
+        .anyMatch(hub -> hub.disk.hasReference(item)
+            || (item.author.disk.hasReference(item) && fleet.reaches(item.author, hub)));
+  }
+
+  /** Backpressure: a hub takes no more of a topic while its share is full. */
   private boolean isRefused(Publication item, List<PresetHost> hubs) {
     return hubs.stream().noneMatch(hub -> hub.disk.hasReference(item))
-        && mayBeFull(hubs, Set.of(item.topic));
+        && mayBeFull(hubs, item.topic);
   }
 
-  private boolean mayBeFull(List<PresetHost> hubs, Set<PresetTopic> topics) {
+  /** A share may stay full of messages that are held back, or of the files of dead letters. */
+  private boolean mayBeFull(List<PresetHost> hubs, PresetTopic topic) {
+    long bytes = 0;
     for (ConsumerHistory group : fleet.ledger.consumers) {
-      if (group.device == null && topics.contains(group.topic)) {
-        boolean isHeld =
-            fleet.hosts.stream().anyMatch(author -> isHeldBack(open(group, author), hubs));
-        // A hub keeps the content of dead letters.
-        if (isHeld || (group.topic.hasFiles && group.hasDeadLetters())) {
-          return true;
-        }
+      if (group.device == null && group.topic == topic) {
+        List<PresetHost> held = fleet.hosts.stream()
+            .filter(author -> isHeldBack(open(group, author), hubs))
+            .toList();
+        bytes += fleet.ledger.accepted.stream()
+            .filter(item -> item.topic == topic
+                && !group.needsNoData(item)
+                && (held.contains(item.author) || group.isDoneWith(item)))
+            .filter(item -> hubs.stream().anyMatch(hub -> hub.disk.has(item)))
+            .mapToLong(item -> item.size)
+            .sum();
       }
     }
-    return false;
+    return bytes >= (topic.hasFiles ? 1 : FULL_SHARE_BYTES);
   }
 
-  private void checkCalls(PublicationLedger.Call call, PublicationLedger.Failures failures) {
+  /** The hubs through which a call can succeed; none while backpressure may refuse it. */
+  List<PresetHost> hubsFor(PublicationLedger.Call call) {
     boolean isRequest = call.action() == PublicationLedger.Action.REQUEST;
     List<PresetHost> hubs = fleet.all(PresetHost.Kind.HUB).stream()
         .filter(hub -> fleet.reaches(call.host(), hub)
             && (isRequest ? fleet.reaches(fleet.office(), hub) : emptiesOutboxes(hub)))
         .toList();
-    PresetTopic topic = call.action() == PublicationLedger.Action.PUBLISH_FILE
-        ? PresetTopic.SCANS
-        : PresetTopic.ORDERS;
-    if (!hubs.isEmpty()
-        && (isRequest || !mayBeFull(hubs, Set.of(topic)))
-        && failed.add(List.of(call, fleet.changedAt()))) {
+    boolean mayBeRefused = switch (call.action()) {
+      case REQUEST -> false;
+      case PUBLISH_MESSAGE -> mayBeFull(hubs, PresetTopic.ORDERS);
+      case PUBLISH_FILE -> mayBeFull(hubs, PresetTopic.SCANS);
+      case FLUSH -> mayBeFull(hubs, PresetTopic.ORDERS) || mayBeFull(hubs, PresetTopic.SCANS);
+    };
+    return mayBeRefused ? List.of() : hubs;
+  }
+
+  private void checkCalls(PublicationLedger.Call call, PublicationLedger.Failures failures) {
+    List<PresetHost> hubs = hubsFor(call);
+    if (!hubs.isEmpty() && failed.add(List.of(call, fleet.changedAt()))) {
       world.fail(
-          isRequest ? "PR11" : "PR12",
-          "each %s of %s has failed for %d s, although %s work and can be reached; %s: %s"
+          call.action() == PublicationLedger.Action.REQUEST ? "PR11" : "PR12",
+          "each %s has failed for %d s, although %s work and can be reached; %s: %s"
               .formatted(
-                  EnumNames.of(call.action()),
-                  call.host(),
-                  STEADY_NANOS / SECOND,
-                  hubs,
-                  fleet.describeFaults(),
-                  failures.cause()));
+                  call, STEADY_NANOS / SECOND, hubs, fleet.describeFaults(), failures.cause()));
     }
   }
 

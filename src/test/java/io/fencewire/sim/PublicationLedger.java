@@ -1,5 +1,6 @@
 package io.fencewire.sim;
 
+import io.fencewire.common.EnumNames;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,7 +53,12 @@ final class PublicationLedger {
   }
 
   /** One action of one host. */
-  record Call(PresetHost host, Action action) {}
+  record Call(PresetHost host, Action action) {
+    @Override
+    public String toString() {
+      return EnumNames.of(action) + " of " + host;
+    }
+  }
 
   /** A run of failures: when its first call began, and when and why its last one ended. */
   record Failures(long firstAt, long lastAt, String cause) {}
@@ -90,20 +96,18 @@ final class PublicationLedger {
         .orElseThrow();
   }
 
-  /** Whether its topic has had a group from the start, and that is done with it. */
+  /** The group that a topic has had from the start; null if it has none. */
+  @Nullable
+  ConsumerHistory firstGroup(PresetTopic topic) {
+    return topic == PresetTopic.ORDERS
+        ? group(PresetTopic.BILLING)
+        : topic == PresetTopic.SCANS ? group(PresetTopic.ARCHIVE) : null;
+  }
+
+  /** Whether its topic has such a group, and that needs none of its data any more. */
   boolean isDone(Publication item) {
-    boolean hasGroup = false;
-    for (ConsumerHistory group : consumers) {
-      if (group.device == null
-          && group.topic == item.topic
-          && !group.name.equals(PresetTopic.AUDIT)) {
-        hasGroup = true;
-        if (!group.isDoneWith(item)) {
-          return false;
-        }
-      }
-    }
-    return hasGroup;
+    ConsumerHistory group = firstGroup(item.topic);
+    return group != null && group.needsNoData(item);
   }
 
   /** Notes the end of a call; a null cause is a success. */

@@ -40,8 +40,9 @@ final class RedundancyChecker {
       List<PresetHost> holders = hubs.stream().filter(hub -> hub.disk.has(item)).toList();
       if (holders.size() == 1
           && !item.author.isRemoved()
-          && isAtRisk(item, holders.get(0), hubs)
-          && failed.add(item)) {
+          && !failed.contains(item)
+          && isAtRisk(item, holders.get(0), hubs)) {
+        failed.add(item);
         fleet.world.fail(
             "PR6",
             "no hub reports lost redundancy, but of " + hubs + " only one has " + item + "; "
@@ -53,17 +54,6 @@ final class RedundancyChecker {
   private boolean isAtRisk(Publication item, PresetHost holder, List<PresetHost> hubs) {
     return holder.disk.copies(item).stream()
             .anyMatch(copy -> copy.isPresent() && copy.since() <= fleet.world.now() - STORED_NANOS)
-        && hubs.stream().anyMatch(other -> !other.equals(holder) && mustKeep(other, item));
-  }
-
-  /** A hub keeps what its groups have yet to handle. Anything else it keeps only until it needs the space. */
-  private boolean mustKeep(PresetHost hub, Publication item) {
-    boolean isNeeded = hub.runningGroups().stream()
-        .map(fleet.ledger::group)
-        .anyMatch(group -> group != null
-            && !group.equals(fleet.ledger.audit)
-            && group.topic == item.topic
-            && !group.accountsFor(item));
-    return isNeeded || !hub.disk.isFilled(PresetLayout.HUB_BYTES_MIN / 2);
+        && hubs.stream().anyMatch(other -> !other.equals(holder) && fleet.mustKeep(other, item));
   }
 }
