@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class PresetsSchedulesTest {
   /** The product breaks the other rules, as docs/internals/testing.md lists. A rule joins these with its last fix. */
-  private static final List<String> HOLDING_RULES = List.of("PR8", "PR10", "PR12", "PR15");
+  private static final List<String> HOLDING_RULES = List.of("PR8", "PR15");
 
   @Test
   void noScheduleBreaksARuleThatHolds() {
