@@ -28,7 +28,7 @@ public record HandshakeSettings(
   public static final long VERSION = 17;
 
   /** The version of the extensions that we speak. The lower one of both ends is in force. */
-  public static final int EXTENSION_VERSION = 6;
+  public static final int EXTENSION_VERSION = 7;
 
   /** The first version in which an edge node relies on its hubs. */
   public static final int HUB_EXTENSIONS = 5;

@@ -35,7 +35,7 @@ class HandshakeFieldsTest {
         assertRefused(pair, dialer, CloseReason.OUTDATED_VERSION);
       } else {
         assertThat(side(pair, dialer).proven().traits())
-            .isEqualTo(new PeerTraits(NodeType.CLIENT, version, 6));
+            .isEqualTo(new PeerTraits(NodeType.CLIENT, version, 7));
       }
     }
   }
@@ -101,7 +101,7 @@ class HandshakeFieldsTest {
     for (int bit = 0; bit < Short.SIZE; bit++) {
       int index = 32 * Byte.SIZE + bit;
       HandshakePair pair = withGenesis(dialer, bytes -> flipped(bytes, index));
-      int expected = bit == 2 ? 2 : bit == 1 ? 4 : 6; // every other bit raises it
+      int expected = bit < 3 ? 7 - (1 << bit) : 7; // every other bit raises it
       assertThat(side(pair, dialer).proven().traits().extensions()).isEqualTo(expected);
     }
   }
