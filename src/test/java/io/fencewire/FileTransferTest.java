@@ -29,8 +29,11 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -39,6 +42,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -173,6 +177,53 @@ class FileTransferTest {
         () -> "no fetch");
     await(reader.close());
     assertThat(failure(stopped)).hasMessageContaining("node 'reader' has stopped");
+  }
+
+  /** Records the downloads of a node and their requests for room, with the bytes that the directory has by then. */
+  private List<String> watchDownloads(String name, Path directory) {
+    List<String> events = new CopyOnWriteArrayList<>();
+    FileService real = Objects.requireNonNull(FileService.all(net.vertx).get(name));
+    InvocationHandler watcher = (proxy, method, args) -> {
+      Object result = method.invoke(real, args);
+      if (!method.getName().equals("download")) {
+        return method.getName().equals("copy") ? proxy : result; // a local map returns that
+      }
+      events.add("download");
+      return ((Future<?>) result)
+          .map(download -> proxy(FileService.Download.class, (same, call, values) -> {
+            if (call.getName().equals("makeRoom")) {
+              long written = Stream.of(directory.toFile().listFiles())
+                  .mapToLong(File::length)
+                  .sum();
+              long free = ((LongSupplier) values[1]).getAsLong();
+              events.add("room for " + values[0] + " after " + written + " bytes");
+              assertThat(free).isBetween(1L, directory.toFile().getTotalSpace());
+            }
+            return call.invoke(download, values);
+          }));
+    };
+    FileService.all(net.vertx).put(name, proxy(FileService.class, watcher));
+    return events;
+  }
+
+  private static <T> T proxy(Class<T> type, InvocationHandler handler) {
+    return type.cast(Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler));
+  }
+
+  @Test
+  void aRefusedTargetStartsNoDownloadAndOnlyAPathAsksForRoom() throws IOException {
+    Node node = net.start(net.options("author"));
+    FileReference file = publish(node, "intro", 5_000_000);
+    Path media = Files.createDirectory(folder.resolve("media"));
+    List<String> events = watchDownloads("author", media);
+
+    assertThat(failure(files(node).fetch(file, media)).reason()).isEqualTo(Reason.DISK);
+    assertThat(events).isEmpty();
+    assertFetches(node, file);
+    await(files(node)
+        .fetch(file, media.resolve("intro"), new FileFetchOptions().setRange(7, 4_000_000))
+        .future());
+    assertThat(events).containsExactly("download", "download", "room for 4000000 after 0 bytes");
   }
 
   @Test

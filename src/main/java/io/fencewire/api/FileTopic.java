@@ -108,6 +108,10 @@ public final class FileTopic {
   /**
    * Fetches a file to a path, and replaces what is there. The target appears whole and fsynced, or not at all. After a
    * failure or a crash, the next fetch of that file resumes.
+   *
+   * <p>A replaced file keeps its owner, group and permissions. A symbolic link in the path is followed if root or the user of this
+   * process owns it. If the owner or group can't be kept, or a link belongs to another user, the fetch fails with {@link
+   * FileTransferException.Reason#DISK} before it downloads anything.
    */
   public FileTransfer<Void> fetch(FileReference file, Path target, FileFetchOptions options) {
     return fetch(
@@ -140,9 +144,16 @@ public final class FileTopic {
       FileTarget out = target.get();
       return transfer -> {
         new ReadGuard(network.bus(), name).require();
-        return service(network)
-            .download(id, file.name(), offset, length, timeoutMillis)
-            .compose(download -> copy(download, out, length, transfer));
+        FileService service = service(network);
+        // A target that is refused must start no download.
+        return out.open()
+            .compose(opened -> {
+              transfer.checkNotCancelled();
+              return service.download(id, file.name(), offset, length, timeoutMillis);
+            })
+            .compose(download -> copy(download, out, length, transfer))
+            .compose(copied -> out.commit())
+            .recover(problem -> discard(out, problem));
       };
     });
     return new FileTransfer<>(
@@ -162,9 +173,13 @@ public final class FileTopic {
     download.aborted().onSuccess(target::interrupt);
     transfer.advance(FileProgress.Phase.FETCHING, 0, length);
     AtomicReference<Future<byte[]>> ahead = new AtomicReference<>(download.next());
-    return target
-        .open()
-        .compose(opened ->
+    // Only verified bytes prove the length, so a false reference or missing content evicts nothing.
+    return Objects.requireNonNull(ahead.get())
+        .compose(first -> target
+            .freeBytes()
+            .map(freeBytes -> download.makeRoom(length, freeBytes))
+            .orElseGet(Future::succeededFuture))
+        .compose(room ->
             FutureLoops.repeat(() -> Objects.requireNonNull(ahead.get()).compose(bytes -> {
               transfer.checkNotCancelled();
               if (bytes.length == 0) {
@@ -179,14 +194,16 @@ public final class FileTopic {
                 return true;
               });
             })))
-        .andThen(end -> download.close())
-        .compose(copied -> target.commit())
-        .recover(problem -> target.discard().transform(discarded -> {
-          if (discarded.failed()) {
-            problem.addSuppressed(discarded.cause());
-          }
-          return Future.failedFuture(problem);
-        }));
+        .andThen(end -> download.close());
+  }
+
+  private static Future<Void> discard(FileTarget target, Throwable problem) {
+    return target.discard().transform(discarded -> {
+      if (discarded.failed()) {
+        problem.addSuppressed(discarded.cause());
+      }
+      return Future.failedFuture(problem);
+    });
   }
 
   /** Like {@link PeerNetwork#flush(PublishOptions)}, for the references and the content of this topic. */

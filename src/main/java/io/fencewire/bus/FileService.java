@@ -52,6 +52,11 @@ public interface FileService extends Shareable {
     /** Like {@link Upload#aborted}. */
     Future<Throwable> aborted();
 
+    /** Evicts unneeded content until the target's volume has so many free bytes. {@code freeBytes} blocks, and reads that volume. */
+    default Future<Void> makeRoom(long bytes, java.util.function.LongSupplier freeBytes) {
+      return Future.succeededFuture();
+    }
+
     /** Ends the wait, and the fetch unless others need it. */
     void close();
   }

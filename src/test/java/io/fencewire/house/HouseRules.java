@@ -297,7 +297,10 @@ final class HouseRules {
           "api.client",
           "ApiAccess EnvelopeCodec MessageTracer NetworkPort OpenTelemetryAdapter"
               + " PermissionCheck ReadGuard UndeliveredRequestException UndeployHook VerticleHandlers"),
-      room("api.file", "FileSource FileTarget PathSource PathTarget StreamSource StreamTarget"),
+      room(
+          "api.file",
+          "AccessCopier FileSource FileTarget LinkResolver PartFile PartSweeper PathSource PathTarget"
+              + " StreamSource StreamTarget"),
       room(
           "service.blob",
           "BlobCatchUpCheck BlobClient BlobContext BlobDownload BlobFetch BlobFetcher BlobOfferer BlobReplicator BlobServer"
