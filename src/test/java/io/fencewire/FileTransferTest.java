@@ -228,6 +228,27 @@ class FileTransferTest {
 
   @Test
   @Tag("slow")
+  void aNewReaderGetsTheNewestFileAlthoughTheOldestIsGone() {
+    List<Throwable> reported = new CopyOnWriteArrayList<>();
+    net.vertx.exceptionHandler(reported::add);
+    Node author = net.start(net.stored("author").set("files.maxBytes", "2MiB"));
+    publish(author, "old", 1_500_000);
+    publish(author, "new", 1_500_000);
+    Node device = net.start(net.options("device"), author);
+    Path target = folder.resolve("next.bin");
+
+    await(files(device)
+        .references()
+        .read("updater", message -> files(device).fetch(message.body(), target).future()));
+
+    Patience.until(() -> Files.exists(target), reported::toString);
+    assertThat(target).hasBinaryContent(MemoryStreams.content("new".hashCode(), 1_500_000));
+    assertThat(await(device.network().reader(TOPIC, "updater").deadLetters())).hasSize(1);
+    assertThat(reported).hasSize(1);
+  }
+
+  @Test
+  @Tag("slow")
   void contentThatAllNodesLackFailsBeforeTheTimeout() {
     Node author = net.start(net.stored("author"));
     Node reader = net.start(net.options("reader"), author);

@@ -11,7 +11,11 @@ public final class FileTransferException extends VertxException {
 
   /** Why a transfer has failed. */
   public enum Reason {
-    /** The author and all other nodes that could have the content have said that they lack it. */
+    /**
+     * The content is gone: every hub has denied having it, and either one of them has evicted it whole, or the author denies it too.
+     * If the handler of a durable reader or of a consumer group fails with this, also as the cause of another exception, its
+     * message becomes a dead letter at once.
+     */
     NOT_FOUND,
     /** No chunk has arrived within the timeout. A node that is unreachable may have the content, so retry. */
     TIMEOUT,

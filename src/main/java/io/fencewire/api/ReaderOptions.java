@@ -96,6 +96,7 @@ public sealed class ReaderOptions permits Reading {
   /**
    * After this many failed attempts a message becomes a {@link DeadLetter}, and the reader
    * continues. By default there is no limit. The count is saved. A crash is an attempt, and a shutdown is none.
+   * A failure with {@link FileTransferException.Reason#NOT_FOUND} makes a dead letter at once.
    */
   public ReaderOptions setMaxAttempts(int attempts) {
     if (attempts < 1) {

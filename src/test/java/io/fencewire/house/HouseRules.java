@@ -311,7 +311,7 @@ final class HouseRules {
               + " ResumeRecorder SubscriptionClient SubscriptionFactory"),
       room(
           "api.reader",
-          "AttemptRunner DeadLetterDecoder DeadLetterRetrier DurableReader GroupReaderRegistry OffsetCommitter"
+          "AttemptRunner DeadLetterDecoder DeadLetterRetrier DurableReader FinalFailure GroupReaderRegistry OffsetCommitter"
               + " LateMessageWatcher ReaderClaimExchange ReaderClient ReaderHandler ReaderHealthCheck"
               + " ReaderRegistration ReaderSettings ReaderSource ReaderStallProbe"),
       room(

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.LoggedWarnings;
 import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.Envelope;
+import io.fencewire.api.FileTransferException;
 import io.fencewire.api.GroupSpecs;
 import io.fencewire.api.GroupStatus;
 import io.fencewire.api.PeerNetwork;
@@ -192,6 +193,25 @@ class ConsumerGroupTest {
     assertThat(handled).hasSize(49);
     assertThat(status().deadLetters()).isOne();
     assertThat(begun.size()).isLessThan(80);
+  }
+
+  @Test
+  void hundredsOfFinalFailuresAreNoOutageAndEachHasOneCall() {
+    start();
+    for (ReplicaHost host : List.of(one, two)) {
+      net.get(
+          host,
+          peers -> peers.topic("jobs").consume("db", how, message -> {
+            begun.add(host + " " + message.number());
+            return Future.failedFuture(new IllegalStateException(
+                SimContext.INJECTED,
+                new FileTransferException(FileTransferException.Reason.NOT_FOUND, "gone")));
+          }));
+    }
+    publish(200, 200);
+    net.run(12); // in an outage, it would make 8 calls a second
+    assertThat(status().deadLetters()).isEqualTo(200);
+    assertThat(begun).hasSize(200);
   }
 
   @Test

@@ -71,7 +71,11 @@ final class GroupCodec {
         writeText(out.u64(result.call()).constant(result.end()).u16(result.index()), result.why());
       }
     } else if (message instanceof Joined joined) {
-      out.u8(3).u64(joined.session()).u64(joined.timeoutMillis()).u8(joined.hasStandbys() ? 1 : 0);
+      out.u8(3)
+          .u64(joined.session())
+          .u64(joined.timeoutMillis())
+          .u8(joined.hasStandbys() ? 1 : 0)
+          .u8(joined.takesFinalFailures() ? 1 : 0);
     } else if (message instanceof Chunk chunk) {
       out.u8(4).u32(chunk.bytes().size()).bytes(chunk.bytes());
     } else if (message instanceof Rejected rejected) {
@@ -117,7 +121,8 @@ final class GroupCodec {
         new Joined(
             in.u64("session"),
             within(in.u64("timeout"), 1, 1L << 40, "timeout"),
-            in.remaining() > 0 && in.flag("standbys"));
+            in.remaining() > 0 && in.flag("standbys"),
+            in.remaining() > 0 && in.flag("final failures"));
       case 4 -> new Chunk(in.bytes(in.u32("length"), "chunk"));
       case 5 -> new Rejected(in.constant(Rejection.values(), "rejection"), readText(in));
       case 6 ->

@@ -7,6 +7,7 @@ import io.fencewire.api.client.NetworkPort;
 import io.fencewire.api.group.GroupRoster.Seat;
 import io.fencewire.api.reader.BatchLimit;
 import io.fencewire.api.reader.DispatchPolicy;
+import io.fencewire.api.reader.FinalFailure;
 import io.fencewire.api.reader.HandlerCrashException;
 import io.fencewire.api.reader.ReaderClient;
 import io.fencewire.api.reader.ReaderHandler;
@@ -357,6 +358,7 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
     return switch (result.end()) {
       case HANDLED -> null;
       case FAILED, TIMED_OUT -> new InstanceException(member.peer, result.why());
+      case FAILED_FINALLY -> new FinalFailure(InstanceException.text(member.peer, result.why()));
       case UNDECODABLE ->
         new ReaderHandler.DecodeFailure(
             result.index(), new InstanceException(member.peer, result.why()));
@@ -381,7 +383,11 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
     private static final long serialVersionUID = 1;
 
     private InstanceException(PeerId instance, String why) {
-      super(why + " (instance " + instance.brief() + ")", null, false, false);
+      super(text(instance, why), null, false, false);
+    }
+
+    private static String text(PeerId instance, String why) {
+      return why + " (instance " + instance.brief() + ")";
     }
 
     @Override
@@ -444,7 +450,7 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
     member.revoked = join.takesRevocations() ? List.of() : null;
     revocations.changed();
     return roster.join(session, member, now())
-        ? new Joined(session, options.retryPolicy().timeoutMillis(), standby != null)
+        ? new Joined(session, options.retryPolicy().timeoutMillis(), standby != null, true)
         : new Rejected(
             Rejection.UNAVAILABLE,
             "the group is at its limit of " + GroupRoster.MEMBERS_MAX + " instances");

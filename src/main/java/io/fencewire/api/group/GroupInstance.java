@@ -11,6 +11,7 @@ import io.fencewire.api.client.MessageTracer;
 import io.fencewire.api.client.NetworkPort;
 import io.fencewire.api.client.VerticleHandlers;
 import io.fencewire.api.group.GroupCodec.GroupCall;
+import io.fencewire.api.reader.FinalFailure;
 import io.fencewire.api.reader.HandlerCrashException;
 import io.fencewire.api.reader.ReaderHandler;
 import io.fencewire.api.reader.ReaderTarget;
@@ -407,18 +408,29 @@ public final class GroupInstance<T> implements Subscription {
           "an instance of group '{}' can't decode a message: {}", client.join().group(), why);
       return new CallResult(call.content.id(), CallEnd.UNDECODABLE, undecodable.index(), why);
     }
+    String why = FinalFailure.describe(problem);
+    if (call.session.takesFinalFailures && FinalFailure.isIn(problem)) {
+      if (call.content.messages().size() == 1) { // the hub splits a batch
+        reportCall(call, FinalFailure.LOG_SUFFIX, problem);
+      }
+      return call.result(CallEnd.FAILED_FINALLY, why);
+    }
+    reportCall(call, "", problem);
+    // A shutdown may be why it has failed.
+    return call.result(jobs.isOpen() ? CallEnd.FAILED : CallEnd.HANDED_BACK, why);
+  }
+
+  private void reportCall(HandlerCall call, String logSuffix, Throwable problem) {
     if (application.exceptionHandler() == null && vertx.exceptionHandler() == null) {
       LOG.error(
-          "an instance of group '{}' has failed a call that begins with message {}",
+          "an instance of group '{}' has failed a call that begins with message {}{}",
           client.join().group(),
           call.content.messages().get(0).id(),
+          logSuffix,
           problem);
     } else {
       bus.run(application, () -> VertxInternals.reportException(application, problem));
     }
-    // A shutdown may be why it has failed.
-    return call.result(
-        jobs.isOpen() ? CallEnd.FAILED : CallEnd.HANDED_BACK, VertxInternals.describe(problem));
   }
 
   private void finish(HandlerCall call, CallResult result) {

@@ -236,6 +236,9 @@ final class GroupRoster {
       member.avoidedUntil = Long.MIN_VALUE;
       return result;
     }
+    if (result.end() == CallEnd.FAILED_FINALLY) { // it says nothing about the instance
+      return result;
+    }
     boolean isSuspect = member.failures > fewestFailures();
     member.probeAt = now
         + (result.end() == CallEnd.TIMED_OUT

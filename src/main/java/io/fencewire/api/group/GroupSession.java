@@ -23,6 +23,7 @@ final class GroupSession {
   final boolean isLocal;
   final long timeoutMillis;
   final boolean hasStandbys;
+  final boolean takesFinalFailures;
 
   /** The start of a call whose rest has not arrived. */
   Bytes partial = Bytes.EMPTY;
@@ -48,6 +49,7 @@ final class GroupSession {
     this.id = joined.session();
     this.timeoutMillis = joined.timeoutMillis();
     this.hasStandbys = joined.hasStandbys();
+    this.takesFinalFailures = joined.takesFinalFailures();
     this.sentAt = now;
     this.answeredAt = now;
     this.fetchAt = now;

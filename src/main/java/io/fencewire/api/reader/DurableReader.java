@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A durable reader: reads a topic, calls the handler in the order of its {@link ReaderQueue}, and stores the offsets.
  * A failed batch is retried in halves. A failed message is retried after a backoff, or becomes a dead letter.
+ * After a {@link FinalFailure} it becomes one at once.
  * If all calls fail, its {@link ReaderCircuitBreaker} allows only probes.
  *
  * <p>Under a pattern, an author counts as a separate one in each topic.
@@ -351,10 +352,12 @@ final class DurableReader<T> {
     pollIfReserved(call);
   }
 
-  /** Only what the handler itself has answered says whether it works. */
+  /** Only what the handler itself has answered says whether it works. A final failure is about its message alone. */
   private void tellBreaker(
       AuthorKey key, boolean isProbe, boolean isExpired, @Nullable Throwable problem) {
-    if (problem == null ? isExpired : ReaderHandler.isUndecodable(problem)) {
+    if (problem == null
+        ? isExpired
+        : ReaderHandler.isUndecodable(problem) || FinalFailure.isIn(problem)) {
       if (isProbe) {
         breaker.skipped(nanoTime.getAsLong());
       }
@@ -400,6 +403,7 @@ final class DurableReader<T> {
     if (item.gap != null || status.isRetrying()) {
       backOff(item, backoffMillis(item));
     } else {
+      item.hasFailedFinally = FinalFailure.isIn(problem);
       item.deadLetter = status;
       queue.requeue(List.of(item));
     }
@@ -446,8 +450,10 @@ final class DurableReader<T> {
         bookmark.logSkip("late messages of " + id.log() + ", and keeps them as dead letters");
       }
     } else {
-      bookmark.logSkip("message " + id + " after " + status.attempts()
-          + " failed attempts, and keeps it as a dead letter");
+      if (!item.hasFailedFinally) { // else its one report has said so
+        bookmark.logSkip("message " + id + " after " + status.attempts()
+            + " failed attempts, and keeps it as a dead letter");
+      }
       finished(List.of(item));
     }
   }

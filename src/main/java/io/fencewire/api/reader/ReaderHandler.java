@@ -137,9 +137,9 @@ public record ReaderHandler<T>(
             Letter.Reason.UNDECODABLE, String.valueOf(problem.getMessage()), attempts, false)
         : new Letter.Status(
             Letter.Reason.FAILED,
-            VertxInternals.describe(problem),
+            FinalFailure.describe(problem),
             attempts,
-            policy.allowsRetryAfter(attempts));
+            policy.allowsRetryAfter(attempts) && !FinalFailure.isIn(problem));
   }
 
   /** Reports a gap to the gap handler, or else to the log. */
@@ -161,8 +161,15 @@ public record ReaderHandler<T>(
     }
   }
 
-  /** An attempt has failed. Without an exception handler, the log names the reader and the message. */
+  /**
+   * An attempt has failed. Without an exception handler, the log names the reader and the message. A final failure is reported
+   * once: where the handler runs, when its message has failed alone.
+   */
   void reportAttempt(Context context, MessageId id, int count, Throwable problem) {
+    boolean isFinal = FinalFailure.isIn(problem);
+    if (isFinal && (count > 1 || dispatch.target().isRemote())) {
+      return;
+    }
     if (context.exceptionHandler() != null || context.owner().exceptionHandler() != null) {
       reportFailure(context, problem);
       return;
@@ -171,10 +178,11 @@ public record ReaderHandler<T>(
         logLimiter.count(RuntimeEnvironment.of(context.owner()).nanoTime().getAsLong());
     if (number <= AttemptLogLimiter.ENTRIES_MAX) {
       LOG.error(
-          "reader '{}' of '{}' has failed to handle {}",
+          "reader '{}' of '{}' has failed to handle {}{}",
           name,
           TopicSelector.text(topic),
           describe(id, count),
+          isFinal ? FinalFailure.LOG_SUFFIX : "",
           problem);
     } else if (number == AttemptLogLimiter.ENTRIES_MAX + 1) {
       LOG.error(

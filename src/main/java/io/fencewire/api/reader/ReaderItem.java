@@ -52,6 +52,9 @@ final class ReaderItem<B> {
   /** Set from the last attempt until the node has taken the dead letter. */
   Letter.@Nullable Status deadLetter;
 
+  /** Whether its last attempt has ended with a {@link FinalFailure}. */
+  boolean hasFailedFinally;
+
   boolean hasWaitedForSpace;
 
   /** Whether it was finished, dropped and read again. Only its offset is left to save. */

@@ -57,7 +57,7 @@ public record Letter(
 
   /** Why it is a dead letter. The order is that of the codes in the file. */
   public enum Reason {
-    /** The handler has used up its attempts. */
+    /** The handler has used up its attempts, or its failure is final. */
     FAILED,
     /** The codec can't read it. */
     UNDECODABLE,

@@ -65,12 +65,10 @@ public sealed interface GroupMessage {
    * The hub has opened a session.
    *
    * @param hasStandbys whether the group's hubs share their state, so that it does not matter which one the instance joins
+   * @param takesFinalFailures whether the hub knows {@link CallEnd#FAILED_FINALLY}, as each does from extension version 7 on
    */
-  record Joined(long session, long timeoutMillis, boolean hasStandbys) implements GroupMessage {
-    public Joined(long session, long timeoutMillis) {
-      this(session, timeoutMillis, false);
-    }
-  }
+  record Joined(long session, long timeoutMillis, boolean hasStandbys, boolean takesFinalFailures)
+      implements GroupMessage {}
 
   /** A hub tells another its status, and sends it the next part of the group's changes, if there are any. */
   record Update(
@@ -177,6 +175,8 @@ public sealed interface GroupMessage {
     /** The instance was lost while it had the call. */
     CRASHED,
     /** The call uses up no attempt. */
-    HANDED_BACK
+    HANDED_BACK,
+    /** The handler has failed, and a retry is useless. A hub before extension version 7 can't decode this. */
+    FAILED_FINALLY
   }
 }

@@ -48,7 +48,9 @@ class GroupCodecFuzzTest {
       new Join("g", "orders", 500, 7),
       new Poll(
           "g", -1, Intent.DRAIN, 3, 9, List.of(new CallResult(1, CallEnd.UNDECODABLE, 2, "bad"))),
-      new Joined(5, 6, true),
+      new Poll(
+          "g", 1, Intent.REPORT, 3, 9, List.of(new CallResult(1, CallEnd.FAILED_FINALLY, "gone"))),
+      new Joined(5, 6, true, true),
       new GroupMessage.Update(
           "g", "orders", STATUS, new GroupMessage.StatePart(1, 2, 9, 3, Bytes.parse("ff00"))),
       new GroupMessage.Updated(STATUS, 5, true),

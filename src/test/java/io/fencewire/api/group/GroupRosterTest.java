@@ -53,6 +53,17 @@ class GroupRosterTest {
   }
 
   @Test
+  void aFinalFailureCountsEvenFromASuspectAndIsNotHeldAgainstIt() {
+    roster.join(8, new Seat(MEMBER, null, BatchLimit.SINGLE), 0);
+    roster.poll(MEMBER, new Poll("g", 8, Intent.FETCH, 2, 0, List.of()), 0);
+    roster.poll(MEMBER, poll(2, new CallResult(1, CallEnd.FAILED, "")), 1);
+    seat.chunk(1);
+    roster.poll(MEMBER, poll(3, new CallResult(2, CallEnd.FAILED_FINALLY, "")), 1);
+    assertThat(ends).containsExactly(CallEnd.FAILED, CallEnd.FAILED_FINALLY);
+    assertThat(roster.capacity(1)).as("two slots, and the suspect's probe").isEqualTo(3);
+  }
+
+  @Test
   void aLostChunkIsSentAgain() {
     roster.poll(MEMBER, poll(1), 1);
     assertThat(seat.chunk(0)).isEqualTo(Bytes.parse("0203"));

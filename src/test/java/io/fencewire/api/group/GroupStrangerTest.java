@@ -8,6 +8,7 @@ import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
 import io.fencewire.api.ConsumerOptions;
+import io.fencewire.api.FileTransferException;
 import io.fencewire.api.Message;
 import io.fencewire.api.PeerException;
 import io.fencewire.peer.MessageId;
@@ -23,6 +24,7 @@ import io.fencewire.protocol.wire.GroupMessage.Poll;
 import io.fencewire.protocol.wire.GroupMessage.Rejected;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonArray;
@@ -36,6 +38,8 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A stranger speaks the protocol of groups to a real hub and a real instance, in an open network. */
 class GroupStrangerTest {
@@ -62,6 +66,41 @@ class GroupStrangerTest {
     return await(from.network()
         .request(to.identity(), GroupMessage.TOPIC, bytes(message))
         .compose(reply -> GroupExchange.decode(Bytes.wrap(reply.getBytes()))));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"6,FAILED", "7,FAILED_FINALLY"})
+  void onlyAHubOfVersion7IsToldThatAFailureIsFinal(int version, CallEnd expected) {
+    vertx.exceptionHandler(reported -> {});
+    await(worker.network().connect(stranger.address()));
+    MessageId id = await(stranger.network().publish("orders", Buffer.buffer("tea")));
+    Bytes call = GroupCodec.encodeCall(new GroupCodec.GroupCall(
+        1, List.of(new Message<>(id, "orders", Instant.EPOCH, Buffer.buffer("tea"))), Map.of()));
+    Buffer joined = bytes(new Joined(1, 60_000, false, true));
+    Promise<CallResult> result = Promise.promise();
+    await(stranger
+        .network()
+        .handle(
+            GroupMessage.TOPIC,
+            request -> GroupExchange.decode(Bytes.wrap(request.body().getBytes()))
+                .map(message -> {
+                  if (!(message instanceof Poll poll)) {
+                    return joined.getBuffer(0, joined.length() - (version == 6 ? 1 : 0));
+                  }
+                  poll.results().forEach(result::tryComplete);
+                  boolean isFirst = poll.intent() == Intent.FETCH && poll.received() == 0;
+                  return bytes(new Chunk(isFirst ? call : Bytes.EMPTY));
+                })));
+
+    await(worker
+        .network()
+        .topic("orders")
+        .consume(
+            "billing",
+            new ConsumerOptions().setHubs(stranger.identity()),
+            order -> Future.failedFuture(
+                new FileTransferException(FileTransferException.Reason.NOT_FOUND, "gone"))));
+    assertThat(await(result.future()).end()).isEqualTo(expected);
   }
 
   @Test
