@@ -20,5 +20,6 @@ public sealed interface BusRecord
         SyncMessage,
         StoreMessage,
         BlobMessage,
+        HubDrainMessage,
         MemberMessage,
         Undecodable {}
