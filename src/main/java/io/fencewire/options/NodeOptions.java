@@ -226,6 +226,7 @@ public record NodeOptions(
         all.get(OptionKeys.GOSSIP_REQUIRE_DISK),
         StorageKeys.rules(all),
         all.get(OptionKeys.FILES_MAX_BYTES),
+        all.get(OptionKeys.FILES_MAX_COUNT),
         PublishKeys.defaults(all));
   }
 

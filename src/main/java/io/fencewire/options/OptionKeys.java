@@ -233,6 +233,11 @@ final class OptionKeys {
       OptionType.largeSize(JournalOptions.KEEP_MIN),
       JournalOptions.NONE.fileBytes(),
       "the quota for the content of published files, beside storage.maxBytes");
+  static final OptionKey<Integer> FILES_MAX_COUNT = key(
+      "files.maxCount",
+      integer(100, Integer.MAX_VALUE),
+      JournalOptions.NONE.fileCount(),
+      "how many published files the node knows, with or without their content");
 
   static final OptionKey<Ask> DISCOVERY_SCOPE = key(
       "discovery.scope",

@@ -11,6 +11,7 @@ import io.fencewire.storage.journal.RetentionRule;
 import io.fencewire.storage.journal.StorageRules;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -71,6 +72,26 @@ class StorageKeysTest {
     assertThat(NodeOptions.fromJson(written).journal().rules())
         .isEqualTo(
             new StorageRules(List.of(new RetentionRule("a", 2 << 20, null, expected)), List.of()));
+  }
+
+  @Test
+  void theNumberOfFilesHasADefaultAndAMinimumAndSurvivesCopies() {
+    JournalOptions journal = NodeOptions.fromJson(
+            new FencewireOptions().set("files.maxCount", 100).toJson())
+        .journal();
+
+    assertThat(NodeOptions.fromJson(new JsonObject()).journal().fileCount()).isEqualTo(50_000);
+    assertThat(journal
+            .in(Path.of("other"))
+            .keeping(1 << 20)
+            .withFileBytes(1 << 20)
+            .with(journal.rules())
+            .with(journal.copies())
+            .fileCount())
+        .isEqualTo(100);
+    assertThatThrownBy(() -> NodeOptions.fromJson(
+            new FencewireOptions().set("files.maxCount", 99).toJson()))
+        .hasMessageContainingAll("files.maxCount", "100");
   }
 
   @Test

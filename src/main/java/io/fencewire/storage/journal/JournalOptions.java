@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param requireDisk whether a publish fails if its message could not be persisted
  * @param rules the rules for single topics
  * @param fileBytes the quota for the content of published files
+ * @param fileCount how many published files the node knows at most
  * @param copies what a wait for copies does by default
  */
 public record JournalOptions(
@@ -28,8 +29,10 @@ public record JournalOptions(
     boolean requireDisk,
     StorageRules rules,
     long fileBytes,
+    int fileCount,
     CopyDefaults copies) {
   private static final long DEFAULT_FILE_BYTES = 4L << 30;
+  private static final int DEFAULT_FILE_COUNT = 50_000;
 
   /** No persistence: messages stay in memory only. */
   public static final JournalOptions NONE =
@@ -42,6 +45,30 @@ public record JournalOptions(
 
   /** A segment is a small part of its retention class, because whole segments are evicted. */
   private static final int SEGMENTS_MIN = 16;
+
+  /** Options with the default limit for the number of files. */
+  public JournalOptions(
+      @Nullable Path folder,
+      long keepBytes,
+      @Nullable Duration keepFor,
+      long givePerSecond,
+      long tableBytes,
+      boolean requireDisk,
+      StorageRules rules,
+      long fileBytes,
+      CopyDefaults copies) {
+    this(
+        folder,
+        keepBytes,
+        keepFor,
+        givePerSecond,
+        tableBytes,
+        requireDisk,
+        rules,
+        fileBytes,
+        DEFAULT_FILE_COUNT,
+        copies);
+  }
 
   /** Options with the default quota for files. */
   public JournalOptions(
@@ -122,13 +149,23 @@ public record JournalOptions(
         requireDisk,
         rules,
         fileBytes,
+        fileCount,
         copies);
   }
 
   /** A copy with this size limit. */
   public JournalOptions keeping(long bytes) {
     return new JournalOptions(
-        folder, bytes, keepFor, givePerSecond, tableBytes, requireDisk, rules, fileBytes, copies);
+        folder,
+        bytes,
+        keepFor,
+        givePerSecond,
+        tableBytes,
+        requireDisk,
+        rules,
+        fileBytes,
+        fileCount,
+        copies);
   }
 
   /** A copy with these rules. */
@@ -142,13 +179,38 @@ public record JournalOptions(
         requireDisk,
         other,
         fileBytes,
+        fileCount,
         copies);
   }
 
   /** A copy with this quota for files. */
   public JournalOptions withFileBytes(long bytes) {
     return new JournalOptions(
-        folder, keepBytes, keepFor, givePerSecond, tableBytes, requireDisk, rules, bytes, copies);
+        folder,
+        keepBytes,
+        keepFor,
+        givePerSecond,
+        tableBytes,
+        requireDisk,
+        rules,
+        bytes,
+        fileCount,
+        copies);
+  }
+
+  /** A copy with this limit for the number of files. */
+  public JournalOptions withFileCount(int count) {
+    return new JournalOptions(
+        folder,
+        keepBytes,
+        keepFor,
+        givePerSecond,
+        tableBytes,
+        requireDisk,
+        rules,
+        fileBytes,
+        count,
+        copies);
   }
 
   /** A copy with these defaults for copies. */
@@ -162,6 +224,7 @@ public record JournalOptions(
         requireDisk,
         rules,
         fileBytes,
+        fileCount,
         other);
   }
 }
