@@ -10,9 +10,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.GroupSpecs;
 import io.fencewire.api.ReaderAdmin;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.ReaderMessage;
 import io.fencewire.options.GroupSpec;
 import io.fencewire.peer.MemberState;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.policy.GroupHubList;
 import io.fencewire.policy.HubRole;
 import io.fencewire.protocol.wire.TopicSelector;
@@ -495,6 +498,75 @@ class StandbyHubTest {
     onApp(site.workers.get(0), () -> site.join(site.workers.get(0)));
     finish();
     assertThat(site.handled.keySet()).doesNotContainAnyElementsOf(history);
+  }
+
+  private ReaderMessage askReplicator(ReplicaHost hub, ReaderMessage request) {
+    return site.net.get(hub, peers -> {
+      NodeBus bus = new NodeBus(FleetSchedule.app(hub).vertx(), hub.node.name());
+      return bus.askNear(
+          bus.addresses().groupReplicator(GROUP), request, 1_000, ReaderMessage.class);
+    });
+  }
+
+  private Map<PeerId, String> missingForDrain(ReplicaHost hub) {
+    return ((ReaderMessage.HubConfirmations)
+            askReplicator(hub, new ReaderMessage.AskHubConfirmations()))
+        .missing();
+  }
+
+  @Test
+  void eachDrainNeedsANewConfirmationAndAnAbsentHubDoesNotBlockAnother() {
+    site = new StandbyNetwork(new World(new SeededChoices(1), Trace.silent()), 3, true);
+    ReplicaHost hub = start();
+    List<ReplicaHost> others =
+        site.hubs.stream().filter(one -> !one.equals(hub)).toList();
+    others.get(1).crash(true);
+    site.net.run(10);
+
+    for (int drain = 0; drain < 2; drain++) {
+      askReplicator(hub, new ReaderMessage.ResetHubConfirmations());
+      assertThat(missingForDrain(hub).get(id(others.get(0)))).contains("has not confirmed");
+      site.net.run(1);
+      assertThat(missingForDrain(hub).get(id(others.get(0)))).isEmpty();
+      assertThat(missingForDrain(hub).get(id(others.get(1)))).contains("does not replicate");
+    }
+  }
+
+  @Test
+  void aWipedHubOnASlowLinkIsReportedAndCountsForNoDrainUntilItHasTheState() {
+    site.padding = 30_000;
+    site.net.start();
+    publishAndWait(20, 2, true);
+    site.net.run(30);
+    ReplicaHost hub = active();
+    ReplicaHost wiped = other(hub);
+    missingForDrain(hub);
+    site.net.run(1);
+    assertThat(missingForDrain(hub).get(id(wiped))).isEmpty();
+
+    site.net.replicas.net.narrow(hub.address, wiped.address, new SimNet.SharedLink(40_000));
+    wiped.crash(true);
+    wiped.loseFolder();
+    wiped.start();
+    site.net.run(14);
+
+    assertThat(site.letters(wiped).size()).isLessThan(20);
+    assertThat(missingForDrain(hub).get(id(wiped))).contains("has not confirmed");
+    assertThat(site.net.causes(hub).get("redundancy"))
+        .contains("hub " + id(wiped).brief() + " is more than 12 s behind");
+    site.net.run(90);
+    assertThat(site.letters(wiped)).hasSize(20);
+    assertThat(missingForDrain(hub).get(id(wiped))).isEmpty();
+    assertThat(site.net.causes(hub)).doesNotContainKey("redundancy");
+  }
+
+  @Test
+  void steadyTrafficIsNoLag() {
+    start();
+    for (int second = 0; second < 30; second++) {
+      site.net.run(1);
+      site.hubs.forEach(hub -> assertThat(site.net.causes(hub)).isEmpty());
+    }
   }
 
   @Test

@@ -40,6 +40,11 @@ final class GroupReplicator {
   /** After more failed updates in a row, no takeover waits for them. A hub that can't take the state must not stop the group. */
   private static final int FAILURES_MAX = 3;
 
+  /** A hub that has confirmed no changes that were taken within this time lacks the group's state. */
+  private static final long LAG_MILLIS = 12_000;
+
+  private static final long NO_ROUND = -1;
+
   private final NetworkPort network;
   private final GroupAccess access;
   private final GroupFailover failover;
@@ -50,6 +55,7 @@ final class GroupReplicator {
   private final Map<PeerId, HubExchange> hubs = new LinkedHashMap<>();
   private final List<Confirmation> confirmations = new ArrayList<>();
   private long round;
+  private long drainRound = NO_ROUND;
 
   private boolean isClosed;
 
@@ -74,13 +80,17 @@ final class GroupReplicator {
     private long dueAt = Long.MIN_VALUE;
     private long takenRound = -1;
     private long confirmedRound = -1;
+    private long takenAt;
+    private long upToDateAt;
     private @Nullable HubPhase toldPhase;
     private int failures;
     private String problem = "";
 
-    private HubExchange(PeerId identity, HubConnector connector) {
+    private HubExchange(PeerId identity, HubConnector connector, long now) {
       this.identity = identity;
       this.connector = connector;
+      this.takenAt = now;
+      this.upToDateAt = now;
     }
 
     private boolean isFailing() {
@@ -108,7 +118,8 @@ final class GroupReplicator {
   void setOtherHubs(List<PeerId> others) {
     hubs.keySet().retainAll(others);
     others.forEach(hub -> hubs.computeIfAbsent(
-        hub, met -> new HubExchange(hub, new HubConnector(network, access, hub))));
+        hub,
+        met -> new HubExchange(hub, new HubConnector(network, access, hub), millis.getAsLong())));
     settleConfirmations();
   }
 
@@ -190,6 +201,7 @@ final class GroupReplicator {
       return Future.succeededFuture();
     }
     hub.takenRound = round;
+    hub.takenAt = millis.getAsLong();
     return reader
         .apply(() -> new ReaderCommand.TakeChanges(hub.identity, hub.link.needsAll()))
         .map(reply -> {
@@ -205,6 +217,7 @@ final class GroupReplicator {
         GroupMessage.PART_BYTES >> Math.min(hub.failures, 5)); // the link may be slow
     HubStatus status = statusFor(hub);
     long takenRound = hub.takenRound;
+    long takenAt = hub.takenAt;
     return hub.connector
         .send(new Update(access.name(), access.selector(), status, part))
         .map(reply -> {
@@ -219,6 +232,9 @@ final class GroupReplicator {
           }
           if (hub.link.isIdle() && !hub.link.needsAll()) {
             hub.confirmedRound = takenRound;
+            if (hub.link.hasMerged()) {
+              hub.upToDateAt = takenAt;
+            }
           }
           if (reply.isFlushed()) {
             failover.flushed(hub.identity, status, reply.status());
@@ -345,10 +361,51 @@ final class GroupReplicator {
   Map<PeerId, String> problems() {
     long now = millis.getAsLong();
     Map<PeerId, String> problems = new LinkedHashMap<>();
-    hubs.values().stream()
-        .filter(hub -> failover.isSilent(hub.identity, now) || hub.isFailing())
-        .forEach(hub -> problems.put(hub.identity, describe(hub)));
+    for (HubExchange hub : hubs.values()) {
+      if (isUnreachable(hub, now)) {
+        problems.put(hub.identity, describe(hub));
+      } else if (isLagging(hub, now)) {
+        problems.put(
+            hub.identity,
+            "hub " + hub.identity.brief() + " is more than " + LAG_MILLIS / 1_000
+                + " s behind with the group's offsets and dead letters");
+      }
+    }
     return problems;
+  }
+
+  private boolean isUnreachable(HubExchange hub, long now) {
+    return failover.isSilent(hub.identity, now) || hub.isFailing();
+  }
+
+  private static boolean isLagging(HubExchange hub, long now) {
+    return now - hub.upToDateAt > LAG_MILLIS;
+  }
+
+  /** For each hub, why it lacks the changes up to the first call since {@link #resetDrain}; an empty text if it has them. */
+  Map<PeerId, String> missingForDrain() {
+    if (drainRound == NO_ROUND) {
+      drainRound = beginRound();
+      tick();
+    }
+    long now = millis.getAsLong();
+    Map<PeerId, String> missing = new LinkedHashMap<>();
+    hubs.values().forEach(hub -> missing.put(hub.identity, missingForDrain(hub, now)));
+    return missing;
+  }
+
+  private String missingForDrain(HubExchange hub, long now) {
+    if (isUnreachable(hub, now)) {
+      return "it does not replicate the group"
+          + (hub.problem.isEmpty() ? "" : " (" + hub.problem + ")");
+    }
+    return hub.confirmedRound >= drainRound && hub.link.hasWholeState() && hub.link.hasMerged()
+        ? ""
+        : "it has not confirmed the offsets and dead letters yet";
+  }
+
+  void resetDrain() {
+    drainRound = NO_ROUND;
   }
 
   private static String describe(HubExchange hub) {

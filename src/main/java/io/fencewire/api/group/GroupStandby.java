@@ -17,6 +17,7 @@ import io.fencewire.protocol.wire.GroupMessage.HubPhase;
 import io.fencewire.protocol.wire.GroupMessage.Update;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
+import io.vertx.core.eventbus.Message;
 import io.vertx.core.eventbus.MessageConsumer;
 import io.vertx.core.json.JsonArray;
 import java.util.ArrayDeque;
@@ -54,7 +55,7 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
   private final GroupFailover failover;
   private final OutageTimer outage = new OutageTimer();
   private final GroupReplicator replicator;
-  private final MessageConsumer<?> seeks;
+  private final MessageConsumer<?> requests;
   private final Runnable removeCheck;
   private final ArrayDeque<HeldJoin> joins = new ArrayDeque<>();
   private final Promise<Void> left = Promise.promise();
@@ -111,18 +112,30 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
     this.startedAt = millis.getAsLong();
     this.failover = new GroupFailover(self, run, isNew, startedAt);
     this.replicator = new GroupReplicator(network, access, failover, run, reader, this, millis);
-    this.seeks = bus.listen(
-        bus.addresses().groupReplicator(access.name()),
-        ReaderMessage.AwaitHubs.class,
-        request -> replicator
-            .confirm()
-            .onComplete(
-                confirmed -> NodeBus.answer(request, new ReaderMessage.Done(1)),
-                problem -> NodeBus.answer(
-                    request,
-                    new ReaderMessage.Refusal(false, String.valueOf(problem.getMessage())))));
+    this.requests = bus.listen(
+        bus.addresses().groupReplicator(access.name()), ReaderMessage.class, this::answerNode);
     this.removeCheck =
         bus.health().add(HealthRegistry.Subject.REDUNDANCY, () -> Future.succeededFuture(finding));
+  }
+
+  /** Answers a seek or a drain of this node. */
+  private void answerNode(Message<ReaderMessage> request) {
+    if (request.body() instanceof ReaderMessage.AwaitHubs) {
+      replicator
+          .confirm()
+          .onComplete(
+              confirmed -> NodeBus.answer(request, new ReaderMessage.Done(1)),
+              problem -> NodeBus.answer(
+                  request, new ReaderMessage.Refusal(false, String.valueOf(problem.getMessage()))));
+    } else if (request.body() instanceof ReaderMessage.AskHubConfirmations) {
+      NodeBus.answer(request, new ReaderMessage.HubConfirmations(replicator.missingForDrain()));
+    } else if (request.body() instanceof ReaderMessage.ResetHubConfirmations) {
+      replicator.resetDrain();
+      NodeBus.answer(request, new ReaderMessage.Done(1));
+    } else {
+      NodeBus.fail(
+          request, 0, "a group does not answer " + request.body().getClass().getSimpleName());
+    }
   }
 
   /** Whether calls may be assigned. */
@@ -319,7 +332,7 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
     awaitHub(false);
     replicator.close();
     removeCheck.run();
-    bus.stop(seeks).onFailure(bus.reporter());
+    bus.stop(requests).onFailure(bus.reporter());
     while (!joins.isEmpty()) {
       joins.remove().ready.complete();
     }

@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class HubLink {
   private long peerRun;
   private boolean needsAll = true;
+  private boolean hasWholeState;
 
   private @Nullable Bytes outgoing;
   private long outgoingNumber;
@@ -40,6 +41,7 @@ final class HubLink {
   /** Frees what is in transit. The other hub notices that its part is missing, and sends it again. */
   void restart() {
     needsAll = true;
+    hasWholeState = false;
     outgoing = null;
     incoming = new ByteWriter(0);
   }
@@ -61,10 +63,16 @@ final class HubLink {
     return needsAll;
   }
 
+  /** Whether it has confirmed the whole state since it last needed it. Later changes may be in transit. */
+  boolean hasWholeState() {
+    return hasWholeState;
+  }
+
   /** Begins the next transfer. */
   void send(Bytes changes) {
     if (changes.size() > GroupMessage.TRANSFER_BYTES) {
       needsAll = true;
+      hasWholeState = false;
       throw new IllegalStateException("the group's state has " + changes.size()
           + " bytes, and the limit is " + GroupMessage.TRANSFER_BYTES);
     }
@@ -93,6 +101,7 @@ final class HubLink {
       confirmedBytes = bytes;
       if (bytes >= outgoing.size()) {
         outgoing = null;
+        hasWholeState = true;
       }
     }
   }

@@ -2,9 +2,11 @@ package io.fencewire.bus.message;
 
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.peer.Gap;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicSelector;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -152,6 +154,15 @@ public sealed interface ReaderMessage extends BusRecord {
 
   /** Waits until the other hubs of a consumer group have its changes. Answered with {@link Done} or {@link Refusal}. */
   record AwaitHubs() implements ReaderMessage {}
+
+  /** Asks which hubs have a group's changes up to the first such question since the last reset. Answered at once, with {@link HubConfirmations}. */
+  record AskHubConfirmations() implements ReaderMessage {}
+
+  /** The next {@link AskHubConfirmations} is a first one again. Answered with {@link Done}. */
+  record ResetHubConfirmations() implements ReaderMessage {}
+
+  /** For each other hub of a group, why it lacks the group's offsets or dead letters. The text is empty if it has them. */
+  record HubConfirmations(Map<PeerId, String> missing) implements ReaderMessage {}
 
   /** Published by a reader in a cluster while it runs, and when it stops. */
   record ReaderClaim(long id, boolean isRunning) implements ReaderMessage {}
