@@ -3,6 +3,7 @@ package io.fencewire.api;
 import static io.fencewire.api.client.ArgumentCheck.given;
 import static io.fencewire.api.client.EnvelopeCodec.BYTES;
 
+import io.fencewire.api.client.ArgumentCheck;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.client.HandlerLimiter;
 import io.fencewire.api.client.MessageTracer;
@@ -354,6 +355,38 @@ public final class PeerNetwork {
             .map(all -> all.stream()
                 .map(one -> new GroupStatus((JsonObject) one, known))
                 .toList())));
+  }
+
+  /**
+   * Drains this hub, so that it can be stopped or replaced without loss. The hub refuses publishes, and acknowledges no
+   * messages or files. It still forwards, serves reads and delivers its groups. This completes when another hub that is not
+   * draining has its messages and files, and each consumer group's offsets and dead letters are at such a hub. The offsets
+   * of other durable readers are not covered.
+   *
+   * @return fails with an {@link IllegalStateException} if this node is no hub, if the drain is cancelled, or at the timeout.
+   *     After a timeout the error names what is missing, and the hub stays draining until {@link #cancelHubDrain} or a restart
+   */
+  public Future<HubDrainStatus> drainHub(Duration timeout) {
+    return bus.call(() -> hubDrain().drain(ArgumentCheck.millis(timeout, "timeout")));
+  }
+
+  /** Begins like {@link #drainHub}, but does not wait for other hubs. Poll {@link #hubDrainStatus} afterwards. */
+  public Future<HubDrainStatus> startHubDrain() {
+    return bus.call(() -> hubDrain().start());
+  }
+
+  /** How far the drain of this hub is. Fails if this node is no hub. */
+  public Future<HubDrainStatus> hubDrainStatus() {
+    return bus.call(() -> hubDrain().status());
+  }
+
+  /** Ends the drain of this hub, if it has one. The hub accepts and acknowledges data again. */
+  public Future<Void> cancelHubDrain() {
+    return bus.call(() -> hubDrain().cancel());
+  }
+
+  private HubDrainClient hubDrain() {
+    return new HubDrainClient(vertx, bus, servers);
   }
 
   <T> Future<Subscription> consume(

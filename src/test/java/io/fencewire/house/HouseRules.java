@@ -286,7 +286,7 @@ final class HouseRules {
           "AnycastClient ApiAccessProvider Asking AssignmentGuard Blocks Codec ConsumerOptions"
               + " CopyClient DeadLetter DialClient Discovery Envelope EventBusBridge"
               + " PublishedFile FilePublishOptions FilePublisher FileReference FileStatus FileTopic FileTransfer FileTransferException"
-              + " EventBusBridgeOptions GroupStatus HandlerRegistration HeldBackReport HeldBatch"
+              + " EventBusBridgeOptions GroupStatus HandlerRegistration HeldBackReport HeldBatch HubDrainClient"
               + " JobCaller JsonCommands JsonGateway Key Latest LenientJsonDecoder Membership"
               + " MessageStream NetworkAdapter OwnerOptions PathLister PeerDirectory PeerException PeerNetwork"
               + " PeerRequest PeerRequestOptions PeerStream Presence PublishClient PublishOptions"
@@ -331,7 +331,7 @@ final class HouseRules {
       room(
           "api.json",
           "JsonCommandExecutor JsonCommandParser JsonCommandRouter JsonConsumerCommands"
-              + " JsonDelivery JsonFormat JsonGroupCommands JsonGroupInstance JsonHandlerCommands"
+              + " JsonDelivery JsonFormat JsonGroupCommands JsonGroupInstance JsonHandlerCommands JsonHubDrainCommands"
               + " JsonPage JsonPort JsonPresenceCommands JsonReaderCommands JsonSubscription"
               + " JsonSubscriptionCommands JsonTableCommands KeyedTaskQueue PresenceScope"),
       room("storage.table", "TablePolicyFilter TableProgress TableReplica TableServer"),

@@ -42,7 +42,7 @@ public final class JsonCommandExecutor {
   private static final String COMMANDS =
       "publish, flush, subscribe, unsubscribe, continue, cancel, readers, deadLetters, retry, discard, seek, deleteReader,"
           + " consume, leave, groups, read, latest, forget, request, handle, drain, peers, presence,"
-          + " connect, disconnect or ban";
+          + " startHubDrain, hubDrainStatus, cancelHubDrain, connect, disconnect or ban";
 
   /** The default number of messages per page. */
   private static final int READ = 100;
@@ -73,6 +73,9 @@ public final class JsonCommandExecutor {
         case "forget" -> forget(request);
         case "readers" -> readers(request);
         case "groups" -> JsonGroupCommands.list(network, request);
+        case "startHubDrain" -> new JsonHubDrainCommands(network).start(request);
+        case "hubDrainStatus" -> new JsonHubDrainCommands(network).status(request);
+        case "cancelHubDrain" -> new JsonHubDrainCommands(network).cancel(request);
         case "deleteReader" -> new JsonReaderCommands(port).delete(request);
         case "deadLetters", "retry", "discard", "seek" ->
           new JsonReaderCommands(port).execute(command, request);

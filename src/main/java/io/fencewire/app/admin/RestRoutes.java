@@ -107,6 +107,11 @@ final class RestRoutes {
     command(router, "/peers/connect", "connect");
     command(router, "/peers/disconnect", "disconnect");
     command(router, "/peers/ban", "ban");
+    ofNode(
+        router.get(ROOT + "/hub/drain"),
+        (node, routing) -> node.command("hubDrainStatus", new JsonObject()));
+    command(router, "/hub/drain", "startHubDrain");
+    command(router, "/hub/drain/cancel", "cancelHubDrain");
   }
 
   private void routeData(Router router) {

@@ -92,12 +92,13 @@ final class AdminPortMixin {
   /** For a request that the node itself times out; {@code grace} lets its error arrive. */
   AdminClient client(Duration grace) {
     checkTimeout();
+    return clientWithTimeout(timeout.plus(grace));
+  }
+
+  /** For a command whose {@code --timeout} covers many requests. */
+  AdminClient clientWithTimeout(Duration requestTimeout) {
     return new AdminClient(
-        address(),
-        caFile,
-        node,
-        AdminToken.find(tokenFile, data(), environment),
-        timeout.plus(grace));
+        address(), caFile, node, AdminToken.find(tokenFile, data(), environment), requestTimeout);
   }
 
   /** The options of this command; null if it uses no running node. */

@@ -21,7 +21,7 @@ final class CommandHelp {
       Operate a running node:
         file                                Publish, fetch and list files
         topics, readers, groups, tables     Stored data and its consumers
-        rules                               What the refusing retention rules wait for
+        rules, drain                        What retention waits for; drain a hub
         peers, connect, disconnect, ban     Connections
         log, record, replay                 Log levels and flight records
         token                               Limited rights for scripts and web pages
@@ -65,6 +65,8 @@ final class CommandHelp {
       groups seek shipping start
       rules
       tables --json
+      drain --data hub --timeout 1h
+      drain --data hub --cancel
       peers
       peers --crawl 192.168.1.10:4130
       connect 192.168.1.10:4130
