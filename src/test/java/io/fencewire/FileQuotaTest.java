@@ -221,13 +221,10 @@ class FileQuotaTest {
     Node device = net.start(small("device"), hub);
     PublishOptions atHub = new PublishOptions().setReplicas(hub.identity());
 
-    for (boolean acceptsLoss : List.of(false, true)) {
-      assertThatThrownBy(() -> await(files(device).flush(atHub.setAcceptLoss(acceptsLoss))))
-          .isInstanceOfSatisfying(
-              NotReplicatedException.class,
-              failure -> assertThat(failure.abandoned()).isEqualTo(1));
-    }
-    await(files(device).flush(atHub));
+    for (int flush = 0; flush < 2; flush++) {
+ assertThatThrownBy(() -> await(files(device).flush(atHub.setAcceptLoss(false)))).isInstanceOfSatisfying(NotReplicatedException.class, failure -> assertThat(failure.abandoned()).isEqualTo(1));
+}
+await(files(device).flush(atHub.setAcceptLoss(true)));
     assertThat(storedNames(hub)).containsExactlyInAnyOrder("b", "c", "d");
   }
 
@@ -338,7 +335,7 @@ class FileQuotaTest {
         new PublishOptions().setReplicas(hub.identity()).setTimeout(Duration.ofSeconds(5));
 
     assertThatThrownBy(() -> await(device.network().flush(atHub)))
-        .hasMessageContaining("the content of 1 files was deleted");
+        .hasMessageContaining("messages 1 of 'videos'").hasMessageContaining("were evicted here");
 
     await(device.network().flush(atHub));
     assertThat(storedNames(hub)).containsExactly("second");

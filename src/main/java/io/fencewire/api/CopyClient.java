@@ -1,37 +1,55 @@
 package io.fencewire.api;
 
+import java.util.function.Supplier;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.RoleAnswer.Published;
+import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.bus.message.SyncMessage.CopyResult;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import io.vertx.core.Vertx;
 import java.util.List;
-import java.util.function.UnaryOperator;
+import java.util.function.BiFunction;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** Asks gossip to wait for copies, and turns its results into failures. */
-record CopyClient(NodeBus bus, ServerDirectory servers) {
+record CopyClient(Vertx vertx, NodeBus bus, ServerDirectory servers) {
   /** Gossip answers at the timeout. This much later it has failed. */
   private static final long GRACE_MILLIS = 5_000;
 
-  /** The wait for content lasts while it advances. The file service answers when that ends, and when it stops. */
-  private static final long CONTENT_MILLIS = 30L * 86_400_000;
-
   /** Waits for messages that were published together. Never fails. */
-  Future<CopyResult> await(Published published, LogRange messages, AwaitCopies wanted) {
+  Future<CopyResult> await(
+      Published published, LogRange messages, AwaitCopies wanted, boolean isFile) {
     RoleInstance writer = published.writer();
     if (writer == null) {
       return Future.succeededFuture(
           failure("the node's JVM runs a release that does not support copies"));
     }
     AwaitCopies command = wanted.forMessages(messages);
-    return bus.ask(writer, command, wanted.timeoutMillis() + GRACE_MILLIS, CopyResult.class)
+    return (isFile
+            ? whileAlive(
+                command, (question, millis) -> bus.ask(writer, question, millis, BusRecord.class))
+            : bus.ask(writer, command, wanted.timeoutMillis() + GRACE_MILLIS, CopyResult.class))
         .otherwise(problem -> failure("the node did not answer: " + problem));
   }
+
+  /** A wait for content lasts while that advances. So after its timeout, gossip is asked again and again whether it still runs. */
+private Future<CopyResult> whileAlive(AwaitCopies command, BiFunction<BusRecord, Long, Future<BusRecord>> gossip) {
+ Promise<CopyResult> result = Promise.promise();
+ gossip.apply(command, AwaitCopies.WAIT_MILLIS_MAX).map(CopyResult.class::cast).onComplete(result::tryComplete, result::tryFail);
+ probeLater(result, command.timeoutMillis(), () -> gossip.apply(new SyncMessage.AskStatus(), GRACE_MILLIS));
+ return result.future();
+}
+
+private void probeLater(Promise<CopyResult> result, long millis, Supplier<Future<?>> probe) {
+ long timer = vertx.setTimer(Math.max(1, millis), due -> probe.get().onComplete(alive -> probeLater(result, GRACE_MILLIS, probe), problem -> result.tryFail("gossip has stopped answering: " + problem)));
+ result.future().onComplete(end -> vertx.cancelTimer(timer));
+}
 
   private static CopyResult failure(String problem) {
     return new CopyResult(problem, 0, 0, 0, List.of());
@@ -65,15 +83,10 @@ record CopyClient(NodeBus bus, ServerDirectory servers) {
 
   /** Waits for what any JVM of the node has published: its messages, and the content of its files. Returns the fewest copies. */
   Future<Integer> flush(AwaitCopies command) {
-    Future<List<CopyResult>> messages =
-        askEachJvm(bus.addresses()::history, command, command.timeoutMillis() + GRACE_MILLIS);
-    Future<List<CopyResult>> files = askEachJvm(bus.addresses()::files, command, CONTENT_MILLIS);
-    return Future.all(messages, files).compose(all -> {
-      List<CopyResult> results =
-          Stream.concat(messages.result().stream(), files.result().stream()).toList();
+    return askEachJvm(command).compose(results -> {
       List<CopyResult> failed =
           results.stream().filter(one -> !one.problem().isEmpty()).toList();
-      if (messages.result().isEmpty()) {
+      if (results.isEmpty()) {
         return servers.absent();
       }
       return failed.isEmpty()
@@ -83,14 +96,15 @@ record CopyClient(NodeBus bus, ServerDirectory servers) {
     });
   }
 
-  private Future<List<CopyResult>> askEachJvm(
-      UnaryOperator<String> address, AwaitCopies command, long timeoutMillis) {
+  private Future<List<CopyResult>> askEachJvm(AwaitCopies command) {
     return Future.all(bus.members().stream()
-            .map(jvm -> bus.ask(
-                    new NodeBus.RemoteListener(jvm, address.apply(jvm)),
+            .map(jvm -> whileAlive(
                     command,
-                    timeoutMillis,
-                    CopyResult.class)
+                    (question, millis) -> bus.ask(
+                        new NodeBus.RemoteListener(jvm, bus.addresses().history(jvm)),
+                        question,
+                        millis,
+                        BusRecord.class))
                 .map(List::of)
                 .otherwise(problem -> NodeBus.isAbsence(problem)
                     ? List.of()

@@ -6,6 +6,7 @@ import io.fencewire.api.file.FileSource;
 import io.fencewire.bus.FileService;
 import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
+import io.fencewire.peer.MessageId;
 import io.fencewire.policy.Right;
 import io.fencewire.protocol.wire.BlobId;
 import io.vertx.core.Future;
@@ -13,11 +14,14 @@ import io.vertx.core.Promise;
 import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Publishes one file: first its content goes into the store, then its reference is published, and then its copies are awaited. */
 final class FilePublisher {
+  private static final long PROGRESS_MILLIS = 200;
+
   private final PeerNetwork network;
   private final String topic;
   private final FileSource source;
@@ -91,41 +95,50 @@ final class FilePublisher {
     }
     Promise<PublishedFile> result = Promise.promise();
     transfer.onCancel(() -> result.tryFail(FileTransfer.cancellation()));
+    upload.aborted().onSuccess(result::tryFail);
+    Promise<Void> saved = Promise.promise();
+    AtomicBoolean isPublished = new AtomicBoolean();
     network
-        .publishEncoded(topic, body, key != null, copies)
-        .recover(
-            problem -> problem instanceof NotReplicatedException lacking && lacking.id() != null
-                ? upload.published(lacking.id()).compose(saved -> Future.failedFuture(problem))
-                : Future.failedFuture(problem))
-        .compose(message -> upload
-            .published(message.id())
-            .compose(saved -> awaitCopies(upload, message, reference, transfer)))
+        .publishEncoded(topic, body, key != null, copies, message -> {
+          isPublished.set(true);
+          upload.published(message).onComplete(saved);
+          followCopies(upload, message, id.size(), transfer, result.future());
+        })
+        .transform(end -> (isPublished.get() ? saved.future() : Future.<Void>succeededFuture())
+            .compose(done -> end.succeeded()
+                ? Future.succeededFuture(end.result())
+                : Future.failedFuture(end.cause())))
+        .map(message -> {
+          if (copies != null) {
+            transfer.advance(FileProgress.Phase.COPYING, id.size(), id.size());
+          }
+          return new PublishedFile(message.id(), reference, message.copies());
+        })
         .onComplete(result::tryComplete, result::tryFail);
     return result.future();
   }
 
-  private Future<PublishedFile> awaitCopies(
+  /** Reports how the copies advance, until the result is there. A failed question is repeated. */
+  private void followCopies(
       FileService.Upload upload,
-      PublishResult message,
-      FileReference reference,
-      FileTransfer<PublishedFile> transfer) {
-    if (copies == null) {
-      return Future.succeededFuture(new PublishedFile(message.id(), reference, 0));
+      MessageId message,
+      long size,
+      FileTransfer<PublishedFile> transfer,
+      Future<?> result) {
+    if (copies != null && !result.isComplete()) {
+      network
+          .vertx()
+          .setTimer(
+              PROGRESS_MILLIS,
+              due -> upload.copiedBytes(message).onComplete(bytes -> {
+                if (bytes.succeeded()
+                    && bytes.result() > transfer.progress().bytes()
+                    && !result.isComplete()) {
+                  transfer.advance(
+                      FileProgress.Phase.COPYING, Math.min(size, bytes.result()), size);
+                }
+                followCopies(upload, message, size, transfer, result);
+              }));
     }
-    return upload
-        .awaitCopies(
-            copies, bytes -> transfer.advance(FileProgress.Phase.COPYING, bytes, reference.size()))
-        .map(content -> {
-          if (!content.problem().isEmpty()) {
-            throw new NotReplicatedException(
-                "message " + message.id() + " is published, but " + content.problem(),
-                message.id(),
-                content.copies(),
-                1,
-                0);
-          }
-          return new PublishedFile(
-              message.id(), reference, Math.min(message.copies(), content.copies()));
-        });
   }
 }

@@ -187,11 +187,16 @@ public final class PeerNetwork {
   Future<PublishResult> publish(
       String topic, Buffer body, boolean hasHeaders, @Nullable PublishOptions options) {
     return publishEncoded(
-        topic, body, hasHeaders, options == null ? null : options.toCommand(null));
+        topic, body, hasHeaders, options == null ? null : options.toCommand(null), null);
   }
 
+  /** {@code onFile} is null unless the body refers to a file. It gets the id before the copies are awaited. */
   Future<PublishResult> publishEncoded(
-      String topic, Buffer body, boolean hasHeaders, @Nullable AwaitCopies copies) {
+      String topic,
+      Buffer body,
+      boolean hasHeaders,
+      @Nullable AwaitCopies copies,
+      @Nullable Consumer<MessageId> onFile) {
     boolean isItem = TopicMessage.isItem(topic);
     if (isItem && EnvelopeCodec.head(body).size() > 0) {
       throw new IllegalArgumentException(
@@ -202,7 +207,7 @@ public final class PeerNetwork {
         topic,
         body,
         hasHeaders && !isItem,
-        traced -> publisher.publish(topic, traced, copies));
+        traced -> publisher.publish(topic, traced, copies, onFile));
   }
 
   /** Waits up to 20 s until all that this node has published has one copy. */

@@ -40,6 +40,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -83,7 +84,7 @@ final class PublishClient {
     this.context = context;
     this.bus = bus;
     this.servers = servers;
-    this.copies = new CopyClient(bus, servers);
+    this.copies = new CopyClient(context.owner(), bus, servers);
     this.nanoTime = nanoTime;
   }
 
@@ -91,6 +92,7 @@ final class PublishClient {
   private record PendingMessage(
       Bytes body,
       @Nullable AwaitCopies wanted,
+      @Nullable Consumer<MessageId> onFile,
       @Nullable CallerTask caller,
       Completable<PublishResult> result) {
     String role() {
@@ -102,7 +104,11 @@ final class PublishClient {
   private record CallerTask(Thread thread, Context context) {}
 
   /** Publishes a message, and completes with its id and its copies. */
-  Future<PublishResult> publish(String topic, Buffer body, @Nullable AwaitCopies wanted) {
+  Future<PublishResult> publish(
+      String topic,
+      Buffer body,
+      @Nullable AwaitCopies wanted,
+      @Nullable Consumer<MessageId> onFile) {
     long size = (long) body.length() + OVERHEAD;
     if (inFlight.addAndGet(size) > IN_FLIGHT_MAX) {
       inFlight.addAndGet(-size);
@@ -116,8 +122,8 @@ final class PublishClient {
             && !VertxInternals.inThread(context)
         ? callerTask()
         : null;
-    PendingMessage message =
-        new PendingMessage(Bytes.wrap(body.getBytes()), wanted, caller, (published, problem) -> {
+    PendingMessage message = new PendingMessage(
+        Bytes.wrap(body.getBytes()), wanted, onFile, caller, (published, problem) -> {
           inFlight.addAndGet(-size);
           result.complete(published, problem);
         });
@@ -186,9 +192,9 @@ final class PublishClient {
   private void add(String topic, PendingMessage message) {
     boolean first = !waiting.containsKey(topic);
     List<PendingMessage> messages = waiting.computeIfAbsent(topic, none -> new ArrayList<>());
-    boolean alone =
-        message.body.size() > WireLimits.PRIVATE_BODY_MAX; // else its whole batch is refused
-    // So is the batch of a wrong role.
+    // The whole batch of a long message or a wrong role is refused, and that of a file would wait
+    // for its content.
+    boolean alone = message.body.size() > WireLimits.PRIVATE_BODY_MAX || message.onFile != null;
     if (!messages.isEmpty() && (alone || !messages.get(0).role().equals(message.role()))) {
       sendBatch(topic, messages);
     }
@@ -246,8 +252,13 @@ final class PublishClient {
             (first, last) -> new LogRange(first.log(), first.from(), last.to()));
       }
     }
+    Consumer<MessageId> onFile = messages.get(0).onFile;
+    if (onFile != null && published.numbers().get(0) != 0) {
+      onFile.accept(new MessageId(published.log(), published.numbers().get(0)));
+    }
     Map<AwaitCopies, Future<CopyResult>> results = new HashMap<>();
-    spans.forEach((wanted, span) -> results.put(wanted, copies.await(published, span, wanted)));
+    spans.forEach((wanted, span) ->
+        results.put(wanted, copies.await(published, span, wanted, onFile != null)));
     Future<Taken> fsync = awaitFsync(published);
     (spans.isEmpty() ? onCallerThread(messages, fsync) : fsync).onComplete(stored -> {
       for (int i = 0; i < messages.size(); i++) {

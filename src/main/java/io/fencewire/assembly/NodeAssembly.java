@@ -13,7 +13,6 @@ import io.fencewire.bus.message.LanPeer;
 import io.fencewire.gossip.GossipOptions;
 import io.fencewire.gossip.GossipVerticle;
 import io.fencewire.heartbeat.HeartbeatVerticle;
-import io.fencewire.options.ConfigurationException;
 import io.fencewire.options.GroupSpec;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.DialTarget;
@@ -39,6 +38,7 @@ import io.fencewire.service.work.WorkVerticle;
 import io.fencewire.storage.file.DirectoryGuard;
 import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.ConfiguredTableSpec;
+import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.JournalContext;
 import io.fencewire.storage.journal.MemberDirectoryMarker;
@@ -79,6 +79,7 @@ public final class NodeAssembly {
   private final PeerId self;
   private final @Nullable MembershipStore membership;
   private final List<PeerServerVerticle> servers = new ArrayList<>();
+  private final ContentIndex contents = new ContentIndex();
   private @Nullable DiskJournal journal;
   private @Nullable FileMonitor fileMonitor;
   private @Nullable JobRegistry jobs;
@@ -251,6 +252,7 @@ public final class NodeAssembly {
             environment.clocks().nanoTime(),
             environment.clocks().wallMillis())
         .withCopyDefaults(options.journal().copies())
+        .withContents(contents)
         .savingStarts(starts == null ? number -> {} : starts::raise)
         .replicating(options.journal().givePerSecond(), history.failures()));
     for (ConfiguredTableSpec table : options.journal().rules().tables()) {
@@ -274,6 +276,7 @@ public final class NodeAssembly {
             options.gossip().network(),
             options.journal()),
         journal,
+        contents,
         environment::createScratch);
   }
 

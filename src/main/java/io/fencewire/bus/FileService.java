@@ -1,7 +1,5 @@
 package io.fencewire.bus;
 
-import io.fencewire.bus.message.SyncMessage.AwaitCopies;
-import io.fencewire.bus.message.SyncMessage.CopyResult;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.BlobId;
@@ -11,7 +9,7 @@ import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,17 +28,13 @@ public interface FileService extends Shareable {
     /** The reference is published as this message. Completes when a restart would remember that. */
     Future<Void> published(MessageId id);
 
-    /**
-     * Waits until other nodes have fsynced the content. The timeout counts from their last progress.
-     *
-     * @param progress gets the bytes that the slowest needed replica has, on any thread
-     */
-    Future<CopyResult> awaitCopies(AwaitCopies wanted, LongConsumer progress);
+    /** How many bytes of the content the slowest running transfer has brought to a node that counts. */
+    Future<Long> copiedBytes(MessageId id);
 
     /** Completes with the cause if the node stops or the topic is purged. The caller may be waiting for its stream then. */
     Future<Throwable> aborted();
 
-    /** Ends all waits, and deletes the content unless it is finished. */
+    /** Ends the upload, and deletes the content unless it is finished. */
     void close();
   }
 
@@ -53,9 +47,7 @@ public interface FileService extends Shareable {
     Future<Throwable> aborted();
 
     /** Evicts unneeded content until the target's volume has so many free bytes. {@code freeBytes} blocks, and reads that volume. */
-    default Future<Void> makeRoom(long bytes, java.util.function.LongSupplier freeBytes) {
-      return Future.succeededFuture();
-    }
+    Future<Void> makeRoom(long bytes, LongSupplier freeBytes);
 
     /** Ends the wait, and the fetch unless others need it. */
     void close();

@@ -13,6 +13,7 @@ import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.GossipCommand.Took;
 import io.fencewire.bus.message.GossipCommand.Unsubscribe;
 import io.fencewire.bus.message.HistoryMessage;
+import io.fencewire.bus.message.HubDrainMessage;
 import io.fencewire.bus.message.MemberMessage;
 import io.fencewire.bus.message.RoleAnswer;
 import io.fencewire.bus.message.RoleMessage;
@@ -133,6 +134,13 @@ final class GossipBusHandler {
             message,
             new BlobMessage.GroupHubs(
                 gossip.replication().backlogs().hubsNeeding(ask.topic(), ask.asker()))));
+    on(
+        BlobMessage.AskFileCopies.class,
+        (ask, message, now) -> NodeBus.answer(
+            message,
+            new BlobMessage.FileCopyList(ask.files().stream()
+                .map(gossip.replication().copies()::copiesOf)
+                .toList())));
     onQuery(RoleQuestion.AskLinger.class, () -> new RoleAnswer.LingerAnswer(linger.awaitPeer()));
 
     // From applications.
@@ -195,6 +203,8 @@ final class GossipBusHandler {
     Route<BusRecord> route = routes.get(record.getClass());
     if (route != null) {
       route.handle(record, message, now);
+    } else if (record instanceof HubDrainMessage command) {
+      NodeBus.answer(message, gossip.replication().hubs().drain(command));
     } else if (record instanceof SyncMessage sync) {
       gossip.replication().handle(sync, reply -> NodeBus.answer(message, reply));
     }

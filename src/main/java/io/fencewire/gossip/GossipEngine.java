@@ -12,6 +12,7 @@ import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.copy.CopyTracker;
 import io.fencewire.storage.engine.ReplicationEngine;
 import io.fencewire.storage.journal.JournalOptions;
@@ -263,11 +264,13 @@ final class GossipEngine {
       applyReadRights(now);
       replication.policyChanged(mayVoid);
       replication.backlogs().hubsChanged();
+      replication.hubs().hubsChanged();
       receiver.retryDenied(now);
     }
     if (policy.takeHubsChanged()) {
       replication.copies().hubsChanged();
       replication.backlogs().hubsChanged();
+      replication.hubs().hubsChanged();
     }
   }
 
@@ -386,7 +389,11 @@ final class GossipEngine {
    * @param time the wall clock, in milliseconds since 1970
    */
   void publish(Publish command, long time, Consumer<Published> answer) {
-    String obstacle = registry.isParting() ? CLOSING : "";
+    String obstacle = registry.isParting()
+        ? CLOSING
+        : replication.isDraining() && !TopicMessage.isInternal(command.topic())
+            ? "can't publish: this hub is being drained"
+            : "";
     publishing.publish(command, obstacle, time, answer, turnAt);
   }
 

@@ -1,6 +1,7 @@
 package io.fencewire.gossip;
 
 import io.fencewire.bus.DiskExecutor;
+import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.LoneComponentException;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.PolicyRegistry;
@@ -9,6 +10,7 @@ import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.TimerSet;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.RoleAnswer;
+import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.peer.Role;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyState;
@@ -23,6 +25,7 @@ import io.fencewire.storage.file.FailureLog;
 import io.fencewire.storage.file.NewerFormatException;
 import io.fencewire.storage.journal.BatchStore.Inventory;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
+import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.storage.journal.CopyDefaults;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.JournalOptions;
@@ -55,6 +58,8 @@ public final class GossipVerticle extends VerticleBase {
   private static final Logger LOG = LoggerFactory.getLogger(GossipVerticle.class);
   /** How often an edge node looks for topics that it no longer wants. */
   private static final long TOPICS_MILLIS = 10_000;
+
+  private static final long HEALTH_MILLIS = 1_500;
 
   private final String node;
   private final GossipOptions options;
@@ -101,6 +106,8 @@ public final class GossipVerticle extends VerticleBase {
   private Runnable stopWatchingHubs = () -> {};
   private long givePerSecond;
   private CopyDefaults copyDefaults = CopyDefaults.NONE;
+  private ContentIndex contents = new ContentIndex();
+  private Runnable removeHealthCheck = () -> {};
   private FailureLog failures;
   private long start;
   private LongConsumer startSaver = number -> {};
@@ -174,6 +181,12 @@ public final class GossipVerticle extends VerticleBase {
   /** Sets what a wait for copies does where its options leave that open. */
   public GossipVerticle withCopyDefaults(CopyDefaults defaults) {
     copyDefaults = defaults;
+    return this;
+  }
+
+  /** Sets where the file service of this JVM reports its content. */
+  public GossipVerticle withContents(ContentIndex index) {
+    contents = index;
     return this;
   }
 
@@ -282,6 +295,7 @@ public final class GossipVerticle extends VerticleBase {
             options.journalBytes(),
             view,
             replication,
+            contents,
             nanoTime.getAsLong()),
         wallMillis.getAsLong(),
         nanoTime.getAsLong());
@@ -323,6 +337,9 @@ public final class GossipVerticle extends VerticleBase {
         wallMillis,
         siblings,
         this::stats);
+    contents.onChange(log -> inTurn(() -> gossip.replication().contentChanged(log)));
+    removeHealthCheck =
+        bus.health().add(HealthRegistry.Subject.REDUNDANCY, this::findLostRedundancy);
     startPeriodicTasks();
     if (vertx.isClustered()) {
       others = bus.listen(bus.addresses().servers(), message -> {
@@ -332,6 +349,18 @@ public final class GossipVerticle extends VerticleBase {
     }
     return (others == null ? Future.succeededFuture() : others.completion())
         .compose(listening -> announcer.begin());
+  }
+
+  private Future<String> findLostRedundancy() {
+    return bus.askHere(
+            bus.addresses().role(Role.GOSSIP),
+            new SyncMessage.AskRedundancy(),
+            HEALTH_MILLIS,
+            SyncMessage.RedundancyFindings.class)
+        .map(answer -> HealthRegistry.summary(answer.findings()))
+        .otherwise(problem -> journal == null
+            ? ""
+            : "it is unknown whether the data has its copies, because gossip does not answer");
   }
 
   private void startPeriodicTasks() {
@@ -373,6 +402,7 @@ public final class GossipVerticle extends VerticleBase {
       turn(gossip.replication().store().revocations()::save, nanoTime.getAsLong());
       adapter.revocations().close();
       ended = true;
+      removeHealthCheck.run();
       stopWatchingPolicy.run();
       stopWatchingHubs.run();
       timer.disarmAll();

@@ -36,6 +36,7 @@ import io.fencewire.protocol.wire.Frame;
 import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.storage.engine.ReplicationEngine;
 import io.fencewire.storage.file.StorageDirectory;
+import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.ForgetfulDisk;
 import io.fencewire.storage.journal.JournalContext;
@@ -414,7 +415,8 @@ final class GossipWorld {
           options,
           author,
           this,
-          view -> new ReplicationEngine(id, instances, 8 << 20, 1 << 20, view, sync, now),
+          view -> new ReplicationEngine(
+              id, instances, 8 << 20, 1 << 20, view, sync, new ContentIndex(), now),
           wall + now / MILLI,
           now);
     }

@@ -8,8 +8,7 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * PR7: in the end each accepted message is handled, a dead letter, or inside a reported gap. PR14: until then, no
- * hub of its group deletes it.
+ * PR7: in the end each accepted message is handled, a dead letter, or inside a reported gap. PR14: until then, no hub of its group deletes it. PR17: both hold for a group after a seek or a change of the groups too.
  */
 final class DeliveryChecker {
   /** Monitoring lists the dead letters within this time. */
@@ -38,14 +37,16 @@ final class DeliveryChecker {
           && fleet.hubCopies(item).stream().anyMatch(copy -> isEviction(copy, item))) {
         evicted.add(item);
         fleet.world.fail(
-            "PR14",
+            rule("PR14", group),
             "a hub has deleted " + item + ", which " + group + " has yet to handle; "
                 + fleet.describeCopies(item));
       }
     }
   }
 
-  private boolean isEviction(DiskHistory.Copy copy, Publication item) {
+  private String rule(String usual, ConsumerHistory consumer) { return fleet.hasMovedGroups && consumer.topic == PresetTopic.ORDERS ? "PR17" : usual; }
+
+private boolean isEviction(DiskHistory.Copy copy, Publication item) {
     return copy.fate() == DiskHistory.Fate.DELETED
         && copy.until() < fleet.world.now() - LISTING_NANOS
         && fleet.counts(copy.groups(), item.topic)
@@ -68,7 +69,7 @@ final class DeliveryChecker {
     for (Debt debt : debts) {
       if (failed.add(debt.consumer)) {
         fleet.world.fail(
-            "PR7",
+            rule("PR7", debt.consumer),
             "%s has neither handled nor reported %d messages, first %s; %s"
                 .formatted(
                     debt.consumer,

@@ -1,5 +1,6 @@
 package io.fencewire.sim;
 
+import java.util.function.LongPredicate;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
 import io.fencewire.common.EnumNames;
@@ -34,6 +35,9 @@ final class DiskHistory {
   private Set<Integer> presentContents = Set.of();
   private long bytes;
   private long replacedAt = -1;
+// The deletions that the last backup remembers, and those that the disk has got back from one.
+private LongPredicate inBackup = time -> false;
+private LongPredicate restored = time -> false;
   private boolean hasEvicted;
   private boolean isScanDue;
   private boolean isAbandoned;
@@ -128,10 +132,10 @@ final class DiskHistory {
     return presentMessages.contains(item.id());
   }
 
-  /** Whether its node has deleted this message, or this file's reference or content, since the disk was last replaced. */
+  /** Whether its node has deleted this message, or this file's reference or content, as far as its present disk remembers. */
   boolean hasEvicted(Publication item) {
     return Stream.concat(references(item).stream(), contents(item).stream())
-        .anyMatch(copy -> copy.fate == Fate.DELETED && copy.until > replacedAt);
+        .anyMatch(copy -> copy.fate == Fate.DELETED && remembered().test(copy.until));
   }
 
   /** Whether its node has deleted anything, or has stored so many bytes of messages and content. */
@@ -153,12 +157,17 @@ final class DiskHistory {
     hasEvicted = false;
   }
 
-  void backUp() {
+  private LongPredicate remembered() { long since = replacedAt; return restored.or(time -> time > since); }
+
+void backUp() {
+long now = world.now();
+inBackup = remembered().and(time -> time < now);
     folder.backUp(world.generator());
   }
 
   void restore() {
     replace(folder::restore, Fate.ROLLED_BACK);
+restored = inBackup;
   }
 
   /** From now on the disk counts as empty, whatever its node does. */
@@ -168,7 +177,8 @@ final class DiskHistory {
 
   private void replace(Runnable change, Fate fate) {
     scan(Fate.DELETED);
-    replacedAt = fate == Fate.DELETED ? replacedAt : world.now();
+    restored = fate == Fate.DELETED ? restored : time -> false;
+replacedAt = fate == Fate.DELETED ? replacedAt : world.now();
     change.run();
     contentSerials.clear();
     scan(fate);

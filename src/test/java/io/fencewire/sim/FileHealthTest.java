@@ -83,19 +83,19 @@ class FileHealthTest {
   }
 
   @Test
-  void anOldFileDegradesANewHubUntilItIsStoredButAnUploadDoesNot() {
+  void aFileThatOnlyOneHubHasDegradesBothUntilItIsStored() {
     publish(first, SIZE);
     site.net.run(20);
     assertThat(states(second)).containsExactly(FileStatus.State.FETCHING);
-    assertThat(site.net.causes(second)).isEmpty();
+    assertThat(site.net.causes(first).get("redundancy")).contains("has yet to fetch the content of 1 file");
 
-    replaceSecondHub();
+replaceSecondHub();
     assertThat(states(second)).containsExactly(FileStatus.State.FETCHING);
     String finding = "this hub has yet to fetch the content of 1 file";
-    assertThat(site.net.causes(second)).containsEntry("redundancy", finding);
+    assertThat(site.net.causes(second).get("redundancy")).startsWith(finding);
     first.crash(false);
     site.net.run(90);
-    assertThat(site.net.causes(second).get("redundancy")).contains(finding);
+    assertThat(site.net.causes(second).get("redundancy")).contains("has not compared its data");
 
     first.start();
     site.net.run(240);

@@ -36,6 +36,9 @@ final class PresetFleet {
   /** The instances whose handlers don't return. */
   final Set<PresetHost> hangingInstances = new HashSet<>();
 
+/** Whether the operator has begun a seek, or a change of the groups. */
+boolean hasMovedGroups;
+
   private long changedAt;
   private int keys;
 
@@ -187,7 +190,8 @@ final class PresetFleet {
     return keepsOlder || !hub.disk.isFilled(PresetLayout.HUB_BYTES_MIN / 2);
   }
 
-  private boolean isNeededAt(PresetHost hub, Publication item) {
+  /** Whether a group of this hub has yet to handle it. */
+boolean isNeededAt(PresetHost hub, Publication item) {
     ConsumerHistory group = ledger.firstGroup(item.topic);
     return group != null && hub.runningGroups().contains(group.name) && !group.accountsFor(item);
   }

@@ -226,7 +226,7 @@ class ReadRightsTest {
         List.of(
             new AckQuery(SALES, new LogId(id(till), 1), 1, List.of()),
             new AckQuery(ORDERS, own, 1, List.of()))));
-    assertThat(acks.logs()).map(LogAck::isRetained).containsExactly(false, true);
+    assertThat(acks.logs()).map(LogAck::keepsTopic).containsExactly(false, true);
     OffsetReply offsets = (OffsetReply) ask(new OffsetRequest(
         "*",
         "all",

@@ -190,9 +190,8 @@ class StandbyHubTest {
       assertThat(site.active()).hasSize(isCut ? 2 : 1);
     }
     finish();
-    assertThat(site.repeats())
-        .as("the hub that goes on skips what the other has handled")
-        .isLessThan(2_000 / INTERVAL_MILLIS);
+    // Both hubs deliver until one retries the other, which it does after 4 s at the latest.
+assertThat(site.repeats()).as("the hub that goes on skips what the other has handled").isLessThan(5_000 / INTERVAL_MILLIS);
   }
 
   @Test
@@ -262,6 +261,7 @@ class StandbyHubTest {
   @Test
   void theStandbyGoesOnWithTheAttemptsOfAMessage() {
     site.options.setMaxAttempts(3).setBackoff(Duration.ofSeconds(4), Duration.ofSeconds(4));
+site.workers.get(1).onStart = started -> {}; // one attempt may otherwise be a call at each instance
     site.net.start();
     publishAndWait(1, 2, true);
     assertThat(site.net.await(() -> site.poisonCalls >= 2)).isTrue();
@@ -306,15 +306,17 @@ class StandbyHubTest {
     second.loseFolder();
     site.net.run(20);
     assertThat(site.net.causes(first).get("redundancy"))
-        .isEqualTo("hub " + id(second).brief() + " of member 'hub1' is unreachable");
+        .startsWith("hub " + id(second).brief() + " of member 'hub1' is unreachable");
 
     site.net.replicas.net.shape(second.address, new SimNet.Uplink(100_000, 0));
     second.start();
     site.net.run(10);
     assertThat(site.net.causes(second).get("redundancy")).startsWith("this hub has yet to fetch");
+assertThat(site.net.causes(first).get("redundancy")).contains("has yet to fetch", "from this hub");
     assertThat(site.net.await(() -> site.net.causes(second).isEmpty())).isTrue();
     assertThat(second.storedIds(TOPIC)).containsAll(site.orders);
-    assertThat(site.net.causes(first)).isEmpty();
+site.net.run(4);
+assertThat(site.net.causes(first)).isEmpty();
   }
 
   @Test

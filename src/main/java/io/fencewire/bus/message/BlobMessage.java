@@ -27,6 +27,31 @@ public sealed interface BlobMessage extends BusRecord {
   /** The messages that are needed. */
   record Backlog(List<Position> messages) implements BlobMessage {}
 
+  /** To gossip: what do other nodes have of these own files? Answered with {@link FileCopyList}. */
+  record AskFileCopies(List<MessageId> files) implements BlobMessage {}
+
+  /** The answers, in the order of the question. */
+  record FileCopyList(List<FileCopies> files) implements BlobMessage {}
+
+  /**
+   * What other nodes have of one file.
+   *
+   * @param copies how many have had all of it
+   * @param isUncopied whether none of them counts
+   * @param partBytes the bytes of the slowest running transfer to a node that counts; else 0
+   * @param problem why it gets no copy; or empty
+   */
+  record FileCopies(int copies, boolean isUncopied, long partBytes, String problem) {
+    /** That of a file which is not this node's. */
+    public static final FileCopies NONE = new FileCopies(0, false, 0, "");
+  }
+
+  /** To the file service: asks a node of release 5 for the content in these questions. Answered with {@link ContentAcks}. */
+  record AskContent(PeerId holder, List<SyncMessage.AckQuery> logs) implements BlobMessage {}
+
+  /** The answers, in the order of the question. */
+  record ContentAcks(List<SyncMessage.AckDetails> logs) implements BlobMessage {}
+
   /**
    * A peer's encoded request, for the file service of another JVM. Answered with {@link DirectMessage.Handled}.
    *

@@ -247,13 +247,28 @@ public sealed interface SyncMessage extends BusRecord {
   /**
    * An author asks which of its messages a store has. The reply comes as soon as there is one of
    * them, or none can come, and after 2 s at the latest.
+   *
+   * @param wantsDetails whether the asker understands {@link AckDetails}
+   * @param holder the hub for which the asked hub is to vouch; null to ask about its own store
    */
-  record AckRequest(AckMode mode, List<AckQuery> logs) implements SyncRequest {
+  record AckRequest(
+      AckMode mode,
+      List<AckQuery> logs,
+      boolean wantsDetails,
+      @Nullable PeerId holder) implements SyncRequest {
     /** The most logs in one request. */
     public static final int LOGS_MAX = 128;
 
     /** The most ranges of one log, in a request and in each list of a reply. */
     public static final int RANGES_MAX = 16;
+
+    /** The first extension version that gives details, and vouches. */
+    public static final int DETAILS_SINCE = 7;
+
+    /** A request that all releases with acknowledgements understand. */
+    public AckRequest(AckMode mode, List<AckQuery> logs) {
+      this(mode, logs, false, null);
+    }
   }
 
   /** What the reply to an {@link AckRequest} waits for. The order gives the codes on the wire. */
@@ -273,8 +288,21 @@ public sealed interface SyncMessage extends BusRecord {
    *
    * @param lastBatch the log's last batch
    * @param messages ranges of message numbers, ascending
+   * @param files the messages whose content the store is to fetch and confirm
+   * @param isNamed whether it is to fetch that content even if it does not retain the topic
    */
-  record AckQuery(String topic, LogId log, long lastBatch, List<LogRange> messages) {
+  record AckQuery(
+      String topic,
+      LogId log,
+      long lastBatch,
+      List<LogRange> messages,
+      List<LogRange> files,
+      boolean isNamed) {
+    /** A question about no content. */
+    public AckQuery(String topic, LogId log, long lastBatch, List<LogRange> messages) {
+      this(topic, log, lastBatch, messages, List.of(), false);
+    }
+
     /** Whether it asks to confirm earlier acknowledgements. Such a query has one open range. */
     public boolean isConfirmation() {
       return messages.size() == 1 && messages.get(0).to() == LogRange.NUMBER_MAX;
@@ -287,30 +315,125 @@ public sealed interface SyncMessage extends BusRecord {
   /**
    * What a store has of one log, in message numbers, from the first one that was asked for on.
    *
-   * @param isRetained whether the node uses the topic, or has retention configured for it. Not so if another hub has a group
+   * @param keepsTopic whether the node uses the topic, or has retention configured for it. Not so if another hub has a group
    *     for the topic which this one lacks
    * @param isFinal whether it will take nothing more up to the last batch: the rest was refused, or
    *     is beyond its retention
    * @param retainedFrom in a confirmation: messages before this one have left in due course. 0 if it
    *     does not say
+   * @param details null if the store's release has none, or if they were not asked for
    */
   record LogAck(
-      boolean isRetained,
+      boolean keepsTopic,
       boolean isFinal,
       List<LogRange> received,
       List<LogRange> fsynced,
-      long retainedFrom) {
-    /** An answer that says nothing of evictions. */
+      long retainedFrom,
+      @Nullable AckDetails details) {
+    /** An answer without details. */
     public LogAck(
-        boolean isRetained, boolean isFinal, List<LogRange> received, List<LogRange> fsynced) {
-      this(isRetained, isFinal, received, fsynced, 0);
+        boolean keepsTopic,
+        boolean isFinal,
+        List<LogRange> received,
+        List<LogRange> fsynced,
+        long retainedFrom) {
+      this(keepsTopic, isFinal, received, fsynced, retainedFrom, null);
+    }
+
+    /** An answer that says nothing of evictions either. */
+    public LogAck(
+        boolean keepsTopic, boolean isFinal, List<LogRange> received, List<LogRange> fsynced) {
+      this(keepsTopic, isFinal, received, fsynced, 0);
     }
 
     /** The same as a confirmation. */
     public LogAck retaining(long from) {
-      return new LogAck(isRetained, isFinal, received, fsynced, from);
+      return new LogAck(keepsTopic, isFinal, received, fsynced, from, details);
+    }
+
+    /** The same with these details. */
+    public LogAck with(AckDetails more) {
+      return new LogAck(keepsTopic, isFinal, received, fsynced, retainedFrom, more);
     }
   }
+
+  /**
+   * What a store says of one log beside its messages.
+   *
+   * @param content the files whose content it has had whole and fsynced
+   * @param lackedContent the files whose content it is known not to have had
+   * @param declinedContent the files whose content it will not take
+   * @param handled the messages that all consumer groups of the topic have handled
+   * @param isFull whether the log's next batch waits for space
+   */
+  record AckDetails(
+      List<LogRange> content,
+      List<LogRange> lackedContent,
+      List<LogRange> declinedContent,
+      List<LogRange> handled,
+      boolean isFull,
+      ContentProgress progress) {}
+
+  /**
+   * How a store's fetches of one log's content advance.
+   *
+   * @param counter changes while it fetches or verifies any file of that author, because these may wait for their turn
+   * @param partBytes the bytes that it has of some files, by the numbers of their messages
+   * @param problem why the first of them does not advance; or empty
+   */
+  record ContentProgress(long counter, Map<Long, Long> partBytes, String problem) {
+    /** That of a store which fetches nothing. */
+    public static final ContentProgress NONE = new ContentProgress(0, Map.of(), "");
+  }
+
+  /**
+   * A hub asks another what content that has, and how far that has compared the asker's data.
+   *
+   * @param epoch that of the asker's store
+   * @param contentEpoch the epoch in the last reply. With another one, all content is listed
+   * @param sequence the number in the last reply. Only the logs that have changed after it are listed
+   * @param logs these are listed in any case
+   */
+  record HubStateRequest(long epoch, long contentEpoch, long sequence, List<LogId> logs)
+      implements SyncRequest {
+    /** The first extension version that may be asked. */
+    public static final int SINCE = 7;
+
+    /** The most logs in a request, and the most further ones in its reply. */
+    public static final int LOGS_MAX = 256;
+  }
+
+  /**
+   * The answer to a {@link HubStateRequest}.
+   *
+   * @param hasMore whether further logs have changed
+   * @param behindMillis the hub has all that the asker's store had so long ago; {@link #NOT_COMPARED} if it can't tell
+   * @param lack what it has yet to fetch from the asker, in words; or empty
+   */
+  record HubStateReply(
+      long epoch,
+      long sequence,
+      boolean hasMore,
+      List<LogContent> logs,
+      boolean isDraining,
+      long behindMillis,
+      String lack)
+      implements SyncReply {
+    public static final long NOT_COMPARED = Long.MAX_VALUE / 8;
+  }
+
+  /**
+   * The files of one log of which a hub has the whole content, as message numbers.
+   *
+   * @param pinned those that it keeps for table values or dead letters. Only a hub that is being drained names them
+   */
+  record LogContent(LogId log, List<LogRange> whole, List<LogRange> pinned) {}
+
+  /** Asks gossip what endangers the copies of this node's data. Answered with {@link RedundancyFindings}. */
+  record AskRedundancy() implements SyncMessage {}
+
+  /** A sentence for each cause. */
+  record RedundancyFindings(List<String> findings) implements SyncMessage {}
 
   /** A hub asks another which consumer groups it has. */
   record GroupsRequest() implements SyncRequest {
@@ -652,6 +775,9 @@ public sealed interface SyncMessage extends BusRecord {
       boolean usesDefaultCopies,
       boolean usesDefaultLoss)
       implements SyncMessage {
+    /** A wait for content lasts while that advances, so its answer may take this long. */
+    public static final long WAIT_MILLIS_MAX = 30L * 86_400_000;
+
     /** Without a role, and with all copies required. */
     public AwaitCopies(
         @Nullable LogRange messages,

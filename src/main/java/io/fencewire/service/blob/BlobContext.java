@@ -11,6 +11,7 @@ import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.NodeKind;
 import io.fencewire.storage.file.DirectoryGuard;
 import io.fencewire.storage.file.FailureLog;
+import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.storage.journal.DiskJournal;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
@@ -30,6 +31,7 @@ record BlobContext(
     NodeBus bus,
     BlobSettings settings,
     @Nullable DiskJournal journal,
+    ContentIndex contents,
     DiskExecutor diskThreads,
     FailureLog failures,
     DownloadActivity downloads,

@@ -1,6 +1,8 @@
 package io.fencewire.service.blob;
 
+import io.fencewire.common.RangeMap;
 import io.fencewire.common.Sha256;
+import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
@@ -11,18 +13,23 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.storage.file.FileKind;
+import io.fencewire.storage.journal.ContentIndex.ContentState;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** What a node knows of one blob: the messages that refer to it, and why it is kept. Its file has the format {@code fwblobid}. */
 final class BlobEntry {
   /** The most references that are remembered. The oldest go first. */
   static final int REFERENCES_MAX = 256;
+
+  /** The most nodes that are remembered to have it. */
+  private static final int HOLDERS_MAX = 32;
 
   private static final int WANTED = 1;
   private static final int FOREIGN = 2;
@@ -31,8 +38,9 @@ final class BlobEntry {
   private static final int HELD = 16;
   private static final int EVICTED = 32;
   private static final int PINNED = 64;
+  private static final int PUBLISHED = 128;
 
-  /** What is on disk. A part takes the quota of the whole. */
+  /** What is on disk. */
   enum Content {
     NONE,
     PARTIAL,
@@ -74,26 +82,29 @@ final class BlobEntry {
   final String stem;
   final List<Reference> references = new ArrayList<>(1);
 
-  /** The nodes that have confirmed a copy to this one, and when on the monotonic clock; -1 before this start. */
-  final Map<PeerId, Long> holders = new LinkedHashMap<>();
+  /** The nodes that have confirmed a copy to this one. They are sources for a fetch; the ledger decides what their copies are worth. */
+  final Set<PeerId> holders = new LinkedHashSet<>();
 
   String name = "";
 
   /** When it was last published, on this node's wall clock. */
   long timeMillis;
 
+  /** When its author delivered it, if that was later; else 0. */
+  long deliveredMillis;
+
   /** Whether this node keeps a copy, and so fetches it unasked. */
   boolean isWanted;
 
   boolean isForeign;
 
-  /** Whether this node is its author or that node's gateway, and no hub has confirmed a copy. */
-  boolean isOwed;
+  /** Whether an application in this JVM has published it. */
+  boolean isPublished;
 
-  /** Whether this node has taken it as that gateway. */
+  /** Whether this gateway has taken it from its author, and has yet to pass it to a hub. */
   boolean isHeld;
 
-  /** Whether the quota has removed its content, which is no loss of a confirmed copy. */
+  /** Whether this node has had a whole copy since its last message came, and the quota has removed that. */
   boolean isEvicted;
 
   /** Whether it replaces a damaged entry, so that stored messages may refer to it although it lists none. */
@@ -106,8 +117,24 @@ final class BlobEntry {
   Content content = Content.NONE;
   Integrity integrity = Integrity.UNCHECKED;
 
-  /** Whether all its sources have denied it, and none has turned up since. An offline one has not denied it. */
+  /** The bytes of the quota that its part takes. They grow as it arrives. */
+  long partBytes;
+
+  /** Whether the last fetch has found it gone from the network, and no source has turned up since. */
   boolean isNotFound;
+
+  /** Whether the last fetch in the background has found the store full of newer files. */
+boolean lacksRoom;
+
+/** Whether its author has denied having it in that fetch. */
+  boolean isDeniedByAuthor;
+
+  /** The messages beyond {@link #REFERENCES_MAX} that have referred to it since the start; null if there are none. */
+  @Nullable
+  RangeMap<LogId> olderMessages;
+
+  /** What {@link StoreUsage} has counted for it. */
+  StoreUsage.Share counted = StoreUsage.Share.NONE;
 
   /** Whether its file has all changes. */
   boolean isSaved;
@@ -129,12 +156,68 @@ final class BlobEntry {
     if (!isWanted) {
       return Grade.CACHED;
     }
-    return isForeign ? Grade.FOREIGN : isHeld && isOwed ? Grade.HELD : Grade.KEPT;
+    return isForeign ? Grade.FOREIGN : isHeld ? Grade.HELD : Grade.KEPT;
   }
 
   /** The bytes of the quota that it takes. */
   long usedBytes() {
-    return content == Content.NONE ? 0 : id.size();
+    return switch (content) {
+      case NONE -> 0;
+      case PARTIAL -> partBytes;
+      case COMPLETE -> id.size();
+    };
+  }
+
+  /** Its place in the order of eviction. */
+  long arrivalMillis() {
+    return Math.max(timeMillis, deliveredMillis);
+  }
+
+  /** Whether no other node is known to have what began here. */
+  boolean isOnlyCopy() {
+    return (isPublished || isHeld) && holders.isEmpty();
+  }
+
+  /** Remembers a source. Returns whether that is a change. */
+  boolean addHolder(PeerId holder) {
+    return holders.size() < HOLDERS_MAX && holders.add(holder);
+  }
+
+  /** All messages that are known to refer to it. */
+  RangeMap<LogId> messages() {
+    RangeMap<LogId> all = new RangeMap<>();
+    if (olderMessages != null) {
+      olderMessages.forEach(all::addAll);
+    }
+    references.forEach(one -> all.add(one.id.log(), one.id.number(), one.id.number()));
+    return all;
+  }
+
+  /** What replication is told of it. Whole content is a copy only once a restart would find it, and would keep it. */
+  ContentState state(long quota) {
+    if (content == Content.COMPLETE) {
+      return isWanted && isSaved && integrity == Integrity.INTACT
+          ? ContentState.STORED
+          : ContentState.UNVERIFIED;
+    } else if (isEvicted && !isWanted) {
+      return ContentState.EVICTED;
+    } else if (id.size() > quota || (isNotFound && isDeniedByAuthor)) {
+      return ContentState.DECLINED;
+    }
+    return !isWanted ? ContentState.UNWANTED : lacksRoom ? ContentState.NO_ROOM : ContentState.MISSING;
+  }
+
+  /** This node is to keep a copy. */
+  void want() {
+    isWanted = true;
+    isEvicted = false;
+  }
+
+  /** The content leaves. A part is no copy, and neither is what a gateway has not passed on. */
+  void drop() {
+    isEvicted |= isWanted && content == Content.COMPLETE && !(isHeld && holders.isEmpty());
+    isWanted = false;
+    isHeld = false;
   }
 
   /** Whether a reader gets this one's last message before that of another entry from the same author and topic. */
@@ -162,7 +245,9 @@ final class BlobEntry {
       return false;
     }
     if (references.size() == REFERENCES_MAX) {
-      references.remove(0);
+      MessageId oldest = references.remove(0).id;
+      olderMessages = Objects.requireNonNullElseGet(olderMessages, RangeMap::new);
+      olderMessages.add(oldest.log(), oldest.number(), oldest.number());
     }
     return references.add(next);
   }
@@ -189,13 +274,14 @@ final class BlobEntry {
     out.u16(text.length).bytes(text).u64(timeMillis);
     out.u8((isWanted ? WANTED : 0)
         | (isForeign ? FOREIGN : 0)
-        | (isOwed ? OWED : 0)
+        | (isHeld || (isPublished && content != Content.NONE) ? OWED : 0)
         | (hasLostReferences ? LOST_REFERENCES : 0)
         | (isHeld ? HELD : 0)
         | (isEvicted ? EVICTED : 0)
-        | (wasPinned ? PINNED : 0));
+        | (wasPinned ? PINNED : 0)
+        | (isPublished ? PUBLISHED : 0));
     out.u16(holders.size());
-    holders.keySet().forEach(holder -> out.bytes(holder.toBytes()));
+    holders.forEach(holder -> out.bytes(holder.toBytes()));
     out.u16(references.size());
     for (Reference one : references) {
       out.log(one.id.log())
@@ -206,7 +292,7 @@ final class BlobEntry {
       out.u8(one.issuer == null ? 0 : 1)
           .bytes(one.issuer == null ? new byte[0] : one.issuer.toBytes());
     }
-    return StateFileCodec.finish(out);
+    return StateFileCodec.finish(out.u64(deliveredMillis));
   }
 
   static BlobEntry decode(byte[] file) throws WireException {
@@ -217,14 +303,14 @@ final class BlobEntry {
     int flags = in.u8("flags");
     entry.isWanted = (flags & WANTED) != 0;
     entry.isForeign = (flags & FOREIGN) != 0;
-    entry.isOwed = (flags & OWED) != 0;
-    entry.isHeld = (flags & HELD) != 0;
+    boolean isOwed = (flags & OWED) != 0;
+    entry.isHeld = isOwed && (flags & HELD) != 0;
     entry.isEvicted = (flags & EVICTED) != 0;
     entry.wasPinned = (flags & PINNED) != 0;
     entry.isSaved = true;
     entry.hasLostReferences = (flags & LOST_REFERENCES) != 0;
     for (int left = in.u16("number of holders"); left > 0; left--) {
-      entry.holders.put(readPeer(in), -1L);
+      entry.holders.add(readPeer(in));
     }
     for (int left = in.u16("number of references"); left > 0; left--) {
       entry.add(new Reference(
@@ -232,6 +318,12 @@ final class BlobEntry {
           in.u64("number of the batch"),
           in.bytes(in.u8("length of the digest"), "digest"),
           in.flag("has an issuer") ? readPeer(in) : null));
+    }
+    if (in.remaining() > 0) {
+      entry.isPublished = (flags & PUBLISHED) != 0;
+      entry.deliveredMillis = in.u64("time of the delivery");
+    } else { // in release 5, only an author and its gateway owed a copy or knew holders
+      entry.isPublished = (flags & HELD) == 0 && (isOwed || !entry.holders.isEmpty());
     }
     return entry;
   }

@@ -61,6 +61,7 @@ final class BlobFetch implements PieceScheduler.Port {
   private final AtomicLong scannedPieces = new AtomicLong();
   private BlobSweeper.@Nullable Reservation reservation;
   private List<PeerId> replicas = List.of();
+  private Set<PeerId> hubs = Set.of();
   private Future<?> listing = Future.succeededFuture();
   private long listAt;
   private Search search = Search.NOT_BEGUN;
@@ -68,6 +69,8 @@ final class BlobFetch implements PieceScheduler.Port {
   private Phase phase = Phase.FETCHING;
   private @Nullable Throwable failure;
   private volatile boolean isEnded;
+  private Future<Void> growing = Future.succeededFuture();
+  private long arrivedBytes;
   private long verifiedAt;
   private long unsyncedBytes;
 
@@ -325,14 +328,14 @@ final class BlobFetch implements PieceScheduler.Port {
             .result()
             .rank(
                 entry.id,
-                Stream.of(
-                        senders.stream(), entry.holders.keySet().stream(), scheduler.namedHolders())
+                Stream.of(senders.stream(), entry.holders.stream(), scheduler.namedHolders())
                     .flatMap(some -> some)
                     .toList(),
                 replicas);
         if (node.bus().members().size() > 1) {
           tiers.put(node.self(), BlobSource.Tier.NEIGHBOUR);
         }
+        hubs = listed.result().keepers(replicas);
         scheduler.setSources(tiers, listed.result().isEdge());
         node.context().runOnContext(next -> turn());
       }
@@ -391,12 +394,13 @@ final class BlobFetch implements PieceScheduler.Port {
       scheduler.dropped(transfer);
       return;
     }
-    // Only the index proves that the blob exists, so nothing is evicted before it.
+    // Only the index proves that the blob exists, so no room is promised before it.
     boolean isFirst = entry.content == Content.NONE;
     Future<Boolean> written = isFirst && !layout.root(transfer.bytes).equals(entry.id.root())
         ? Future.succeededFuture(false)
         : (isFirst ? create() : Future.<Void>succeededFuture())
-            .compose(created -> node.onDisk(() -> verifyAndWrite(transfer)));
+            .compose(created -> grow(transfer))
+            .compose(grown -> node.onDisk(() -> verifyAndWrite(transfer)));
     diskTask(written.andThen(end -> {
       if (end.failed()) {
         scheduler.dropped(transfer);
@@ -429,12 +433,7 @@ final class BlobFetch implements PieceScheduler.Port {
   }
 
   private Future<Void> create() {
-    BlobSweeper.Reservation room = Objects.requireNonNullElseGet(reservation, sweeper::reservation);
-    reservation = room;
-    Claim claim =
-        demands.stream().map(one -> one.claim).max(Comparator.naturalOrder()).orElse(Claim.CACHE);
-    return sweeper.reserve(room, entry.id.size(), entry, claim).compose(reserved -> {
-      room.unlistedBytes = 0;
+    return sweeper.admit(room(), entry, claim()).compose(admitted -> {
       if (isEnded) {
         return Future.failedFuture(cancelled());
       }
@@ -444,13 +443,36 @@ final class BlobFetch implements PieceScheduler.Port {
     });
   }
 
+  private BlobSweeper.Reservation room() {
+    reservation = Objects.requireNonNullElseGet(reservation, sweeper::reservation);
+    return reservation;
+  }
+
+  private Claim claim() {
+    return demands.stream()
+        .map(one -> one.claim)
+        .max(Comparator.naturalOrder())
+        .orElse(Claim.CACHE);
+  }
+
+  /** Makes room for a chunk that has arrived. So a source that stops sending evicts nothing more. */
+  private Future<Void> grow(PieceTransfer transfer) {
+    arrivedBytes = Math.min(
+        entry.id.size(),
+        Math.max(arrivedBytes, storedBytes())
+            + (layout.isChunk(transfer.piece) ? transfer.length : 0));
+    long total = arrivedBytes;
+    growing = growing.transform(before -> total <= entry.partBytes
+        ? Future.succeededFuture()
+        : sweeper.grow(room(), entry, total, claim()));
+    return growing;
+  }
+
   private void written(PieceTransfer transfer) {
     scheduler.written(transfer);
     checksums.put(transfer.piece, transfer.checksum);
     fetcher.countFetched(transfer.bytes.length);
-    if (reservation != null) {
-      reservation.unwrittenBytes = Math.max(0, reservation.unwrittenBytes - transfer.bytes.length);
-    }
+
     unsyncedBytes += transfer.bytes.length;
     if (unsyncedBytes >= FSYNC_BYTES) {
       unsyncedBytes = 0;
@@ -540,12 +562,13 @@ final class BlobFetch implements PieceScheduler.Port {
     return Math.max(verifiedAt, scheduler.advancedAt());
   }
 
-  /** Whether each node that could have it has said that it does not. */
+  /** Whether the content is gone from the network. */
   boolean isHopeless() {
     return phase == Phase.FETCHING
         && search == Search.DONE
         && scheduler.hasMissing()
-        && scheduler.isRefusedByAll();
+        && scheduler.isGone(hubs, node.isHub() && entry.isEvicted)
+        && entry.holders.stream().allMatch(scheduler::hasDenied);
   }
 
   /** Whether it has no node to fetch from, and has looked for more. */
@@ -582,8 +605,8 @@ final class BlobFetch implements PieceScheduler.Port {
         : "";
   }
 
-  List<PeerId> lackingSources() {
-    return scheduler.lackingSources().toList();
+  boolean isDeniedByAuthor() {
+    return scheduler.isDeniedByAuthor();
   }
 
   Map<PeerId, Long> receivedBySource() {

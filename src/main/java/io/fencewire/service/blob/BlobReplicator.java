@@ -32,6 +32,9 @@ final class BlobReplicator {
   private static final long BACKOFF_MAX_MILLIS = 300_000;
   private static final long TICK_MILLIS = 1_000;
 
+  /** A file that its author delivers later than this is evicted by its arrival. That costs another save of its entry. */
+  private static final long LATE_MILLIS = 1_000;
+
   private final BlobContext node;
   private final BlobStore store;
   private final BlobFetcher fetcher;
@@ -40,6 +43,8 @@ final class BlobReplicator {
   private final List<Job> running = new ArrayList<>();
   // The jobs that wait for their turn, by author.
   private final Map<PeerId, ArrayDeque<Job>> due = new LinkedHashMap<>();
+  // Those of them that another node has asked for since the last tick. They go first.
+  private final Map<PeerId, ArrayDeque<Job>> urgent = new LinkedHashMap<>();
   private boolean isStarting;
   private boolean isStopped;
 
@@ -54,7 +59,9 @@ final class BlobReplicator {
     private long storedBytes;
     private String problem = "";
     private boolean isRefused;
-    private List<PeerId> lackingSources = List.of();
+    private boolean isHurried;
+    // Whether an author waits for it, or a gateway for its author.
+    private boolean isDelivered;
 
     private Job(BlobEntry entry) {
       this.entry = entry;
@@ -89,28 +96,35 @@ final class BlobReplicator {
     return due.computeIfAbsent(job.entry.id.author(), author -> new ArrayDeque<>());
   }
 
-  /** A node that has the content waits for this copy. */
-  void offered(BlobEntry entry, PeerId sender) {
+  /** A node has the content. With {@code isAwaited}, an author waits for this copy; else another hub only stores it. */
+  void offered(BlobEntry entry, PeerId sender, boolean isAwaited) {
     check(entry);
     Job job = jobs.get(entry);
     if (job == null) {
       return;
     }
+    job.isDelivered |= isAwaited;
+if (isAwaited && entry.lacksRoom) { entry.lacksRoom = false; store.changed(entry); }
     if (job.senders.size() < SourceRanker.TIER_MAX) {
       job.senders.add(sender);
     }
     if (job.demand != null) {
       job.demand.fetch().addSender(sender);
     }
-    hurry(entry);
+    if (isAwaited) {
+      hurry(entry);
+    } else {
+      job.dueAt = Math.min(job.dueAt, job.failedAt + BACKOFF_MIN_MILLIS);
+    }
   }
 
   /** Another node waits for this entry, so its backoff ends. */
   void hurry(BlobEntry entry) {
     Job job = jobs.get(entry);
-    if (job != null && job.demand == null) {
+    if (job != null && job.demand == null && !job.isHurried) {
+      job.isHurried = true;
       job.dueAt = Math.min(job.dueAt, job.failedAt + BACKOFF_MIN_MILLIS);
-      queueOf(job).addFirst(job);
+      urgent.computeIfAbsent(entry.id.author(), author -> new ArrayDeque<>()).add(job);
       startDue();
     }
   }
@@ -127,9 +141,12 @@ final class BlobReplicator {
     jobs.values().removeIf(job -> job.demand == null && !isMissing(job.entry));
     long now = node.now();
     due.clear();
+    urgent.clear();
+    jobs.values().forEach(job -> job.isHurried = false);
     jobs.values().stream()
         .filter(job -> now >= job.dueAt)
-        .sorted(Comparator.<Job, Boolean>comparing(job -> !isAwaited(job))
+        .sorted(Comparator.<Job, Boolean>comparing(job -> !job.isDelivered)
+            .thenComparing(job -> !isAwaited(job))
             .thenComparingLong(
                 job -> isAwaited(job) ? job.entry.timeMillis : -job.entry.timeMillis))
         .forEach(job -> queueOf(job).addLast(job));
@@ -141,7 +158,7 @@ final class BlobReplicator {
 
   /** What an author or a rule's reader waits for is fetched in order. Of the rest, the newest comes first. */
   private boolean isAwaited(Job job) {
-    return !job.senders.isEmpty() || node.settings().backpressure(job.entry.id.topic()) != null;
+    return job.isDelivered || node.settings().backpressure(job.entry.id.topic()) != null;
   }
 
   private void startSoon() {
@@ -155,6 +172,11 @@ final class BlobReplicator {
   }
 
   private void startDue() {
+    startDue(urgent);
+    startDue(due);
+  }
+
+  private void startDue(Map<PeerId, ArrayDeque<Job>> due) {
     for (PeerId author : List.copyOf(due.keySet())) {
       ArrayDeque<Job> queue = due.getOrDefault(author, new ArrayDeque<>());
       while (!isStopped && !queue.isEmpty() && running.size() < RUNNING_MAX && hasRoomFor(author)) {
@@ -182,7 +204,7 @@ final class BlobReplicator {
 
   private void start(Job job) {
     BlobFetch.Demand demand = fetcher.demandAll(
-        job.entry, job.senders.isEmpty() ? Claim.BACKGROUND : Claim.COPY, TIMEOUT_MILLIS);
+        job.entry, job.isDelivered ? Claim.COPY : Claim.BACKGROUND, TIMEOUT_MILLIS);
     job.demand = demand;
     running.add(job);
     job.senders.forEach(demand.fetch()::addSender);
@@ -206,9 +228,19 @@ final class BlobReplicator {
     job.problem = problem;
     job.storedBytes = demand.fetch().storedBytes();
     job.isRefused = isRefused;
-    job.lackingSources = demand.fetch().lackingSources();
+
     job.entry.isNotFound =
         demand.fetch().isHopeless() || (job.entry.isNotFound && demand.fetch().lacksSource());
+    job.entry.isDeniedByAuthor = demand.fetch().isDeniedByAuthor();
+    store.changed(job.entry);
+    boolean isFromAuthor =
+        job.isDelivered || demand.fetch().receivedBySource().containsKey(job.entry.id.author());
+    if (job.entry.content == BlobEntry.Content.COMPLETE
+        && isFromAuthor
+        && node.wallMillis() - job.entry.timeMillis > LATE_MILLIS) {
+      job.entry.deliveredMillis = node.wallMillis();
+      store.saveInBackground(job.entry);
+    }
     job.failedAt = node.now();
     job.backoffMillis = demand.fetch().receivedBySource().isEmpty() || isRefused
         ? Math.min(BACKOFF_MAX_MILLIS, 2 * job.backoffMillis)
@@ -219,6 +251,7 @@ final class BlobReplicator {
       jobs.remove(job.entry);
     } else if (isRefused) { // the next ones would be refused too
       due.remove(job.entry.id.author());
+      urgent.remove(job.entry.id.author());
     }
     startSoon();
   }
@@ -238,20 +271,10 @@ final class BlobReplicator {
         : job.problem;
   }
 
-  /** The missing copies that this node can store, and that one of these nodes may have. */
-  Stream<BlobEntry> expectedFrom(List<PeerId> nodes) {
-    return jobs.values().stream()
-        .filter(
-            job -> !nodes.isEmpty() && isMissing(job.entry) && !job.entry.isRevoked(node.policy()))
-        .filter(job -> problem(job.entry).isEmpty()
-            || (!job.isRefused && !job.lackingSources.containsAll(nodes)))
-        .map(job -> job.entry);
-  }
-
   /** A sentence for each copy that the quota or the disk refuses, or whose repair has failed. */
   List<String> refusals() {
     return jobs.values().stream()
-        .filter(job -> (job.isRefused || job.entry.integrity == BlobEntry.Integrity.DAMAGED)
+        .filter(job -> ((job.isRefused && !job.entry.lacksRoom) || job.entry.integrity == BlobEntry.Integrity.DAMAGED)
             && isMissing(job.entry)
             && !problem(job.entry).isEmpty())
         .map(job -> job.entry.id

@@ -13,6 +13,12 @@ sealed interface BlobReply {
    * @param holders the nodes that have confirmed a copy to it. A fetch asks them before it concludes that no node has the file
    */
   record Refusal(String cause, List<PeerId> holders) implements BlobReply {
+    // The wire has no codes for these causes, so their texts must stay.
+    static final String TOO_LARGE = "the file exceeds its files.maxBytes";
+    static final String REMOVED = "its retention has removed the file's message";
+    static final String EVICTED = "it has had the whole file, and has evicted it";
+    static final String FORBIDDEN = "by its policy, this node may not read the topic";
+
     Refusal(String cause) {
       this(cause, List.of());
     }

@@ -4,11 +4,13 @@ import io.fencewire.peer.MessageId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.service.blob.BlobEntry.Grade;
 import io.fencewire.service.blob.BlobEntry.Reference;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Decides when content ends: with its references, or to make room. */
@@ -70,8 +72,9 @@ final class BlobRetentionPolicy {
     if (messages == null) { // only own messages are known, and they are in memory
       return hasExpired;
     }
-    // A rule frees a message when that has a copy, which may be long before its content has one.
-    if (entry.isOwed && settings.keepsUncopied(entry.id) && !hasExpired) {
+    // A gateway's rule frees a message when a hub has that, which may be long before the hub has
+    // its content.
+    if (entry.isHeld && settings.keepsHeld(entry.id) && !hasExpired) {
       return false;
     }
     for (Reference reference : entry.references) {
@@ -92,8 +95,8 @@ final class BlobRetentionPolicy {
       BlobEntry victim, @Nullable BlobEntry candidate, Claim claim, long wallMillis) {
     int order = candidate == null ? -1 : victim.grade().compareTo(candidate.grade());
     boolean isNewer = candidate != null
-        && victim.timeMillis > candidate.timeMillis
-        && victim.timeMillis <= wallMillis;
+        && victim.arrivalMillis() > candidate.arrivalMillis()
+        && victim.arrivalMillis() <= wallMillis;
     return switch (claim) {
       case CACHE -> victim.grade() == Grade.CACHED;
       case BACKGROUND -> order < 0 || (order == 0 && !isNewer);
@@ -104,35 +107,49 @@ final class BlobRetentionPolicy {
   }
 
   /**
-   * The first of these entries that free so many bytes: cached content first, then the oldest. Null if all are too few.
-   * Among many small ones it takes a few more, so that a full store need not look through all for each new file.
+   * The first of these entries that free so many bytes: cached content, then the oldest of the topics that are above their share, and then the
+   * oldest of the topic that needs the room. Null if those are too few. Among many small ones it takes a few more, so that a full store need not
+   * look through all for each new file.
+   *
+   * @param isUnshared whether content may go whatever its topic's share is
    */
   static @Nullable List<BlobEntry> victims(
-      Collection<BlobEntry> evictable, long bytes, long wallMillis) {
-    List<BlobEntry> victims = new ArrayList<>();
+      Collection<BlobEntry> evictable,
+      long bytes,
+      SharePolicy shares,
+      Predicate<BlobEntry> isUnshared,
+      long wallMillis) {
+    Set<BlobEntry> victims = new LinkedHashSet<>();
+    List<BlobEntry> order = inEvictionOrder(evictable, wallMillis);
     long slack = evictable.stream().mapToLong(BlobEntry::usedBytes).sum() / SLACK_SHARE;
     long left = bytes;
-    for (BlobEntry entry : inEvictionOrder(evictable, wallMillis)) {
-      boolean isSpare = victims.size() < evictable.size() / SLACK_SHARE
-          && entry.usedBytes() - left <= slack
-          && !entry.isOwed;
-      if (left <= 0 && !isSpare) {
-        break;
-      }
-      if (entry.usedBytes() > 0) {
+    for (Predicate<BlobEntry> mayGo : List.of(
+        isUnshared.or(entry -> shares.isAboveShare(entry.id.topic())),
+        (Predicate<BlobEntry>) shares::isOwn)) {
+      for (BlobEntry entry : left > 0 ? order : List.<BlobEntry>of()) {
+        if (entry.usedBytes() == 0 || victims.contains(entry) || !mayGo.test(entry)) {
+          continue;
+        }
+        boolean isSpare = victims.size() < evictable.size() / SLACK_SHARE
+            && entry.usedBytes() - left <= slack
+            && !entry.isOnlyCopy();
+        if (left <= 0 && !isSpare) {
+          break;
+        }
         victims.add(entry);
+        shares.take(entry);
         left -= entry.usedBytes();
       }
     }
-    return left > 0 ? null : victims;
+    return left > 0 ? null : List.copyOf(victims);
   }
 
   /** Content with a time far in the future was stored before the clock was set back, so it is the oldest. */
   static List<BlobEntry> inEvictionOrder(Collection<BlobEntry> entries, long wallMillis) {
     return entries.stream()
         .sorted(Comparator.comparing(BlobEntry::grade)
-            .thenComparing(entry -> entry.timeMillis <= wallMillis + CLOCK_STEP_MILLIS)
-            .thenComparingLong(entry -> entry.timeMillis))
+            .thenComparing(entry -> entry.arrivalMillis() <= wallMillis + CLOCK_STEP_MILLIS)
+            .thenComparingLong(BlobEntry::arrivalMillis))
         .toList();
   }
 }

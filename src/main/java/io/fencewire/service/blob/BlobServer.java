@@ -9,13 +9,10 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.service.blob.BlobEntry.Content;
-import io.fencewire.service.blob.BlobReply.CopyState;
 import io.fencewire.service.blob.BlobRequest.Purpose;
 import io.fencewire.service.blob.BlobRetentionPolicy.Claim;
 import io.fencewire.service.history.PeerRightsClient;
 import io.fencewire.service.history.PeerRightsClient.PeerRights;
-import io.fencewire.storage.journal.Backpressure;
-import io.fencewire.storage.journal.DiskJournal;
 import io.vertx.core.Future;
 import io.vertx.core.buffer.Buffer;
 import java.io.IOException;
@@ -23,15 +20,11 @@ import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Answers other nodes' requests about blobs. It checks the read right before it looks for the blob, for every request. */
 final class BlobServer {
   private static final BlobReply ABSENT = new BlobReply.Refusal("it does not have the file");
-
-  /** The copy has ended in due course, so the caller need not send it again. */
-  private static final BlobReply ENDED = new BlobReply.Copy(CopyState.STORED, 0, 0, "");
 
   /** A fetch for an edge node goes on for this long after its last request. */
   private static final long FORWARD_MILLIS = 15_000;
@@ -39,46 +32,40 @@ final class BlobServer {
   private static final int FORWARDS_MAX = 256;
   private static final int FORWARDS_PER_PEER_MAX = 32;
 
-  /** A request for a copy waits this long for its last chunk. */
-  private static final long HOLD_MILLIS = 1_000;
-
   private final BlobContext node;
   private final BlobStore store;
   private final BlobFetcher fetcher;
   private final BlobReplicator replicator;
   private final BlobVerifier verifier;
-  private final ReferenceTracker references;
+
   private final BlobClient client;
-  private final GroupCopyChecker groupCopies;
+
   private final PeerRightsClient rights;
-  private final Consumer<BlobEntry> onOwed;
+  private final BlobKeeper keeper;
   private final Map<BlobId, Forward> forwards = new LinkedHashMap<>();
   private long servedBytes;
 
   /** A fetch for edge nodes. The first of them is charged for it. */
   private record Forward(PeerId peer, BlobFetch.Demand demand, SingleTimer lease) {}
 
-  /** {@code onOwed} gets each blob that this gateway has to pass to a hub. */
   BlobServer(
       BlobContext node,
       BlobStore store,
       BlobFetcher fetcher,
       BlobReplicator replicator,
       BlobVerifier verifier,
-      ReferenceTracker references,
+      BlobKeeper keeper,
       BlobClient client,
-      PeerRightsClient rights,
-      Consumer<BlobEntry> onOwed) {
+      PeerRightsClient rights) {
     this.node = node;
     this.store = store;
     this.fetcher = fetcher;
     this.replicator = replicator;
     this.verifier = verifier;
-    this.references = references;
+    this.keeper = keeper;
     this.client = client;
-    this.groupCopies = new GroupCopyChecker(node, client);
+
     this.rights = rights;
-    this.onOwed = onOwed;
   }
 
   /** Answers a peer. In a node of several JVMs, another one may have the blob or the directory. */
@@ -112,24 +99,19 @@ final class BlobServer {
   private boolean mayAsk(PeerRights peer, BlobRequest request) {
     return peer.peer().equals(node.self())
         || peer.scope().allows(request.id().topic())
-        || (request instanceof BlobRequest.Keep keep && isAuthor(peer.peer(), keep));
-  }
-
-  private static boolean isAuthor(PeerId peer, BlobRequest.Keep keep) {
-    return peer.equals(keep.id().author()) && peer.equals(keep.message().log().author());
+        || (request instanceof BlobRequest.Keep keep && BlobKeeper.isAuthor(peer.peer(), keep));
   }
 
   private Future<BlobReply> answer(PeerRights peer, BlobRequest request, boolean mayForward) {
     if (!mayAsk(peer, request)) {
-      return Future.succeededFuture(
-          new BlobReply.Refusal("by its policy, this node may not read the topic"));
+      return Future.succeededFuture(new BlobReply.Refusal(BlobReply.Refusal.FORBIDDEN));
     }
     BlobEntry entry = store.find(request.id());
     if (entry != null && entry.isRevoked(node.policy())) {
       return Future.succeededFuture(ABSENT);
     }
     if (request instanceof BlobRequest.Keep keep) {
-      return keep(peer.peer(), keep);
+      return keeper.keep(peer.peer(), keep);
     }
     if (request instanceof BlobRequest.Read read) {
       return entry == null ? Future.succeededFuture(ABSENT) : read(entry, read);
@@ -139,7 +121,11 @@ final class BlobServer {
         entry != null && ask.corrupt() != BlobRequest.NO_PIECE && has(entry, ask.corrupt())
             ? readFrom(entry, file -> file.readVerified(ask.corrupt()))
             : Future.succeededFuture();
-    return verified.map(intact -> status(peer.peer(), ask, mayForward));
+    return verified
+        .map(intact -> status(peer.peer(), ask, mayForward))
+        .map(reply -> reply instanceof BlobReply.Refusal && entry != null && entry.isEvicted
+            ? new BlobReply.Refusal(BlobReply.Refusal.EVICTED, List.copyOf(entry.holders))
+            : reply);
   }
 
   // Pieces.
@@ -162,9 +148,7 @@ final class BlobServer {
     if (ask.purpose() == Purpose.SHARE) {
       fetch.offeredToShare(peer);
     }
-    return fetch.status(
-        ask.from(),
-        isForwarding || (entry != null && entry.isOwed && node.settings().isGateway()));
+    return fetch.status(ask.from(), isForwarding || (entry != null && entry.isHeld));
   }
 
   private BlobReply statusOfIdle(BlobEntry entry) {
@@ -180,7 +164,7 @@ final class BlobServer {
     }
     return entry.holders.isEmpty()
         ? ABSENT
-        : new BlobReply.Refusal("it has evicted the file", List.copyOf(entry.holders.keySet()));
+        : new BlobReply.Refusal("it has evicted the file", List.copyOf(entry.holders));
   }
 
   /** Only edge nodes ask for this, and only gateways and hubs do it. So such requests can't form a cycle. */
@@ -193,7 +177,8 @@ final class BlobServer {
       if (forwards.size() >= FORWARDS_MAX
           || forwards.values().stream().filter(one -> one.peer.equals(peer)).count()
               >= FORWARDS_PER_PEER_MAX
-          || (store.find(ask.id()) == null && store.size() >= BlobStore.ENTRIES_MAX)) {
+          || (store.find(ask.id()) == null
+              && store.size() >= node.settings().storage().fileCount())) {
         return false;
       }
       Claim claim = node.settings().isGateway() ? Claim.DEVICE : Claim.CACHE;
@@ -254,111 +239,5 @@ final class BlobServer {
 
   long servedBytes() {
     return servedBytes;
-  }
-
-  // Copies.
-
-  private Future<BlobReply> keep(PeerId peer, BlobRequest.Keep keep) {
-    return keepHere(peer, keep).compose(reply -> groupCopies.check(peer, keep, reply));
-  }
-
-  private Future<BlobReply> keepHere(PeerId peer, BlobRequest.Keep keep) {
-    DiskJournal journal = node.journal();
-    if (journal == null) {
-      return Future.succeededFuture(new BlobReply.Refusal("it has no storage.directory"));
-    }
-    if (keep.id().size() > node.settings().storage().fileBytes()) {
-      return Future.succeededFuture(
-          new BlobReply.Refusal("the file exceeds its files.maxBytes, which is "
-              + node.settings().storage().fileBytes() + " bytes"));
-    }
-    BlobEntry known = store.find(keep.id());
-    boolean isRetained = references.retains(keep.id().topic())
-        || (known != null && known.grade() == BlobEntry.Grade.KEPT);
-    if (!isRetained && !(keep.isNamed() && isAuthor(peer, keep))) {
-      return Future.succeededFuture(new BlobReply.Refusal(
-          "it does not retain the topic; name it, or give it a retention rule"));
-    }
-    return references.lookUp(journal, keep.id(), keep.message()).compose(entry -> {
-      if (entry == null) {
-        return withoutReference(journal, keep);
-      }
-      if ((keep.isRecheck() || (isRetained && node.isHub()))
-          && entry.isEvicted
-          && !entry.isWanted
-          && (!entry.isHeld || !entry.holders.isEmpty())) {
-        return Future.succeededFuture(ENDED);
-      }
-      if (!entry.isWanted) {
-        entry.isWanted = true;
-        entry.isForeign = !isRetained;
-        entry.isHeld = node.settings().isGateway() && isAuthor(peer, keep);
-        entry.isOwed = entry.isHeld && entry.holders.isEmpty();
-        store.saveInBackground(entry);
-        onOwed.accept(entry);
-      }
-      replicator.offered(entry, peer);
-      return awaitContent(entry).compose(waited -> copy(entry));
-    });
-  }
-
-  private Future<BlobReply> withoutReference(DiskJournal journal, BlobRequest.Keep keep) {
-    if (ReferenceTracker.states(journal).apply(keep.message())
-        != BlobRetentionPolicy.MessageState.REMOVED) {
-      return Future.succeededFuture(
-          new BlobReply.Copy(CopyState.PENDING, 0, 0, "it does not store the file's message"));
-    }
-    if (keep.isRecheck()) {
-      return Future.succeededFuture(ENDED);
-    }
-    Backpressure rule = node.settings().backpressure(keep.id().topic());
-    if (rule == null || rule.readers().isEmpty()) {
-      return Future.succeededFuture(
-          new BlobReply.Refusal("its retention has removed the file's message"));
-    }
-    // As for the message, what the rule's readers have handled needs no copy. They may report that
-    // later.
-    return references
-        .isHandled(keep.id().topic(), keep.message())
-        .map(
-            isHandled -> isHandled
-                ? ENDED
-                : new BlobReply.Copy(
-                    CopyState.PENDING,
-                    0,
-                    0,
-                    "it has removed the file's message, and its readers have not reported that as handled"));
-  }
-
-  private Future<Void> awaitContent(BlobEntry entry) {
-    BlobFetch fetch = fetcher.find(entry.id);
-    if (entry.content == Content.COMPLETE) {
-      return FutureLoops.awaitAtMost(node.vertx(), verifier.verify(entry), HOLD_MILLIS);
-    }
-    if (fetch == null || fetch.failure() != null) {
-      return Future.succeededFuture();
-    }
-    BlobFetch.Demand demand = fetcher.demandAll(entry, Claim.COPY, Long.MAX_VALUE);
-    return FutureLoops.awaitAtMost(node.vertx(), demand.awaitWhole(), HOLD_MILLIS)
-        .andThen(waited -> demand.release());
-  }
-
-  private Future<BlobReply> copy(BlobEntry entry) {
-    if (entry.content == Content.COMPLETE && entry.integrity != BlobEntry.Integrity.INTACT) {
-      return Future.succeededFuture(
-          new BlobReply.Copy(CopyState.PENDING, 0, verifier.progress(), ""));
-    }
-    if (entry.content == Content.COMPLETE) {
-      // Only the entry says that this node keeps it, and whether it owes it to a hub.
-      return (entry.isSaved ? Future.<Void>succeededFuture() : store.save(entry))
-          .map(saved -> new BlobReply.Copy(
-              entry.isOwed ? CopyState.HELD : CopyState.STORED, entry.id.size(), 0, ""));
-    }
-    BlobFetch fetch = fetcher.find(entry.id);
-    return Future.succeededFuture(new BlobReply.Copy(
-        CopyState.PENDING,
-        fetch == null ? 0 : fetch.storedBytes(),
-        replicator.progress(entry.id.author()),
-        fetch == null || fetch.problem().isEmpty() ? replicator.problem(entry) : fetch.problem()));
   }
 }

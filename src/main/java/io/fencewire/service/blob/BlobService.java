@@ -3,8 +3,7 @@ package io.fencewire.service.blob;
 import io.fencewire.api.FileTransferException;
 import io.fencewire.bus.FileService;
 import io.fencewire.bus.HealthRegistry;
-import io.fencewire.bus.message.SyncMessage.AwaitCopies;
-import io.fencewire.bus.message.SyncMessage.CopyResult;
+import io.fencewire.bus.message.BlobMessage.FileCopies;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.service.blob.BlobEntry.Content;
@@ -12,10 +11,11 @@ import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -31,7 +31,8 @@ final class BlobService implements FileService {
   private final BlobSweeper sweeper;
   private final BlobFetcher fetcher;
   private final BlobReplicator replicator;
-  private final BlobOfferer offerer;
+  private final BlobForwarder forwarder;
+  private final LedgerClient ledger;
   private final BlobServer server;
   // Each has the promise that tells its caller of an abort.
   private final Map<BlobUpload, Promise<Throwable>> uploads = new LinkedHashMap<>();
@@ -44,14 +45,15 @@ final class BlobService implements FileService {
       BlobSweeper sweeper,
       BlobFetcher fetcher,
       BlobReplicator replicator,
-      BlobOfferer offerer,
+      BlobForwarder forwarder,
       BlobServer server) {
     this.node = node;
     this.store = store;
     this.sweeper = sweeper;
     this.fetcher = fetcher;
     this.replicator = replicator;
-    this.offerer = offerer;
+    this.forwarder = forwarder;
+    this.ledger = new LedgerClient(node);
     this.server = server;
   }
 
@@ -73,10 +75,8 @@ final class BlobService implements FileService {
           FileTransferException.Reason.QUOTA,
           "this node transfers " + TRANSFERS_MAX + " files, which is the limit; retry later");
     }
-    if (isNewEntry && store.size() >= BlobStore.ENTRIES_MAX) {
-      throw new FileTransferException(
-          FileTransferException.Reason.QUOTA,
-          "this node needs " + BlobStore.ENTRIES_MAX + " files, which is the limit");
+    if (isNewEntry && store.size() >= node.settings().storage().fileCount()) {
+      throw new FileTransferException(FileTransferException.Reason.QUOTA, store.limitRefusal());
     }
   }
 
@@ -85,7 +85,7 @@ final class BlobService implements FileService {
     return call(() -> {
       checkLimits(true);
       BlobId.checkSize(size);
-      BlobUpload upload = new BlobUpload(node, store, sweeper, offerer, topic);
+      BlobUpload upload = new BlobUpload(node, store, sweeper, topic);
       Promise<Throwable> abort = Promise.promise();
       uploads.put(upload, abort);
       return upload
@@ -136,8 +136,8 @@ final class BlobService implements FileService {
     }
 
     @Override
-    public Future<CopyResult> awaitCopies(AwaitCopies wanted, LongConsumer progress) {
-      return call(() -> upload.awaitCopies(wanted, progress));
+    public Future<Long> copiedBytes(MessageId id) {
+      return call(() -> ledger.copiesOf(List.of(id)).map(all -> all.get(0).partBytes()));
     }
 
     @Override
@@ -190,6 +190,11 @@ final class BlobService implements FileService {
     }
 
     @Override
+    public Future<Void> makeRoom(long bytes, LongSupplier freeBytes) {
+      return call(() -> sweeper.makeRoomFor(download.entry(), bytes, freeBytes));
+    }
+
+    @Override
     public void close() {
       node.bus().run(node.context(), () -> {
         downloads.remove(download);
@@ -199,24 +204,34 @@ final class BlobService implements FileService {
     }
   }
 
-  /** Waits for the copies of the content that this JVM has published, on the command's topic or on all. */
-  Future<CopyResult> flush(AwaitCopies wanted) {
-    return call(() -> offerer.flush(wanted));
-  }
-
   @Override
   public Future<List<Summary>> list(@Nullable String topic) {
-    return call(() -> Future.succeededFuture(store.all().stream()
-        .filter(entry -> topic == null || entry.id.topic().equals(topic))
-        .sorted(Comparator.comparingLong(entry -> -entry.timeMillis))
-        .map(this::summary)
-        .toList()));
+    return call(() -> {
+      List<BlobEntry> entries = store.all().stream()
+          .filter(entry -> topic == null || entry.id.topic().equals(topic))
+          .sorted(Comparator.comparingLong(entry -> -entry.timeMillis))
+          .toList();
+      Map<BlobEntry, MessageId> own = new LinkedHashMap<>();
+      entries.stream()
+          .filter(entry -> entry.isPublished)
+          .forEach(entry -> entry.references.stream()
+              .map(BlobEntry.Reference::id)
+              .filter(id -> id.log().author().equals(node.self()))
+              .forEach(id -> own.put(entry, id)));
+      return ledger.copiesOf(List.copyOf(own.values())).map(all -> {
+        Map<BlobEntry, FileCopies> copies = new HashMap<>();
+        own.keySet().forEach(entry -> copies.put(entry, all.get(copies.size())));
+        return entries.stream().map(entry -> summary(entry, copies.get(entry))).toList();
+      });
+    });
   }
 
-  private Summary summary(BlobEntry entry) {
+  private Summary summary(BlobEntry entry, @Nullable FileCopies copies) {
     BlobFetch fetch = entry.content == Content.COMPLETE ? null : fetcher.find(entry.id);
     String problem = Stream.of(
-            fetch == null ? "" : fetch.problem(), replicator.problem(entry), offerer.problem(entry))
+            fetch == null ? "" : fetch.problem(),
+            replicator.problem(entry),
+            copies == null ? forwarder.problem(entry) : copies.problem())
         .filter(text -> !text.isEmpty())
         .findFirst()
         .orElse("");
@@ -228,8 +243,8 @@ final class BlobService implements FileService {
         entry.content == Content.COMPLETE
             ? entry.id.size()
             : fetch == null ? 0 : fetch.storedBytes(),
-        entry.holders.size(),
-        entry.isOwed,
+        copies == null ? entry.holders.size() : copies.copies(),
+        copies == null ? entry.isHeld : copies.isUncopied(),
         fetch == null ? Map.of() : fetch.receivedBySource(),
         problem);
   }
@@ -278,9 +293,7 @@ final class BlobService implements FileService {
           FileTransferException.Reason.CANCELLED, "topic '" + topic + "' was purged on this node");
       List<BlobEntry> purged =
           store.all().stream().filter(entry -> isOnTopic.test(entry.id)).toList();
-      purged.forEach(entry -> entry.isWanted = false);
-      store.clearLosses(topic);
-      offerer.endWaits(isOnTopic, cause);
+      purged.forEach(BlobEntry::drop);
       return endTransfers(topic::equals, cause).compose(ended -> {
         // A fetch that has begun since then would use a deleted entry. Its caller gets the cause.
         var unused = fetcher.endAll(isOnTopic, cause);
@@ -310,7 +323,7 @@ final class BlobService implements FileService {
   Future<?> stop() {
     isStopped = true;
     replicator.stop();
-    offerer.stop();
+    forwarder.stop();
     return endTransfers(topic -> true, node.stopped());
   }
 }

@@ -45,16 +45,9 @@ public record BlobSettings(
     return rule == null ? null : rule.backpressure();
   }
 
-  /** Whether the outbox keeps this file. */
-  boolean isInOutbox(BlobId file) {
-    RetentionClass retention =
-        storage.rules().retentionClass(file.topic(), file.author().equals(self));
-    return retention != null && retention.origin() == RetentionClass.Origin.OUTBOX;
-  }
-
-  /** Whether this content stays until a hub has it. */
-  boolean keepsUncopied(BlobId file) {
+  /** Whether a gateway keeps this content of a device until a hub has it. */
+  boolean keepsHeld(BlobId file) {
     Backpressure rule = backpressure(file.topic());
-    return rule == null ? isInOutbox(file) : !rule.isWorkQueue();
+    return rule != null && !rule.isWorkQueue();
   }
 }

@@ -208,9 +208,21 @@ final class BlobSource {
     return is(Activity.COMPLETE);
   }
 
-  /** Whether it has answered that it can't supply the whole blob. Silence is no such answer. */
-  boolean lacksBlob() {
-    return status != null ? !isComplete() : hasRefused && !problem.equals(NO_SERVICE);
+  /** Whether it has answered that it does not have the blob. Silence is no such answer, and neither is a refusal to tell. */
+  boolean hasDenied() {
+    return hasRefused
+        && !problem.equals(NO_SERVICE)
+        && !problem.equals(BlobReply.Refusal.FORBIDDEN);
+  }
+
+  /** Whether it has answered that it has had all of the blob, and has evicted it. */
+  boolean hasEvicted() {
+    return hasRefused && problem.equals(BlobReply.Refusal.EVICTED);
+  }
+
+  /** Whether it has a piece or promises one, or has yet to answer or fail for the first time. */
+  boolean mayGive() {
+    return isUnknown() || status != null;
   }
 
   private boolean is(Activity activity) {
@@ -225,11 +237,6 @@ final class BlobSource {
   /** Whether farther nodes should wait for its first reply. */
   boolean isAwaited(long now) {
     return isUnknown() && (firstAskedAt == NEVER || now - firstAskedAt < FIRST_REPLY_MILLIS);
-  }
-
-  /** Whether it has said that it lacks the blob. A node that is unreachable has not. */
-  boolean hasRefused() {
-    return hasRefused;
   }
 
   /** Whether it fetches the missing pieces for this node, and advances. */

@@ -1,9 +1,10 @@
 package io.fencewire.service.blob;
 
-import io.fencewire.common.BoundedMap;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.protocol.wire.ByteReader;
-import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
@@ -12,11 +13,15 @@ import io.fencewire.service.blob.BlobEntry.Integrity;
 import io.fencewire.storage.file.FileKind;
 import io.fencewire.storage.file.SnapshotFile;
 import io.fencewire.storage.file.StorageDirectory;
+import io.fencewire.storage.journal.ContentIndex;
+import io.fencewire.storage.journal.ContentIndex.ContentState;
 import io.fencewire.storage.journal.DiskJournal;
+import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.JournalRecord;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
@@ -30,14 +35,12 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The entries of a node and their files. It saves what it is told, and {@link BlobSweeper} decides what is deleted. */
+/** The entries of a node and their files. It saves what it is told, reports their facts to the {@link ContentIndex}, and {@link BlobSweeper} decides what is deleted. */
 final class BlobStore {
-  /** The limit of entries, with or without content. */
-  static final int ENTRIES_MAX = 50_000;
 
   private static final Logger LOG = LoggerFactory.getLogger(BlobStore.class);
   private static final String LOSSES = "blobs.state";
-  private static final int LOSS_TOPICS_MAX = 1_024;
+
   private static final int SCAN_BYTES = 1 << 20;
 
   private final BlobContext node;
@@ -46,20 +49,20 @@ final class BlobStore {
   // The saves that have not begun. A change until then needs no further one.
   private final Map<BlobEntry, Promise<Void>> unsaved = new LinkedHashMap<>();
   private final Set<BlobEntry> awaited = new LinkedHashSet<>();
-  // For each topic, how many own files were deleted without a copy and are not accepted as lost.
-  private final Map<String, Long> losses = new BoundedMap<>(LOSS_TOPICS_MAX, true);
-  private final Map<BlobId, String> recentLosses = new BoundedMap<>(LOSS_TOPICS_MAX, true);
+  private final Map<MessageId, BlobEntry> byMessage = new HashMap<>();
+  private final StoreUsage usage;
+  // Only release 5 has written that file. The ledger takes its counts over.
+  private Map<String, Long> lossesOfRelease5 = Map.of();
   // The content whose entry is missing or damaged. It may be the only copy.
   private final Set<String> orphans = new HashSet<>();
   private BlobVerticle.@Nullable Scratch scratch;
-  private boolean isSaving;
+  private @Nullable BlobEntry saving;
   private volatile boolean isClosed;
-  private long usedBytes;
-  private long knownBytes;
 
   BlobStore(BlobContext node, Callable<BlobVerticle.Scratch> scratchFactory) {
     this.node = node;
     this.scratchFactory = scratchFactory;
+    this.usage = new StoreUsage(node.settings().storage().rules());
   }
 
   /**
@@ -77,6 +80,10 @@ final class BlobStore {
       if (entry != null) {
         stems.add(entry.stem);
         add(entry);
+        entry.partBytes = files.contains(entry.stem + BlobFile.PARTIAL)
+                && !files.contains(entry.stem + BlobFile.CONTENT)
+            ? Math.min(entry.id.size(), journal.disk().size(entry.stem + BlobFile.PARTIAL))
+            : entry.id.size();
         setContent(entry, contentOnDisk(journal.disk(), entry, files));
         if (entry.content != Content.COMPLETE && BlobFile.wasWhole(entry.stem, files::contains)) {
           entry.integrity = Integrity.DAMAGED;
@@ -99,7 +106,7 @@ final class BlobStore {
     Map<String, Long> saved = files.contains(LOSSES)
         ? journal.guard().snapshot(LOSSES).read(BlobStore::decodeLosses)
         : null;
-    losses.putAll(Objects.requireNonNullElse(saved, Map.of()));
+    lossesOfRelease5 = Objects.requireNonNullElse(saved, Map.of());
     return stems.isEmpty() ? List.of() : journal.recover(SCAN_BYTES).newest();
   }
 
@@ -195,12 +202,85 @@ final class BlobStore {
 
   private void add(BlobEntry entry) {
     entries.put(entry.id, entry);
-    knownBytes += entry.id.size();
+    entry.references.forEach(one -> byMessage.put(one.id(), entry));
+    changed(entry);
   }
 
   /** Whether it has not been removed. */
   boolean has(BlobEntry entry) {
     return entry.equals(entries.get(entry.id));
+  }
+
+  /** The entry that a message is known to refer to; else null. */
+  @Nullable
+  BlobEntry find(MessageId message) {
+    return byMessage.get(message);
+  }
+
+  /** Adds a reference, or completes one. Returns whether that is a change, which the caller has to save. */
+  boolean addReference(BlobEntry entry, BlobEntry.Reference reference) {
+    if (entry.references.size() == BlobEntry.REFERENCES_MAX
+        && !entry.hasReference(reference.id())) {
+      byMessage.remove(entry.references.get(0).id());
+    }
+    if (has(entry)) {
+      byMessage.put(reference.id(), entry);
+    }
+    return entry.add(reference);
+  }
+
+  /** Why a file can have no new entry; null if it can, or has one. */
+  @Nullable
+  String entryRefusal(BlobId id) {
+    JournalOptions storage = node.settings().storage();
+    if (find(id) != null) {
+      return null;
+    }
+    return size() >= storage.fileCount()
+        ? limitRefusal()
+        : SharePolicy.exceedsGroupEntries(usage, storage, id, 1)
+            ? "the files of '" + usage.groupRule(id.topic())
+                + "' have used their share of files.maxCount"
+            : null;
+  }
+
+  String limitRefusal() {
+    return "this node knows " + node.settings().storage().fileCount()
+        + " files, which is the limit of files.maxCount";
+  }
+
+  /** Counts an entry again, and tells replication its facts. */
+  void changed(BlobEntry entry) {
+    if (has(entry)) {
+      usage.update(entry, true);
+      ContentState state = entry.state(node.settings().storage().fileBytes());
+      entry.messages().forEach((log, numbers) -> report(entry, log, numbers, state));
+    }
+  }
+
+  private void report(BlobEntry entry, LogId log, RangeSet numbers, ContentState state) {
+    node.contents()
+        .set(
+            log,
+            numbers,
+            new ContentIndex.ContentFacts(
+                state, entry.isPublished && log.author().equals(node.self()), entry.wasPinned));
+  }
+
+  StoreUsage usage() {
+    return usage;
+  }
+
+  Map<String, Long> lossesOfRelease5() {
+    return lossesOfRelease5;
+  }
+
+  private void drop(BlobEntry entry) {
+    if (entry.isHeld && entry.holders.isEmpty() && !entry.references.isEmpty()) {
+      node.failures()
+          .report("pass a device's file to a hub", entry.id + " is deleted before a hub had it");
+    }
+    entry.drop();
   }
 
   /** A copy of the list of all entries. */
@@ -213,12 +293,7 @@ final class BlobStore {
   }
 
   long usedBytes() {
-    return usedBytes;
-  }
-
-  /** The size of the files that have an entry and no room yet. */
-  long missingBytes() {
-    return knownBytes - usedBytes;
+    return usage.total().usedBytes();
   }
 
   void setContent(BlobEntry entry, Content content) {
@@ -226,9 +301,11 @@ final class BlobStore {
       if (entry.content == Content.COMPLETE) {
         entry.integrity = content == Content.PARTIAL ? Integrity.DAMAGED : Integrity.UNCHECKED;
       }
-      usedBytes -= entry.usedBytes();
+      entry.partBytes = content == Content.PARTIAL && entry.content == Content.COMPLETE
+          ? entry.id.size()
+          : content == Content.NONE ? 0 : entry.partBytes;
       entry.content = content;
-      usedBytes += entry.usedBytes();
+      changed(entry);
     }
   }
 
@@ -236,6 +313,8 @@ final class BlobStore {
   void setVerified(BlobEntry entry) {
     setContent(entry, Content.COMPLETE);
     entry.integrity = Integrity.INTACT;
+    entry.isNotFound = false;
+    changed(entry);
   }
 
   boolean isClosed() {
@@ -260,6 +339,7 @@ final class BlobStore {
   /** Saves an entry for a transfer that waits. That comes before a burst of new references, each of which needs an fsync. */
   Future<Void> save(BlobEntry entry) {
     if (node.journal() == null) {
+      changed(entry);
       return Future.succeededFuture();
     }
     awaited.add(entry);
@@ -271,19 +351,27 @@ final class BlobStore {
     if (node.journal() != null) {
       enqueue(entry)
           .onFailure(problem -> node.failures().report("save the entry of a file", problem));
+    } else {
+      changed(entry);
     }
   }
 
   private Future<Void> enqueue(BlobEntry entry) {
     entry.isSaved = false;
+    changed(entry);
     Future<Void> saved =
         unsaved.computeIfAbsent(entry, same -> Promise.promise()).future();
     saveNext();
     return saved;
   }
 
+  /** Whether a save of this entry waits or runs. */
+  boolean isSaving(BlobEntry entry) {
+    return entry.equals(saving) || unsaved.containsKey(entry);
+  }
+
   private void saveNext() {
-    if (isSaving || unsaved.isEmpty()) {
+    if (saving != null || unsaved.isEmpty()) {
       return;
     }
     BlobEntry entry =
@@ -291,15 +379,16 @@ final class BlobStore {
     awaited.remove(entry);
     Promise<Void> saved = Objects.requireNonNull(unsaved.remove(entry));
     byte[] content = has(entry) ? entry.encode() : null;
-    isSaving = true;
+    saving = entry;
     node.inOrder(() -> {
           if (content != null && !isClosed) {
             snapshot(entry.fileName()).writeOrKeep(content);
           }
         })
         .onComplete(end -> {
-          isSaving = false;
+          saving = null;
           entry.isSaved = end.succeeded() && !unsaved.containsKey(entry);
+          changed(entry);
           saveNext();
           saved.handle(end);
         });
@@ -311,13 +400,8 @@ final class BlobStore {
 
   /** Deletes an entry's content, and fetches it no more. The entry stays while its messages do. */
   Future<Void> evict(BlobEntry entry) {
-    if (entry.holders.isEmpty()) { // else a gateway still passes it on
-      countLoss(entry, "evicted");
-      entry.isOwed = false;
-    }
+    drop(entry);
     setContent(entry, Content.NONE);
-    entry.isWanted = false;
-    entry.isEvicted = true;
     // The deletion comes first, because a full disk can't save the entry.
     return node.inOrder(() -> file(entry).delete()).onSuccess(deleted -> saveInBackground(entry));
   }
@@ -325,11 +409,17 @@ final class BlobStore {
   /** Deletes an entry and its content. */
   Future<Void> remove(BlobEntry entry) {
     boolean hasContent = entry.content != Content.NONE;
+    drop(entry);
     setContent(entry, Content.NONE);
     if (!entries.remove(entry.id, entry)) {
       return Future.succeededFuture();
     }
-    knownBytes -= entry.id.size();
+    usage.update(entry, false);
+    entry
+        .messages()
+        .forEach((log, numbers) -> report(
+            entry, log, numbers, entry.isEvicted ? ContentState.EVICTED : ContentState.UNWANTED));
+    entry.references.forEach(one -> byMessage.remove(one.id(), entry));
     return node.inOrder(() -> {
       if (hasContent || node.journal() != null) {
         file(entry).delete();
@@ -349,76 +439,6 @@ final class BlobStore {
     });
   }
 
-  // Own files that were deleted without a copy.
-
-  /** Content is about to go. If no hub has it, that is logged, and the author's next flush reports it. */
-  void countLoss(BlobEntry entry, String how) {
-    if (!entry.isOwed || entry.references.isEmpty()) {
-      return;
-    }
-    if (entry.id.author().equals(node.self())) {
-      LOG.info(
-          "{}: {} is {}, and no hub has confirmed a copy", node.settings().node(), entry.id, how);
-      losses.merge(entry.id.topic(), 1L, Long::sum);
-      recentLosses.put(entry.id, entry.id.topic());
-      saveLosses();
-    } else {
-      node.failures()
-          .report(
-              "pass a device's file to a hub", entry.id + " is " + how + " before a hub had it");
-    }
-  }
-
-  /** Counts the own content that a restored backup lacks. */
-  void countMissing() {
-    for (BlobEntry entry : all()) {
-      if (entry.isOwed
-          && entry.content == Content.NONE
-          && entry.holders.isEmpty()
-          && entry.id.author().equals(node.self())) {
-        countLoss(entry, "missing from storage.directory");
-        entry.isOwed = false;
-        saveInBackground(entry);
-      }
-    }
-  }
-
-  /** A blob is published again. It may have evicted its own earlier copy. */
-  void undoLoss(BlobId id) {
-    if (recentLosses.remove(id) != null) {
-      losses.computeIfPresent(id.topic(), (topic, count) -> count > 1 ? count - 1 : null);
-      saveLosses();
-    }
-  }
-
-  /** How many there are on a topic, or with null on all. */
-  long losses(@Nullable String topic) {
-    return topic != null
-        ? losses.getOrDefault(topic, 0L)
-        : losses.values().stream().mapToLong(Long::longValue).sum();
-  }
-
-  void clearLosses(@Nullable String topic) {
-    recentLosses.values().removeIf(one -> topic == null || one.equals(topic));
-    if (losses.keySet().removeIf(one -> topic == null || one.equals(topic))) {
-      saveLosses();
-    }
-  }
-
-  private void saveLosses() {
-    if (node.journal() == null) {
-      return;
-    }
-    ByteWriter out = StateFileCodec.begin(FileKind.BLOB_LOSSES.magic());
-    losses.forEach((topic, count) -> {
-      TopicMessage.encode(topic, out);
-      out.u64(count);
-    });
-    byte[] content = StateFileCodec.finish(out);
-    node.inOrder(() -> snapshot(LOSSES).writeOrKeep(content))
-        .onFailure(problem -> node.failures().report("save " + LOSSES, problem));
-  }
-
   static Map<String, Long> decodeLosses(byte[] file) throws WireException {
     ByteReader in = StateFileCodec.open(file, FileKind.BLOB_LOSSES.magic());
     Map<String, Long> counts = new LinkedHashMap<>();
@@ -431,9 +451,10 @@ final class BlobStore {
   /** Finishes the saves, and deletes a temporary directory. */
   Future<Void> close() {
     long uncopied = entries.values().stream()
-        .filter(one -> one.isOwed && one.holders.isEmpty() && !one.references.isEmpty())
+        .filter(one -> one.isPublished && one.isOnlyCopy() && !one.references.isEmpty())
         .count();
-    if (node.journal() == null && uncopied > 0) {
+    // In a cluster, the ledger that knows the holders may be in another JVM.
+    if (node.journal() == null && !node.bus().isClustered() && uncopied > 0) {
       LOG.warn(
           "{}: deleting {} published files of which no node has confirmed a copy; call flush before the close, or set storage.directory",
           node.settings().node(),

@@ -17,14 +17,25 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Deletes the content that has ended, and makes room for new content. {@link BlobRetentionPolicy} has the rules. */
 final class BlobSweeper {
-  /** Content that only a table or a dead letter keeps is looked at again after this time. */
+  /** Content that is kept without its message is looked at again after this time. */
   private static final long PINNED_MILLIS = 60_000;
+
+  /** A transfer takes so much more than has arrived, if that evicts nothing. Else each chunk would wait for a check of the volume. */
+  private static final long AHEAD_BYTES = 4 << 20;
+
+  /** Two readings of the free space that differ by less are taken to be of one volume. */
+  private static final long SAME_VOLUME_BYTES = 16 << 20;
+
+  /** The entries are trimmed to this part of their limits, so that a new one seldom meets those. */
+  private static final double TRIMMED = 0.9;
 
   private final BlobContext node;
   private final BlobStore store;
@@ -35,13 +46,13 @@ final class BlobSweeper {
   // Sweeps and reservations run one at a time, because each counts on what the one before has left.
   private Future<?> last = Future.succeededFuture();
 
-  /** Room that is promised to a transfer. */
+  /** The room of one transfer. */
   final class Reservation {
-    /** The bytes of the quota that no entry accounts for yet. */
+    /** The bytes of the quota that an upload has taken. No entry accounts for them yet. */
     long unlistedBytes;
 
-    /** The bytes that are not on the volume yet. */
-    long unwrittenBytes;
+    /** The file that was admitted. Later ones must leave room for its rest, but nothing is evicted for that yet. */
+    private @Nullable BlobEntry admitted;
 
     void release() {
       reservations.remove(this);
@@ -83,25 +94,233 @@ final class BlobSweeper {
   }
 
   /**
-   * Adds to a reservation, and evicts what is in the way. If that would not be enough, it fails and evicts nothing.
+   * One file's need for room.
    *
-   * @param entry the one that needs the room; null for a new own file
+   * @param size that of the whole file, as far as it is known
+   * @param entry null for a new own file
    */
-  Future<Void> reserve(
-      Reservation reservation, long bytes, @Nullable BlobEntry entry, Claim claim) {
-    return inTurn(() -> {
-      if (reservation.unlistedBytes + bytes > quota()) {
-        return Future.failedFuture(tooLarge(reservation.unlistedBytes + bytes));
+  private record Claimant(String topic, long size, @Nullable BlobEntry entry, Claim claim) {}
+
+  /** Fails if an upload of this size would find no room now. It evicts nothing. */
+  Future<Void> check(String topic, long size) {
+    return size > quota()
+        ? Future.failedFuture(tooLarge(size))
+        : inTurn(() -> freeBytes()
+            .compose(
+                free -> victims(new Claimant(topic, size, null, Claim.APPLICATION), size, 0, free))
+            .mapEmpty());
+  }
+
+  /** The same for a fetch. Later fetches leave room for the rest of this one, or none of them might finish. */
+  Future<Void> admit(Reservation reservation, BlobEntry entry, Claim claim) {
+    return inTurn(() -> checkGroupShare(claim == Claim.APPLICATION ? null : entry)
+        .compose(fits -> freeBytes())
+        .compose(free ->
+            checkFetch(new Claimant(entry.id.topic(), entry.id.size(), entry, claim), entry, free))
+        .onSuccess(fits -> { reservation.admitted = entry; entry.lacksRoom = false; }));
+  }
+
+  private Future<Void> checkFetch(Claimant claimant, BlobEntry entry, long free) {
+    long running = reservations.stream()
+        .map(one -> one.admitted)
+        .filter(one -> one != null && !one.equals(entry))
+        .mapToLong(one -> one.id.size() - one.usedBytes())
+        .sum();
+    if (shortage(entry.id.size() + running + store.usage().total().missingBytes(), free) <= 0) {
+      return Future.succeededFuture();
+    }
+    SharePolicy shares = shares(claimant, free);
+    // A hub that catches up displaces nothing newer, so a busy topic must not fill the shares of
+    // the others first.
+    long forOthers = claimant.claim == Claim.BACKGROUND && shares.isAboveShare(claimant.topic)
+        ? shares.promisedToOthers()
+        : 0;
+    List<BlobEntry> earlier =
+        claimant.claim == Claim.APPLICATION ? List.of() : earlierMissing(entry);
+    return (earlier.isEmpty()
+            ? Future.succeededFuture(0L)
+            : references
+                .needs(earlier)
+                .map(needs ->
+                    sizeOf(earlier.stream().filter(one -> needs.backlog().contains(one.id)))))
+        .compose(forEarlier ->
+            victims(claimant, entry.id.size(), running + Math.max(forOthers, forEarlier), free))
+        .recover(problem -> claimant.claim == Claim.BACKGROUND
+                && problem instanceof FileTransferException
+                ? giveUpIfOld(claimant, entry, forOthers, free)
+                .compose(done -> Future.failedFuture(problem))
+            : Future.failedFuture(problem))
+        .mapEmpty();
+  }
+
+/**
+ * Newer files fill the store. If they fill the share of this file's topic, it would be the next to go, so it is fetched no more. Otherwise it
+ * waits for room, or for the drain of a hub that has it.
+ */
+private Future<Void> giveUpIfOld(Claimant claimant, BlobEntry entry, long forOthers, long free) {
+ return unneededContent(entry).map(found -> {
+  long shortage = shortage(entry.id.size() + forOthers, free);
+  if (!found.isNeeded && shortage > 0 && choose(found, claimant, shortage, free) == null) {
+   long newer = sizeOf(found.entries.stream().filter(one -> one.isWanted && one.id.topic().equals(claimant.topic) && one.arrivalMillis() > entry.arrivalMillis()));
+   entry.lacksRoom = sizeOf(found.entries.stream()) >= shortage(entry.id.size(), free);
+   if (newer > 0 && shares(claimant, free).exceedsOwnShare(newer)) {
+    entry.isWanted = false;
+    store.saveInBackground(entry);
+   }
+  }
+  return null;
+ });
+}
+
+  /** Makes room for the bytes of an upload that have arrived. If all that may go is not enough, it fails and evicts nothing. */
+  Future<Void> grow(Reservation reservation, String topic, long total, long announced) {
+    return total > quota()
+        ? Future.failedFuture(tooLarge(total))
+        : take(
+            new Claimant(topic, Math.max(total, announced), null, Claim.APPLICATION),
+            total - reservation.unlistedBytes,
+            announced - total,
+            bytes -> reservation.unlistedBytes += bytes);
+  }
+
+  /** The same for a fetch. */
+  Future<Void> grow(Reservation reservation, BlobEntry entry, long total, Claim claim) {
+    reservation.admitted = entry; // a resumed fetch was admitted in an earlier run
+    return take(
+        new Claimant(entry.id.topic(), entry.id.size(), entry, claim),
+        total - entry.partBytes,
+        entry.id.size() - total,
+        bytes -> {
+          entry.partBytes += bytes;
+          store.changed(entry);
+        });
+  }
+
+  private Future<Void> take(Claimant claimant, long bytes, long rest, LongConsumer taker) {
+    return inTurn(() -> freeBytes()
+        .compose(free -> victims(claimant, bytes, 0, free).compose(victims -> {
+          long ahead = Math.max(
+              0,
+              Math.min(
+                  Math.min(rest, AHEAD_BYTES),
+                  victims.stream().mapToLong(BlobEntry::usedBytes).sum() - shortage(bytes, free)));
+          Future<Void> evicted = evict(victims);
+          taker.accept(bytes + ahead);
+          return evicted;
+        })));
+  }
+
+  /** Evicts unneeded content until a fetch's target has room, if that is on the store's volume. If that is impossible, nothing is evicted. */
+  Future<Void> makeRoomFor(BlobEntry entry, long bytes, LongSupplier targetFreeBytes) {
+    return inTurn(() -> node.onDisk(() -> {
+          long free = store.disk().freeBytes();
+          return Math.abs(targetFreeBytes.getAsLong() - free) < SAME_VOLUME_BYTES
+              ? free
+              : Long.MAX_VALUE / 2;
+        })
+        .compose(free -> {
+          long lacking =
+              bytes + entry.id.size() - entry.usedBytes() + node.settings().reserveBytes() - free;
+          Claimant claimant =
+              new Claimant(entry.id.topic(), entry.id.size() + bytes, entry, Claim.APPLICATION);
+          return lacking <= 0
+              ? Future.succeededFuture()
+              : unneededContent(entry)
+                  .compose(found -> evict(Objects.requireNonNullElse(
+                      choose(found, claimant, lacking, free),
+                      Objects.requireNonNullElse(
+                          choose(found, claimant, lacking - node.settings().reserveBytes(), free),
+                          List.of()))));
+        }));
+  }
+
+  private Future<Long> freeBytes() {
+    return node.onDisk(() -> store.disk().freeBytes());
+  }
+
+  private long volumeShortage(long bytes, long free) {
+    return bytes + node.settings().reserveBytes() - free;
+  }
+
+  private long shortage(long bytes, long free) {
+    return Math.max(excess(bytes), volumeShortage(bytes, free));
+  }
+
+  private SharePolicy shares(Claimant claimant, long free) {
+    return new SharePolicy(
+        store.usage(), usedBytes() - shortage(0, free), claimant.topic, claimant.size);
+  }
+
+  /**
+   * The content that nothing needs.
+   *
+   * @param isNeeded whether the file that wants room is needed itself
+   */
+  private record Unneeded(List<BlobEntry> entries, boolean isNeeded) {}
+
+  private Future<Unneeded> unneededContent(@Nullable BlobEntry entry) {
+    List<BlobEntry> stored =
+        store.all().stream().filter(one -> one.usedBytes() > 0).toList();
+    return references
+        .needs(Stream.concat(stored.stream(), Stream.ofNullable(entry)).toList())
+        .map(needs -> new Unneeded(
+            unneeded(stored, needs.all()), entry != null && needs.all().contains(entry.id)));
+  }
+
+  /** Content that is needed here may displace any that is not. Only a hub keeps for others what another node has confirmed. */
+  private @Nullable List<BlobEntry> choose(
+      Unneeded found, Claimant claimant, long bytes, long free) {
+    long wall = node.wallMillis();
+    Claim claim = found.isNeeded ? Claim.APPLICATION : claimant.claim;
+    boolean isForeign = claimant.entry != null && claimant.entry.isForeign;
+    return BlobRetentionPolicy.victims(
+        found.entries.stream()
+            .filter(one -> BlobRetentionPolicy.mayEvict(one, claimant.entry, claim, wall))
+            .toList(),
+        bytes,
+        shares(claimant, free),
+        one -> !one.isWanted
+            || (one.isForeign && !isForeign)
+            || (!node.isHub() && !one.holders.isEmpty()),
+        wall);
+  }
+
+  /** What has to go for so many bytes, if further ones that are promised to other files must fit too. It fails if not enough may go. */
+  private Future<List<BlobEntry>> victims(Claimant claimant, long bytes, long promised, long free) {
+    if (bytes == 0 || shortage(bytes + promised, free) <= 0) {
+      return Future.succeededFuture(List.of());
+    }
+    return unneededContent(claimant.entry).map(found -> {
+      long shortage = shortage(bytes + promised, free);
+      List<BlobEntry> victims = choose(found, claimant, shortage, free);
+      if (victims == null) {
+        throw refusal("no room for " + claimant.size + " bytes: "
+            + explain(claimant, found, bytes + promised, free));
       }
-      return checkGroupShare(bytes == 0 || claim == Claim.APPLICATION ? null : entry)
-          .compose(fits -> node.onDisk(() -> store.disk().freeBytes()))
-          .compose(free -> makeRoom(bytes, free, entry, claim))
-          .map(freed -> {
-            reservation.unlistedBytes += bytes;
-            reservation.unwrittenBytes += bytes;
-            return null;
-          });
+      return victims;
     });
+  }
+
+  private String explain(Claimant claimant, Unneeded found, long bytes, long free) {
+    String limit = excess(bytes) >= volumeShortage(bytes, free)
+        ? "files.maxBytes is " + quota() + " bytes"
+        : "the disk has " + free + " free bytes, of which " + node.settings().reserveBytes()
+            + " are kept for messages";
+    long unneeded = found.entries.stream().mapToLong(BlobEntry::usedBytes).sum();
+    if (unneeded < shortage(bytes, free)) {
+      return limit
+          + (usedBytes() == unneeded && reservations.size() <= 1
+              ? ""
+              : ", and the other files are needed by transfers, tables, dead letters or refusing rules");
+    }
+    return limit
+        + (claimant.claim == Claim.APPLICATION || found.isNeeded
+            ? ", and the other topics keep their shares"
+            : ", and the stored files come first");
+  }
+
+  private Future<Void> evict(List<BlobEntry> victims) {
+    return Future.all(victims.stream().map(store::evict).toList()).mapEmpty();
   }
 
   /**
@@ -115,11 +334,11 @@ final class BlobSweeper {
       return Future.succeededFuture();
     }
     long share = (long) ((double) quota() * storage.keepBytes(rule) / storage.keepBytes());
-    if (usedBytes() + entry.id.size() <= share / 2) {
+    if (usedBytes() + store.usage().total().missingBytes() + entry.id.size() <= share / 2) {
       return Future.succeededFuture();
     }
     List<BlobEntry> others = store.all().stream()
-        .filter(one -> one.content != BlobEntry.Content.NONE
+        .filter(one -> (one.content != BlobEntry.Content.NONE || isAdmitted(one))
             && !one.equals(entry)
             && rule.equals(storage.rules().retentionClass(one.id.topic())))
         .toList();
@@ -151,38 +370,6 @@ final class BlobSweeper {
     return usedBytes() + bytes - quota();
   }
 
-  private Future<Void> makeRoom(long bytes, long free, @Nullable BlobEntry entry, Claim claim) {
-    long reserve = node.settings().reserveBytes();
-    long overQuota = excess(bytes);
-    long overVolume =
-        reservations.stream().mapToLong(one -> one.unwrittenBytes).sum() + bytes + reserve - free;
-    long shortage = Math.max(overQuota, overVolume);
-    List<BlobEntry> earlier =
-        shortage + store.missingBytes() <= 0 ? List.of() : earlierMissing(entry);
-    if (bytes == 0 || shortage + sizeOf(earlier.stream()) <= 0) {
-      return Future.succeededFuture();
-    }
-    String refusal = "no room for " + bytes + " bytes: "
-        + (overQuota >= overVolume
-            ? "files.maxBytes is " + quota() + " bytes"
-            : "the disk has " + free + " free bytes, of which " + reserve
-                + " are kept for messages");
-    List<BlobEntry> stored =
-        store.all().stream().filter(one -> one.usedBytes() > 0).toList();
-    return references
-        .needs(Stream.of(stored.stream(), earlier.stream(), Stream.ofNullable(entry))
-            .flatMap(some -> some)
-            .toList())
-        .compose(needs -> {
-          // Content that is needed here may displace any that is not.
-          Claim right = entry != null && needs.all().contains(entry.id) ? Claim.APPLICATION : claim;
-          long promised = claim == Claim.APPLICATION
-              ? 0
-              : sizeOf(earlier.stream().filter(one -> needs.backlog().contains(one.id)));
-          return evict(unneeded(stored, needs.all()), shortage + promised, entry, right, refusal);
-        });
-  }
-
   /**
    * The copies that a refusing rule's readers get before this one, and that have no room yet. If later files took that room,
    * the readers could never pass them, and nothing would be freed.
@@ -194,48 +381,18 @@ final class BlobSweeper {
             .filter(one -> one.isWanted
                 && !one.isNotFound
                 && one.content == BlobEntry.Content.NONE
+                && !isAdmitted(one)
                 && one.id.size() <= quota()
                 && one.precedes(entry))
             .toList();
   }
 
-  private static long sizeOf(Stream<BlobEntry> entries) {
-    return entries.mapToLong(one -> one.id.size()).sum();
+  private boolean isAdmitted(BlobEntry entry) {
+    return entry.users > 0 && reservations.stream().anyMatch(one -> entry.equals(one.admitted));
   }
 
-  private Future<Void> evict(
-      List<BlobEntry> unneeded,
-      long bytes,
-      @Nullable BlobEntry entry,
-      Claim claim,
-      String refusal) {
-    long wall = node.wallMillis();
-    List<BlobEntry> victims = bytes <= 0
-        ? List.of()
-        : BlobRetentionPolicy.victims(
-            unneeded.stream()
-                .filter(one -> BlobRetentionPolicy.mayEvict(one, entry, claim, wall))
-                .toList(),
-            bytes,
-            wall);
-    if (victims != null) {
-      return Future.all(victims.stream().map(store::evict).toList()).mapEmpty();
-    }
-    if (sizeOf(unneeded.stream()) < bytes) {
-      boolean isNothingNeeded =
-          store.usedBytes() == sizeOf(unneeded.stream()) && reservations.size() <= 1;
-      return Future.failedFuture(
-          refusal(
-              refusal
-                  + (isNothingNeeded
-                      ? ""
-                      : ", and the other files are needed by transfers, tables, dead letters or refusing rules")));
-    }
-    if (claim == Claim.BACKGROUND && entry != null) { // it would be the next to go
-      entry.isWanted = false;
-      store.saveInBackground(entry);
-    }
-    return Future.failedFuture(refusal(refusal + ", and the stored files come first"));
+  private static long sizeOf(Stream<BlobEntry> entries) {
+    return entries.mapToLong(one -> one.id.size()).sum();
   }
 
   private List<BlobEntry> unneeded(List<BlobEntry> entries, Set<BlobId> needed) {
@@ -278,12 +435,13 @@ final class BlobSweeper {
     if (ended.stream().allMatch(entry -> pinned.contains(entry.id))) {
       return Future.succeededFuture();
     }
-    return references.pinned(ended).map(found -> {
+    return references.needs(ended).map(needs -> {
+      Set<BlobId> found = needs.all();
       pinned = found;
       pinnedAt = node.now();
       for (BlobEntry entry : ended(ended)) { // one may have been used meanwhile
         if (!found.contains(entry.id)) {
-          store.countLoss(entry, "deleted with its message");
+
           store.removeInBackground(entry);
         }
       }
@@ -303,13 +461,11 @@ final class BlobSweeper {
         .toList();
   }
 
-  /** The entries are trimmed early, so that a new one seldom meets their limit. */
   private Future<Void> trim() {
-    int target = BlobStore.ENTRIES_MAX / 10 * 9;
-    if (excess(0) <= 0 && store.size() <= target) {
+    List<BlobEntry> all = store.all();
+    if (excess(0) <= 0 && all.stream().noneMatch(this::isSurplus)) {
       return Future.succeededFuture();
     }
-    List<BlobEntry> all = store.all();
     return references.needs(all).compose(needs -> {
       List<Future<Void>> deletions = new ArrayList<>();
       List<BlobEntry> order = new ArrayList<>(
@@ -317,14 +473,34 @@ final class BlobSweeper {
       order.sort(Comparator.comparing(
           entry -> entry.usedBytes() <= quota())); // what can never fit goes first
       for (BlobEntry entry : order) {
-        if (store.size() > target) {
-          store.countLoss(entry, "evicted");
+        if (isSurplus(entry)) {
           deletions.add(store.remove(entry));
-        } else if (excess(0) > 0 && entry.usedBytes() > 0) {
-          deletions.add(store.evict(entry));
+        }
+      }
+      for (boolean keepsShares : List.of(true, false)) {
+        long share = quota() / Math.max(1, store.usage().byTopic().size());
+        for (BlobEntry entry : order) {
+          if (excess(0) > 0
+              && entry.usedBytes() > 0
+              && (!keepsShares
+                  || !entry.isWanted
+                  || store.usage().of(entry.id.topic()).keptBytes() > share)) {
+            deletions.add(store.evict(entry));
+          }
         }
       }
       return Future.all(deletions).mapEmpty();
     });
+  }
+
+  /** Whether an entry is to make way for new ones. A topic keeps its copies while it is within its share of the entries. */
+  private boolean isSurplus(BlobEntry entry) {
+    JournalOptions storage = node.settings().storage();
+    double target = TRIMMED * storage.fileCount();
+    return (store.size() > target
+            && (!entry.isWanted
+                || store.usage().of(entry.id.topic()).entries()
+                    > target / store.usage().byTopic().size()))
+        || SharePolicy.exceedsGroupEntries(store.usage(), storage, entry.id, TRIMMED);
   }
 }

@@ -2,8 +2,6 @@ package io.fencewire.service.blob;
 
 import io.fencewire.api.FileTransferException;
 import io.fencewire.bus.RuntimeEnvironment;
-import io.fencewire.bus.message.SyncMessage.AwaitCopies;
-import io.fencewire.bus.message.SyncMessage.CopyResult;
 import io.fencewire.common.Sha256;
 import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.BlobId;
@@ -16,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.Objects;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +25,7 @@ final class BlobUpload {
   private final BlobContext node;
   private final BlobStore store;
   private final BlobSweeper sweeper;
-  private final BlobOfferer offerer;
+
   private final String topic;
   private final String file;
   private final BlobSweeper.Reservation reservation;
@@ -36,16 +33,16 @@ final class BlobUpload {
   private final ByteWriter chunkHashes = new ByteWriter(1024);
   private Future<?> step = Future.succeededFuture();
   private @Nullable BlobEntry entry;
-  private BlobOfferer.@Nullable CopyWait wait;
+
   private @Nullable Throwable end;
+  private long announcedSize;
   private long size;
 
-  BlobUpload(
-      BlobContext node, BlobStore store, BlobSweeper sweeper, BlobOfferer offerer, String topic) {
+  BlobUpload(BlobContext node, BlobStore store, BlobSweeper sweeper, String topic) {
     this.node = node;
     this.store = store;
     this.sweeper = sweeper;
-    this.offerer = offerer;
+
     this.topic = topic;
     this.file =
         HexFormat.of().toHexDigits(RuntimeEnvironment.of(node.vertx()).random().nextLong())
@@ -73,16 +70,17 @@ final class BlobUpload {
   }
 
   Future<Void> begin(long expectedSize) {
-    return step(() -> reserve(expectedSize)
-        .compose(reserved -> node.inOrder(() -> store.disk().write(file, new byte[0]))));
+    announcedSize = expectedSize;
+    return step(() -> sweeper
+        .check(topic, expectedSize)
+        .compose(fits -> node.inOrder(() -> store.disk().write(file, new byte[0]))));
   }
 
   private Future<Void> reserve(long total) {
     BlobId.checkSize(total);
-    long more = total - reservation.unlistedBytes;
-    return more <= 0
+    return total <= reservation.unlistedBytes
         ? Future.succeededFuture()
-        : sweeper.reserve(reservation, more, null, BlobRetentionPolicy.Claim.APPLICATION);
+        : sweeper.grow(reservation, topic, total, announcedSize);
   }
 
   Future<Void> append(byte[] bytes) {
@@ -91,7 +89,7 @@ final class BlobUpload {
         .compose(reserved -> node.onDisk(() -> write(bytes, position)))
         .map(written -> {
           size = written;
-          reservation.unwrittenBytes -= bytes.length;
+
           return null;
         }));
   }
@@ -141,10 +139,8 @@ final class BlobUpload {
             store.setVerified(own);
             own.name = name;
             own.timeMillis = node.wallMillis();
-            own.isWanted = true;
-            own.isOwed = true;
-            own.isEvicted = false;
-            store.undoLoss(own.id);
+            own.want();
+            own.isPublished = true;
             own.holders.clear(); // they may have evicted an earlier copy
             return store.save(own).map(own.id);
           });
@@ -160,17 +156,8 @@ final class BlobUpload {
 
   Future<Void> published(MessageId message) {
     BlobEntry own = Objects.requireNonNull(entry);
-    own.add(new BlobEntry.Reference(message, 0, Bytes.EMPTY, null));
-    offerer.check(own);
+    store.addReference(own, new BlobEntry.Reference(message, 0, Bytes.EMPTY, null));
     return step(() -> store.save(own));
-  }
-
-  Future<CopyResult> awaitCopies(AwaitCopies wanted, LongConsumer progress) {
-    if (end != null) {
-      return Future.failedFuture(end);
-    }
-    wait = offerer.await(Objects.requireNonNull(entry), wanted, progress);
-    return wait.result();
   }
 
   /** Fails what follows with this cause. Completes when it has left the disk. */
@@ -179,9 +166,7 @@ final class BlobUpload {
       return Future.succeededFuture();
     }
     end = cause;
-    if (wait != null) {
-      wait.cancel(cause);
-    }
+
     return step.transform(last -> {
       reservation.release();
       if (entry != null) {

@@ -44,6 +44,7 @@ final class BlobVerifier {
           if (isDue(entry)) { // else it was evicted or replaced meanwhile
             if (new BlobLayout(entry.id.size()).allPieces().equals(scan.result())) {
               entry.integrity = Integrity.INTACT;
+              store.changed(entry);
             } else {
               repair(entry, scan.failed() ? scan.cause() : new DamagedBlobException(entry.id));
             }

@@ -12,11 +12,11 @@ import io.fencewire.bus.message.BlobMessage;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.RoleAnswer;
-import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.service.history.PeerRightsClient;
 import io.fencewire.storage.file.FailureLog;
 import io.fencewire.storage.file.StorageDirectory;
+import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.JournalRecord;
 import io.vertx.core.Future;
@@ -41,6 +41,7 @@ public final class BlobVerticle extends VerticleBase {
 
   private final BlobSettings settings;
   private final @Nullable DiskJournal journal;
+  private final ContentIndex contents;
   private final Callable<Scratch> scratchFactory;
   private Supplier<Future<?>> shutdown = Future::succeededFuture;
   private Future<?> sweeping = Future.succeededFuture();
@@ -57,9 +58,13 @@ public final class BlobVerticle extends VerticleBase {
    * @param scratchFactory makes the directory for content in that case, when it is first needed
    */
   public BlobVerticle(
-      BlobSettings settings, @Nullable DiskJournal journal, Callable<Scratch> scratchFactory) {
+      BlobSettings settings,
+      @Nullable DiskJournal journal,
+      ContentIndex contents,
+      Callable<Scratch> scratchFactory) {
     this.settings = settings;
     this.journal = journal;
+    this.contents = contents;
     this.scratchFactory = scratchFactory;
   }
 
@@ -71,6 +76,7 @@ public final class BlobVerticle extends VerticleBase {
         new NodeBus(vertx, settings.node()),
         settings,
         journal,
+        contents,
         new DiskExecutor(vertx),
         journal == null ? new FailureLog(settings.node(), nanoTime) : journal.failures(),
         new DownloadActivity(),
@@ -86,25 +92,27 @@ public final class BlobVerticle extends VerticleBase {
     PeerNetwork peers = PeerNetwork.of(vertx, settings.node());
     PeerRightsClient rights = new PeerRightsClient(node.bus(), peers);
     BlobClient client = new BlobClient(node, peers, rights);
-    ReferenceTracker references = new ReferenceTracker(node, store);
+    ReferenceTracker references = new ReferenceTracker(node, store, new LedgerClient(node));
     BlobSweeper sweeper = new BlobSweeper(node, store, references);
     BlobFetcher fetcher = new BlobFetcher(node, store, sweeper, client);
     BlobReplicator replicator = new BlobReplicator(node, store, fetcher);
-    BlobOfferer offerer = new BlobOfferer(node, store, client);
+    BlobForwarder forwarder = new BlobForwarder(node, store, client);
     BlobVerifier verifier = new BlobVerifier(node, store, fetcher, replicator);
-    BlobServer server = new BlobServer(
-        node, store, fetcher, replicator, verifier, references, client, rights, offerer::check);
+    BlobKeeper keeper = new BlobKeeper(
+        node, store, fetcher, replicator, verifier, references, client, forwarder::check);
+    BlobServer server =
+        new BlobServer(node, store, fetcher, replicator, verifier, keeper, client, rights);
     BlobService service =
-        new BlobService(node, store, sweeper, fetcher, replicator, offerer, server);
-    BlobCatchUpCheck catchUp = new BlobCatchUpCheck(node, peers, replicator);
+        new BlobService(node, store, sweeper, fetcher, replicator, forwarder, server);
+    LegacyCopyClient legacy = new LegacyCopyClient(node, references, client);
 
     Consumer<BlobEntry> check = entry -> {
       replicator.check(entry);
-      offerer.check(entry);
+      forwarder.check(entry);
     };
     references.onReference(check);
     recent.forEach(references::recovered);
-    store.countMissing();
+    contents.setPort(new ContentAdapter(node, store, references, keeper));
     store.all().forEach(check);
     DiskJournal disk = journal;
     if (disk != null) {
@@ -112,7 +120,6 @@ public final class BlobVerticle extends VerticleBase {
       vertx.setTimer(SWEEP_MILLIS, due -> checkStore(node, store, disk, references, verifier));
     }
     vertx.setPeriodic(SWEEP_MILLIS, due -> {
-      catchUp.tick();
       if (sweeping.isComplete()) {
         sweeping = (node.isHub() ? references.discover() : Future.<Void>succeededFuture())
             .onFailure(problem -> node.failures().report("look for new files", problem))
@@ -122,14 +129,10 @@ public final class BlobVerticle extends VerticleBase {
     });
     Runnable removeHealthCheck =
         node.bus().health().add(HealthRegistry.Subject.WRITE, service::refusals);
-    Runnable removeCatchUpCheck = node.bus()
-        .health()
-        .add(
-            HealthRegistry.Subject.REDUNDANCY,
-            () -> service.call(() -> Future.succeededFuture(catchUp.finding())));
+
     node.bus().onPolicyChange(() -> {
       sweeper.deleteCacheOfFormerAuthors();
-      offerer.retryRefused();
+      forwarder.retryRefused();
     });
     FileService.all(vertx).put(settings.node(), service);
     DownloadActivity.all(vertx).put(settings.node(), node.downloads());
@@ -137,19 +140,19 @@ public final class BlobVerticle extends VerticleBase {
       DownloadActivity.all(vertx).remove(settings.node());
       FileService.all(vertx).remove(settings.node());
       removeHealthCheck.run();
-      removeCatchUpCheck.run();
+
       return service.stop().transform(stopped -> store.close());
     };
     peers.onEvent(event -> {
       rights.onEvent(event);
-      offerer.onEvent(event);
+      forwarder.onEvent(event);
     });
     return Future.all(
         peers.handle(BlobId.REQUEST_TOPIC, server::handle),
         node.bus()
             .listen(
                 node.bus().addresses().files(node.bus().jvm()),
-                message -> heard(message, server, service))
+                message -> heard(message, server, service, legacy))
             .completion());
   }
 
@@ -167,13 +170,14 @@ public final class BlobVerticle extends VerticleBase {
     });
   }
 
-  private static void heard(Message<BusRecord> message, BlobServer server, BlobService service) {
+  private static void heard(
+      Message<BusRecord> message, BlobServer server, BlobService service, LegacyCopyClient legacy) {
     Future<? extends BusRecord> reply;
     if (message.body() instanceof BlobMessage.SiblingRequest request) {
       reply =
           server.handle(request).map(answer -> DirectMessage.Handled.of(BlobCodec.encode(answer)));
-    } else if (message.body() instanceof SyncMessage.AwaitCopies flush) {
-      reply = service.flush(flush);
+    } else if (message.body() instanceof BlobMessage.AskContent question) {
+      reply = legacy.ask(question);
     } else {
       reply = Future.succeededFuture(metrics(service.usageNow()));
     }

@@ -402,17 +402,34 @@ final class PieceScheduler {
                 || one.isSharing(receivedBytes, now));
   }
 
-  /** Whether each known source has said that it lacks the blob. */
-  boolean isRefusedByAll() {
-    return !sources.isEmpty()
+  /**
+   * Whether the blob is gone: each hub has denied having it, and either one of them has evicted it whole, or its author denies it too. An absent
+   * hub has not denied it. Without a hub, each source must deny it.
+   *
+   * @param hubs the other nodes that keep every file
+   * @param isEvictedHere whether this node is a hub that has evicted it whole
+   */
+  boolean isGone(Set<PeerId> hubs, boolean isEvictedHere) {
+    Stream<PeerId> asked =
+        hubs.isEmpty() && !isEvictedHere ? sources.keySet().stream() : hubs.stream();
+    return isListed
         && open.isEmpty()
-        && sources.values().stream().allMatch(BlobSource::hasRefused)
-        && namedHolders().allMatch(sources::containsKey);
+        && sources.values().stream().noneMatch(BlobSource::mayGive)
+        && Stream.concat(asked, namedHolders()).allMatch(this::hasDenied)
+        && (isEvictedHere
+            || isDeniedByAuthor()
+            || hubs.stream().map(sources::get).anyMatch(hub -> hub != null && hub.hasEvicted()));
   }
 
-  /** The sources that have answered that they can't supply the whole blob. */
-  Stream<PeerId> lackingSources() {
-    return sources.values().stream().filter(BlobSource::lacksBlob).map(source -> source.peer);
+  /** An author that fetches its own blob lacks it, unless another of its JVMs has it. */
+  boolean isDeniedByAuthor() {
+    return hasDenied(id.author()) || (id.author().equals(self) && !sources.containsKey(self));
+  }
+
+  /** Whether a node has answered that it does not have the blob. */
+  boolean hasDenied(PeerId node) {
+    BlobSource source = sources.get(node);
+    return source != null && source.hasDenied();
   }
 
   /** The nodes to which the sources have referred this one. */

@@ -1,17 +1,16 @@
 package io.fencewire.service.blob;
 
 import io.fencewire.api.FileReference;
+import io.fencewire.api.FileTransferException;
 import io.fencewire.bus.DeadLetterSource;
 import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.TableService;
-import io.fencewire.bus.message.BlobMessage;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
-import io.fencewire.peer.Role;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.protocol.wire.Bytes;
@@ -49,7 +48,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Finds the references to files among the node's messages, table values and dead letters, and records them in the entries. */
 final class ReferenceTracker {
-  private static final long TIMEOUT_MILLIS = 10_000;
+
   private static final int SEARCH_BYTES = 1 << 20;
 
   /** Every reference starts with this. A test of it is all that other messages cost. */
@@ -59,13 +58,15 @@ final class ReferenceTracker {
 
   private final BlobContext node;
   private final BlobStore store;
+  private final LedgerClient ledger;
   private final Set<String> unscannedTables = new HashSet<>();
   private Consumer<BlobEntry> listener = entry -> {};
 
   /** A reference, and where it was found. */
   private record Found(BlobId id, String name, Reference reference, long timeMillis) {}
 
-  ReferenceTracker(BlobContext node, BlobStore store) {
+  ReferenceTracker(BlobContext node, BlobStore store, LedgerClient ledger) {
+    this.ledger = ledger;
     this.node = node;
     this.store = store;
   }
@@ -119,6 +120,18 @@ final class ReferenceTracker {
   }
 
   // Messages.
+
+  /** The messages of an own batch that refer to content of its author. May be called on any thread. */
+  RangeSet ownFiles(Batch batch) {
+    RangeSet files = new RangeSet();
+    for (int index = 0; index < batch.count(); index++) {
+      Found found = parse(batch, index, 0);
+      if (found != null && found.id.author().equals(batch.log().author())) {
+        files.add(batch.first() + index);
+      }
+    }
+    return files;
+  }
 
   /** The journal has taken a batch. This runs on gossip's thread. */
   void added(Batch batch, long ageMillis, RetentionClass retentionClass) {
@@ -203,11 +216,9 @@ final class ReferenceTracker {
     if (store.find(found.id) == null && !isRetained) {
       return;
     }
-    if (store.find(found.id) == null && store.size() >= BlobStore.ENTRIES_MAX) {
-      node.failures()
-          .report(
-              "keep a file",
-              "this node knows " + BlobStore.ENTRIES_MAX + " files, which is the limit");
+    String refusal = store.entryRefusal(found.id);
+    if (refusal != null) {
+      node.failures().report("keep a file", refusal);
       return;
     }
     record(store.findOrAdd(found.id), found, isRetained && node.isHub());
@@ -215,7 +226,13 @@ final class ReferenceTracker {
 
   private void record(BlobEntry entry, Found found, boolean wantsCopy) {
     boolean isFirst = entry.references.isEmpty();
-    if (entry.add(found.reference)) {
+    if (found.timeMillis >= entry.timeMillis
+        && !entry.hasReference(
+            found.reference.id())) { // an earlier copy or search says nothing of this publish
+      entry.isEvicted = false;
+      entry.isNotFound = false;
+    }
+    if (store.addReference(entry, found.reference)) {
       if (isFirst || found.timeMillis >= entry.timeMillis) {
         entry.timeMillis = found.timeMillis;
         entry.name = found.name;
@@ -230,27 +247,30 @@ final class ReferenceTracker {
             .report(
                 "keep a file",
                 entry.id + " has " + entry.id.size() + " bytes, which exceeds files.maxBytes");
-      } else {
-        entry.isWanted |= wantsCopy;
+      } else if (wantsCopy) {
+        entry.want();
       }
       store.saveInBackground(entry);
       listener.accept(entry);
     }
   }
 
-  /** The entry that this message refers to; null if the node does not store such a message. */
-  Future<@Nullable BlobEntry> lookUp(DiskJournal journal, BlobId id, MessageId message) {
-    BlobEntry known = store.find(id);
-    if (known != null && known.hasReference(message)) {
+  /** The entry that a message refers to; null if the node does not store such a message. It fails if there is no room for the entry. */
+  Future<@Nullable BlobEntry> lookUp(MessageId message) {
+    BlobEntry known = store.find(message);
+    DiskJournal journal = node.journal();
+    if (known != null || journal == null) {
       return Future.succeededFuture(known);
     }
     return node.onDisk(() -> read(journal, message)).map(found -> {
-      if (found == null
-          || !found.id.equals(id)
-          || (store.find(id) == null && store.size() >= BlobStore.ENTRIES_MAX)) {
+      if (found == null) {
         return null;
       }
-      BlobEntry entry = store.findOrAdd(id);
+      String refusal = store.entryRefusal(found.id);
+      if (refusal != null) {
+        throw new FileTransferException(FileTransferException.Reason.QUOTA, refusal);
+      }
+      BlobEntry entry = store.findOrAdd(found.id);
       record(entry, found, false);
       return entry;
     });
@@ -314,7 +334,7 @@ final class ReferenceTracker {
     if (entry != null) {
       markPinned(entry);
       if (!entry.isWanted && entry.id.size() <= node.settings().storage().fileBytes()) {
-        entry.isWanted = true;
+        entry.want();
         store.saveInBackground(entry);
         listener.accept(entry);
       }
@@ -329,7 +349,7 @@ final class ReferenceTracker {
   }
 
   /** Those of these entries that a table value or a dead letter refers to, or may have referred to before its file was damaged. */
-  Future<Set<BlobId>> pinned(Collection<BlobEntry> entries) {
+  private Future<Set<BlobId>> pinned(Collection<BlobEntry> entries) {
     Set<String> topics =
         entries.stream().map(entry -> entry.id.topic()).collect(Collectors.toSet());
     return scan(topics::contains, true).map(all -> {
@@ -389,52 +409,32 @@ final class ReferenceTracker {
   /**
    * The content that must stay.
    *
-   * @param all what a table value, a dead letter or a refusing rule needs
+   * @param all what a table value, a dead letter, a refusing rule or the outbox needs
    * @param backlog the part whose messages a rule has not freed yet
    */
   record Needs(Set<BlobId> all, Set<BlobId> backlog) {}
 
-  /** Whether the readers of a refusing rule have handled a message that is removed. */
-  Future<Boolean> isHandled(String topic, MessageId message) {
-    return node.bus()
-        .askHere(
-            node.bus().addresses().role(Role.GOSSIP),
-            new BlobMessage.AskHandled(topic, message),
-            TIMEOUT_MILLIS,
-            BlobMessage.HandledState.class)
-        .map(BlobMessage.HandledState::isHandled);
-  }
-
   /** Which of these entries are needed. */
   Future<Needs> needs(Collection<BlobEntry> entries) {
-    Map<Position, BlobId> underRule = new LinkedHashMap<>();
+    Map<Position, BlobId> asked = new LinkedHashMap<>();
     Set<BlobId> needed = new HashSet<>();
     for (BlobEntry entry : entries) {
-      if (node.settings().backpressure(entry.id.topic()) != null) {
+      if (entry.isPublished || node.settings().backpressure(entry.id.topic()) != null) {
         entry.references.forEach(one ->
-            underRule.put(new Position(one.id().log(), one.batch(), one.id().number()), entry.id));
+            asked.put(new Position(one.id().log(), one.batch(), one.id().number()), entry.id));
       }
-      if (entry.isOwed && node.settings().keepsUncopied(entry.id)) {
+      if (entry.isHeld && node.settings().keepsHeld(entry.id)) {
         needed.add(entry.id);
       }
     }
-    Future<List<Position>> backlog = underRule.isEmpty() || node.journal() == null
-        ? Future.succeededFuture(List.of())
-        : node.bus()
-            .askHere(
-                node.bus().addresses().role(Role.GOSSIP),
-                new BlobMessage.AskBacklog(List.copyOf(underRule.keySet())),
-                TIMEOUT_MILLIS,
-                BlobMessage.Backlog.class)
-            .map(BlobMessage.Backlog::messages);
     // In this order, because a message leaves the backlog after it has become a dead letter.
-    return backlog.compose(messages -> {
-      Set<BlobId> unhandled = new HashSet<>();
-      messages.forEach(message -> unhandled.add(underRule.get(message)));
-      needed.addAll(unhandled);
+    return ledger.backlog(List.copyOf(asked.keySet())).compose(messages -> {
+      Set<BlobId> backlog = new HashSet<>();
+      messages.forEach(message -> backlog.add(asked.get(message)));
+      needed.addAll(backlog);
       return pinned(entries).map(pinned -> {
         needed.addAll(pinned);
-        return new Needs(needed, unhandled);
+        return new Needs(needed, backlog);
       });
     });
   }

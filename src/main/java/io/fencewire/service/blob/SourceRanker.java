@@ -8,9 +8,11 @@ import io.fencewire.service.blob.BlobSource.Tier;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -72,8 +74,9 @@ record SourceRanker(
     tiers.putIfAbsent(id.author(), Tier.AUTHOR);
     add(tiers, id, Tier.SENDER, senders.stream());
     add(tiers, id, Tier.REPLICA, roleHubs.stream());
-    Stream.concat(fullPeers(), replicas.stream())
+    Stream.concat(fullPeers(), keepers(replicas).stream())
         .forEach(peer -> tiers.putIfAbsent(peer, Tier.REPLICA));
+    replicas.forEach(peer -> tiers.putIfAbsent(peer, Tier.REPLICA));
     tiers.remove(self);
     return tiers;
   }
@@ -153,18 +156,17 @@ record SourceRanker(
   }
 
   /** The nodes upstream that carry every topic. */
-  List<PeerId> hubs() {
+  private List<PeerId> hubs() {
     return Stream.concat(fullPeers(), gatewayHubs()).distinct().toList();
   }
 
-  /** The nodes that may keep a copy if the author names none: those upstream, and then the peers that want the topic. */
-  List<PeerId> replicas(String topic) {
-    return Stream.concat(
-            upstream().stream(),
-            links.stream()
-                .filter(link -> link.topics != null && link.topics.matches(topic))
-                .map(Link::peer))
-        .distinct()
-        .toList();
+  /** The other nodes that must deny having a file before it is gone: the hubs of the policy, or else all that may store every topic. */
+  Set<PeerId> keepers(Collection<PeerId> replicas) {
+    Set<PeerId> all = new LinkedHashSet<>(
+        roleHubs.isEmpty()
+            ? Stream.concat(hubs().stream().limit(TIER_MAX), replicas.stream()).toList()
+            : roleHubs);
+    all.remove(self);
+    return all;
   }
 }

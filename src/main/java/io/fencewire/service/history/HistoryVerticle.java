@@ -8,6 +8,7 @@ import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.RevocationRecorder.RevokedRange;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.TableService;
+import io.fencewire.bus.message.BlobMessage;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.DirectMessage.AnnounceService;
@@ -17,6 +18,7 @@ import io.fencewire.bus.message.DirectMessage.FindProviders;
 import io.fencewire.bus.message.DirectMessage.Provides;
 import io.fencewire.bus.message.DirectMessage.SearchOverheard;
 import io.fencewire.bus.message.HistoryMessage.Forget;
+import io.fencewire.bus.message.HubDrainMessage;
 import io.fencewire.bus.message.MemberMessage;
 import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleAnswer.Taken;
@@ -27,7 +29,6 @@ import io.fencewire.bus.message.SyncMessage.AskDeliverableEnds;
 import io.fencewire.bus.message.SyncMessage.AskEnds;
 import io.fencewire.bus.message.SyncMessage.AskStoredTopics;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
-import io.fencewire.bus.message.SyncMessage.CopyResult;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.FindReplicas;
 import io.fencewire.bus.message.SyncMessage.LogEnds;
@@ -163,6 +164,7 @@ public final class HistoryVerticle extends VerticleBase {
     adapter.setGateway(isGateway);
     PeerRightsClient rights = new PeerRightsClient(bus, peers);
     client = new SyncClient(
+        bus,
         peers,
         rights,
         new LegacyClient(vertx, peers, store, millis),
@@ -255,12 +257,17 @@ public final class HistoryVerticle extends VerticleBase {
     BusRecord record = message.body();
     if (record instanceof SendRequest command) {
       reply(message, bus.call(() -> send(command)));
-    } else if (record instanceof AwaitCopies flush) {
+    } else if (record instanceof AwaitCopies
+        || record instanceof SyncMessage.AskStatus
+        || record instanceof BlobMessage.AskBacklog
+        || record instanceof BlobMessage.AskFileCopies
+        || record instanceof HubDrainMessage) {
+      // This address is the only one by which another JVM can name the gossip role of this one.
       bus.askHere(
               bus.addresses().role(Role.GOSSIP),
-              flush,
-              flush.timeoutMillis() + TIMEOUT_MILLIS,
-              CopyResult.class)
+              record,
+              record instanceof AwaitCopies ? AwaitCopies.WAIT_MILLIS_MAX : TIMEOUT_MILLIS,
+              BusRecord.class)
           .onSuccess(result -> NodeBus.answer(message, result))
           .onFailure(problem -> NodeBus.fail(message, 0, problem.toString()));
     } else if (record instanceof SyncMessage.PeerCall forwarded) {

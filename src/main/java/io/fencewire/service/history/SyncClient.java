@@ -3,12 +3,17 @@ package io.fencewire.service.history;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
 import io.fencewire.bus.FutureLoops;
+import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.message.BlobMessage;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.bus.message.SyncMessage.AckMode;
+import io.fencewire.bus.message.SyncMessage.AckReply;
 import io.fencewire.bus.message.SyncMessage.AckRequest;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.GroupsRequest;
 import io.fencewire.bus.message.SyncMessage.HolderRequest;
+import io.fencewire.bus.message.SyncMessage.HubStateRequest;
 import io.fencewire.bus.message.SyncMessage.OffsetRequest;
 import io.fencewire.bus.message.SyncMessage.PullRequest;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
@@ -54,6 +59,10 @@ final class SyncClient {
   /** The first release has a lower extension version, and no history. */
   static final int HISTORY_EXTENSIONS = 3;
 
+  /** No node changes its release faster. Asking for each request would slow every publish with copies. */
+  private static final long VERSION_MILLIS = 1_000;
+
+  private final NodeBus bus;
   private final PeerNetwork peers;
   private final PeerRightsClient rights;
   private final LegacyClient legacy;
@@ -61,14 +70,19 @@ final class SyncClient {
   private final LongSupplier millis;
   private final Runnable onLegacyNode;
   private final Map<PeerId, Long> noHandlerSince = new BoundedMap<>(1_024);
+  private final Map<PeerId, KnownVersion> versions = new BoundedMap<>(1_024, true);
+
+  private record KnownVersion(short extensions, long since) {}
 
   SyncClient(
+      NodeBus bus,
       PeerNetwork peers,
       PeerRightsClient rights,
       LegacyClient legacy,
       ReplyWatchdog watchdog,
       LongSupplier millis,
       Runnable onLegacyNode) {
+    this.bus = bus;
     this.peers = peers;
     this.rights = rights;
     this.legacy = legacy;
@@ -78,12 +92,17 @@ final class SyncClient {
   }
 
   Future<SyncReply> send(SendRequest command) {
-    if (command.request() instanceof GroupsRequest) {
+    if (command.request() instanceof AckRequest ack && ack.wantsDetails()) {
       return extensionsOf(command.to().peer())
-          .compose(version -> version >= GroupsRequest.SINCE
+          .compose(version -> version >= AckRequest.DETAILS_SINCE
               ? sendPermitted(command)
-              : Future.succeededFuture(
-                  new SyncFailure(FailureKind.UNSUPPORTED, "its release names no groups")));
+              : askOlderRelease(command, ack));
+    }
+    if (command.request() instanceof GroupsRequest) {
+      return sendSince(GroupsRequest.SINCE, command, "its release names no groups");
+    }
+    if (command.request() instanceof HubStateRequest) {
+      return sendSince(HubStateRequest.SINCE, command, "its release does not say what it has");
     }
     if (!(command.request() instanceof OffsetRequest ask)
         || !(ask.wantsSelectors() || ask.wantsLetters())) {
@@ -101,14 +120,59 @@ final class SyncClient {
                     List.of())));
   }
 
+  /** An older release acknowledges messages and content in separate requests. Their replies are joined into one. */
+  private Future<SyncReply> askOlderRelease(SendRequest command, AckRequest ack) {
+    if (ack.holder() != null) {
+      return Future.succeededFuture(
+          new SyncFailure(FailureKind.UNSUPPORTED, "its release vouches for no other hub"));
+    }
+    boolean hasFiles = ack.logs().stream().anyMatch(one -> !one.files().isEmpty());
+    boolean hasMessages = ack.logs().stream().anyMatch(one -> !one.messages().isEmpty());
+    Future<SyncReply> messages = sendPermitted(new SendRequest(
+        command.to(),
+        command.store(),
+        new AckRequest(hasMessages ? ack.mode() : AckMode.NOW, ack.logs()),
+        List.of(),
+        List.of()));
+    return !hasFiles
+        ? messages
+        : messages.compose(reply -> reply instanceof AckReply acks
+            ? bus.askHere(
+                    bus.addresses().files(bus.jvm()),
+                    new BlobMessage.AskContent(command.to().peer(), ack.logs()),
+                    LocalStoreClient.TIMEOUT_MILLIS,
+                    BlobMessage.ContentAcks.class)
+                .map(content -> new AckReply(
+                    acks.store(),
+                    acks.kind(),
+                    IntStream.range(0, acks.logs().size())
+                        .mapToObj(i -> acks.logs().get(i).with(content.logs().get(i)))
+                        .toList()))
+            : messages);
+  }
+
+  private Future<SyncReply> sendSince(int extensions, SendRequest command, String refusal) {
+    return extensionsOf(command.to().peer())
+        .compose(version -> version >= extensions
+            ? sendPermitted(command)
+            : Future.succeededFuture(new SyncFailure(FailureKind.UNSUPPORTED, refusal)));
+  }
+
   private Future<Short> extensionsOf(PeerId peer) {
+    KnownVersion known = versions.get(peer);
+    if (known != null && millis.getAsLong() - known.since < VERSION_MILLIS) {
+      return Future.succeededFuture(known.extensions);
+    }
     return peers
         .request(
             peer,
             DirectMessage.EXTENSIONS_TOPIC,
             Buffer.buffer(),
             Duration.ofMillis(LocalStoreClient.TIMEOUT_MILLIS))
-        .map(version -> version.getUnsignedByte(0));
+        .map(reply -> {
+          versions.put(peer, new KnownVersion(reply.getUnsignedByte(0), millis.getAsLong()));
+          return reply.getUnsignedByte(0);
+        });
   }
 
   /** Sends a request whose fields the peer's version accepts. */
@@ -224,6 +288,7 @@ final class SyncClient {
   private Future<SyncReply> fallBack(SendRequest command) {
     if (command.request() instanceof HolderRequest
         || command.request() instanceof GroupsRequest
+        || command.request() instanceof HubStateRequest
         || rights.hasReadRights()) {
       return Future.failedFuture("the peer's store is not running");
     }

@@ -2,6 +2,7 @@ package io.fencewire.service.history;
 
 import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.bus.message.SyncMessage.AckDetails;
 import io.fencewire.bus.message.SyncMessage.AckMode;
 import io.fencewire.bus.message.SyncMessage.AckQuery;
 import io.fencewire.bus.message.SyncMessage.AckReply;
@@ -13,12 +14,16 @@ import io.fencewire.bus.message.SyncMessage.CatalogRequest;
 import io.fencewire.bus.message.SyncMessage.CatalogSection;
 import io.fencewire.bus.message.SyncMessage.ChangeNotice;
 import io.fencewire.bus.message.SyncMessage.Compaction;
+import io.fencewire.bus.message.SyncMessage.ContentProgress;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.GroupsReply;
 import io.fencewire.bus.message.SyncMessage.GroupsRequest;
 import io.fencewire.bus.message.SyncMessage.HolderReply;
 import io.fencewire.bus.message.SyncMessage.HolderRequest;
+import io.fencewire.bus.message.SyncMessage.HubStateReply;
+import io.fencewire.bus.message.SyncMessage.HubStateRequest;
 import io.fencewire.bus.message.SyncMessage.LogAck;
+import io.fencewire.bus.message.SyncMessage.LogContent;
 import io.fencewire.bus.message.SyncMessage.NoticeReceipt;
 import io.fencewire.bus.message.SyncMessage.OffsetQuery;
 import io.fencewire.bus.message.SyncMessage.OffsetReply;
@@ -65,6 +70,8 @@ final class SyncCodec {
   private static final int OFFSETS = 8;
   private static final int HOLDERS = 9;
   private static final int GROUPS = 10;
+  private static final int COPIES = 11;
+  private static final int HUB_STATE = 12;
 
   private static final int TEXT_MAX = 4_096;
 
@@ -127,17 +134,37 @@ final class SyncCodec {
           .finish();
     }
     if (to.request instanceof AckRequest ack) {
-      Encoder out = new Encoder(ACK).fixed(to.store);
-      out.number(List.of(AckMode.values()).indexOf(ack.mode()))
-          .number(ack.logs().size());
-      for (AckQuery one : ack.logs()) {
-        out.topic(one.topic()).log(one.log()).number(one.lastBatch()).ranges(one.messages());
-      }
+      return encodeAck(new Encoder(ack.wantsDetails() ? COPIES : ACK).fixed(to.store), ack);
+    }
+    if (to.request instanceof HubStateRequest ask) {
+      Encoder out =
+          new Encoder(HUB_STATE).fixed(to.store).fixed(ask.epoch()).fixed(ask.contentEpoch());
+      out.number(ask.sequence()).number(ask.logs().size());
+      ask.logs().forEach(out::log);
       return out.finish();
     }
-    return new Encoder(to.request instanceof GroupsRequest ? GROUPS : NOTICE)
-        .fixed(to.store)
-        .finish();
+    if (to.request instanceof GroupsRequest) {
+      return new Encoder(GROUPS).fixed(to.store).finish();
+    }
+    if (to.request instanceof ChangeNotice) {
+      return new Encoder(NOTICE).fixed(to.store).finish();
+    }
+    throw new IllegalArgumentException("no wire format for " + to.request);
+  }
+
+  private static Bytes encodeAck(Encoder out, AckRequest ack) {
+    out.number(List.of(AckMode.values()).indexOf(ack.mode())).number(ack.logs().size());
+    for (AckQuery one : ack.logs()) {
+      out.topic(one.topic()).log(one.log()).number(one.lastBatch()).ranges(one.messages());
+      if (ack.wantsDetails()) {
+        out.flag(one.isNamed()).ranges(one.files());
+      }
+    }
+    PeerId holder = ack.holder();
+    if (ack.wantsDetails()) {
+      out.flag(holder != null).bytes.bytes(holder == null ? new byte[0] : holder.toBytes());
+    }
+    return out.finish();
   }
 
   static Call decodeCall(Bytes body) throws WireException {
@@ -165,7 +192,8 @@ final class SyncCodec {
                     in.groups(SyncMessage.RANGES_MAX)));
           case NOTICE -> new StoreCall(target, new ChangeNotice());
           case GROUPS -> new StoreCall(target, new GroupsRequest());
-          case ACK -> new StoreCall(target, ackRequest(in));
+          case HUB_STATE -> new StoreCall(target, hubStateRequest(in));
+          case ACK, COPIES -> new StoreCall(target, ackRequest(in));
           case PULL ->
             new StoreCall(
                 target,
@@ -236,6 +264,56 @@ final class SyncCodec {
     return new GroupsReply(selectors);
   }
 
+  private static HubStateRequest hubStateRequest(Decoder in) throws WireException {
+    HubStateRequest request = new HubStateRequest(
+        in.bytes.u64("epoch"),
+        in.bytes.u64("epoch of the content"),
+        in.number("sequence", NUMBER_MAX),
+        new ArrayList<>());
+    for (int left = in.count("logs", HubStateRequest.LOGS_MAX); left > 0; left--) {
+      request.logs().add(in.log());
+    }
+    return request;
+  }
+
+  private static Bytes encodeHubState(HubStateReply state) {
+    Encoder out = new Encoder(HUB_STATE)
+        .fixed(state.epoch())
+        .number(state.sequence())
+        .flag(state.hasMore())
+        .number(state.logs().size());
+    for (LogContent one : state.logs()) {
+      out.log(one.log()).ranges(one.whole());
+      out.ranges(one.pinned());
+    }
+    return out.flag(state.isDraining())
+        .number(state.behindMillis())
+        .text(SyncFailure.printable(state.lack()))
+        .finish();
+  }
+
+  private static HubStateReply hubStateReply(Decoder in) throws WireException {
+    long epoch = in.bytes.u64("epoch");
+    long sequence = in.number("sequence", NUMBER_MAX);
+    boolean hasMore = in.bytes.flag("more");
+    List<LogContent> logs = new ArrayList<>();
+    for (int left = in.count("logs", 2 * HubStateRequest.LOGS_MAX); left > 0; left--) {
+      LogId log = in.log();
+      logs.add(new LogContent(
+          log,
+          in.ranges(log, SyncMessage.PAGE_RANGES_MAX),
+          in.ranges(log, SyncMessage.PAGE_RANGES_MAX)));
+    }
+    return new HubStateReply(
+        epoch,
+        sequence,
+        hasMore,
+        logs,
+        in.bytes.flag("draining"),
+        in.number("delay", HubStateReply.NOT_COMPARED),
+        SyncFailure.printable(in.text()));
+  }
+
   private static HolderReply holderReply(Decoder in) throws WireException {
     Map<PeerId, Long> holders = new LinkedHashMap<>();
     for (int left = in.count("holders", HolderReply.HOLDERS_MAX); left > 0; left--) {
@@ -251,10 +329,18 @@ final class SyncCodec {
     for (int left = in.count("logs", AckRequest.LOGS_MAX); left > 0; left--) {
       String topic = TopicMessage.decode(in.bytes);
       LogId log = in.log();
-      logs.add(new AckQuery(
-          topic, log, in.number("last batch", NUMBER_MAX), in.ranges(log, AckRequest.RANGES_MAX)));
+      long lastBatch = in.number("last batch", NUMBER_MAX);
+      List<LogRange> messages = in.ranges(log, AckRequest.RANGES_MAX);
+      boolean isNamed = in.kind == COPIES && in.bytes.flag("named");
+      List<LogRange> files = in.kind == COPIES ? in.ranges(log, AckRequest.RANGES_MAX) : List.of();
+      logs.add(new AckQuery(topic, log, lastBatch, messages, files, isNamed));
     }
-    return new AckRequest(mode, logs);
+    boolean hasHolder = in.kind == COPIES && in.bytes.flag("vouch");
+    return new AckRequest(
+        mode,
+        logs,
+        in.kind == COPIES,
+        hasHolder ? PeerId.of(in.bytes.array(PeerId.SIZE, "holder")) : null);
   }
 
   private static AckReply ackReply(Decoder in, AckRequest request) throws WireException {
@@ -268,25 +354,80 @@ final class SyncCodec {
           in.ranges(asked.log(), AckRequest.RANGES_MAX),
           in.ranges(asked.log(), AckRequest.RANGES_MAX)));
     }
-    if (in.bytes.remaining() > 0 && request.logs().stream().anyMatch(AckQuery::isConfirmation)) {
+    if (in.kind == COPIES
+        || (in.bytes.remaining() > 0
+            && request.logs().stream().anyMatch(AckQuery::isConfirmation))) {
       for (int i = 0; i < logs.size(); i++) {
         logs.set(i, logs.get(i).retaining(in.number("first retained message", NUMBER_MAX)));
+        if (in.kind == COPIES && in.bytes.flag("details")) {
+          logs.set(i, logs.get(i).with(details(in, request.logs().get(i).log())));
+        }
       }
     }
     return new AckReply(store, kind, logs);
   }
 
+  private static AckDetails details(Decoder in, LogId log) throws WireException {
+    return new AckDetails(
+        in.ranges(log, AckRequest.RANGES_MAX),
+        in.ranges(log, AckRequest.RANGES_MAX),
+        in.ranges(log, AckRequest.RANGES_MAX),
+        in.ranges(log, AckRequest.RANGES_MAX),
+        in.bytes.flag("full"),
+        new ContentProgress(
+            in.number("progress"), partBytes(in), SyncFailure.printable(in.text())));
+  }
+
+  private static Map<Long, Long> partBytes(Decoder in) throws WireException {
+    Map<Long, Long> parts = new TreeMap<>();
+    for (int left = in.count("parts", AckRequest.RANGES_MAX); left > 0; left--) {
+      parts.put(in.number("message", NUMBER_MAX), in.number("bytes", NUMBER_MAX));
+    }
+    return parts;
+  }
+
+  private static Bytes encodeAck(AckReply ack) {
+    boolean hasDetails = ack.logs().stream().anyMatch(one -> one.details() != null);
+    Encoder out = new Encoder(hasDetails ? COPIES : ACK)
+        .fixed(ack.store())
+        .flag(ack.kind() == StoreKind.FOLDER);
+    for (LogAck one : ack.logs()) {
+      out.flag(one.keepsTopic()).flag(one.isFinal()).ranges(one.received());
+      out.ranges(one.fsynced());
+    }
+    if (hasDetails) {
+      ack.logs().forEach(one -> encodeDetails(out.number(one.retainedFrom()), one.details()));
+    } else if (ack.logs().stream().anyMatch(one -> one.retainedFrom() > 0)) {
+      ack.logs().forEach(one -> out.number(one.retainedFrom()));
+    }
+    return out.finish();
+  }
+
+  private static void encodeDetails(Encoder out, @Nullable AckDetails details) {
+    out.flag(details != null);
+    if (details != null) {
+      List.of(
+              details.content(),
+              details.lackedContent(),
+              details.declinedContent(),
+              details.handled())
+          .forEach(out::ranges);
+      ContentProgress progress = details.progress();
+      out.flag(details.isFull())
+          .number(progress.counter())
+          .number(progress.partBytes().size());
+      new TreeMap<>(progress.partBytes())
+          .forEach((message, bytes) -> out.number(message).number(bytes));
+      out.text(SyncFailure.printable(progress.problem()));
+    }
+  }
+
   static Bytes encodeReply(SyncReply reply) {
     if (reply instanceof AckReply ack) {
-      Encoder out = new Encoder(ACK).fixed(ack.store()).flag(ack.kind() == StoreKind.FOLDER);
-      for (LogAck one : ack.logs()) {
-        out.flag(one.isRetained()).flag(one.isFinal()).ranges(one.received());
-        out.ranges(one.fsynced());
-      }
-      if (ack.logs().stream().anyMatch(one -> one.retainedFrom() > 0)) {
-        ack.logs().forEach(one -> out.number(one.retainedFrom()));
-      }
-      return out.finish();
+      return encodeAck(ack);
+    }
+    if (reply instanceof HubStateReply state) {
+      return encodeHubState(state);
     }
     if (reply instanceof GroupsReply groups) {
       Encoder out = new Encoder(GROUPS).number(groups.selectors().size());
@@ -385,6 +526,9 @@ final class SyncCodec {
     if (in.kind == CATALOG && request instanceof CatalogRequest) {
       return in.finish(page(in));
     }
+    if (in.kind == HUB_STATE && request instanceof HubStateRequest) {
+      return in.finish(hubStateReply(in));
+    }
     if (in.kind == GROUPS && request instanceof GroupsRequest) {
       return in.finish(groupsReply(in));
     }
@@ -402,7 +546,8 @@ final class SyncCodec {
           in.groups(REPLY_RANGES_MAX),
           in.bytes.flag("compacted") ? compaction(in, batches.size()) : null));
     }
-    if (in.kind == ACK && request instanceof AckRequest ack) {
+    if (request instanceof AckRequest ack
+        && (in.kind == ACK || (in.kind == COPIES && ack.wantsDetails()))) {
       return in.finish(ackReply(in, ack));
     }
     if (in.kind == NOTICE && request instanceof ChangeNotice) {

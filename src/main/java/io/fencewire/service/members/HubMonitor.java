@@ -4,7 +4,6 @@ import io.fencewire.api.PeerNetwork;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerId;
-import io.fencewire.peer.SyncStatus;
 import io.fencewire.peer.WebSocketUrl;
 import io.fencewire.policy.HubRole;
 import io.fencewire.policy.PolicyState;
@@ -18,8 +17,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells a hub's health whether messages can have their second copy: each other hub of its role must be reachable, and this
- * one must have fetched what they store. To be used on one context.
+ * Tells a hub's health whether members can fail over: each other hub of its role must be reachable, and have a URL of its own.
+ * To be used on one context.
  */
 final class HubMonitor {
   private static final int INTERVAL_TICKS = 5;
@@ -31,8 +30,7 @@ final class HubMonitor {
   private final @Nullable WebSocketUrl ownUrl;
   private final Set<PeerId> asking = new HashSet<>();
   private final Set<PeerId> unreachable = new TreeSet<>();
-  private boolean hasCaughtUp;
-  private long missingBatches;
+
   private long ticks;
   private volatile String finding = "";
 
@@ -60,25 +58,10 @@ final class HubMonitor {
     if (++ticks % INTERVAL_TICKS == 0) {
       others.stream().filter(asking::add).forEach(this::ask);
     }
-    if (!hasCaughtUp && !others.isEmpty()) {
-      network
-          .syncStatus()
-          .onComplete(
-              status -> { // after a failure, the next tick asks again
-                missingBatches =
-                    status.succeeded() ? status.result().missingBatches() : missingBatches;
-                hasCaughtUp |= status.succeeded()
-                    && status.result().state() == SyncStatus.State.IN_SYNC
-                    && status.result().replicas() > 0;
-              });
-    }
     List<String> problems = new ArrayList<>();
     unreachable.forEach(hub -> problems.add("hub " + hub.brief() + " of member '"
         + state.current().member(hub, state.issuerOf(hub)).name() + "' is unreachable"));
-    if (!hasCaughtUp && missingBatches > 0 && !others.isEmpty()) {
-      problems.add(
-          "this hub has yet to fetch " + missingBatches + " batches that other nodes store");
-    }
+
     if (hasWebSocketPort && ownUrl == null && !others.isEmpty()) {
       problems.add(
           "members that don't know this hub's URL can't fail over to it; set webSocket.url");

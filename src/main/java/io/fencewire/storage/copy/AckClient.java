@@ -1,5 +1,6 @@
 package io.fencewire.storage.copy;
 
+import io.fencewire.bus.message.SyncMessage.AckDetails;
 import io.fencewire.bus.message.SyncMessage.AckMode;
 import io.fencewire.bus.message.SyncMessage.AckQuery;
 import io.fencewire.bus.message.SyncMessage.AckReply;
@@ -10,14 +11,13 @@ import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.HubRole;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.copy.CopyWaitQueue.Demand;
-import io.fencewire.storage.copy.OwnLogCopies.PeerCopy;
-import io.fencewire.storage.copy.OwnLogCopies.Quorum;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.replica.GossipView;
 import io.fencewire.storage.replica.LocalStore;
@@ -39,6 +39,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -55,6 +56,9 @@ public final class AckClient implements StoreWatcher {
 
   /** An outbox asks one hub to fetch no more often, because that costs a read of the catalog. */
   private static final long FETCH_MILLIS = 15_000;
+
+  /** After a vouch that has not helped, the other hub is asked itself for so long. */
+  private static final long DIRECT_MILLIS = 15_000;
 
   /** How often a closing node checks whether a new peer's filter has arrived. */
   private static final long FILTER_MILLIS = 20;
@@ -79,6 +83,7 @@ public final class AckClient implements StoreWatcher {
   private final ReplicationPort port;
   private final CopyLedger ledger;
   private final CopyWaitQueue waiters;
+  private final OutboxMonitor outbox;
   private final Map<PeerId, AckPeerState> peers = new BoundedMap<>(PEERS_MAX, true);
   private final Set<AckPeerState> inBackground = new LinkedHashSet<>();
   private final Set<OwnLogCopies> written = new LinkedHashSet<>();
@@ -115,12 +120,17 @@ public final class AckClient implements StoreWatcher {
     this.ledger = ledger;
     this.waiters = waiters;
     this.task = replicas.onChange(this::run);
-    this.selector = new CopyReplicaSelector(node, hubs, task);
+    this.selector = new CopyReplicaSelector(node, hubs, policy, task);
+    this.outbox = new OutboxMonitor(node, policy, ledger, this::probeProgress);
     this.announce = clock.task(this::queueWritten);
   }
 
   private AckPeerState peer(PeerId id) {
     return peers.computeIfAbsent(id, AckPeerState::new);
+  }
+
+  OutboxMonitor outbox() {
+    return outbox;
   }
 
   // Events.
@@ -132,7 +142,7 @@ public final class AckClient implements StoreWatcher {
 
   /** An own log has a new batch. */
   void written(OwnLogCopies log) {
-    if ((hasSeenStore || log.isInOutbox || !log.named.isNone()) && written.add(log)) {
+    if ((hasSeenStore || log.isInOutbox() || !log.named.isNone()) && written.add(log)) {
       announce.after(AckPeerState.BACKGROUND_MILLIS);
     }
     if (closing != null
@@ -147,6 +157,18 @@ public final class AckClient implements StoreWatcher {
     written.addAll(logs);
     announce.soon();
     task.soon();
+  }
+
+  /** Other nodes have the role of the hubs now. The outbox may wait for them, or no longer for others. */
+  void hubsChanged() {
+    for (OwnLogCopies log : List.copyOf(ledger.uncopiedLogs())) {
+      if (log.isInOutbox()) {
+        outbox.settle(log);
+        ledger.changed(log);
+        waiters.acknowledged(log);
+        written(log);
+      }
+    }
   }
 
   /** A peer has connected. It may have restarted, with another directory or release. */
@@ -222,24 +244,26 @@ public final class AckClient implements StoreWatcher {
 
   private void confirm(AckPeerState peer, long check) {
     List<AckQuery> queries = ledger.toConfirm(peer.id);
-    AckRequest request = new AckRequest(AckMode.NOW, queries);
-    port.send(
-        new SendRequest(new ReplicaAddress(peer.id, ""), 0, request, List.of(), List.of()),
-        answer -> {
-          if (peer.check != check) {
-            return;
-          }
-          if (answer instanceof AckReply reply && !gossip.isExpelled(peer.id)) {
-            answered(peer, reply);
-            ledger.confirm(peer.id, queries, reply).forEach(waiters::acknowledged);
-            sweep(peer);
-            continueCheck(peer, check);
-          } else {
-            failed(peer, answer instanceof SyncFailure failure ? failure : null);
-            retryCheck(peer, check);
-          }
-          task.soon();
-        });
+    dispatch(peer, voucherFor(peer, List.of()), AckMode.NOW, queries, (answer, isVouched) -> {
+      if (peer.check != check) {
+        return;
+      }
+      if (answer instanceof AckReply reply && !gossip.isExpelled(peer.id)) {
+        answered(peer, reply);
+        for (OwnLogCopies log : ledger.confirm(peer.id, queries, reply)) {
+          waiters.acknowledged(log);
+        }
+        sweep(peer);
+        continueCheck(peer, check);
+      } else if (isVouched && !gossip.isExpelled(peer.id)) {
+        peer.directUntil = clock.now() + DIRECT_MILLIS;
+        continueCheck(peer, check);
+      } else {
+        failed(peer, answer instanceof SyncFailure failure ? failure : null);
+        retryCheck(peer, check);
+      }
+      task.soon();
+    });
   }
 
   private void continueCheck(AckPeerState peer, long check) {
@@ -287,11 +311,13 @@ public final class AckClient implements StoreWatcher {
             .toList();
     boolean hasPrimary = stores.stream().anyMatch(selector::isPrimary);
     for (OwnLogCopies log : written) {
-      if (log.isInOutbox || store.backlogs().refuses(log.topic)) {
-        topology.storesBehindCaches().forEach(hub -> queue(peer(hub), log));
+      if (log.isInOutbox() || store.backlogs().refuses(log.topic)) {
+        policy.gatewayHubs().forEach(hub -> queue(peer(hub), log));
         if (replicas.hasLinks()) { // the rule waits for one of them, and it may be no peer
-          selector.rank(log.isInOutbox ? policy.roleHubs() : log.named.nodes(), this::peer).stream()
-              .limit(log.asksAllHubs || log.awaitsOtherHubs() ? ReplicaSet.PARTNERS_MAX : 1)
+          selector
+              .rank(log.isInOutbox() ? policy.hubs(log) : log.named.nodes(), this::peer)
+              .stream()
+              .limit(hubsToAsk(log))
               .forEach(id -> queue(peer(id), log));
         }
       }
@@ -310,6 +336,34 @@ public final class AckClient implements StoreWatcher {
       }
     }
     written.clear();
+  }
+
+  /** As many hubs are asked as copies are wanted. The others follow if one of those can't help. */
+  private int hubsToAsk(OwnLogCopies log) {
+    if (log.asksAllHubs || CopyPolicy.awaitsGroupHub(log) || outbox.isWaiting(log)) {
+      return ReplicaSet.PARTNERS_MAX;
+    }
+    return log.isInOutbox() ? policy.wantedCopies() : 1;
+  }
+
+  /** A question about no message shows what a hub has, and makes it fetch nothing. */
+  private void probeProgress(PeerId hub, OwnLogCopies log) {
+    AckPeerState peer = peer(hub);
+    if (peer.requests == 0 && mayAsk(peer)) {
+      send(peer, AckMode.NOW, Map.of(log, new RangeSet()));
+    }
+  }
+
+  /** A hub that has all messages gets no other question. A flush that lacks a second copy may still end when the groups have handled them. */
+  private void askForHandled(
+      AckPeerState peer, OwnLogCopies log, StoreCopy copy, RangeSet lacking) {
+    if (CopyPolicy.knowsGroups(log, peer.id, copy)
+        && toAskFor(log, copy, lacking).isEmpty()) {
+      if (clock.now() >= copy.answeredAt + REPEAT_MILLIS) {
+        probeProgress(peer.id, log);
+      }
+      task.after(REPEAT_MILLIS);
+    }
   }
 
   private void queue(AckPeerState peer, OwnLogCopies log) {
@@ -376,21 +430,23 @@ public final class AckClient implements StoreWatcher {
               ? named.nodes()
               : selector.ofRole(demand, waiters.hasOutage(demand.quorum), this::peer)) {
         AckPeerState peer = peer(id);
-        PeerCopy copy = demand.log.copies.get(id);
-        boolean counts = copy != null && demand.quorum.counts(id, copy);
+        StoreCopy copy = demand.log.copies.get(id);
+        boolean counts = copy != null && CopyPolicy.counts(demand.log, demand.quorum, id, copy);
         if (copy != null && demand.quorum.awaitsConfirmation(copy)) {
           unconfirmed.add(peer);
+        }
+        if (copy != null && counts && demand.quorum.purpose() == CopyPolicy.Purpose.FLUSH) {
+          askForHandled(peer, demand.log, copy, lacking);
         }
         if (copy != null && !counts && clock.now() < copy.answeredAt + REPEAT_MILLIS) {
           task.at(copy.answeredAt + REPEAT_MILLIS);
         } else if ((peer.mayHaveFolder() && topology.receives(id, demand.log.topic)) || isNamed) {
           // A hub that does not retain a topic fsyncs it for a caller only if it is named.
-          (isNamed || (demand.log.isInOutbox && policy.counts(id, demand.log, false))
-                  ? forNamed
-                  : forOthers)
+          (isNamed || policy.reliesOn(id, demand.log) ? forNamed : forOthers)
               .computeIfAbsent(peer, none -> new LinkedHashMap<>())
               .computeIfAbsent(demand.log, none -> new RangeSet())
-              .addAll(counts ? Objects.requireNonNull(copy).toAskFor(lacking) : lacking);
+              .addAll(
+                  counts ? toAskFor(demand.log, Objects.requireNonNull(copy), lacking) : lacking);
         }
       }
     }
@@ -403,6 +459,18 @@ public final class AckClient implements StoreWatcher {
     forOthers.forEach((peer, wanted) -> ask(peer, AckMode.FSYNCED, wanted));
   }
 
+  /** What a store lacks or has yet to confirm. A request has few ranges, so declined messages wait for all others. */
+  private static RangeSet toAskFor(OwnLogCopies log, StoreCopy copy, RangeSet wanted) {
+    RangeSet lacking = wanted.minus(acknowledged(log, copy).minus(copy.unconfirmedContent));
+    RangeSet open = lacking.minus(copy.declined);
+    return open.isEmpty() ? lacking : open;
+  }
+
+  /** What a store need not be asked about. A hub that has got its group since an answer may have evicted that message. */
+  private static RangeSet acknowledged(OwnLogCopies log, StoreCopy copy) {
+    return copy.stored(log).minus(CopyPolicy.outdated(log, copy));
+  }
+
   private void askForReceipts() {
     Map<OwnLogCopies, Long> logs = closing;
     isAwaitingReceipts = false;
@@ -410,14 +478,15 @@ public final class AckClient implements StoreWatcher {
       return;
     }
     // A hub that can't be asked is like a lost uplink: then its gateway keeps the messages.
-    Set<AckPeerState> asked = topology.storesBehindCaches().stream()
-        .filter(this::isAwaitedHub)
+    Set<AckPeerState> asked = policy.gatewayHubs().stream()
+        .filter(policy::isAwaitedAtClose)
         .map(this::peer)
         .filter(hub -> hub.failures == 0 || clock.now() > hub.retryAt + BACKOFF_MAX)
         .collect(Collectors.toCollection(LinkedHashSet::new));
     boolean countsGateways = asked.isEmpty();
     logs.entrySet()
-        .removeIf(log -> log.getKey().unreceived(countsGateways).next(0) > log.getValue());
+        .removeIf(
+            log -> CopyPolicy.unreceived(log.getKey(), countsGateways).next(0) > log.getValue());
     asked.addAll(connectedPeers());
     for (AckPeerState peer : asked) {
       if (!logs.isEmpty() && topology.awaitsTopicsOf(peer.id)) {
@@ -430,10 +499,10 @@ public final class AckClient implements StoreWatcher {
         if (!topology.receives(peer.id, log.topic)) {
           continue;
         }
-        PeerCopy copy = log.copies.get(peer.id);
-        RangeSet some = log.unreceived(countsGateways);
+        StoreCopy copy = log.copies.get(peer.id);
+        RangeSet some = CopyPolicy.unreceived(log, countsGateways);
         if (copy != null) {
-          some = some.minus(copy.declined).minus(copy.confirmed());
+          some = some.minus(copy.declined).minus(CopyPolicy.confirmed(log, copy));
           toFsync.put(log, some.intersect(copy.received));
         }
         toReceive.put(log, copy == null ? some : some.minus(copy.received));
@@ -442,11 +511,6 @@ public final class AckClient implements StoreWatcher {
       ask(peer, AckMode.RECEIVED, toReceive);
       ask(peer, AckMode.FSYNCED, toFsync);
     }
-  }
-
-  /** A gateway may evict what its hub defers, and a node without a directory can't send it again. */
-  private boolean isAwaitedHub(PeerId peer) {
-    return !store.hasFolder() && topology.storesBehindCaches().contains(peer);
   }
 
   private void askInBackground(AckPeerState peer) {
@@ -464,11 +528,23 @@ public final class AckClient implements StoreWatcher {
           all.hasNext() && wanted.size() < AckRequest.LOGS_MAX; ) {
         OwnLogCopies log = all.next();
         all.remove();
-        PeerCopy copy = log.copies.get(peer.id);
-        RangeSet some = copy == null ? log.uncopied() : log.uncopied().minus(copy.declined);
+        StoreCopy copy = log.copies.get(peer.id);
+        RangeSet some =
+            policy.reliesOn(peer.id, log) || (copy != null && CopyPolicy.counts(log, copy))
+                ? CopyPolicy.unsettled(log)
+                : CopyPolicy.uncopied(log);
+        if (copy != null) {
+          some.removeAll(copy.declined);
+        }
         if (!some.isEmpty() && topology.receives(peer.id, log.topic)) {
-          // Even an empty question shows whether the peer's copies have begun to count.
-          wanted.put(log, copy == null ? some : copy.withoutAcknowledged(some));
+          // Even an empty question shows whether the peer's copies have begun to count. A full hub
+          // would evict other messages to fetch again what it has acknowledged and evicted. A
+          // gateway does not, and its answers about such messages replace a read of its catalog.
+          wanted.put(
+              log,
+              copy == null || CopyPolicy.isGateway(copy)
+                  ? some
+                  : some.minus(acknowledged(log, copy)));
         }
       }
       askToFetch(peer, wanted);
@@ -490,10 +566,10 @@ public final class AckClient implements StoreWatcher {
   private void askToFetch(AckPeerState peer, Map<OwnLogCopies, RangeSet> wanted) {
     Map<OwnLogCopies, RangeSet> stalled = new LinkedHashMap<>();
     wanted.forEach((log, messages) -> {
-      PeerCopy copy = log.copies.get(peer.id);
-      if (log.isInOutbox
+      StoreCopy copy = log.copies.get(peer.id);
+      if (log.isInOutbox()
           && copy != null
-          && copy.isRetained
+          && CopyPolicy.counts(log, copy)
           && copy.answeredAt > copy.grewAt
           && !messages.minus(log.lost).isEmpty()) {
         stalled.put(log, messages);
@@ -543,47 +619,135 @@ public final class AckClient implements StoreWatcher {
     }
   }
 
+  /**
+   * The hub that is to vouch for another one; null to ask that itself. A hub that has no answering
+   * connection is asked through this node's own hub, which spares a relayed connection.
+   */
+  private @Nullable PeerId voucherFor(AckPeerState peer, List<OwnLogCopies> logs) {
+    if ((selector.isResponsivePeer(peer.id) && peer.failures == 0)
+        || clock.now() < peer.directUntil
+        || !policy.roleHubs().contains(peer.id)
+        || logs.stream().anyMatch(CopyPolicy::awaitsGroupHub)) {
+      return null;
+    }
+    AckPeerState own = peer(selector.rank(policy.roleHubs(), this::peer).get(0));
+    return own.equals(peer) || own.failures > 0 ? null : own.id;
+  }
+
+  /** Sends a request. The consumer also learns whether another hub has vouched. */
+  private void dispatch(
+      AckPeerState peer,
+      @Nullable PeerId voucher,
+      AckMode mode,
+      List<AckQuery> queries,
+      BiConsumer<SyncReply, Boolean> answer) {
+    AckRequest request = new AckRequest(mode, queries, true, voucher == null ? null : peer.id);
+    port.send(
+        new SendRequest(
+            new ReplicaAddress(voucher == null ? peer.id : voucher, ""),
+            0,
+            request,
+            List.of(),
+            List.of()),
+        reply -> answer.accept(reply, voucher != null));
+  }
+
+  /** The question for some messages. A file is asked for in both lists, until the store has its message. */
+  private AckQuery query(AckPeerState peer, AckMode mode, OwnLogCopies log, RangeSet numbers) {
+    StoreCopy copy = log.copies.get(peer.id);
+    boolean isNamed = mode == AckMode.FSYNCED_NAMED
+        || policy.reliesOn(peer.id, log)
+        || log.named.includes(peer.id);
+    RangeSet files = log.files.isEmpty()
+            || mode == AckMode.RECEIVED
+            || !(isNamed || mode != AckMode.NOW || isUpstream(peer))
+        ? new RangeSet()
+        : numbers.intersect(log.files);
+    RangeSet messages = numbers.copy();
+    if (copy != null && !files.isEmpty()) {
+      files.removeAll(copy.content.minus(copy.unconfirmedContent));
+      messages.removeAll(files.intersect(copy.fsynced).minus(CopyPolicy.outdated(log, copy)));
+    }
+    return new AckQuery(
+        log.topic,
+        log.id,
+        log.lastBatch,
+        MessageRanges.toList(log.id, messages, 1),
+        MessageRanges.toList(log.id, files, 1),
+        isNamed);
+  }
+
+  /** A question about content starts a transfer. In the background, none goes to a neighbour. */
+  private boolean isUpstream(AckPeerState peer) {
+    ReplicaState replica = replicas.peer(new ReplicaAddress(peer.id, ""));
+    return replica == null || topology.isFirstForCopies(replica);
+  }
+
+  private static RangeSet numbersOf(AckQuery query) {
+    RangeSet numbers = MessageRanges.toSet(query.messages());
+    numbers.addAll(MessageRanges.toSet(query.files()));
+    return numbers;
+  }
+
   private void send(AckPeerState peer, AckMode mode, Map<OwnLogCopies, RangeSet> wanted) {
     List<OwnLogCopies> logs = List.copyOf(wanted.keySet());
     List<AckQuery> queries = new ArrayList<>();
+    PeerId voucher = mode == AckMode.RECEIVED ? null : voucherFor(peer, logs);
     wanted.forEach((log, numbers) -> {
-      List<LogRange> ranges = MessageRanges.toList(log.id, numbers, 1);
-      queries.add(new AckQuery(log.topic, log.id, log.lastBatch, ranges));
+      AckQuery query = query(peer, mode, log, numbers);
+      queries.add(query);
       if (mode != AckMode.NOW) {
         if (hubs.isStandby(peer.id)) {
           gossip.sendDirectly(peer.id, log.id);
         }
-        peer.asked.computeIfAbsent(log, none -> new RangeSet()).addAll(MessageRanges.toSet(ranges));
+        peer.asked.computeIfAbsent(log, none -> new RangeSet()).addAll(numbersOf(query));
       }
     });
-    AckRequest request = new AckRequest(mode, queries);
     long sentAt = clock.now();
     peer.requests++;
-    port.send(
-        new SendRequest(new ReplicaAddress(peer.id, ""), 0, request, List.of(), List.of()),
-        answer -> {
-          peer.requests--;
-          boolean hasProgress = false;
-          if (answer instanceof AckReply reply && !gossip.isExpelled(peer.id)) {
-            hasProgress = take(peer, request, logs, reply);
-          } else {
-            failed(peer, answer instanceof SyncFailure failure ? failure : null);
-          }
-          if (mode != AckMode.NOW) {
-            TaskScheduler.Task release = clock.task(() -> release(peer, logs, queries));
-            if (hasProgress || !(answer instanceof AckReply)) {
-              release.soon();
-            } else {
-              release.at(sentAt + REPEAT_MILLIS);
-            }
-          }
-          task.soon();
-        });
+    dispatch(peer, voucher, mode, queries, (answer, isVouched) -> {
+      peer.requests--;
+      boolean hasProgress = false;
+      if (answer instanceof AckReply reply && !gossip.isExpelled(peer.id)) {
+        answered(peer, reply);
+        for (int i = 0; i < logs.size(); i++) {
+          hasProgress |= take(
+              peer,
+              mode,
+              new LogAnswer(logs.get(i), queries.get(i), reply.logs().get(i), isVouched),
+              reply);
+        }
+        if (isVouched
+            && mode != AckMode.NOW
+            && logs.stream().noneMatch(log -> hasGrownSince(log, peer, sentAt))) {
+          peer.directUntil = clock.now() + DIRECT_MILLIS; // only this node may have the messages
+        }
+      } else if (isVouched) {
+        peer.directUntil = clock.now() + DIRECT_MILLIS;
+        logs.forEach(log -> queue(peer, log));
+      } else {
+        failed(peer, answer instanceof SyncFailure failure ? failure : null);
+      }
+      if (mode != AckMode.NOW) {
+        TaskScheduler.Task release = clock.task(() -> release(peer, logs, queries));
+        if (hasProgress || !(answer instanceof AckReply)) {
+          release.soon();
+        } else {
+          release.at(sentAt + REPEAT_MILLIS);
+        }
+      }
+      task.soon();
+    });
+  }
+
+  private static boolean hasGrownSince(OwnLogCopies log, AckPeerState peer, long time) {
+    StoreCopy copy = log.copies.get(peer.id);
+    return copy != null && copy.grewAt >= time - REPEAT_MILLIS;
   }
 
   private void release(AckPeerState peer, List<OwnLogCopies> logs, List<AckQuery> queries) {
     for (int i = 0; i < logs.size(); i++) {
-      RangeSet numbers = MessageRanges.toSet(queries.get(i).messages());
+      RangeSet numbers = numbersOf(queries.get(i));
       peer.asked.computeIfPresent(logs.get(i), (log, asked) -> {
         asked.removeAll(numbers);
         return asked.isEmpty() ? null : asked;
@@ -592,112 +756,128 @@ public final class AckClient implements StoreWatcher {
     task.soon();
   }
 
-  /** Returns whether the reply acknowledges something that was asked for. */
-  private boolean take(
-      AckPeerState peer, AckRequest request, List<OwnLogCopies> logs, AckReply reply) {
-    answered(peer, reply);
-    boolean hasProgress = false;
-    for (int i = 0; i < logs.size(); i++) {
-      OwnLogCopies log = logs.get(i);
-      LogAck ack = reply.logs().get(i);
-      RangeSet asked = MessageRanges.toSet(request.logs().get(i).messages());
-      // A hub stays one when the route to it changes, because the outbox may have freed its
-      // messages.
-      PeerCopy before = log.copies.get(peer.id);
-      boolean wasHub =
-          log.isInOutbox && before != null && before.isRetained && policy.mayStayHub(peer.id);
-      boolean isProvisional =
-          log.isInOutbox && !ack.isRetained() && policy.roleHubs().contains(peer.id);
-      PeerCopy copy = log.acknowledge(peer.id, reply.store(), ack, isProvisional);
-      copy.isRetained = wasHub || policy.counts(peer.id, log, ack.isRetained());
-      copy.isGateway = topology.isCache(peer.id);
-      copy.isAwaitedHub |= isAwaitedHub(peer.id);
-      if (log.named.lists(peer.id)
-          || (request.mode() == AckMode.FSYNCED_NAMED && log.named.role() == null)) {
-        ledger.markNamed(log, copy);
-      }
-      copy.answeredAt = clock.now();
-      boolean counts = copy.isRetained || log.isNamed(peer.id, copy);
-      boolean isReceipt = request.mode() == AckMode.RECEIVED;
-      RangeSet rest = asked.minus(isReceipt ? copy.received : copy.fsynced);
-      copy.unsynced.removeAll(copy.fsynced);
-      if (!isReceipt && request.mode() != AckMode.NOW && rest.count() == asked.count()) {
-        copy.unsynced.addAll(rest.intersect(copy.received));
-      }
-      boolean isNews = rest.count() < asked.count() && (isReceipt || counts);
-      RangeSet absent = rest.copy();
-      absent.remove(
-          Math.min(
-                  MessageRanges.lastCovered(ack.received()),
-                  MessageRanges.lastCovered(ack.fsynced()))
-              + 1,
-          LogRange.NUMBER_MAX + 1);
-      if (log.isInOutbox
-          && ack.isFinal()
-          && request.mode() != AckMode.NOW
-          && copy.isRetained
-          && !absent.minus(copy.declined).intersect(log.uncopied()).isEmpty()) {
-        // A full hub may still take them, once the background has told it that they have no copy.
-        absent.removeAll(log.uncopied());
+  /** A store's answer about one log, with its question. */
+  private record LogAnswer(OwnLogCopies log, AckQuery query, LogAck ack, boolean isVouched) {}
+
+  /** Records an answer, and tells those who wait. Returns whether it acknowledges something that was asked for. */
+  private boolean take(AckPeerState peer, AckMode mode, LogAnswer answer, AckReply reply) {
+    OwnLogCopies log = answer.log;
+    StoreCopy copy = log.copyAt(peer.id, reply.store());
+    copy.keepsTopic = answer.ack.keepsTopic();
+    policy.noteRoute(log, peer.id, copy);
+    ledger.acknowledge(log, peer.id, copy, answer.ack);
+    if (log.named.lists(peer.id) || (mode == AckMode.FSYNCED_NAMED && log.named.role() == null)) {
+      ledger.markNamed(log, copy);
+    }
+    long declinedBefore = copy.declined.count();
+    noteDeclined(peer, mode, answer, copy, reply.kind());
+
+    RangeSet asked = numbersOf(answer.query);
+    RangeSet rest = MessageRanges.toSet(answer.query.messages())
+        .minus(mode == AckMode.RECEIVED ? copy.received : copy.fsynced);
+    RangeSet files = MessageRanges.toSet(answer.query.files())
+        .minus(copy.content.minus(copy.unconfirmedContent));
+    boolean hasNews = rest.count() + files.count()
+        < MessageRanges.count(answer.query.messages()) + MessageRanges.count(answer.query.files());
+    copy.unsynced.removeAll(copy.fsynced);
+    if (mode != AckMode.RECEIVED && mode != AckMode.NOW && !hasNews) {
+      copy.unsynced.addAll(rest.intersect(copy.received));
+    }
+    boolean counts = CopyPolicy.counts(log, copy) || log.isNamed(peer.id, copy);
+    if (hasNews && counts && mode != AckMode.RECEIVED) {
+      copy.grewAt = clock.now();
+      peer.copiedAt = answer.isVouched ? peer.copiedAt : clock.now();
+    }
+    if (counts && copy.grewAt == clock.now()) {
+      waiters.heardFrom(peer.id);
+    }
+    followOnEdgeLink(peer, mode, answer, copy, rest);
+    outbox.answered(peer.id, log, copy, answer.ack.isFinal() && rest.isEmpty() && files.isEmpty());
+    ledger.changed(log);
+    waiters.acknowledged(log);
+
+    if (mode == AckMode.NOW && counts) {
+      boolean hasNextPage =
+          Math.max(asked.rangeCount(), answer.ack.fsynced().size()) >= AckRequest.RANGES_MAX;
+      if (hasNextPage && (hasNews || copy.declined.count() > declinedBefore)) {
         queue(peer, log);
       }
-      boolean hasDeclined = ack.isFinal() && !absent.minus(copy.declined).isEmpty();
-      if (ack.isFinal()) {
-        copy.declined.addAll(absent);
-      } else if (isReceipt) { // only a node with a directory fetches what gossip no longer has
-        copy.declined.addAll(absent.minus(
-            reply.kind() == StoreKind.FOLDER
-                ? store.messages(log.id)
-                : store.messagesInMemory(log.id)));
+      if (hasNews || copy.contentGrewAt == clock.now()) {
+        peer.sweepDelay = AckPeerState.BACKGROUND_MILLIS;
       }
-      hasProgress |= isNews;
-      if (isNews && !isReceipt) {
-        copy.grewAt = clock.now();
-        peer.copiedAt = clock.now();
-        waiters.heardFrom(peer.id);
-      }
-      ReplicaState replica = replicas.peer(new ReplicaAddress(peer.id, ""));
-      if (replica != null && topology.isListedByGossip(replica)) {
-        if (ack.isFinal()) {
-          listAcknowledged(replica, request.logs().get(i), copy);
-        }
-        if (topology.offersBatches()) {
-          replicas.changed(); // it may end an offer, or cause one
-        }
-        if (request.mode() == AckMode.NOW && !rest.minus(copy.declined).isEmpty()) {
-          sweep(peer); // a pushed batch causes no notice
-        }
-      }
-      if (log.isInOutbox && policy.roleHubs().contains(peer.id)) {
-        // Only a hub's own answer shows whether it still has its provisional copies.
-        log.settle(policy.roleHubs());
-      }
-      ledger.changed(log);
-      waiters.acknowledged(log);
-      if (request.mode() == AckMode.NOW && counts) {
-        if ((isNews || hasDeclined)
-            && Math.max(asked.rangeCount(), ack.fsynced().size()) >= AckRequest.RANGES_MAX) {
-          peer.due.add(log); // the lists were full, so there is another page
-          inBackground.add(peer);
-        }
-        peer.sweepDelay = isNews ? AckPeerState.BACKGROUND_MILLIS : peer.sweepDelay;
-        if (isNews || !rest.intersect(copy.received).minus(copy.declined).isEmpty()) {
-          sweep(peer); // an fsync causes no change notice
-        }
+      rest.removeAll(rest.minus(copy.received));
+      rest.addAll(files);
+      if (hasNews || !rest.minus(copy.declined).isEmpty()) {
+        sweep(peer); // neither an fsync nor content causes a change notice
       }
     }
-    return hasProgress;
+    return hasNews && (counts || mode == AckMode.RECEIVED);
+  }
+
+  /** What a final answer leaves out is declined. A vouching hub can't speak for messages that it lacks itself. */
+  private void noteDeclined(
+      AckPeerState peer, AckMode mode, LogAnswer answer, StoreCopy copy, StoreKind kind) {
+    OwnLogCopies log = answer.log;
+    LogAck ack = answer.ack;
+    RangeSet absent = MessageRanges.toSet(answer.query.messages())
+        .minus(mode == AckMode.RECEIVED ? copy.received : copy.fsynced);
+    absent.addAll(
+        MessageRanges.toSet(answer.query.messages()).intersect(CopyPolicy.outdated(log, copy)));
+    absent.remove(
+        Math.min(
+                MessageRanges.lastCovered(ack.received()), MessageRanges.lastCovered(ack.fsynced()))
+            + 1,
+        LogRange.NUMBER_MAX + 1);
+    if (!ack.isFinal()) {
+      // Only a node with a directory fetches what gossip no longer has.
+      absent = mode != AckMode.RECEIVED
+          ? new RangeSet()
+          : absent.minus(
+              kind == StoreKind.FOLDER ? store.messages(log.id) : store.messagesInMemory(log.id));
+    } else if (log.isInOutbox()
+        && mode != AckMode.NOW
+        && CopyPolicy.counts(log, copy)
+        && !absent.minus(copy.declined).intersect(CopyPolicy.unsettled(log)).isEmpty()) {
+      // A full hub may still take them, once the background has told it that they need a copy.
+      absent.removeAll(CopyPolicy.unsettled(log));
+      queue(peer, log);
+    }
+    AckDetails details = ack.details();
+    if (details != null && !answer.query.files().isEmpty()) {
+      copy.declined.removeAll(MessageRanges.toSet(answer.query.files()).intersect(copy.fsynced));
+      absent.addAll(MessageRanges.toSet(details.declinedContent()).intersect(log.files));
+      copy.noteProgress(details.progress(), clock.now());
+    }
+    copy.declined.addAll(
+        answer.isVouched && !absent.isEmpty() ? absent.minus(CopyPolicy.uncopied(log)) : absent);
+  }
+
+  /** On an edge link, acknowledgements take the place of change notices. {@code rest} has the messages that the store lacks. */
+  private void followOnEdgeLink(
+      AckPeerState peer, AckMode mode, LogAnswer answer, StoreCopy copy, RangeSet rest) {
+    ReplicaState replica = replicas.peer(new ReplicaAddress(peer.id, ""));
+    if (replica != null && topology.isListedByGossip(replica)) {
+      if (answer.ack.isFinal()) {
+        listAcknowledged(replica, answer.query, copy);
+      }
+      if (topology.offersBatches()) {
+        replicas.changed(); // it may end an offer, or cause one
+      }
+      if (mode == AckMode.NOW && !rest.minus(copy.declined).isEmpty()) {
+        sweep(peer); // a pushed batch causes no notice
+      }
+    }
   }
 
   /**
    * On an edge link, the acknowledgement replaces a read of the catalog. That of a hub without a directory does not,
    * because it also names what the cache has evicted.
    */
-  private void listAcknowledged(ReplicaState replica, AckQuery query, PeerCopy copy) {
+  private void listAcknowledged(ReplicaState replica, AckQuery query, StoreCopy copy) {
     gossip.acknowledged(replica.peer(), query.log(), query.lastBatch());
     LogIndex log = store.signedLog(query.log());
     if (log != null && copy.received.has(MessageRanges.toSet(query.messages()).last())) {
-      RangeSet added = replica.source().isPersistent() || topology.isCache(replica.peer())
+      RangeSet added = replica.source().isPersistent() || CopyPolicy.isGateway(copy)
           ? PushMonitor.extend(node, replica, log, query.lastBatch())
           : new RangeSet();
       BatchStore disk = store.disk();
@@ -720,6 +900,7 @@ public final class AckClient implements StoreWatcher {
 
   private void failed(AckPeerState peer, @Nullable SyncFailure failure) {
     peer.isUnsupported = failure != null && failure.kind() == FailureKind.UNSUPPORTED;
+    peer.directUntil = TaskScheduler.NEVER;
     peer.failure = failure == null ? "its reply does not match the request" : failure.cause();
     peer.retryAt = clock.now() + Math.min(BACKOFF_MAX, BACKOFF_MIN << Math.min(peer.failures++, 8));
     if (replicas.isConnected(new ReplicaAddress(peer.id, ""))) {

@@ -37,6 +37,9 @@ final class AckPeerState {
 
   int requests;
 
+  /** Until then it is asked itself, because the last hub that was to vouch for it has not helped. */
+  long directUntil = TaskScheduler.NEVER;
+
   /** Counts the checks of its store. Only the latest one confirms. */
   long check;
 

@@ -10,9 +10,11 @@ import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.journal.ContentIndex.ContentState;
 import io.fencewire.storage.journal.LogFloor;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.replica.GossipView;
@@ -25,19 +27,27 @@ import io.fencewire.storage.replica.TaskScheduler;
 import io.fencewire.storage.replica.TopicIndex;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Acknowledges to an author which of its messages this store has received and fsynced. */
+/** Acknowledges to an author, or to a hub that vouches for this one, which messages and files this store has received and fsynced. */
 public final class AckServer {
   /** A request waits for its messages for no longer. */
   private static final long HOLD_MILLIS = 2_000;
 
+  /** A request for content is answered sooner, because its answer also shows the progress. */
+  private static final long CONTENT_HOLD_MILLIS = 1_000;
+
+  private static final long PROGRESS_MILLIS = 250;
   private static final int HELD_MAX = 4_096;
   private static final int HELD_PER_PEER = 16;
+  private static final SyncFailure DRAINING =
+      new SyncFailure(FailureKind.TEMPORARY, "the hub is being drained");
 
   private final ReplicaContext node;
   private final TaskScheduler clock;
@@ -47,7 +57,11 @@ public final class AckServer {
   private final GossipView gossip;
   private final ReplicationPort port;
   private final Consumer<ReplicaAddress> onStall;
+  private final AckDetailsReporter details;
+  private final VouchServer vouches;
+  // By their askers, and by the authors of their logs.
   private final Map<PeerId, List<HeldRequest>> held = new HashMap<>();
+  private final Map<PeerId, Set<HeldRequest>> byAuthor = new HashMap<>();
   private int heldCount;
 
   /** {@code onStall} gets an author whose messages gossip has not brought in time. */
@@ -64,34 +78,70 @@ public final class AckServer {
     this.gossip = node.gossip();
     this.port = node.port();
     this.onStall = onStall;
+    this.details = new AckDetailsReporter(node, backlogs);
+    this.vouches = new VouchServer(node);
   }
 
   public void serve(ReplicaAddress from, AckRequest request, Consumer<SyncReply> reply) {
-    if (!request.logs().stream().allMatch(one -> one.log().author().equals(from.peer()))) {
+    PeerId holder = request.holder();
+BatchStore disk = store.disk();
+    if (!request.logs().stream().allMatch(one -> one.log().author().equals(from.peer()))
+        && (holder != null || !gossip.otherHubs().contains(from.peer()))) {
       reply.accept(new SyncFailure(FailureKind.TEMPORARY, "only an author gets acknowledgements"));
-    } else if (request.mode() == AckMode.NOW
+    } else if (node.contents().isDraining()) {
+      reply.accept(DRAINING);
+    } else if (holder != null) {
+      vouches.serve(from.peer(), holder, request, reply);
+    } else if (disk != null && disk.isHanging() && request.logs().stream().anyMatch(AckQuery::isConfirmation)) {
+reply.accept(new SyncFailure(FailureKind.TEMPORARY, "its disk hangs"));
+} else if (request.mode() == AckMode.NOW
         || heldCount >= HELD_MAX
         || held.getOrDefault(from.peer(), List.of()).size() >= HELD_PER_PEER) {
-      if (request.mode() == AckMode.NOW) {
-        request.logs().forEach(this::fetchWithoutCopy);
+      for (AckQuery query : request.logs()) {
+        if (request.mode() == AckMode.NOW) {
+          fetchWithoutCopy(from.peer(), query);
+        }
+        fetchFirst(from.peer(), query);
       }
-      reply.accept(answer(request));
+      answer(from.peer(), request, reply);
     } else {
       HeldRequest next = new HeldRequest(from, request, reply);
       held.computeIfAbsent(from.peer(), none -> new ArrayList<>()).add(next);
+      request
+          .logs()
+          .forEach(one -> byAuthor
+              .computeIfAbsent(one.log().author(), none -> new LinkedHashSet<>())
+              .add(next));
       heldCount++;
       next.task.soon();
     }
+  }
+
+  /** What an author waits for comes before the rest of what this store lacks. */
+  private void fetchFirst(PeerId source, AckQuery query) {
+    LogIndex log = query.isConfirmation() || query.messages().isEmpty() ? null : find(query);
+    if (log != null) {
+      node.pulls().prefer(log);
+    }
+    if (takesContent(query)) {
+      details.fetchContent(source, query, !isRetained(query));
+    }
+  }
+
+  private boolean takesContent(AckQuery query) {
+    return !query.files().isEmpty()
+        && store.disk() != null
+        && (query.isNamed() || isRetained(query));
   }
 
   /**
    * A question in the background names only messages without any copy. A full hub takes those although all that it stores is
    * newer, or a device that was offline for long could never deliver them.
    */
-  private void fetchWithoutCopy(AckQuery query) {
+  private void fetchWithoutCopy(PeerId source, AckQuery query) {
     LogIndex log = find(query);
     RangeSet missing = missingUploads(query);
-    if (log != null && !missing.isEmpty() && isFinal(query) && log.fetchLate(missing)) {
+    if (log != null && !missing.isEmpty() && isFinal(source, query) && log.fetchLate(missing)) {
       store.writer().retryWrites(log);
       node.pulls().resume(log);
     }
@@ -105,8 +155,9 @@ public final class AckServer {
         || !disk.takesUploads(gossip.retentionClass(query.topic()))) {
       return new RangeSet();
     }
-    RangeSet missing = served(
-        query, MessageRanges.toSet(query.messages()).minus(disk.storedMessages(query.log())));
+    RangeSet asked = MessageRanges.toSet(query.messages());
+    asked.addAll(details.withoutContent(query)); // content is taken only with its message
+    RangeSet missing = served(query, asked.minus(disk.storedMessages(query.log())));
     LogIndex log = missing.isEmpty() ? null : find(query);
     if (log != null) {
       log.refused()
@@ -121,10 +172,10 @@ public final class AckServer {
     return topic == null ? null : topic.logs.get(query.log());
   }
 
-  /** The store has a new batch of this log. */
-  public void added(LogIndex log) {
+  /** The store has a new batch of this log, or other facts of its content. */
+  public void changed(LogId log) {
     if (heldCount > 0) {
-      held.getOrDefault(log.id().author(), List.of()).forEach(one -> one.task.soon());
+      byAuthor.getOrDefault(log.author(), Set.of()).forEach(one -> one.task.soon());
     }
   }
 
@@ -132,14 +183,20 @@ public final class AckServer {
     private final ReplicaAddress from;
     private final AckRequest request;
     private final Consumer<SyncReply> reply;
-    private final long deadline = clock.now() + HOLD_MILLIS;
+    private final long deadline;
     private final TaskScheduler.Task task = clock.task(this::check);
     private boolean isAnswering;
+    private long fetchedAt = TaskScheduler.NEVER;
 
     private HeldRequest(ReplicaAddress from, AckRequest request, Consumer<SyncReply> reply) {
       this.from = from;
       this.request = request;
       this.reply = reply;
+      this.deadline = clock.now() + (hasFiles() ? CONTENT_HOLD_MILLIS : HOLD_MILLIS);
+    }
+
+    private boolean hasFiles() {
+      return request.logs().stream().anyMatch(one -> !one.files().isEmpty());
     }
 
     private void check() {
@@ -149,13 +206,27 @@ public final class AckServer {
       boolean hasNews = false;
       boolean needsFsync = false;
       boolean mayGetMore = false;
+      boolean mayGetContent = false;
+      if (clock.now() >= fetchedAt + PROGRESS_MILLIS) {
+        fetchedAt = clock.now();
+        request.logs().forEach(query -> fetchFirst(from.peer(), query));
+      }
       for (AckQuery query : request.logs()) {
         RangeSet asked = served(query, MessageRanges.toSet(query.messages()));
         BatchStore disk = store.disk();
         LogIndex log = store.signedLog(query.log());
+        if (takesContent(query)) {
+          RangeSet open = details.withoutContent(query);
+          hasNews |= open.count() < MessageRanges.count(query.files());
+          mayGetContent |= !open.minus(node.contents().with(query.log(), ContentState.DECLINED))
+              .isEmpty();
+        }
+        if (asked.isEmpty() && !query.files().isEmpty()) {
+          continue;
+        }
         if (request.mode() == AckMode.RECEIVED) {
           hasNews |= !asked.intersect(received(query)).isEmpty();
-          mayGetMore |= !isFinal(query);
+          mayGetMore |= !isFinal(from.peer(), query);
         } else if (disk != null && (request.mode() == AckMode.FSYNCED_NAMED || isRetained(query))) {
           if (log != null) {
             store.writer().retryWrites(log);
@@ -163,10 +234,10 @@ public final class AckServer {
           RangeSet stored = asked.intersect(disk.storedMessages(query.log()));
           hasNews |= !stored.isEmpty();
           needsFsync |= !stored.minus(disk.fsyncedMessages(query.log())).isEmpty();
-          mayGetMore |= !isFinal(query);
+          mayGetMore |= !isFinal(from.peer(), query);
         }
       }
-      isAnswering = hasNews || !mayGetMore || clock.now() >= deadline;
+      isAnswering = hasNews || !(mayGetMore || mayGetContent) || clock.now() >= deadline;
       if (needsFsync) {
         port.fsync(this::finish);
       } else if (isAnswering) {
@@ -177,7 +248,7 @@ public final class AckServer {
           onStall.accept(from);
         }
       } else {
-        task.at(deadline);
+        task.at(hasFiles() ? Math.min(deadline, fetchedAt + PROGRESS_MILLIS) : deadline);
       }
     }
 
@@ -189,20 +260,42 @@ public final class AckServer {
       if (others.isEmpty()) {
         held.remove(from.peer());
       }
-      reply.accept(answer(request));
+      request
+          .logs()
+          .forEach(one -> byAuthor.computeIfPresent(one.log().author(), (author, waiting) -> {
+            waiting.remove(this);
+            return waiting.isEmpty() ? null : waiting;
+          }));
+      answer(from.peer(), request, reply);
     }
   }
 
-  private AckReply answer(AckRequest request) {
-    return new AckReply(
-        catalog.store(),
-        catalog.kind(),
-        request.logs().stream()
-            .map(query -> backlogs.withFreed(query, answer(query, request.mode())))
-            .toList());
+  private void answer(PeerId source, AckRequest request, Consumer<SyncReply> reply) {
+    Consumer<Map<LogId, RangeSet>> finish = handled -> reply.accept(
+        node.contents().isDraining()
+            ? DRAINING
+            : new AckReply(
+                catalog.store(),
+                catalog.kind(),
+                request.logs().stream()
+                    .map(query -> {
+                      LogAck ack = backlogs.withFreed(query, answer(source, query, request.mode()));
+                      return request.wantsDetails()
+                          ? ack.with(details.report(
+                              query,
+                              request.mode() == AckMode.NOW && ack.isFinal(),
+                              handled.getOrDefault(query.log(), new RangeSet())))
+                          : ack;
+                    })
+                    .toList()));
+    if (request.wantsDetails()) {
+      details.readHandled(request.logs(), finish);
+    } else {
+      finish.accept(Map.of());
+    }
   }
 
-  private LogAck answer(AckQuery query, AckMode mode) {
+  private LogAck answer(PeerId source, AckQuery query, AckMode mode) {
     BatchStore disk = store.disk();
     long first = query.messages().isEmpty() ? 1 : query.messages().get(0).from();
     RangeSet fsynced = disk == null ? new RangeSet() : disk.fsyncedMessages(query.log());
@@ -218,7 +311,7 @@ public final class AckServer {
     return new LogAck(
         isRetained(query)
             && backlogs.hubsNeeding(query.topic(), query.log().author()).isEmpty(),
-        isFinal(query) && !isWriting,
+        isFinal(source, query) && !isWriting,
         MessageRanges.toList(query.log(), served(query, received), first),
         MessageRanges.toList(query.log(), served(query, fsynced), first),
         disk != null && query.isConfirmation() ? retainedFrom(disk.floorOf(query.log())) : 0);
@@ -266,22 +359,21 @@ public final class AckServer {
     return gossip.isVerifying(query.log().author(), query.log(), next);
   }
 
-  /** Only the author's catalog shows whether it can still upload what is missing. Until that has come, this store expects it. */
-  private boolean awaitsUpload(AckQuery query, @Nullable LogIndex log) {
-    PeerId author = query.log().author();
+  /** Only the asker's catalog shows whether it can still upload what is missing. Until that has come, this store expects it. */
+  private boolean awaitsUpload(PeerId source, AckQuery query, @Nullable LogIndex log) {
     if (log != null
         && log.listings().stream()
-            .anyMatch(one -> one.table() == null && one.replica().peer().equals(author))) {
-      return node.pulls().isFetchingLate(log, author);
+            .anyMatch(one -> one.table() == null && one.replica().peer().equals(source))) {
+      return node.pulls().isFetchingLate(log, source);
     }
     return !missingUploads(query).isEmpty();
   }
 
   /** Whether each batch is stored, refused, or too old for this store. */
-  private boolean isFinal(AckQuery query) {
+  private boolean isFinal(PeerId source, AckQuery query) {
     BatchStore disk = store.disk();
     LogIndex log = find(query);
-    if (awaitsUpload(query, log)) {
+    if (awaitsUpload(source, query, log)) {
       return false;
     }
     if (log == null) {
@@ -289,7 +381,7 @@ public final class AckServer {
     }
     long expired = store.floor(log);
     for (LogIndex.Listing listing : log.listings()) {
-      if (listing.replica().peer().equals(query.log().author())) {
+      if (listing.replica().peer().equals(source)) {
         expired = Math.max(expired, listing.tooOld());
       }
     }

@@ -38,6 +38,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +63,7 @@ public final class BacklogRegistry implements BatchAdmission {
   private final Map<String, TopicSelector> awaitedHubs = new HashMap<>();
   private StorageRules rules = StorageRules.NONE;
   private @Nullable HubGroupTracker hubGroups;
+  private Function<LogId, RangeSet> keptFiles = log -> new RangeSet();
   private @Nullable LogRange published;
   private boolean isDirty;
   private long saveAt;
@@ -81,6 +83,7 @@ public final class BacklogRegistry implements BatchAdmission {
   public void open(
       ReplicaContext node, CopyTracker copies, JournalOptions options, byte @Nullable [] content) {
     rules = options.rules();
+    keptFiles = copies::keptFiles;
     hubGroups = rules.retainsAll() ? new HubGroupTracker(node, rules, this::changed) : null;
     for (RetentionClass one : rules.retentionClasses()) {
       if (one.refuses()) {
@@ -219,10 +222,10 @@ public final class BacklogRegistry implements BatchAdmission {
     }
     RangeSet handled = backlog.handled(query.topic(), query.log());
     if (handled == null) {
-      return new LogAck(ack.isRetained(), false, ack.received(), ack.fsynced());
+      return new LogAck(ack.keepsTopic(), false, ack.received(), ack.fsynced());
     }
     return new LogAck(
-        ack.isRetained(),
+        ack.keepsTopic(),
         ack.isFinal() && !isNeededByGroup(query, backlog),
         union(query, ack.received(), handled),
         union(query, ack.fsynced(), handled));
@@ -347,19 +350,43 @@ public final class BacklogRegistry implements BatchAdmission {
   /** Those of these messages that a rule must keep. It frees the others only when it needs their space. */
   public List<Position> needed(List<Position> messages) {
     Map<LogId, Optional<LogBacklog>> byLog = new HashMap<>();
+    Map<LogId, RangeSet> files = new HashMap<>();
     return messages.stream()
         .filter(one -> byLog
-            .computeIfAbsent(one.log(), this::backlogOf)
-            .filter(backlog -> backlog.has(one))
-            .isPresent())
+                .computeIfAbsent(one.log(), this::backlogOf)
+                .filter(backlog -> backlog.has(one))
+                .isPresent()
+            || files.computeIfAbsent(one.log(), keptFiles).has(one.message()))
         .toList();
   }
 
   /** Whether all readers of a rule are known to have handled a message that it has freed. */
   public boolean isHandled(String topic, MessageId message) {
+    return handledAndFreed(topic, message.log()).has(message.number());
+  }
+
+  /** All such messages of a log. */
+  RangeSet handledAndFreed(String topic, LogId log) {
     RuleBacklog rule = of(topic);
-    RangeSet handled = rule == null ? null : rule.handled(topic, message.log());
-    return handled != null && handled.has(message.number());
+    RangeSet handled = rule == null || rule.readers.isEmpty() ? null : rule.handled(topic, log);
+    return handled == null ? new RangeSet() : handled;
+  }
+
+  /** The first message of a log that a reader of its refusing rule has yet to pass; {@link RangeSet#NONE} without such a reader. */
+  long firstUnread(String topic, LogId log) {
+    RuleBacklog rule = of(topic);
+    return rule == null ? RangeSet.NONE : rule.firstUnread(topic, log);
+  }
+
+  /** The names of this node's consumer groups that read a topic. */
+  List<String> groupsOf(String topic) {
+    return backlogs.isEmpty()
+        ? List.of()
+        : rules.groupSelectors().entrySet().stream()
+            .filter(group -> TopicSelector.of(group.getValue()).matches(topic))
+            .map(Map.Entry::getKey)
+            .sorted()
+            .toList();
   }
 
   private Optional<LogBacklog> backlogOf(LogId id) {

@@ -2,20 +2,12 @@ package io.fencewire.storage.copy;
 
 import io.fencewire.bus.message.SyncMessage.StoreKind;
 import io.fencewire.common.RangeSet;
-import io.fencewire.peer.PeerId;
-import io.fencewire.storage.copy.OwnLogCopies.PeerCopy;
-import io.fencewire.storage.copy.OwnLogCopies.Quorum;
 import io.fencewire.storage.replica.ReplicaContext;
 import java.util.Collection;
 
 /** Says why a node has not given a copy. */
 final class CopyFailureExplainer {
   private CopyFailureExplainer() {}
-
-  /** A gateway may evict a message before a hub has it. So its copy frees no backlog. */
-  static boolean isOnlyCache(ReplicaContext node, PeerId peer, OwnLogCopies log) {
-    return node.topology().isCache(peer) && node.store().backlogs().refuses(log.topic);
-  }
 
   static String explain(
       ReplicaContext node, AckPeerState peer, Quorum quorum, Collection<OwnLogCopies> logs) {
@@ -29,7 +21,7 @@ final class CopyFailureExplainer {
       return "it has no storage.directory";
     }
     for (OwnLogCopies log : logs) {
-      PeerCopy copy = log.copies.get(peer.id);
+      StoreCopy copy = log.copies.get(peer.id);
       if (node.gossip().isDenied(peer.id, log.topic)) {
         return "its role may not read '" + log.topic + "'";
       }
@@ -39,16 +31,16 @@ final class CopyFailureExplainer {
       if (copy == null || quorum.awaitsConfirmation(copy)) {
         return "it has not answered";
       }
-      if (!quorum.counts(peer.id, copy) && log.isInOutbox) {
+      if (!CopyPolicy.counts(log, quorum, peer.id, copy) && log.isInOutbox()) {
         return "it is not a hub of this node, and only hubs count with storage.outbox";
       }
-      if (!quorum.counts(peer.id, copy)) {
-        return isOnlyCache(node, peer.id, log)
+      if (!CopyPolicy.counts(log, quorum, peer.id, copy)) {
+        return CopyPolicy.isGateway(copy) && log.protection == CopyPolicy.Protection.RULE
             ? "a gateway is no copy under a refusing rule"
             : "it neither uses '" + log.topic
                 + "' nor has retention for it (name it as a replica, or give it a rule in gossip.retention), or it lacks another hub's group for that topic";
       }
-      if (!log.uncounted(quorum, peer.id, copy).isEmpty()) {
+      if (!CopyPolicy.uncounted(log, quorum, copy).isEmpty()) {
         return "it lacks another hub's group for '" + log.topic
             + "', or does not retain that topic";
       }
@@ -59,6 +51,13 @@ final class CopyFailureExplainer {
             : copy.received.has(rest.last())
                 ? "it has not fsynced all messages"
                 : "it has not received all messages";
+      }
+      RangeSet files =
+          log.files.intersect(log.tracked).minus(copy.content.minus(copy.unconfirmedContent));
+      if (!files.isEmpty()) {
+        return "it lacks the content of " + files.count()
+            + (files.count() == 1 ? " file" : " files")
+            + (copy.progress.problem().isEmpty() ? "" : ": " + copy.progress.problem());
       }
     }
     return "it has all messages";

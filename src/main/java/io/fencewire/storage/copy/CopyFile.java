@@ -9,14 +9,18 @@ import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
+import io.fencewire.storage.copy.StoreCopy.Route;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The file {@code copies.state}: what other nodes have acknowledged. docs/internals/formats.md has its
- * layout.
+ * The file {@code copies.state}: what other nodes have acknowledged. docs/internals/formats.md has its layout.
  */
 public final class CopyFile {
   /** Its name in the directory. */
@@ -24,9 +28,18 @@ public final class CopyFile {
 
   private static final String MAGIC = "fwcopies";
 
-  private CopyFile() {}
+  final Collection<OwnLogCopies> logs;
 
-  static byte[] encode(Collection<OwnLogCopies> logs) {
+  /** For each topic, the lost files that release 5 has counted. Null if an older release has written the file. */
+  final @Nullable Map<String, Long> fileLosses;
+
+  CopyFile(Collection<OwnLogCopies> logs, @Nullable Map<String, Long> fileLosses) {
+    this.logs = logs;
+    this.fileLosses = fileLosses;
+  }
+
+  /** Older releases read only the first parts, and expect verdicts in them. */
+  byte[] encode() {
     ByteWriter out = StateFileCodec.begin(MAGIC).u32(logs.size());
     for (OwnLogCopies log : logs) {
       out.log(log.id);
@@ -37,28 +50,45 @@ public final class CopyFile {
       out.u32(log.copies.size());
       log.copies.forEach((peer, copy) -> {
         out.bytes(peer.toBytes()).u64(copy.store);
-        out.u8(copy.isRetained ? 1 : 0).u8(copy.wasNamed ? 1 : 0);
+        out.u8((log.isInOutbox() ? !copy.relied.isEmpty() : CopyPolicy.counts(log, copy)) ? 1 : 0)
+            .u8(copy.wasNamed ? 1 : 0);
         write(out, copy.received);
         write(out, copy.fsynced);
       });
     }
-    boolean hasOutbox = logs.stream().anyMatch(log -> log.isInOutbox);
-    boolean hasRoles = hasOutbox || logs.stream().anyMatch(log -> log.named.role() != null);
-    if (hasRoles || logs.stream().anyMatch(log -> !log.lost.isEmpty())) {
-      logs.forEach(log -> write(out, log.lost));
-    }
-    for (OwnLogCopies log : hasRoles ? logs : List.<OwnLogCopies>of()) {
+    logs.forEach(log -> write(out, log.lost));
+    for (OwnLogCopies log : logs) {
       HubRole role = log.named.role();
       out.u8(role == null ? 0 : 1);
       if (role != null) {
         TopicMessage.encode(role.name(), out);
       }
     }
-    if (hasOutbox) {
-      logs.forEach(log -> out.u8(log.isInOutbox ? 1 : 0));
-      logs.forEach(log -> log.copies.values().forEach(copy -> write(out, copy.provisional)));
-    }
+    logs.forEach(log -> out.u8(log.isInOutbox() ? 1 : 0));
+    logs.forEach(log -> log.copies
+        .values()
+        .forEach(copy ->
+            write(out, log.isInOutbox() ? copy.fsynced.minus(copy.relied) : new RangeSet())));
+    writeFacts(out);
     return StateFileCodec.finish(out);
+  }
+
+  private void writeFacts(ByteWriter out) {
+    for (OwnLogCopies log : logs) {
+      write(out, log.files);
+      write(out, log.handled);
+      for (StoreCopy copy : log.copies.values()) {
+        out.constant(copy.route).u8(copy.keepsTopic ? 1 : 0);
+        write(out, copy.fsynced.minus(copy.kept));
+        write(out, copy.content);
+      }
+    }
+    Map<String, Long> losses = Objects.requireNonNullElse(fileLosses, Map.of());
+    out.u32(losses.size());
+    losses.forEach((topic, count) -> {
+      TopicMessage.encode(topic, out);
+      out.u64(count);
+    });
   }
 
   private static void write(ByteWriter out, RangeSet numbers) {
@@ -67,54 +97,81 @@ public final class CopyFile {
   }
 
   /** {@code roles} returns the replicas that have a role. */
-  static List<OwnLogCopies> decode(byte[] file, Function<String, NamedReplicas> roles)
-      throws WireException {
+  static CopyFile decode(byte[] file, Function<String, NamedReplicas> roles) throws WireException {
     ByteReader in = StateFileCodec.open(file, MAGIC);
     List<OwnLogCopies> logs = new ArrayList<>();
     for (long left = in.u32("logs"); left > 0; left--) {
-      OwnLogCopies log = new OwnLogCopies(in.log(), TopicMessage.decode(in));
-      log.lastBatch = number(in);
-      read(in, log.tracked);
-      read(in, log.abandoned);
-      for (long peers = in.u32("copies"); peers > 0; peers--) {
-        PeerId peer = peer(in);
-        OwnLogCopies.PeerCopy copy = new OwnLogCopies.PeerCopy(in.u64("store"));
-        copy.isRetained = in.flag("retained");
-        copy.wasNamed = in.flag("named");
-        read(in, copy.received);
-        read(in, copy.fsynced);
-        log.copies.put(peer, copy);
-      }
-      logs.add(log);
+      logs.add(readLog(in));
     }
-    if (in.remaining() > 0) {
-      for (OwnLogCopies log : logs) {
-        read(in, log.lost);
-      }
+    for (OwnLogCopies log : ifMore(in, logs)) {
+      log.lost.addAll(read(in));
     }
-    if (in.remaining() > 0) {
-      for (OwnLogCopies log : logs) {
-        log.named = in.flag("role") ? roles.apply(TopicMessage.decode(in)) : log.named;
-      }
+    for (OwnLogCopies log : ifMore(in, logs)) {
+      log.named = in.flag("role") ? roles.apply(TopicMessage.decode(in)) : log.named;
     }
-    if (in.remaining() > 0) {
-      for (OwnLogCopies log : logs) {
-        log.isInOutbox = in.flag("outbox");
-      }
-      for (OwnLogCopies log : logs) {
-        for (OwnLogCopies.PeerCopy copy : log.copies.values()) {
-          read(in, copy.provisional);
+    for (OwnLogCopies log : ifMore(in, logs)) {
+      log.protection =
+          in.flag("outbox") ? CopyPolicy.Protection.OUTBOX : CopyPolicy.Protection.NONE;
+    }
+    for (OwnLogCopies log : ifMore(in, logs)) {
+      for (StoreCopy copy : log.copies.values()) {
+        RangeSet provisional = read(in);
+        boolean wasHub = log.isInOutbox() && copy.keepsTopic;
+        if (wasHub) {
+          copy.relied.addAll(copy.fsynced.minus(provisional));
+          copy.kept.addAll(copy.relied);
+          copy.route = Route.HUB_ROLE;
+          copy.keepsTopic = provisional.isEmpty();
         }
       }
     }
-    return logs;
+    return new CopyFile(logs, in.remaining() > 0 ? readFacts(in, logs) : null);
   }
 
-  private static PeerId peer(ByteReader in) throws WireException {
-    return PeerId.of(in.array(PeerId.SIZE, "identity"));
+  /** Each release has added a part at the end. */
+  private static List<OwnLogCopies> ifMore(ByteReader in, List<OwnLogCopies> logs) {
+    return in.remaining() > 0 ? logs : List.of();
   }
 
-  private static void read(ByteReader in, RangeSet numbers) throws WireException {
+  private static OwnLogCopies readLog(ByteReader in) throws WireException {
+    OwnLogCopies log = new OwnLogCopies(in.log(), TopicMessage.decode(in));
+    log.lastBatch = number(in);
+    log.tracked.addAll(read(in));
+    log.abandoned.addAll(read(in));
+    for (long peers = in.u32("copies"); peers > 0; peers--) {
+      PeerId peer = PeerId.of(in.array(PeerId.SIZE, "identity"));
+      StoreCopy copy = new StoreCopy(in.u64("store"));
+      copy.keepsTopic = in.flag("retained");
+      copy.wasNamed = in.flag("named");
+      copy.received.addAll(read(in));
+      copy.fsynced.addAll(read(in));
+      log.copies.put(peer, copy);
+    }
+    return log;
+  }
+
+  private static Map<String, Long> readFacts(ByteReader in, List<OwnLogCopies> logs)
+      throws WireException {
+    for (OwnLogCopies log : logs) {
+      log.files.addAll(read(in));
+      log.handled.addAll(read(in));
+      for (StoreCopy copy : log.copies.values()) {
+        copy.route = in.constant(Route.values(), "route");
+        copy.keepsTopic = in.flag("keeps the topic");
+        copy.kept.addAll(copy.fsynced);
+        copy.kept.removeAll(read(in));
+        copy.content.addAll(read(in));
+      }
+    }
+    Map<String, Long> losses = new LinkedHashMap<>();
+    for (long left = in.u32("topics"); left > 0; left--) {
+      losses.put(TopicMessage.decode(in), number(in));
+    }
+    return losses;
+  }
+
+  private static RangeSet read(ByteReader in) throws WireException {
+    RangeSet numbers = new RangeSet();
     for (long left = in.u32("ranges"); left > 0; left--) {
       long from = number(in);
       long to = number(in);
@@ -123,6 +180,7 @@ public final class CopyFile {
       }
       numbers.add(from, to);
     }
+    return numbers;
   }
 
   private static long number(ByteReader in) throws WireException {

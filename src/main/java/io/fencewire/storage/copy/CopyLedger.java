@@ -1,15 +1,18 @@
 package io.fencewire.storage.copy;
 
+import io.fencewire.bus.message.SyncMessage.AckDetails;
 import io.fencewire.bus.message.SyncMessage.AckQuery;
 import io.fencewire.bus.message.SyncMessage.AckReply;
 import io.fencewire.bus.message.SyncMessage.AckRequest;
+import io.fencewire.bus.message.SyncMessage.LogAck;
 import io.fencewire.common.BoundedMap;
+import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.storage.copy.OwnLogCopies.PeerCopy;
+import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.storage.replica.LocalStore;
 import io.fencewire.storage.replica.LogIndex;
 import io.fencewire.storage.replica.ReplicaContext;
@@ -57,6 +60,7 @@ final class CopyLedger {
 
   private final TaskScheduler clock;
   private final LocalStore store;
+  private final ContentIndex contents;
   private final ReplicaSet replicas;
   private final ReplicationPort port;
   private final Consumer<OwnLogCopies> onLoss;
@@ -67,7 +71,7 @@ final class CopyLedger {
   private final ForgottenCopies forgotten = new ForgottenCopies();
   private final Predicate<OwnLogCopies> isAwaited;
   private final Map<PeerId, Long> stores = new BoundedMap<>(PEERS_MAX, true);
-  private final Map<PeerId, Map<OwnLogCopies, PeerCopy>> suspended = new HashMap<>();
+  private final Map<PeerId, Map<OwnLogCopies, StoreCopy>> suspended = new HashMap<>();
   private final TaskScheduler.Task evictionCheck;
   private final TaskScheduler.Task save;
   private final TaskScheduler.Task lossLog;
@@ -75,6 +79,9 @@ final class CopyLedger {
   private long loggedAt = TaskScheduler.NEVER;
   private Set<OwnLogCopies> recovering = Set.of();
   private long recoveredAt;
+  // The lost files that release 5 has counted, by topic. It did not save their messages.
+  private final Map<String, Long> fileLosses = new LinkedHashMap<>();
+
   private boolean isDirty;
   private boolean expectsCopies;
   private long lostCount;
@@ -85,6 +92,7 @@ final class CopyLedger {
     this.isAwaited = isAwaited;
     this.clock = node.clock();
     this.store = node.store();
+    this.contents = node.contents();
     this.replicas = node.replicas();
     this.port = node.port();
     this.onLoss = onLoss;
@@ -94,13 +102,13 @@ final class CopyLedger {
   }
 
   /** Takes over the own logs of the directory, and what was saved of their copies. */
-  void open(List<OwnLogCopies> saved) {
+  void open(List<OwnLogCopies> saved, @Nullable Map<String, Long> savedFileLosses) {
     expectsCopies = true;
     int evictedLogs = 0;
     for (int i = saved.size() - 1; i >= 0; i--) {
       OwnLogCopies log = saved.get(i);
       if (store.signedLog(log.id) != null
-          || (!log.uncopied().isEmpty() && evictedLogs++ < EVICTED_LOGS_MAX)) {
+          || (!CopyPolicy.uncopied(log).isEmpty() && evictedLogs++ < EVICTED_LOGS_MAX)) {
         logs.put(log.id, log);
         log.copies.forEach((peer, copy) -> stores.put(peer, copy.store));
       }
@@ -111,9 +119,12 @@ final class CopyLedger {
         log.tracked.addAll(store.messages(log.id).minus(log.abandoned));
       }
     }
+    fileLosses.putAll(
+        Objects.requireNonNullElseGet(savedFileLosses, contents.port()::lossesOfRelease5));
+    logs.values().forEach(log -> addSavedFiles(log, savedFileLosses == null));
     for (OwnLogCopies log : logs.values()) {
-      log.evicted = log.tracked.minus(store.messages(log.id));
-      RangeSet lost = log.evicted.intersect(log.uncopied()).minus(log.lost);
+      log.evicted = log.tracked.minus(held(log));
+      RangeSet lost = log.evicted.intersect(CopyPolicy.uncopied(log)).minus(log.lost);
       if (!lost.isEmpty() && stores.isEmpty()) {
         recordLoss(log, lost);
       } else if (!lost.isEmpty()) {
@@ -125,16 +136,94 @@ final class CopyLedger {
     recoveredAt = clock.now() + RECOVERY_MILLIS;
   }
 
+  /** A crash may have lost the latest marks of files. Release 5 had none, and named their holders elsewhere. */
+  private void addSavedFiles(OwnLogCopies log, boolean isOfRelease5) {
+    RangeSet unmarked = contents.published(log.id).minus(log.files);
+    log.files.addAll(unmarked);
+    log.copies.forEach((peer, copy) -> {
+      RangeMap<LogId> confirmed =
+          isOfRelease5 ? contents.port().holdersAtStart().get(peer) : null;
+      if (confirmed != null) {
+        copy.content.addAll(confirmed.get(log.id).intersect(unmarked));
+      }
+      copy.relied.removeAll(unmarked.minus(copy.content));
+    });
+  }
+
   private OwnLogCopies obtain(LogIndex index) {
     OwnLogCopies log =
         logs.computeIfAbsent(index.id(), id -> new OwnLogCopies(id, index.topic().name));
-    boolean isInOutbox = store.backlogs().outboxOf(log.topic) != null;
-    if (isInOutbox && !log.isInOutbox) {
-      log.enterOutbox(store.messages(log.id));
+    CopyPolicy.Protection protection = store.backlogs().outboxOf(log.topic) != null
+        ? CopyPolicy.Protection.OUTBOX
+        : store.backlogs().refuses(log.topic)
+            ? CopyPolicy.Protection.RULE
+            : CopyPolicy.Protection.NONE;
+    if (protection == CopyPolicy.Protection.OUTBOX && !log.isInOutbox()) {
+      // What was evicted with a neighbour's copy was no loss, and does not become one.
+      log.tracked.removeAll(log.tracked.minus(held(log)).minus(CopyPolicy.uncopied(log)));
     }
-    log.isInOutbox = isInOutbox;
+    log.protection = protection;
     log.lastBatch = Math.max(log.lastBatch, index.highest());
     return log;
+  }
+
+  /** The messages that this node can still deliver. Of a file, it needs the content, and the message unless another node has that. */
+  RangeSet held(OwnLogCopies log) {
+    RangeSet held = store.messages(log.id).minus(contents.removed(log.id));
+    RangeSet onlyContent =
+        log.files.isEmpty() ? log.files : contents.whole(log.id).minus(held);
+    if (!onlyContent.isEmpty()) {
+      log.copies.values().forEach(copy -> held.addAll(onlyContent.intersect(copy.fsynced)));
+    }
+    return held;
+  }
+
+  /** Records a store's answer about one log. */
+  void acknowledge(OwnLogCopies log, PeerId peer, StoreCopy copy, LogAck ack) {
+    RangeSet before = copy.content.copy();
+    copy.acknowledge(log, ack, clock.now());
+    if (copy.content.count() > before.count()) {
+      contents.port().addHolder(peer, log.id, copy.content.minus(before));
+    }
+    if (takeDetails(log, peer, copy, ack)) {
+      copiesLost(log, peer);
+    }
+  }
+
+  /** Returns whether the store has lost content. */
+  private boolean takeDetails(OwnLogCopies log, PeerId peer, StoreCopy copy, LogAck ack) {
+    AckDetails details = ack.details();
+    if (details == null) {
+      return false;
+    }
+    RangeSet handled = MessageRanges.toSet(details.handled()).intersect(log.tracked);
+    if (ack.keepsTopic()
+        && CopyPolicy.knowsGroups(log, peer, copy)
+        && !handled.minus(log.handled).isEmpty()) {
+      log.handled.addAll(handled);
+      changed(log);
+    }
+    return copy.dropContent(MessageRanges.toSet(details.lackedContent()));
+  }
+
+  private void copiesLost(OwnLogCopies log, PeerId peer) {
+    forgotten.doubt(peer);
+    changed(log);
+    evicted(log.id);
+  }
+
+  /** How many files release 5 has lost on a topic, or with null on all. If that is accepted, later calls get 0. */
+  long takeFileLosses(@Nullable String topic, boolean isAccepted) {
+    Predicate<String> isAsked = one -> topic == null || one.equals(topic);
+    long count = fileLosses.entrySet().stream()
+        .filter(one -> isAsked.test(one.getKey()))
+        .mapToLong(Map.Entry::getValue)
+        .sum();
+    if (isAccepted && fileLosses.keySet().removeIf(isAsked)) {
+      isDirty = true;
+      save.soon();
+    }
+    return count;
   }
 
   /** An own batch has entered the store. */
@@ -143,6 +232,7 @@ final class CopyLedger {
     log.tracked.add(batch.first(), batch.first() + batch.count() - 1);
     // A stop saves it, because the disk may evict what the cache still has.
     isDirty |= store.disk() != null;
+    log.files.addAll(contents.port().ownFiles(batch));
     uncopied.add(log);
     empty.remove(log);
     return log;
@@ -161,7 +251,7 @@ final class CopyLedger {
     return logs.values();
   }
 
-  /** The logs with a message that has no copy. */
+  /** The logs with a message that needs another copy. */
   Set<OwnLogCopies> uncopiedLogs() {
     return uncopied;
   }
@@ -181,22 +271,24 @@ final class CopyLedger {
     List<OwnLogCopies> all = new ArrayList<>(logs.values());
     Collections.reverse(all);
     for (OwnLogCopies log : all) {
-      PeerCopy copy = log.copies.get(peer);
+      StoreCopy copy = log.copies.get(peer);
       if (copy != null && !copy.fsynced.isEmpty()) {
         suspend(peer, log, copy);
       }
     }
   }
 
-  private void suspend(PeerId peer, OwnLogCopies log, PeerCopy copy) {
+  private void suspend(PeerId peer, OwnLogCopies log, StoreCopy copy) {
     copy.unconfirmedFrom = 1;
+    copy.unconfirmedContent.addAll(
+        copy.content.intersect(contents.whole(log.id))); // only those can be repaired
     suspended.computeIfAbsent(peer, none -> new LinkedHashMap<>()).put(log, copy);
   }
 
   /** The same for one log of a topic, or of any. Returns whether that has changed anything. */
   boolean suspendOne(PeerId peer, @Nullable String topic) {
     for (OwnLogCopies log : logs.values()) {
-      PeerCopy copy = log.copies.get(peer);
+      StoreCopy copy = log.copies.get(peer);
       if (copy != null
           && (topic == null || log.topic.equals(topic))
           && !copy.fsynced.intersect(log.tracked).isEmpty()) {
@@ -229,20 +321,18 @@ final class CopyLedger {
 
   /** Takes the answers to those. Returns the logs that may have more copies now. */
   List<OwnLogCopies> confirm(PeerId peer, List<AckQuery> queries, AckReply reply) {
-    Map<OwnLogCopies, PeerCopy> open = suspended.getOrDefault(peer, new HashMap<>());
+    Map<OwnLogCopies, StoreCopy> open = suspended.getOrDefault(peer, new HashMap<>());
     List<OwnLogCopies> done = new ArrayList<>();
     for (int i = 0; i < queries.size(); i++) {
       OwnLogCopies log = logs.get(queries.get(i).log());
-      PeerCopy copy = open.get(log);
+      StoreCopy copy = open.get(log);
       if (log == null || copy == null) {
         continue;
       }
-      long before = copy.fsynced.count();
-      copy.confirm(reply.logs().get(i));
-      if (copy.fsynced.count() < before) {
-        forgotten.doubt(peer);
-        changed(log);
-        evicted(log.id);
+      LogAck ack = reply.logs().get(i);
+      boolean hasLost = copy.confirm(ack);
+      if (takeDetails(log, peer, copy, ack) || hasLost) {
+        copiesLost(log, peer);
       }
       if (!copy.isSuspended()) {
         open.remove(log);
@@ -257,9 +347,11 @@ final class CopyLedger {
 
   /** The peer can't be asked, so its last answers count. Returns their logs. */
   Set<OwnLogCopies> resume(PeerId peer) {
-    Map<OwnLogCopies, PeerCopy> open = Objects.requireNonNullElse(suspended.remove(peer), Map.of());
-    for (PeerCopy copy : open.values()) {
+    Map<OwnLogCopies, StoreCopy> open =
+        Objects.requireNonNullElse(suspended.remove(peer), Map.of());
+    for (StoreCopy copy : open.values()) {
       copy.unconfirmedFrom = 0;
+      copy.unconfirmedContent.removeAll(copy.content);
       copy.isAssumed = !copy.fsynced.isEmpty();
     }
     return open.keySet();
@@ -272,13 +364,14 @@ final class CopyLedger {
     }
     if (!Objects.equals(stores.put(peer, number), number)) {
       for (OwnLogCopies log : logs.values()) {
-        PeerCopy copy = log.copies.get(peer);
+        StoreCopy copy = log.copies.get(peer);
         if (copy != null && copy.store != number) {
           if (!copy.fsynced.isEmpty()) {
             forgotten.doubt(peer);
           }
           log.copies.remove(peer);
           changed(log);
+          evicted(log.id);
         }
       }
     }
@@ -304,7 +397,7 @@ final class CopyLedger {
 
   /** The acknowledgements of a log have changed. */
   void changed(OwnLogCopies log) {
-    expectsCopies |= log.copies.values().stream().anyMatch(one -> one.isRetained);
+    expectsCopies |= log.copies.values().stream().anyMatch(one -> CopyPolicy.counts(log, one));
     update(log);
     if (store.disk() != null) {
       isDirty = true;
@@ -335,7 +428,7 @@ final class CopyLedger {
   }
 
   /** A named replica has answered. If a crash lost that, any other node's copy would free a backlog. */
-  void markNamed(OwnLogCopies log, PeerCopy copy) {
+  void markNamed(OwnLogCopies log, StoreCopy copy) {
     if (!copy.wasNamed && store.backlogs().refuses(log.topic)) {
       save.after(logs.size());
     }
@@ -343,7 +436,7 @@ final class CopyLedger {
   }
 
   private void update(OwnLogCopies log) {
-    if (log.uncopied().isEmpty() || !log.equals(logs.get(log.id))) {
+    if (CopyPolicy.unsettled(log).isEmpty() || !log.equals(logs.get(log.id))) {
       uncopied.remove(log);
     } else {
       uncopied.add(log);
@@ -358,7 +451,7 @@ final class CopyLedger {
     changed(log);
   }
 
-  /** Batches of an own log have left the store. */
+  /** Batches of an own log, or the content of its files, may have left this node. */
   void evicted(LogId id) {
     OwnLogCopies log = logs.get(id);
     if (log != null && evicting.add(log)) {
@@ -375,8 +468,9 @@ final class CopyLedger {
     recovering = clock.now() < recoveredAt ? recovering : Set.of();
     for (OwnLogCopies log :
         evicting.stream().filter(one -> !recovering.contains(one)).toList()) {
-      RangeSet evicted = log.tracked.minus(store.messages(log.id));
-      RangeSet unsafe = evicted.intersect(log.uncopied()).minus(log.lost);
+      RangeSet evicted = log.tracked.minus(held(log));
+      log.lost.removeAll(log.files.minus(evicted)); // the same content was published again
+      RangeSet unsafe = evicted.intersect(CopyPolicy.uncopied(log)).minus(log.lost);
       RangeSet lost = unsafe.intersect(log.evicted);
       log.evicted = evicted;
       if (unsafe.minus(lost).isEmpty()) {
@@ -442,14 +536,14 @@ final class CopyLedger {
   void save() {
     if (isDirty) {
       isDirty = false;
-      port.saveFile(CopyFile.NAME, CopyFile.encode(logs.values()));
+      port.saveFile(CopyFile.NAME, new CopyFile(logs.values(), fileLosses).encode());
     }
   }
 
   /** How many stored messages have no copy. */
   long uncopiedCount() {
     return uncopied.stream()
-        .mapToLong(log -> log.uncopied().minus(log.lost).count())
+        .mapToLong(log -> CopyPolicy.uncopied(log).minus(log.lost).count())
         .sum();
   }
 

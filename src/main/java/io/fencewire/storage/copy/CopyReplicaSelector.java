@@ -3,7 +3,6 @@ package io.fencewire.storage.copy;
 import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.peer.PeerId;
 import io.fencewire.storage.copy.CopyWaitQueue.Demand;
-import io.fencewire.storage.copy.OwnLogCopies.PeerCopy;
 import io.fencewire.storage.replica.ReplicaContext;
 import io.fencewire.storage.replica.ReplicaSet;
 import io.fencewire.storage.replica.ReplicaState;
@@ -27,10 +26,13 @@ final class CopyReplicaSelector {
 
   private final ReplicaContext node;
   private final HubSelector hubs;
+  private final CopyPolicy policy;
   private final TaskScheduler.Task task;
 
   /** The task runs when more nodes are due to be asked. */
-  CopyReplicaSelector(ReplicaContext node, HubSelector hubs, TaskScheduler.Task task) {
+  CopyReplicaSelector(
+      ReplicaContext node, HubSelector hubs, CopyPolicy policy, TaskScheduler.Task task) {
+    this.policy = policy;
     this.node = node;
     this.hubs = hubs;
     this.task = task;
@@ -72,9 +74,9 @@ final class CopyReplicaSelector {
       }
       int far = 0;
       for (ReplicaState replica : folders) {
-        PeerCopy copy = demand.log.copies.get(replica.peer());
+        StoreCopy copy = demand.log.copies.get(replica.peer());
         if (!replica.isConnected()
-            && ((copy != null && copy.isRetained)
+            && ((copy != null && CopyPolicy.counts(demand.log, copy))
                 || (hasWaited(demand, FAR_MILLIS) && far++ < ReplicaSet.PARTNERS_MAX))) {
           chosen.add(replica);
         }
@@ -104,12 +106,12 @@ final class CopyReplicaSelector {
         .sorted(Comparator.comparing((PeerId id) -> !isResponsivePeer(id))
             .thenComparing(hubs::isStandby)
             .thenComparingInt(id -> states.apply(id).failures)
-            .thenComparing(id -> !node.topology().storesBehindCaches().contains(id))
+            .thenComparing(id -> !policy.gatewayHubs().contains(id))
             .thenComparingLong(id -> -states.apply(id).copiedAt))
         .toList();
   }
 
-  private boolean isResponsivePeer(PeerId id) {
+  boolean isResponsivePeer(PeerId id) {
     ReplicaState replica = node.replicas().peer(new ReplicaAddress(id, ""));
     return replica != null && !replica.isUnresponsive();
   }
@@ -130,10 +132,10 @@ final class CopyReplicaSelector {
     return some.stream()
             .map(one -> demand.log.copies.get(one.peer()))
             .filter(copy -> copy == null
-                || (copy.isRetained
+                || (CopyPolicy.counts(demand.log, copy)
                     && demand
                         .lacking()
-                        .minus(copy.fsynced)
+                        .minus(copy.stored(demand.log))
                         .intersect(copy.declined)
                         .isEmpty()
                     && (copy.answeredAt < demand.since() + SPARE_MILLIS

@@ -1,11 +1,14 @@
 package io.fencewire.storage.copy;
 
+import io.fencewire.bus.message.BlobMessage.FileCopies;
 import io.fencewire.bus.message.Receipt;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
+import io.fencewire.bus.message.SyncMessage.ContentProgress;
 import io.fencewire.bus.message.SyncMessage.CopyResult;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.HubRole;
 import io.fencewire.protocol.wire.Batch;
@@ -85,7 +88,7 @@ public final class CopyTracker {
     waiters.lost(log);
   }
 
-  private String diagnose(OwnLogCopies.Quorum quorum, Collection<OwnLogCopies> logs) {
+  private String diagnose(Quorum quorum, Collection<OwnLogCopies> logs) {
     return client.diagnose(quorum, logs);
   }
 
@@ -94,13 +97,14 @@ public final class CopyTracker {
    */
   public void open(byte @Nullable [] file) {
     openedAtMillis = clock.now();
-    List<OwnLogCopies> saved = List.of();
+    CopyFile saved = new CopyFile(List.of(), null);
     try {
       saved = file == null ? saved : CopyFile.decode(file, this::ofRole);
     } catch (WireException damaged) {
       port.report("read " + CopyFile.NAME, damaged.getMessage() + "; the replicas are asked again");
     }
-    ledger.open(saved.stream().filter(log -> log.id.author().equals(self)).toList());
+    ledger.open(
+        saved.logs.stream().filter(log -> log.id.author().equals(self)).toList(), saved.fileLosses);
   }
 
   @Nullable
@@ -129,6 +133,7 @@ public final class CopyTracker {
     for (NamedReplicas named : List.copyOf(roles.values())) {
       if (named.update(gossip)) {
         client.renamed(ledger.replicasChanged(named));
+        client.hubsChanged();
         waiters.replicasChanged();
       }
     }
@@ -185,11 +190,11 @@ public final class CopyTracker {
   /** Where the messages of an own log need a copy, as words that follow "copy". Empty if any node will do. */
   String describeAwaited(LogId id) {
     OwnLogCopies log = ledger.find(id);
-    if (log != null && log.isInOutbox) {
+    if (log != null && log.isInOutbox()) {
       return " at "
-          + (log.awaitsOtherHubs()
+          + (CopyPolicy.awaitsGroupHub(log)
               ? "a hub that retains their topic and has all its consumer groups"
-              : policy.describeHubs());
+              : CopyPolicy.uncopied(log).isEmpty() ? "a second hub" : policy.describeHubs());
     }
     return log == null || !log.hasNamedReplicas() ? "" : " at " + log.awaitedReplicas();
   }
@@ -222,13 +227,21 @@ public final class CopyTracker {
       log.isInBacklog = true;
       ledger.changed(log);
     }
-    return messages.intersect(log.backlog());
+    return messages.intersect(CopyPolicy.backlog(log));
   }
 
   /** Whether the application waits for copies of a log, or has named replicas for it. */
   boolean wantsCopies(LogId id) {
     OwnLogCopies log = ledger.find(id);
     return log != null && (isAwaited(log) || log.hasNamedReplicas());
+  }
+
+  /** The own files whose content the outbox or a refusing rule keeps for lack of a copy. */
+  RangeSet keptFiles(LogId id) {
+    OwnLogCopies log = ledger.find(id);
+    return log == null || !(log.isInOutbox() || log.isInBacklog)
+        ? new RangeSet()
+        : CopyPolicy.backlog(log).intersect(log.files).minus(log.lost);
   }
 
   /** A work queue has handled and freed these own messages. That is no loss. */
@@ -243,13 +256,54 @@ public final class CopyTracker {
   void askAgain(LogId id, boolean isShortOfSpace) {
     OwnLogCopies log = ledger.find(id);
     if (log != null) {
-      log.asksAllHubs = isShortOfSpace && log.isInOutbox;
+      log.asksAllHubs = isShortOfSpace && log.isInOutbox();
       client.written(log);
     }
   }
 
-  public void evicted(LogIndex log) {
-    ledger.evicted(log.id());
+  /** Batches of a log have left the store, or the content of its files has changed. */
+  public void evicted(LogId log) {
+    ledger.evicted(log);
+  }
+
+  /** What other nodes have of an own file. */
+  public FileCopies copiesOf(MessageId file) {
+    OwnLogCopies log = ledger.find(file.log());
+    long number = file.number();
+    if (log == null || !log.tracked.has(number)) {
+      return FileCopies.NONE;
+    }
+    List<ContentProgress> running = log.copies.entrySet().stream()
+        .filter(one ->
+            (CopyPolicy.counts(log, one.getValue()) || log.isNamed(one.getKey(), one.getValue()))
+                && !one.getValue().content.has(number))
+        .map(one -> one.getValue().progress)
+        .toList();
+    boolean isUncopied = CopyPolicy.uncopied(log).has(number) && !log.lost.has(number);
+    return new FileCopies(
+        (int) log.copies.values().stream()
+            .filter(copy -> copy.fsynced.has(number) && copy.content.has(number))
+            .count(),
+        isUncopied,
+        running.stream()
+            .mapToLong(one -> one.partBytes().getOrDefault(number, 0L))
+            .filter(bytes -> bytes > 0)
+            .min()
+            .orElse(0),
+        !isUncopied
+            ? ""
+            : !replicas.hasLinks()
+                ? "no gateway or hub is connected"
+                : running.stream()
+                    .map(ContentProgress::problem)
+                    .filter(text -> !text.isEmpty())
+                    .findFirst()
+                    .orElse(""));
+  }
+
+  /** For health: the hubs without which the outbox releases messages. */
+  public List<String> findings() {
+    return client.outbox().findings();
   }
 
   public void await(AwaitCopies given, Consumer<CopyResult> result) {
@@ -273,25 +327,34 @@ public final class CopyTracker {
       }
       int known = ledger.forgotten().fewestCopies(command, named);
       long doubtful = ledger.forgotten().takeDoubtful(command, named);
+      long lostFiles = ledger.takeFileLosses(command.topic(), command.acceptsLoss());
       waiters.await(
           command,
           named,
           rest -> result.accept(
               doubtful > 0
-                  ? withDoubtful(rest, doubtful)
-                  : new CopyResult(
-                      rest.problem(),
-                      Math.min(known, rest.copies()),
-                      rest.missing(),
-                      rest.abandoned(),
-                      List.of())));
+                  ? withLoss(
+                      rest,
+                      doubtful + lostFiles,
+                      "up to " + doubtful
+                          + " messages on idle topics were evicted here, and may lack copies")
+                  : lostFiles > 0
+                      ? withLoss(
+                          rest,
+                          lostFiles,
+                          "the content of " + lostFiles
+                              + " files was deleted before a hub had confirmed a copy")
+                      : new CopyResult(
+                          rest.problem(),
+                          Math.min(known, rest.copies()),
+                          rest.missing(),
+                          rest.abandoned(),
+                          List.of())));
     }
     client.wake();
   }
 
-  private static CopyResult withDoubtful(CopyResult rest, long count) {
-    String problem =
-        "up to " + count + " messages on idle topics were evicted here, and may lack copies";
+  private static CopyResult withLoss(CopyResult rest, long count, String problem) {
     return new CopyResult(
         rest.problem().isEmpty() ? problem : rest.problem() + "; " + problem,
         0,
@@ -306,6 +369,7 @@ public final class CopyTracker {
     ledger.logs().stream()
         .filter(log -> log.topic.equals(topic) && !log.tracked.isEmpty())
         .forEach(log -> purged.put(log, log.tracked.copy()));
+    ledger.takeFileLosses(topic, true);
     waiters.abandon(purged, "were deleted by purge", true);
   }
 
@@ -327,14 +391,14 @@ public final class CopyTracker {
   /** What other nodes have confirmed of this own message. */
   public Receipt receipt(LogId id, long number) {
     OwnLogCopies log = ledger.find(id);
-    return log == null ? Receipt.NONE : log.receipt(number);
+    return log == null ? Receipt.NONE : CopyPolicy.receipt(log, number);
   }
 
   /** For each log, the own messages that no other node has confirmed. */
   public List<String> unreceived() {
     return ledger.logs().stream()
-        .filter(log -> !log.unreceived().isEmpty())
-        .map(log -> log.describe(log.unreceived()))
+        .filter(log -> !CopyPolicy.unreceived(log).isEmpty())
+        .map(log -> log.describe(CopyPolicy.unreceived(log)))
         .toList();
   }
 
@@ -367,7 +431,7 @@ public final class CopyTracker {
   }
 
   private static long firstUncopied(OwnLogCopies log) {
-    return log.uncopied().minus(log.lost).next(0);
+    return CopyPolicy.uncopied(log).minus(log.lost).next(0);
   }
 
   /** How many own messages were evicted without a copy since the start. */

@@ -1,12 +1,12 @@
 package io.fencewire.storage.copy;
 
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import java.util.function.Predicate;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.bus.message.SyncMessage.CopyResult;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
-import io.fencewire.storage.copy.OwnLogCopies.Quorum;
-import io.fencewire.storage.replica.LocalStore;
 import io.fencewire.storage.replica.ReplicaContext;
 import io.fencewire.storage.replica.TaskScheduler;
 import java.util.ArrayList;
@@ -38,8 +38,9 @@ final class CopyWaitQueue {
   private static final long DOWN_MILLIS = 3_000;
 
   private final TaskScheduler clock;
-  private final LocalStore store;
+
   private final CopyLedger ledger;
+private final Predicate<PeerId> isReachable;
   private final BiFunction<Quorum, Collection<OwnLogCopies>, String> diagnosis;
   private final Map<OwnLogCopies, Map<Quorum, Demand>> demands = new LinkedHashMap<>();
   private Set<Demand> added = new LinkedHashSet<>();
@@ -60,7 +61,7 @@ final class CopyWaitQueue {
 
     /** The messages to ask for. */
     RangeSet lacking() {
-      RangeSet lacking = log.tracked.minus(log.replicated(quorum));
+      RangeSet lacking = log.tracked.minus(replicated(log, quorum));
       lacking.remove(0, parts.first().from - 1);
       return lacking;
     }
@@ -102,7 +103,7 @@ final class CopyWaitQueue {
           command.minimum(),
           named,
           isFlush() && !command.acceptsLoss() && !named.isNone(),
-          isFlush() && store.backlogs().hasOutbox());
+          isFlush() ? CopyPolicy.Purpose.FLUSH : CopyPolicy.Purpose.PUBLISH);
       this.result = result;
     }
 
@@ -121,13 +122,28 @@ final class CopyWaitQueue {
     }
 
     private RangeSet lacking(OwnLogCopies log) {
-      return awaited(log).minus(log.replicated(quorum));
+      return awaited(log).minus(replicated(log, quorum));
+    }
+
+    /** The timeout of a wait for files counts from the last progress of their content. */
+    private long deadline() {
+      long advancedAt = since;
+      for (OwnLogCopies log : open.keySet()) {
+        if (!log.files.isEmpty() && !lacking(log).intersect(log.files).isEmpty()) {
+          for (Map.Entry<PeerId, StoreCopy> one : log.copies.entrySet()) {
+            if (CopyPolicy.counts(log, quorum, one.getKey(), one.getValue())) {
+              advancedAt = Math.max(advancedAt, one.getValue().contentGrewAt);
+            }
+          }
+        }
+      }
+      return advancedAt + command.timeoutMillis();
     }
 
     private boolean hasMinimum() {
       return quorum.minimum() < quorum.copies()
           && open.keySet().stream()
-              .allMatch(log -> awaited(log).minus(log.acceptable(quorum)).isEmpty());
+              .allMatch(log -> awaited(log).minus(acceptable(log, quorum)).isEmpty());
     }
   }
 
@@ -137,9 +153,18 @@ final class CopyWaitQueue {
       CopyLedger ledger,
       BiFunction<Quorum, Collection<OwnLogCopies>, String> diagnosis) {
     this.clock = node.clock();
-    this.store = node.store();
+
     this.ledger = ledger;
+this.isReachable = peer -> !node.replicas().hasLinks() || node.replicas().isConnected(new ReplicaAddress(peer, ""));
     this.diagnosis = diagnosis;
+  }
+
+  private static RangeSet replicated(OwnLogCopies log, Quorum quorum) {
+    return CopyPolicy.satisfied(log, quorum, quorum.copies(), false);
+  }
+
+  private static RangeSet acceptable(OwnLogCopies log, Quorum quorum) {
+    return CopyPolicy.satisfied(log, quorum, quorum.minimum(), false);
   }
 
   void await(AwaitCopies command, NamedReplicas named, Consumer<CopyResult> result) {
@@ -188,7 +213,7 @@ final class CopyWaitQueue {
               flush,
               log,
               log.tracked
-                  .intersect(log.lastKnownReplicated(flush.quorum))
+                  .intersect(CopyPolicy.satisfied(log, flush.quorum, flush.quorum.copies(), true))
                   .minus(flush.awaited(log)));
         }
       }
@@ -196,7 +221,7 @@ final class CopyWaitQueue {
   }
 
   private void add(Waiter waiter, OwnLogCopies log, RangeSet messages) {
-    messages.minus(log.replicated(waiter.quorum)).all().forEach((from, to) -> {
+    messages.minus(replicated(log, waiter.quorum)).all().forEach((from, to) -> {
       Part part = new Part(from, clock.tick(), to, waiter);
       waiter.open.computeIfAbsent(log, none -> new ArrayList<>(1)).add(part);
       Demand demand = demands
@@ -220,7 +245,7 @@ final class CopyWaitQueue {
   void acknowledged(OwnLogCopies log) {
     List<Part> done = new ArrayList<>();
     for (Demand demand : demands.getOrDefault(log, Map.of()).values()) {
-      done.addAll(demand.within(log.replicated(demand.quorum)));
+      done.addAll(demand.within(replicated(log, demand.quorum)));
     }
     for (Part part : done) {
       Waiter waiter = Objects.requireNonNull(part.waiter);
@@ -233,7 +258,7 @@ final class CopyWaitQueue {
     for (Demand demand : demands.getOrDefault(log, Map.of()).values()) {
       if (demand.quorum.minimum() < demand.quorum.copies()) {
         demand
-            .within(log.acceptable(demand.quorum))
+            .within(acceptable(log, demand.quorum))
             .forEach(part -> partial.add(Objects.requireNonNull(part.waiter)));
       }
     }
@@ -267,16 +292,18 @@ final class CopyWaitQueue {
     long activeAt = waiter.hasMinimumSince;
     for (OwnLogCopies log : waiter.open.keySet()) {
       RangeSet awaited = waiter.awaited(log);
-      for (Map.Entry<PeerId, OwnLogCopies.PeerCopy> one : log.copies.entrySet()) {
-        OwnLogCopies.PeerCopy copy = one.getValue();
-        if (awaited.minus(copy.fsynced).isEmpty() && !waiter.quorum.awaitsConfirmation(copy)) {
+      for (Map.Entry<PeerId, StoreCopy> one : log.copies.entrySet()) {
+        StoreCopy copy = one.getValue();
+        if (awaited.minus(copy.stored(log)).isEmpty()
+            && awaited.intersect(copy.unconfirmedContent).isEmpty()
+            && !waiter.quorum.awaitsConfirmation(copy)) {
           working.add(one.getKey());
-        } else if (waiter.quorum.counts(one.getKey(), copy)) {
+        } else if (CopyPolicy.counts(log, waiter.quorum, one.getKey(), copy)) {
           activeAt = Math.max(activeAt, copy.grewAt);
         }
       }
     }
-    long endAt = Math.min(activeAt + DOWN_MILLIS, waiter.since + waiter.command.timeoutMillis());
+    long endAt = Math.min(activeAt + DOWN_MILLIS, waiter.deadline());
     if (clock.now() < endAt && !hasOutage(waiter.quorum)) {
       waiter.timeout.at(endAt);
       return false;
@@ -325,14 +352,14 @@ final class CopyWaitQueue {
   }
 
   private static RangeSet lost(Waiter waiter, OwnLogCopies log) {
-    return waiter.lacking(log).intersect(log.lost).intersect(log.uncopied());
+    return waiter.lacking(log).intersect(log.lost).intersect(CopyPolicy.uncopied(log));
   }
 
   private void timeOut(Waiter waiter) {
     if (acceptMinimum(waiter)) {
       return;
     }
-    long left = waiter.since + waiter.command.timeoutMillis() - clock.now();
+    long left = waiter.deadline() - clock.now();
     if (left > 0
         && waiter.open.keySet().stream().allMatch(log -> lost(waiter, log).isEmpty())) {
       waiter.timeout.after(left);
@@ -364,24 +391,28 @@ final class CopyWaitQueue {
 
   private static boolean awaitsOnlyConfirmation(Waiter waiter) {
     return waiter.open.keySet().stream()
-        .allMatch(log ->
-            waiter.awaited(log).minus(log.lastKnownAcceptable(waiter.quorum)).isEmpty());
+        .allMatch(log -> waiter
+            .awaited(log)
+            .minus(CopyPolicy.satisfied(log, waiter.quorum, waiter.quorum.minimum(), true))
+            .isEmpty());
   }
 
   /** What this node no longer has, or too many of the replicas will not take. */
   private RangeSet hopeless(Waiter waiter, OwnLogCopies log) {
     Quorum quorum = waiter.quorum;
     List<RangeSet> declined = log.copies.entrySet().stream()
-        .filter(one -> quorum.counts(one.getKey(), one.getValue()))
-        .map(one -> one.getValue().declined.minus(one.getValue().fsynced))
+        .filter(one -> CopyPolicy.counts(log, quorum, one.getKey(), one.getValue()))
+        .map(one -> one.getValue().declined.minus(one.getValue().stored(log)))
         .toList();
     int replicas =
         quorum.replicas().isNone() ? declined.size() : quorum.replicas().nodes().size();
-    RangeSet lacking = waiter.awaited(log).minus(log.lastKnownAcceptable(quorum));
-    RangeSet hopeless = lacking.minus(store.messages(log.id));
+    RangeSet lacking =
+        waiter.awaited(log).minus(CopyPolicy.satisfied(log, quorum, quorum.minimum(), true));
+    RangeSet hopeless = lacking.minus(ledger.held(log)).minus(CopyPolicy.inTransit(log, isReachable));
+    hopeless.addAll(lacking.intersect(log.undeliverable));
     if (replicas >= quorum.minimum()) {
       hopeless.addAll(
-          lacking.intersect(OwnLogCopies.inAtLeast(replicas - quorum.minimum() + 1, declined)));
+          lacking.intersect(CopyPolicy.inAtLeast(replicas - quorum.minimum() + 1, declined)));
     }
     return hopeless;
   }
@@ -425,10 +456,9 @@ final class CopyWaitQueue {
     List<LogRange> acknowledged = new ArrayList<>();
     for (OwnLogCopies log : waiter.open.keySet()) {
       RangeSet lacking = waiter.lacking(log);
-      List<RangeSet> fsynced = log.fsynced(waiter.quorum);
-      missing += lacking.minus(log.acceptable(waiter.quorum)).count();
-      while (copies > 0
-          && !lacking.minus(OwnLogCopies.inAtLeast(copies, fsynced)).isEmpty()) {
+      List<RangeSet> fsynced = CopyPolicy.copies(log, waiter.quorum, false);
+      missing += lacking.minus(acceptable(log, waiter.quorum)).count();
+      while (copies > 0 && !lacking.minus(CopyPolicy.inAtLeast(copies, fsynced)).isEmpty()) {
         copies--;
       }
       LogRange asked = waiter.command.messages();

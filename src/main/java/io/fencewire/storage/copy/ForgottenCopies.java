@@ -29,12 +29,13 @@ final class ForgottenCopies {
   private boolean hasOnlyHolders;
 
   void add(OwnLogCopies log) {
-    if (log.tracked.isEmpty()) {
+    if (log.tracked.minus(log.handled).isEmpty()) {
       return;
     }
-    Map<PeerId, OwnLogCopies.PeerCopy> whole = new HashMap<>(log.copies);
-    whole.values().removeIf(copy -> !log.tracked.minus(copy.fsynced).isEmpty());
-    int retained = (int) whole.values().stream().filter(copy -> copy.isRetained).count();
+    Map<PeerId, StoreCopy> whole = new HashMap<>(log.copies);
+    whole.values().removeIf(copy -> !log.tracked.minus(copy.stored(log)).isEmpty());
+    int retained = (int)
+        whole.values().stream().filter(copy -> CopyPolicy.counts(log, copy)).count();
     if (messages == 0) {
       holders.addAll(whole.keySet());
       copies = retained;

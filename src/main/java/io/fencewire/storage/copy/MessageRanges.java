@@ -16,6 +16,10 @@ final class MessageRanges {
     return numbers;
   }
 
+  static long count(List<LogRange> ranges) {
+    return ranges.stream().mapToLong(range -> range.to() - range.from() + 1).sum();
+  }
+
   /** The first ranges that reach up to {@code first}, as many as a message may have. */
   static List<LogRange> toList(LogId log, RangeSet numbers, long first) {
     return numbers.all().entrySet().stream()
@@ -31,5 +35,23 @@ final class MessageRanges {
     return ranges.size() < AckRequest.RANGES_MAX
         ? LogRange.NUMBER_MAX
         : ranges.get(ranges.size() - 1).to();
+  }
+
+  /** The lowest numbers of a set. */
+  static RangeSet first(RangeSet numbers, int count) {
+    RangeSet first = new RangeSet();
+    long number = numbers.next(0);
+    for (int left = count; left > 0 && number != RangeSet.NONE; left--) {
+      first.add(number);
+      number = numbers.next(number + 1);
+    }
+    return first;
+  }
+
+  /** All ranges of a set. */
+  static List<LogRange> toFullList(LogId log, RangeSet numbers) {
+    return numbers.all().entrySet().stream()
+        .map(range -> new LogRange(log, range.getKey(), range.getValue()))
+        .toList();
   }
 }

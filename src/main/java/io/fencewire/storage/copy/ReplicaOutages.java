@@ -2,7 +2,6 @@ package io.fencewire.storage.copy;
 
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerId;
-import io.fencewire.storage.copy.OwnLogCopies.Quorum;
 import java.util.Map;
 import java.util.Set;
 

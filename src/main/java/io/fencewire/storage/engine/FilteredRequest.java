@@ -36,7 +36,7 @@ public record FilteredRequest(SyncRequest request, UnaryOperator<SyncReply> toRe
       List<AckQuery> kept =
           ask.logs().stream().filter(one -> isKept.test(one.log(), one.topic())).toList();
       return new FilteredRequest(
-          new AckRequest(ask.mode(), kept),
+          new AckRequest(ask.mode(), kept, ask.wantsDetails(), ask.holder()),
           reply -> reply instanceof AckReply acks
               ? new AckReply(
                   acks.store(), acks.kind(), merge(ask.logs(), kept, acks.logs(), query -> NO_COPY))

@@ -39,16 +39,17 @@ import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.copy.AckServer;
 import io.fencewire.storage.copy.BacklogRegistry;
 import io.fencewire.storage.copy.CopyTracker;
+import io.fencewire.storage.copy.HubStateTracker;
 import io.fencewire.storage.copy.MirrorMonitor;
 import io.fencewire.storage.cursor.CursorRegistry;
 import io.fencewire.storage.cursor.LegacySnapshotMerger;
 import io.fencewire.storage.cursor.SeekResolver;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.BatchStore.Inventory;
+import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.replica.CatalogFetcher;
 import io.fencewire.storage.replica.ChangeNotifier;
-import io.fencewire.storage.replica.CompletenessPolicy;
 import io.fencewire.storage.replica.GossipView;
 import io.fencewire.storage.replica.HolderResolver;
 import io.fencewire.storage.replica.HolderServer;
@@ -76,6 +77,7 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -110,6 +112,7 @@ public final class ReplicationEngine {
   private final MirrorMonitor mirror;
   private final CopyTracker copies;
   private final AckServer acks;
+  private final HubStateTracker hubs;
   private final PushMonitor pushes;
   private final HolderResolver holders;
   private final HolderServer holderServer;
@@ -137,6 +140,7 @@ public final class ReplicationEngine {
       long cacheBytes,
       GossipView gossip,
       ReplicationPort port,
+      ContentIndex contents,
       long nowNanos) {
     this.clock = new TaskScheduler(nowNanos);
     this.port = port;
@@ -161,7 +165,8 @@ public final class ReplicationEngine {
         holders,
         rounds,
         pulls,
-        new LogEndFetcher(clock, store, replicas, gossip, port));
+        new LogEndFetcher(clock, store, replicas, gossip, port),
+        contents);
     this.cursors = new CursorRegistry(context, new CursorObserver());
     this.copies = new CopyTracker(self, context);
     this.mirror = new MirrorMonitor(context, copies);
@@ -171,6 +176,7 @@ public final class ReplicationEngine {
 
     this.sweeper = new StoreSweeper(clock, store, port);
     this.acks = new AckServer(context, backlogs, catalog, this::fetchFrom);
+    this.hubs = new HubStateTracker(context, catalog);
   }
 
   /** An author waits for messages to arrive here that gossip does not bring. */
@@ -198,7 +204,8 @@ public final class ReplicationEngine {
       list(log, hasLost || log.keptEnd() == log.highest() || log.liveAt() == clock.now());
       if (hasLost) {
         pulls.check(log);
-        copies.evicted(log);
+        copies.evicted(log.id());
+        hubs.lost(log);
         notifier.evicted();
       }
     }
@@ -216,7 +223,7 @@ public final class ReplicationEngine {
           cursors.uplinkRights().topicsChanged();
         }
       } else {
-        acks.added(log);
+        acks.changed(log.id());
       }
     }
 
@@ -227,12 +234,13 @@ public final class ReplicationEngine {
 
     @Override
     public void written(LogIndex log) {
-      acks.added(log);
+      acks.changed(log.id());
     }
 
     @Override
     public void forgotten(LogIndex log) {
       catalog.remove(log);
+      context.contents().forget(log.id());
       pulls.forget(log);
     }
   }
@@ -274,6 +282,7 @@ public final class ReplicationEngine {
     catalog.setFolder(inventory.store());
     store.open(disk, inventory);
     replicas.setActive(true);
+    hubs.hubsChanged();
   }
 
   /** Starts the refusing rules, with the content of {@link BacklogRegistry#FILE} if there is one. */
@@ -289,6 +298,22 @@ public final class ReplicationEngine {
   /** What other nodes have of the own messages. */
   public CopyTracker copies() {
     return copies;
+  }
+
+  /** What this hub and the others have of each other's data. */
+  public HubStateTracker hubs() {
+    return hubs;
+  }
+
+  /** Whether this store is being drained, and so takes no publish. */
+  public boolean isDraining() {
+    return context.contents().isDraining();
+  }
+
+  /** The file service has other facts of a log's content. */
+  public void contentChanged(LogId log) {
+    copies.evicted(log);
+    acks.changed(log);
   }
 
   /** The rules that refuse new messages when they are full. */
@@ -381,6 +406,7 @@ public final class ReplicationEngine {
     }
     boolean hasOtherReplicas = replicas.updateExpelled();
     copies.policyChanged(hasOtherReplicas);
+    hubs.hubsChanged();
     cursors.policyChanged(mayVoid || hasOtherReplicas);
     catalogs.relistDenied();
     sweeper.request(mayVoid);
@@ -414,6 +440,7 @@ public final class ReplicationEngine {
     if (canSync && !address.isOwnJvm()) {
       copies.client().connected(address.peer());
       backlogs.connected(address.peer());
+      hubs.connected(address.peer());
       holders.noticed(Objects.requireNonNull(replicas.peer(address)));
     }
   }
@@ -457,6 +484,9 @@ public final class ReplicationEngine {
       needsReplicas |= !command.namesReplicas();
       updateActive();
       copies.await(command, reply::accept);
+    } else if (message instanceof SyncMessage.AskRedundancy) {
+      reply.accept(new SyncMessage.RedundancyFindings(
+          Stream.concat(hubs.findings().stream(), copies.findings().stream()).toList()));
     } else if (message instanceof ReplicaFound found) {
       replicas.offered(found);
     } else if (message instanceof ConfiguredPeers known) {
@@ -522,6 +552,8 @@ public final class ReplicationEngine {
           context.gossip().otherHubs().contains(from.peer())
               ? backlogs.groups()
               : new SyncFailure(FailureKind.TEMPORARY, "it does not know this node as a hub"));
+    } else if (request instanceof SyncMessage.HubStateRequest ask) {
+      reply.accept(hubs.serve(from.peer(), ask));
     } else if (request instanceof OffsetRequest offsets) {
       backlogs.serve(offsets, reply);
     } else if (request instanceof CatalogRequest list) {

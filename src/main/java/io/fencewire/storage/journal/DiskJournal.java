@@ -514,6 +514,8 @@ public final class DiskJournal implements BatchStore, Closeable {
     return writer.isFailing();
   }
 
+@Override public boolean isHanging() { return writer.isHanging(); }
+
   /** How many batches were dropped because the disk did not take them in time. */
   public long dropped() {
     return writer.dropped();

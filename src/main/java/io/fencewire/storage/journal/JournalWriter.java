@@ -414,4 +414,6 @@ final class JournalWriter {
   boolean isFailing() {
     return monitor.isFailing();
   }
+
+boolean isHanging() { return monitor.isHanging(); }
 }

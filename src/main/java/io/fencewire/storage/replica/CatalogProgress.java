@@ -135,7 +135,7 @@ public final class CatalogProgress {
   }
 
   /** Whether a read has begun after this tick, and has finished. */
-  boolean wasListedAfter(long tick) {
+  public boolean wasListedAfter(long tick) {
     return listedTick > tick;
   }
 
@@ -169,7 +169,7 @@ public final class CatalogProgress {
     return readSince;
   }
 
-  long epoch() {
+  public long epoch() {
     return epoch;
   }
 

@@ -232,6 +232,7 @@ final class CatalogRead {
       shared.acks.sawStore(replica.peer());
     }
     node.pulls().check(log);
+    node.replicas().listed(replica, log);
     store.touch(log);
   }
 

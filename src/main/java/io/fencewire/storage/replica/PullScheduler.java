@@ -1,7 +1,9 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage;
+import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.RetentionClass;
@@ -20,7 +22,7 @@ import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
- * Decides what to pull from whom. Cursors come first. With a directory, all else above the floors
+ * Decides what to pull from whom. What an author waits for comes first, and then what a cursor needs. With a directory, all else above the floors
  * follows in the background. Each log has one source at a time.
  */
 public final class PullScheduler {
@@ -30,6 +32,11 @@ public final class PullScheduler {
   private static final int BACKGROUND_RANGES_PER_LOG = 64;
   private static final long DEFER_MILLIS = 500;
   private static final long BACKOFF_MAX = 30_000;
+
+  /** A log is fetched first for so long after its author has asked for it. */
+  private static final long PREFERRED_MILLIS = 20_000;
+
+  private static final int PREFERRED_MAX = 16_384;
 
   /** A log is left to gossip for no longer without progress. */
   private static final long GOSSIP_MILLIS = 120_000;
@@ -71,12 +78,15 @@ public final class PullScheduler {
 
   // Logs of which the background still lacks listed batches.
   private final Set<LogIndex> incomplete = new LinkedHashSet<>();
+  // The logs whose authors wait for a copy, and when they last asked.
+  private final Map<LogId, Long> preferred = new BoundedMap<>(PREFERRED_MAX, true);
 
   /** Replies are validated in order. So topics with a slow validator have pulls of their own, one at a time. */
   private record Lane(ReplicaState replica, boolean isSlow) {}
 
   /** The logs to pull in one lane of a replica. */
   private static final class SourceQueue {
+    private final Set<LogIndex> awaited = new LinkedHashSet<>();
     private final Set<LogIndex> demanded = new LinkedHashSet<>();
     private final Set<LogIndex> background = new LinkedHashSet<>();
     private final ReplicaState replica;
@@ -93,7 +103,7 @@ public final class PullScheduler {
     }
 
     private boolean hasQueuedLogs() {
-      return !demanded.isEmpty() || !background.isEmpty();
+      return !awaited.isEmpty() || !demanded.isEmpty() || !background.isEmpty();
     }
   }
 
@@ -140,6 +150,14 @@ public final class PullScheduler {
     }
   }
 
+  /** The author of a log waits for this store's copy. */
+  public void prefer(LogIndex log) {
+    preferred.put(log.id(), clock.now());
+    if (incomplete.contains(log)) {
+      check(log);
+    }
+  }
+
   /** Queues a log for the background, if a replica lists something that the directory lacks. */
   public void check(LogIndex log) {
     boolean lacks = false;
@@ -148,7 +166,10 @@ public final class PullScheduler {
       List<LogRange> first = lacking(log, listing, 1);
       if (!first.isEmpty()) {
         lacks |= !log.isInFlight(first.get(0).from(), clock.now());
-        queue(log, listing.replica()).background.add(log);
+        SourceQueue source = queue(log, listing.replica());
+        boolean isAwaited =
+            clock.now() - preferred.getOrDefault(log.id(), TaskScheduler.NEVER) < PREFERRED_MILLIS;
+        (isAwaited ? source.awaited : source.background).add(log);
         task.soon();
       }
     }
@@ -269,8 +290,11 @@ public final class PullScheduler {
       ReplicaState replica = source.replica;
       if (replica.retryAt() > clock.now()) {
         task.at(replica.retryAt());
-      } else if (!replica.isDown() && hasRoom(source) && !pull(source, true)) {
-        pull(source, false);
+      } else if (!replica.isDown()
+          && hasRoom(source)
+          && !pull(source, source.awaited, false)
+          && !pull(source, source.demanded, true)) {
+        pull(source, source.background, false);
       }
     }
     active.stream()
@@ -301,7 +325,7 @@ public final class PullScheduler {
   }
 
   /** Sends one pull for the first logs of a queue. Returns false if they need none. */
-  private boolean pull(SourceQueue source, boolean isDemand) {
+  private boolean pull(SourceQueue source, Set<LogIndex> logs, boolean isDemand) {
     ReplicaState replica = source.replica;
     PullTransfer transfer = new PullTransfer(
         clock,
@@ -311,7 +335,7 @@ public final class PullScheduler {
         port,
         replica,
         log -> !source.isSlow && isSlow(log, replica));
-    Iterator<LogIndex> queue = (isDemand ? source.demanded : source.background).iterator();
+    Iterator<LogIndex> queue = logs.iterator();
     // Logs that need another kind of request stay in the queue. The search for more is bounded.
     int skipped = 0;
     while (queue.hasNext()
@@ -333,7 +357,7 @@ public final class PullScheduler {
     transfer.logs().forEach(log -> inFlight.put(log, source));
     source.pipeline.send(transfer, () -> finished(source, transfer));
     if (hasRoom(source)) {
-      (isDemand ? source.demanded : source.background).addAll(transfer.logs());
+      logs.addAll(transfer.logs());
       task.soon();
     }
     return true;

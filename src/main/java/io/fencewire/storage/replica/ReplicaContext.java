@@ -1,5 +1,7 @@
 package io.fencewire.storage.replica;
 
+import io.fencewire.storage.journal.ContentIndex;
+
 /** The parts of replication that cursors, copies and the other parts work with. */
 public record ReplicaContext(
     TaskScheduler clock,
@@ -11,4 +13,5 @@ public record ReplicaContext(
     HolderResolver holders,
     RoundScheduler rounds,
     PullScheduler pulls,
-    LogEndFetcher ends) {}
+    LogEndFetcher ends,
+    ContentIndex contents) {}

@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** The known stores: peers, the node's other JVMs, and replicas that are reached on demand. */
@@ -53,6 +54,7 @@ public final class ReplicaSet {
   private final Set<PeerId> authors =
       Collections.newSetFromMap(new BoundedMap<>(AUTHORS_MAX, true));
   private final Set<PeerId> configured = Collections.newSetFromMap(new BoundedMap<>(FAR_MAX, true));
+  private BiConsumer<ReplicaState, LogIndex> onListed = (replica, log) -> {};
   private boolean hasIgnoredOffer;
   private int links;
   private long aloneSince;
@@ -303,6 +305,23 @@ public final class ReplicaSet {
     trim();
     changed();
     return replica;
+  }
+
+  /** Reads the catalogs of all stores of a node that has just answered. Returns the state of its first store. */
+  public ReplicaState relist(PeerId peer) {
+    ReplicaState replica = found(new ReplicaAddress(peer, ""), true, false);
+    replica.catalog().requested();
+    replica.secondaries().forEach(one -> one.catalog().requested());
+    return replica;
+  }
+
+  /** Sets what is told of each log for which a replica's catalog has a new entry. */
+  public void onListed(BiConsumer<ReplicaState, LogIndex> listener) {
+    onListed = listener;
+  }
+
+  void listed(ReplicaState replica, LogIndex log) {
+    onListed.accept(replica, log);
   }
 
   /**

@@ -300,7 +300,7 @@ public final class ReplicaState {
   }
 
   /** The id of the store that answered last; 0 if none has. */
-  long store() {
+  public long store() {
     return store;
   }
 
@@ -347,7 +347,7 @@ public final class ReplicaState {
     return secondaries.get(number);
   }
 
-  List<ReplicaState> secondaries() {
+  public List<ReplicaState> secondaries() {
     return List.copyOf(secondaries.values());
   }
 

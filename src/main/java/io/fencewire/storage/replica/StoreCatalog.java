@@ -210,4 +210,8 @@ public final class StoreCatalog {
     }
     return new CatalogEntry(log.topic().name, log.id(), log.time(), table, revision, ranges);
   }
+
+  public long epoch() {
+    return epoch;
+  }
 }

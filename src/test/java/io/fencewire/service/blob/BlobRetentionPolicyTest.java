@@ -6,6 +6,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.service.blob.BlobRetentionPolicy.Claim;
+import io.fencewire.storage.journal.StorageRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -28,10 +29,9 @@ class BlobRetentionPolicyTest {
   void anUploadAtAGatewayGoesLastAndNeverForADownload() {
     BlobEntry held = copy(1, 10);
     held.isHeld = true;
-    held.isOwed = true;
     BlobEntry newer = copy(2, 10);
 
-    assertThat(BlobRetentionPolicy.victims(List.of(held, newer), 10, NOW)).containsExactly(newer);
+    assertThat(victims(List.of(held, newer), 10)).containsExactly(newer);
     assertThat(BlobRetentionPolicy.mayEvict(held, newer, Claim.DEVICE, NOW)).isFalse();
     assertThat(BlobRetentionPolicy.mayEvict(newer, held, Claim.DEVICE, NOW)).isTrue();
   }
@@ -59,11 +59,11 @@ class BlobRetentionPolicyTest {
   void aHundredthOfManySmallFilesGoesAtOnceButNoLargeOne() {
     List<BlobEntry> all = new ArrayList<>(
         IntStream.range(0, 1_000).mapToObj(time -> copy(2L * time, 10)).toList());
-    assertThat(BlobRetentionPolicy.victims(all, 1, NOW)).isEqualTo(all.subList(0, 10));
+    assertThat(victims(all, 1)).isEqualTo(all.subList(0, 10));
 
     all.add(copy(3, 1_000));
-    assertThat(BlobRetentionPolicy.victims(all, 1, NOW)).isEqualTo(all.subList(0, 2));
-    assertThat(BlobRetentionPolicy.victims(all, 11_001, NOW)).isNull();
+    assertThat(victims(all, 1)).isEqualTo(all.subList(0, 2));
+    assertThat(victims(all, 11_001)).isNull();
   }
 
   @Test
@@ -74,5 +74,14 @@ class BlobRetentionPolicyTest {
 
     assertThat(BlobRetentionPolicy.inEvictionOrder(List.of(justNow, old, ahead), NOW))
         .containsExactly(ahead, old, justNow);
+  }
+
+  private static List<BlobEntry> victims(List<BlobEntry> all, long bytes) {
+    return BlobRetentionPolicy.victims(
+        all,
+        bytes,
+        new SharePolicy(new StoreUsage(StorageRules.NONE), 0, all.get(0).id.topic(), bytes),
+        entry -> true,
+        NOW);
   }
 }

@@ -289,6 +289,7 @@ class SyncTransportTest {
           return Buffer.buffer(SyncCodec.encodeFragment(fragment).unwrap());
         })));
     SyncClient client = new SyncClient(
+        asker.bus,
         asker.network,
         new PeerRightsClient(asker.bus, asker.network),
         new LegacyClient(vertx, asker.network, new LocalStoreClient(asker.bus), now::get),

@@ -17,7 +17,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -38,13 +37,13 @@ class CopyFileTest {
     log.abandoned.add(1, 2);
     log.tracked.add(3, 20);
     List<LogRange> fsynced = List.of(new LogRange(LOG, 3, 8), new LogRange(LOG, 11, 12));
-    log.acknowledge(
-        peer(2), -9, new LogAck(true, false, List.of(new LogRange(LOG, 3, 15)), fsynced), false);
-    log.acknowledge(
+    Answers.take(
+        log, peer(2), -9, new LogAck(true, false, List.of(new LogRange(LOG, 3, 15)), fsynced));
+    Answers.take(
+            log,
             peer(3),
             4,
-            new LogAck(false, false, List.of(), List.of(new LogRange(LOG, 19, 99))),
-            false)
+            new LogAck(false, false, List.of(), List.of(new LogRange(LOG, 19, 99))))
         .wasNamed = true;
     return log;
   }
@@ -53,18 +52,16 @@ class CopyFileTest {
   void theFirstFormatIsRead() throws IOException, WireException {
     byte[] file = Files.readAllBytes(SAMPLE);
     OwnLogCopies log = decode(file).get(0);
-    assertThat(log.uncopied().all()).isEqualTo(Map.of(9L, 10L, 13L, 18L));
+    assertThat(CopyPolicy.uncopied(log).all()).isEqualTo(Map.of(9L, 10L, 13L, 18L));
     RangeSet unreceived = log.tracked.copy();
     log.copies.values().forEach(one -> unreceived.removeAll(one.received));
     assertThat(unreceived.all()).isEqualTo(Map.of(16L, 20L));
-    assertThat(CopyFile.encode(List.of(log)))
-        .isEqualTo(file)
-        .isEqualTo(CopyFile.encode(List.of(sample())));
+    for (OwnLogCopies one : List.of(log, sample())) { assertThat(Answers.encode(List.of(one))).startsWith(Arrays.copyOf(file, file.length - Integer.BYTES)); }
   }
 
   @Test
   void aDamagedOrTruncatedFileIsRefused() {
-    byte[] file = CopyFile.encode(List.of(sample()));
+    byte[] file = Answers.encode(List.of(sample()));
     for (int at = 0; at < file.length; at++) {
       byte[] damaged = file.clone();
       damaged[at] ^= 1;
@@ -78,7 +75,7 @@ class CopyFileTest {
   void aPeerCannotAcknowledgeWhatIsPublishedLater() {
     OwnLogCopies log = sample();
     log.tracked.add(21, 30);
-    assertThat(log.uncopied().has(21)).isTrue();
+    assertThat(CopyPolicy.uncopied(log).has(21)).isTrue();
   }
 
   @Test
@@ -89,7 +86,7 @@ class CopyFileTest {
           Stream.generate(RangeSet::new).limit(random.nextInt(6)).toList();
       sets.forEach(set -> random.longs(20, 1, 30).forEach(set::add));
       int copies = 1 + random.nextInt(4);
-      RangeSet enough = OwnLogCopies.inAtLeast(copies, sets);
+      RangeSet enough = CopyPolicy.inAtLeast(copies, sets);
       for (long message = 0; message <= 30; message++) {
         long number = message;
         assertThat(enough.has(number))
@@ -100,79 +97,82 @@ class CopyFileTest {
   }
 
   @Test
-  void aRoleFollowsAllThatOlderReleasesRead() throws WireException {
+  void aRoleFollowsAllThatOlderReleasesRead() throws IOException, WireException {
     OwnLogCopies named = sample();
     named.named = new NamedReplicas(new HubRole("hub"));
 
-    assertThat(decode(CopyFile.encode(List.of(sample(), named))))
+    assertThat(decode(Answers.encode(List.of(sample(), named))))
         .extracting(log -> log.named)
         .containsExactly(NamedReplicas.NONE, named.named);
-    byte[] plain = CopyFile.encode(List.of(sample()));
-    assertThat(CopyFile.encode(List.of(named)))
+    byte[] plain = Files.readAllBytes(SAMPLE);
+    assertThat(Answers.encode(List.of(named)))
         .startsWith(Arrays.copyOf(plain, plain.length - Integer.BYTES));
   }
 
   private static List<OwnLogCopies> decode(byte[] file) throws WireException {
-    return CopyFile.decode(file, role -> new NamedReplicas(new HubRole(role)));
+    return CopyFile.decode(file, role -> new NamedReplicas(new HubRole(role))).logs.stream()
+        .toList();
   }
 
   @Test
   void aHubThatGetsTheGroupFreesOnlyWhatItStillHas() throws WireException {
     OwnLogCopies before = new OwnLogCopies(LOG, "orders");
-    before.isInOutbox = true;
+    before.protection = CopyPolicy.Protection.OUTBOX;
     before.tracked.add(1, 20);
     List<LogRange> all = List.of(new LogRange(LOG, 1, 20));
-    before.acknowledge(peer(2), 7, new LogAck(false, false, all, all), true);
+    Answers.takeFromHub(before, peer(2), new LogAck(false, false, all, all));
 
-    OwnLogCopies log = decode(CopyFile.encode(List.of(before))).get(0);
+    OwnLogCopies log = decode(Answers.encode(List.of(before))).get(0);
     List<LogRange> rest = List.of(new LogRange(LOG, 11, 20));
-    log.acknowledge(peer(2), 7, new LogAck(true, true, rest, rest), false);
-    log.settle(Set.of(peer(2)));
+    Answers.takeFromHub(log, peer(2), new LogAck(true, true, rest, rest));
+    Answers.settle(log, peer(2));
+    Answers.settle(log, peer(2));
 
-    assertThat(log.backlog().all()).isEqualTo(Map.of(1L, 10L));
+    assertThat(CopyPolicy.backlog(log).all()).isEqualTo(Map.of(1L, 10L));
   }
 
   @Test
-  void aCopyFromBeforeTheDeviceKnewTheHubsRoleIsProvisionalToo() {
+  void aCopyFromBeforeTheDeviceKnewTheHubsRoleEmptiesNoOutbox() {
     OwnLogCopies log = new OwnLogCopies(LOG, "orders");
-    log.isInOutbox = true;
+    log.protection = CopyPolicy.Protection.OUTBOX;
     log.tracked.add(1, 20);
     List<LogRange> first = List.of(new LogRange(LOG, 1, 10));
-    log.acknowledge(peer(2), 7, new LogAck(false, false, first, first), false);
+    Answers.take(log, peer(2), 7, new LogAck(false, false, first, first));
 
     List<LogRange> rest = List.of(new LogRange(LOG, 11, 20));
-    log.acknowledge(peer(2), 7, new LogAck(false, false, rest, rest), true).isRetained = true;
-    log.settle(Set.of(peer(2), peer(3)));
+    Answers.takeFromHub(log, peer(2), new LogAck(false, false, rest, rest));
+    Answers.settle(log, peer(2), peer(3));
 
-    assertThat(log.backlog().all()).isEqualTo(Map.of(1L, 20L));
+    assertThat(CopyPolicy.backlog(log).all()).isEqualTo(Map.of(1L, 20L));
   }
 
   @Test
-  void aCopyThatHasCountedDoesNotBecomeProvisional() {
+  void aCopyThatHasCountedStillCountsWhenItsHubLosesTheGroup() {
     OwnLogCopies log = new OwnLogCopies(LOG, "orders");
-    log.isInOutbox = true;
+    log.protection = CopyPolicy.Protection.OUTBOX;
     log.tracked.add(1, 20);
     List<LogRange> first = List.of(new LogRange(LOG, 1, 10));
-    log.acknowledge(peer(2), 7, new LogAck(true, false, first, first), false);
+    Answers.takeFromHub(log, peer(2), new LogAck(true, false, first, first));
+    Answers.settle(log, peer(2));
 
     List<LogRange> all = List.of(new LogRange(LOG, 1, 20));
-    log.acknowledge(peer(2), 7, new LogAck(false, false, all, all), true).isRetained = true;
+    Answers.takeFromHub(log, peer(2), new LogAck(false, false, all, all));
 
-    assertThat(log.backlog().all()).isEqualTo(Map.of(11L, 20L));
+    assertThat(CopyPolicy.backlog(log).all()).isEqualTo(Map.of(11L, 20L));
   }
 
   @Test
   void hubsThatDontRetainATopicEmptyAnOutboxOnceAllHaveIt() {
     OwnLogCopies log = new OwnLogCopies(LOG, "orders");
-    log.isInOutbox = true;
+    log.protection = CopyPolicy.Protection.OUTBOX;
     log.tracked.add(1, 20);
     List<LogRange> all = List.of(new LogRange(LOG, 1, 20));
-    log.acknowledge(peer(2), 7, new LogAck(false, false, all, all), true).isRetained = true;
+    Answers.takeFromHub(log, peer(2), new LogAck(false, false, all, all));
 
-    log.settle(Set.of(peer(2), peer(3)));
-    assertThat(log.backlog().all()).isEqualTo(Map.of(1L, 20L));
+    Answers.settle(log, peer(2), peer(3));
+    assertThat(CopyPolicy.backlog(log).all()).isEqualTo(Map.of(1L, 20L));
 
-    log.settle(Set.of(peer(2)));
-    assertThat(log.backlog().isEmpty()).isTrue();
+    Answers.settle(log, peer(2));
+    assertThat(CopyPolicy.backlog(log).isEmpty()).isTrue();
   }
 }

@@ -23,6 +23,7 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.engine.ReplicationEngine;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
+import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.replica.Fakes;
 import java.lang.management.ManagementFactory;
@@ -51,7 +52,14 @@ class CopyTrackerTest {
   private final List<String> losses = new ArrayList<>();
   private final Set<PeerId> expelled = new HashSet<>();
   private final ReplicationEngine engine = new ReplicationEngine(
-      SELF, 1, 1, 1, Fakes.gossip(expelled), Fakes.port(this::sent, losses::add), 0);
+      SELF,
+      1,
+      1,
+      1,
+      Fakes.gossip(expelled),
+      Fakes.port(this::sent, losses::add),
+      new ContentIndex(),
+      0);
   private long millis;
   private int topics;
   private boolean acceptsLoss;
@@ -108,13 +116,13 @@ class CopyTrackerTest {
     OwnLogCopies log = new OwnLogCopies(new LogId(SELF, 1), "orders");
     log.tracked.add(1);
     List<LogRange> one = List.of(new LogRange(log.id, 1, 1));
-    OwnLogCopies.PeerCopy copy = log.acknowledge(
-        HUB, 7, new LogAck(isRetained, isEvicted, one, isFsynced ? one : List.of()), false);
+    StoreCopy copy = Answers.take(
+        log, HUB, 7, new LogAck(isRetained, isEvicted, one, isFsynced ? one : List.of()));
     if (isEvicted) {
       copy.declined.add(1);
     }
 
-    assertThat(log.receipt(1)).isEqualTo(expected);
+    assertThat(CopyPolicy.receipt(log, 1)).isEqualTo(expected);
   }
 
   @Test
@@ -123,10 +131,10 @@ class CopyTrackerTest {
     log.tracked.add(1, 20_000);
     for (long number = 1; number < 20_000; number += 2) {
       List<LogRange> one = List.of(new LogRange(log.id, number, number));
-      RangeSet copied = log.acknowledge(HUB, 7, new LogAck(true, false, one, one), false).fsynced;
+      RangeSet copied = Answers.take(log, HUB, 7, new LogAck(true, false, one, one)).fsynced;
       assertThat(copied.has(number) && copied.rangeCount() <= 8_192).isTrue();
     }
-    RangeSet uncopied = log.uncopied();
+    RangeSet uncopied = CopyPolicy.uncopied(log);
     assertThat(LongStream.rangeClosed(1, 10_000)).allMatch(half -> uncopied.has(2 * half));
   }
 
@@ -280,8 +288,8 @@ class CopyTrackerTest {
     OwnLogCopies log = new OwnLogCopies(new LogId(SELF, 1), "orders");
     log.tracked.add(1, 5);
     List<LogRange> saved = List.of(new LogRange(log.id, 1, 2));
-    log.acknowledge(HUB, 7, new LogAck(true, false, saved, saved), false);
-    engine.copies().open(CopyFile.encode(List.of(log)));
+    Answers.take(log, HUB, 7, new LogAck(true, false, saved, saved));
+    engine.copies().open(Answers.encode(List.of(log)));
     pass(20_000);
     if (hubReturns) {
       engine.connected(ADDRESS, true);
@@ -417,7 +425,7 @@ class CopyTrackerTest {
     OwnLogCopies log = new OwnLogCopies(new LogId(SELF, 1), "orders");
     log.tracked.add(1, 5);
     log.lost.add(1, 2);
-    engine.copies().open(CopyFile.encode(List.of(log)));
+    engine.copies().open(Answers.encode(List.of(log)));
     pass(1);
     assertThat(losses).singleElement().asString().startsWith("3 to 5 of 'orders'");
     assertThat(engine.copies().lostCount()).isEqualTo(3);
@@ -429,7 +437,7 @@ class CopyTrackerTest {
     log.tracked.add(1, 5);
     LogRange revoked = new LogRange(log.id, 3, 5);
     engine.store().revocations().add(List.of(new VoidRange("orders", revoked, revoked)));
-    engine.copies().open(CopyFile.encode(List.of(log)));
+    engine.copies().open(Answers.encode(List.of(log)));
     pass(1);
     assertThat(losses).singleElement().asString().startsWith("1 to 2 of 'orders'");
   }

@@ -18,6 +18,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.replica.Fakes;
 import java.util.ArrayDeque;
@@ -39,7 +40,14 @@ class EarlierRunsTest {
 
   private final ArrayDeque<Consumer<SyncReply>> catalogRequests = new ArrayDeque<>();
   private final ReplicationEngine engine = new ReplicationEngine(
-      Fakes.peer(1), 1, 1, 1, Fakes.openGossip(), Fakes.port(this::sent, loss -> {}), 0);
+      Fakes.peer(1),
+      1,
+      1,
+      1,
+      Fakes.openGossip(),
+      Fakes.port(this::sent, loss -> {}),
+      new ContentIndex(),
+      0);
 
   @BeforeEach
   void receiveTheThirdRun() {

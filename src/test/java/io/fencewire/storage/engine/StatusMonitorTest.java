@@ -20,6 +20,7 @@ import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.BatchStore;
+import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.replica.GossipView;
 import io.fencewire.storage.replica.LinkView;
@@ -40,7 +41,7 @@ class StatusMonitorTest {
 
   private final ArrayDeque<Consumer<SyncReply>> catalogRequests = new ArrayDeque<>();
   private final ReplicationEngine engine = new ReplicationEngine(
-      peer(1), 1, 1, 1, fake(GossipView.class), fake(ReplicationPort.class), 0);
+      peer(1), 1, 1, 1, fake(GossipView.class), fake(ReplicationPort.class), new ContentIndex(), 0);
   private final List<String> namedTopics = new ArrayList<>();
   private int floorLookups;
 

@@ -1,0 +1,74 @@
+package io.fencewire.service.blob;
+
+import io.fencewire.common.RangeMap;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import io.fencewire.storage.journal.ContentIndex;
+import io.fencewire.storage.journal.ContentIndex.ContentDemand;
+import java.util.HashMap;
+import java.util.Map;
+
+/** What the file service does for replication. It moves each call to the service's context. */
+final class ContentAdapter implements ContentIndex.ContentPort {
+  private final BlobContext node;
+  private final BlobStore store;
+  private final ReferenceTracker references;
+  private final BlobKeeper keeper;
+  private final Map<PeerId, RangeMap<LogId>> holdersAtStart = new HashMap<>();
+
+  /** The store must be loaded. */
+  ContentAdapter(
+      BlobContext node, BlobStore store, ReferenceTracker references, BlobKeeper keeper) {
+    this.node = node;
+    this.store = store;
+    this.references = references;
+    this.keeper = keeper;
+    for (BlobEntry entry : store.all()) {
+      entry.holders.forEach(holder -> entry
+          .messages()
+          .forEach(holdersAtStart.computeIfAbsent(holder, none -> new RangeMap<>())::addAll));
+    }
+  }
+
+  @Override
+  public RangeSet ownFiles(Batch batch) {
+    return references.ownFiles(batch);
+  }
+
+  @Override
+  public void fetch(ContentDemand demand) {
+    node.bus().run(node.context(), () -> {
+      if (!store.isClosed()) {
+        keeper.fetch(demand);
+      }
+    });
+  }
+
+  @Override
+  public void addHolder(PeerId holder, LogId log, RangeSet messages) {
+    node.bus()
+        .run(
+            node.context(),
+            () -> messages.all().forEach((from, to) -> {
+              for (long number = from; number <= to && !store.isClosed(); number++) {
+                BlobEntry entry = store.find(new MessageId(log, number));
+                if (entry != null && entry.addHolder(holder)) {
+                  store.saveInBackground(entry);
+                }
+              }
+            }));
+  }
+
+  @Override
+  public Map<PeerId, RangeMap<LogId>> holdersAtStart() {
+    return holdersAtStart;
+  }
+
+  @Override
+  public Map<String, Long> lossesOfRelease5() {
+    return store.lossesOfRelease5();
+  }
+}

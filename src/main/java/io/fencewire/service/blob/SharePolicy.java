@@ -1,0 +1,87 @@
+package io.fencewire.service.blob;
+
+import io.fencewire.protocol.wire.BlobId;
+import io.fencewire.storage.journal.JournalOptions;
+import io.fencewire.storage.journal.RetentionClass;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Divides a store among its topics, so that one writer can't cost another its files. A topic may use space that is free, and loses it
+ * again only while it is above its share.
+ */
+final class SharePolicy {
+  private final StoreUsage usage;
+  private final String topic;
+  private final long size;
+  private final long ownShare;
+  private final long otherShare;
+  private final Map<String, Long> taken = new HashMap<>();
+
+  /**
+   * The shares while one file needs room. All topics have equal ones, but a single file may have up to half of the store.
+   *
+   * @param capacity what the quota and the volume hold
+   * @param size that of the file, as far as it is known
+   */
+  SharePolicy(StoreUsage usage, long capacity, String topic, long size) {
+    this.usage = usage;
+    this.topic = topic;
+    this.size = size;
+    long others = usage.byTopic().entrySet().stream()
+        .filter(one -> !one.getKey().equals(topic)
+            && one.getValue().keptBytes() + one.getValue().missingBytes() > 0)
+        .count();
+    this.ownShare = Math.max(capacity / (others + 1), Math.min(size, capacity / 2));
+    this.otherShare = (capacity - ownShare) / Math.max(1, others);
+  }
+
+  /** Whether this content is on the topic that needs the room. */
+  boolean isOwn(BlobEntry entry) {
+    return entry.id.topic().equals(topic);
+  }
+
+  /** Whether a topic is above its share, without what was taken from it so far, and with the new file. */
+  boolean isAboveShare(String one) {
+    long kept = usage.of(one).keptBytes() - taken.getOrDefault(one, 0L);
+    return one.equals(topic) ? exceedsOwnShare(kept) : kept > otherShare;
+  }
+
+  /** Whether the new file would exceed the share of its topic beside so many bytes. */
+  boolean exceedsOwnShare(long bytes) {
+    return bytes + size > ownShare;
+  }
+
+  /** This content is going to be evicted. */
+  void take(BlobEntry entry) {
+    taken.merge(entry.id.topic(), entry.counted.keptBytes(), Long::sum);
+  }
+
+  /** The room that the other topics lack of their shares for content that is still to be fetched. */
+  long promisedToOthers() {
+    return usage.byTopic().entrySet().stream()
+        .filter(one -> !one.getKey().equals(topic))
+        .mapToLong(one -> Math.min(
+            one.getValue().missingBytes(),
+            Math.max(0, otherShare - one.getValue().keptBytes())))
+        .sum();
+  }
+
+  /**
+   * Whether the entries of a file's consumer groups exceed their share, or those of its author exceed half of that. The groups have the part
+   * of the limit that their messages have of the directory. That applies once half of the limit is used.
+   *
+   * @param fraction of the share that is allowed
+   */
+  static boolean exceedsGroupEntries(
+      StoreUsage usage, JournalOptions storage, BlobId file, double fraction) {
+    RetentionClass rule =
+        usage.total().entries() < storage.fileCount() / 2 ? null : usage.groupRule(file.topic());
+    if (rule == null) {
+      return false;
+    }
+    double share = fraction * storage.fileCount() * storage.keepBytes(rule) / storage.keepBytes();
+    return usage.entriesOf(rule, null) >= share
+        || usage.entriesOf(rule, file.author()) >= share / 2;
+  }
+}

@@ -1,0 +1,129 @@
+package io.fencewire.storage.copy;
+
+import io.fencewire.peer.PeerId;
+import io.fencewire.storage.replica.ReplicaContext;
+import io.fencewire.storage.replica.TaskScheduler;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BiConsumer;
+
+/**
+ * Times how long the outbox has waited for each further hub, and has {@link CopyPolicy} settle the
+ * logs that wait. A hub is <em>out</em> when it has taken nothing for 20 s. The outbox then
+ * releases messages without its copy, and health says so until that hub makes progress again.
+ */
+final class OutboxMonitor {
+  static final long OUT_MILLIS = 20_000;
+
+  private static final long CHECK_MILLIS = 1_000;
+
+  /** A hub that is out is asked so often whether it has come back. */
+  private static final long PROBE_MILLIS = 5_000;
+
+  private final ReplicaContext node;
+  private final CopyPolicy policy;
+  private final CopyLedger ledger;
+  private final BiConsumer<PeerId, OwnLogCopies> probe;
+  private final TaskScheduler.Task check;
+
+  private final Set<OwnLogCopies> waiting = new LinkedHashSet<>();
+  private final Map<PeerId, Long> silentSince = new LinkedHashMap<>();
+
+  // For each hub that is out, the last log that was released without it.
+  private final Map<PeerId, OwnLogCopies> bypassed = new LinkedHashMap<>();
+  private long probeAt;
+
+  /** {@code probe} asks a hub about a log. */
+  OutboxMonitor(
+      ReplicaContext node,
+      CopyPolicy policy,
+      CopyLedger ledger,
+      BiConsumer<PeerId, OwnLogCopies> probe) {
+    this.node = node;
+    this.policy = policy;
+    this.ledger = ledger;
+    this.probe = probe;
+    this.check = node.clock().task(this::check);
+  }
+
+  /** A node has answered about a log. With {@code isComplete}, it expects nothing more of it. */
+  void answered(PeerId peer, OwnLogCopies log, StoreCopy copy, boolean isComplete) {
+    boolean isBypassed = log.equals(bypassed.get(peer));
+    if (copy.grewAt == node.clock().now() || (isComplete && isBypassed)) {
+      silentSince.remove(peer);
+      if (isBypassed) {
+        bypassed.remove(peer);
+      }
+    }
+    settle(log);
+  }
+
+  /** Releases what has its copies. */
+  void settle(OwnLogCopies log) {
+    Set<PeerId> awaited = log.isInOutbox()
+        ? CopyPolicy.settle(log, policy.hubs(log), policy.wantedCopies(), hub -> isOut(hub, log))
+        : Set.of();
+    awaited.forEach(hub -> silentSince.putIfAbsent(hub, node.clock().now()));
+    if (awaited.isEmpty()) {
+      waiting.remove(log);
+    } else {
+      waiting.add(log);
+    }
+    if (!waiting.isEmpty() || !bypassed.isEmpty()) {
+      check.after(CHECK_MILLIS + waiting.size());
+    }
+  }
+
+  /** Whether a message of this log has a copy, and waits for another. */
+  boolean isWaiting(OwnLogCopies log) {
+    return waiting.contains(log);
+  }
+
+  /** A node that is offline itself can't tell that a hub is down. */
+  private boolean isOut(PeerId hub, OwnLogCopies log) {
+    long now = node.clock().now();
+    StoreCopy copy = log.copies.get(hub);
+    long since = copy != null && copy.fullSince != TaskScheduler.NEVER
+        ? copy.fullSince
+        : silentSince.getOrDefault(hub, now);
+    boolean isOut = now - since >= OUT_MILLIS && node.topology().hasUplink();
+    if (isOut) {
+      bypassed.put(hub, log);
+    }
+    return isOut;
+  }
+
+  private void check() {
+    if (!node.topology().hasUplink()) {
+      silentSince.keySet().retainAll(bypassed.keySet());
+    }
+    for (OwnLogCopies log : List.copyOf(waiting)) {
+      settle(log);
+      if (!waiting.contains(log)) {
+        ledger.changed(log);
+      }
+    }
+    bypassed.entrySet().removeIf(one -> !policy.hubs(one.getValue()).contains(one.getKey()));
+    if (waiting.isEmpty()) {
+      silentSince.keySet().retainAll(bypassed.keySet());
+    }
+    if (node.clock().now() >= probeAt && node.replicas().hasLinks()) {
+      probeAt = node.clock().now() + PROBE_MILLIS;
+      bypassed.forEach(probe);
+    }
+    if (!bypassed.isEmpty()) {
+      check.at(Math.max(probeAt, node.clock().now() + CHECK_MILLIS));
+    }
+  }
+
+  /** For health: a sentence for each hub that is out. */
+  List<String> findings() {
+    return bypassed.keySet().stream()
+        .map(hub -> "hub " + hub.brief() + " has been down, full or stalled for "
+            + OUT_MILLIS / 1_000 + " s, so the outbox releases messages without its copy")
+        .toList();
+  }
+}

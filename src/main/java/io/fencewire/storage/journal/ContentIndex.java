@@ -1,0 +1,219 @@
+package io.fencewire.storage.journal;
+
+import io.fencewire.bus.message.SyncMessage.ContentProgress;
+import io.fencewire.common.BoundedMap;
+import io.fencewire.common.RangeMap;
+import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.Batch;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * What one JVM has of the content of files, by the messages that refer to it. The file service
+ * writes these facts, and replication reads them for acknowledgements and for the ledger of
+ * copies. The two run on different threads, so this class is thread-safe.
+ */
+public final class ContentIndex {
+  private static final int PROGRESS_MAX = 4_096;
+
+  private final Map<ContentState, RangeMap<LogId>> byState = new EnumMap<>(ContentState.class);
+  private final RangeMap<LogId> published = new RangeMap<>();
+  private final RangeMap<LogId> pinned = new RangeMap<>();
+  private final Map<LogId, ContentProgress> progress = new BoundedMap<>(PROGRESS_MAX, true);
+  private final Map<LogId, Long> sequences = new LinkedHashMap<>();
+  private long sequence;
+  private volatile boolean isDraining;
+
+  private volatile ContentPort port = new ContentPort() {};
+  private volatile Consumer<LogId> listener = log -> {};
+
+  /** What a node has of one file's content. */
+  public enum ContentState {
+    /** The node wants it, and does not have all of it. */
+    MISSING,
+    /** The node wants it, but newer files fill its store. Only a delivery displaces those. */
+NO_ROOM,
+/** It is whole, but has not been hashed since the start, or its entry is not saved yet. */
+    UNVERIFIED,
+    /** It is whole, verified and fsynced. */
+    STORED,
+    /** It was whole, and the quota has evicted it. */
+    EVICTED,
+    /** It was never whole, and the node does not fetch it unless it is asked to. */
+    UNWANTED,
+    /** It exceeds the quota, or its author and all hubs have denied having it. */
+    DECLINED
+  }
+
+  /**
+   * A node waits for this one to fetch the content of some messages.
+   *
+   * @param source that node, which has the content or knows its author
+   * @param isNamed whether the author relies on this node although that does not retain the topic
+   * @param isAwaited whether an author waits. If not, another hub only stores the content
+   */
+  public record ContentDemand(
+      PeerId source, LogId log, RangeSet messages, boolean isNamed, boolean isAwaited) {}
+
+  /** What the file service does for replication. Each method may be called on any thread, and does not block. */
+  public interface ContentPort {
+    /** The messages of an own batch that refer to content of this node. */
+    default RangeSet ownFiles(Batch batch) {
+      return new RangeSet();
+    }
+
+    /** Fetches content, or notes that it is declined. */
+    default void fetch(ContentDemand demand) {}
+
+    /** A node has confirmed the content of these own messages, so it is a source for them. */
+    default void addHolder(PeerId holder, LogId log, RangeSet messages) {}
+
+    /** The holders that the entries named at the start. Release 5 stored its confirmations only there. */
+    default Map<PeerId, RangeMap<LogId>> holdersAtStart() {
+      return Map.of();
+    }
+
+    /** For each topic, how many lost files release 5 has counted that no flush has accepted. */
+    default Map<String, Long> lossesOfRelease5() {
+      return Map.of();
+    }
+  }
+
+  public ContentIndex() {
+    Stream.of(ContentState.values()).forEach(state -> byState.put(state, new RangeMap<>()));
+  }
+
+  /** Sets the file service, before replication starts. */
+  public void setPort(ContentPort service) {
+    port = service;
+  }
+
+  /** The file service. Without one, no message is a file. */
+  public ContentPort port() {
+    return port;
+  }
+
+  /** Sets what is told of each log whose facts have changed, on the file service's thread. */
+  public void onChange(Consumer<LogId> action) {
+    listener = action;
+  }
+
+  /**
+   * The facts of one file.
+   *
+   * @param isPublished whether the content was published in this JVM
+   * @param isPinned whether a table value or a dead letter has referred to it
+   */
+  public record ContentFacts(ContentState state, boolean isPublished, boolean isPinned) {}
+
+  /** Sets the facts of the messages of a log that refer to one file. */
+  public void set(LogId log, RangeSet messages, ContentFacts facts) {
+    if (apply(log, messages, facts)) {
+      listener.accept(log);
+    }
+  }
+
+  private synchronized boolean apply(LogId log, RangeSet messages, ContentFacts facts) {
+    boolean isChange = put(published, log, messages, facts.isPublished);
+    isChange |= put(pinned, log, messages, facts.isPinned);
+    for (Map.Entry<ContentState, RangeMap<LogId>> one : byState.entrySet()) {
+      isChange |= put(one.getValue(), log, messages, one.getKey() == facts.state);
+    }
+    if (isChange) {
+      sequences.remove(log);
+      sequences.put(log, ++sequence);
+    }
+    return isChange;
+  }
+
+  /** The node has no message of a log any more, so it drops the facts of the files that have left too. */
+  public synchronized void forget(LogId log) {
+    if (sequences.containsKey(log)) {
+      RangeSet left = with(log, ContentState.EVICTED, ContentState.UNWANTED);
+      Stream.concat(byState.values().stream(), Stream.of(published, pinned))
+          .forEach(facts -> put(facts, log, left, false));
+      if (with(log, ContentState.values()).isEmpty()) {
+        sequences.remove(log);
+      }
+    }
+  }
+
+  private static boolean put(
+      RangeMap<LogId> facts, LogId log, RangeSet messages, boolean isMember) {
+    boolean isChange = false;
+    for (Map.Entry<Long, Long> range : messages.all().entrySet()) {
+      if (isMember) {
+        isChange |= facts.add(log, range.getKey(), range.getValue());
+      } else if (facts.next(log, range.getKey()) <= range.getValue()) {
+        facts.remove(log, range.getKey(), range.getValue());
+        isChange = true;
+      }
+    }
+    return isChange;
+  }
+
+  /** The messages of a log whose content has one of these states. The caller may change the result. */
+  public synchronized RangeSet with(LogId log, ContentState... states) {
+    RangeSet messages = new RangeSet();
+    for (ContentState state : sequences.containsKey(log) ? states : new ContentState[0]) {
+      messages.addAll(Objects.requireNonNull(byState.get(state)).get(log));
+    }
+    return messages;
+  }
+
+  /** The messages of a log whose content is here and whole. */
+  public RangeSet whole(LogId log) {
+    return with(log, ContentState.UNVERIFIED, ContentState.STORED);
+  }
+
+  /** The messages of an own log whose content was published in this JVM. */
+  public synchronized RangeSet published(LogId log) {
+    return published.get(log).copy();
+  }
+
+  /** Those of them whose content is no longer here. */
+  public synchronized RangeSet removed(LogId log) {
+    return published.get(log).minus(whole(log));
+  }
+
+  /** The messages of a log whose content a table value or a dead letter has needed. */
+  public synchronized RangeSet pinned(LogId log) {
+    return pinned.get(log).copy();
+  }
+
+  /** The first logs whose facts have changed after this number, each with the number of its last change, in that order. */
+  public synchronized List<Map.Entry<LogId, Long>> changedAfter(long number, int limit) {
+    return number >= sequence
+        ? List.of()
+        : sequences.entrySet().stream()
+            .filter(one -> one.getValue() > number)
+            .limit(limit)
+            .map(one -> Map.entry(one.getKey(), one.getValue()))
+            .toList();
+  }
+
+  public void setDraining(boolean value) {
+    isDraining = value;
+  }
+
+  /** Whether this store is being drained. Neither replication nor the file service acknowledges anything then. */
+  public boolean isDraining() {
+    return isDraining;
+  }
+
+  /** Notes how the last {@link ContentDemand} of a log advances. */
+  public synchronized void setProgress(LogId log, ContentProgress present) {
+    progress.put(log, present);
+  }
+
+  public synchronized ContentProgress progress(LogId log) {
+    return progress.getOrDefault(log, ContentProgress.NONE);
+  }
+}
