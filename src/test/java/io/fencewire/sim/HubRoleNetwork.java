@@ -112,6 +112,13 @@ final class HubRoleNetwork {
         .forEach(hub -> replicas.net.cut(siteDevice.address, hub, true));
   }
 
+  /** Lets the hubs run instances of groups. To be called before the first one starts. */
+  void permitInstancesOnHubs() {
+    policy = PolicyEditor.after(policy)
+        .setRole(new RoleRights(ROLE.name(), List.of(NEWS), Policy.EVERYTHING, Policy.EVERYTHING))
+        .sign(root);
+  }
+
   /** Starts a hub with a new key. Its invitation names the hubs that run. */
   ReplicaHost startHub(int address) {
     List<Integer> running = runningHubs().stream().map(hub -> hub.address).toList();

@@ -369,11 +369,31 @@ reply.accept(new SyncFailure(FailureKind.TEMPORARY, "its disk hangs"));
     return !missingUploads(query).isEmpty();
   }
 
+  /** Whether a group needs evicted batches that the asker has. Until its catalog has come, it may have any of them. */
+  private boolean awaitsGap(PeerId source, AckQuery query, @Nullable LogIndex log) {
+    RangeSet open = log == null
+        ? backlogs.neededBelowFloor(query.topic(), query.log())
+        : store.writer().toRestore(log);
+    if (open.isEmpty()
+        || query.isConfirmation()
+        || MessageRanges.toSet(query.messages())
+            .minus(Objects.requireNonNull(store.disk()).storedMessages(query.log()))
+            .isEmpty()) {
+      return false;
+    }
+    for (LogIndex.Listing listing : log == null ? List.<LogIndex.Listing>of() : log.listings()) {
+      if (listing.table() == null && listing.replica().peer().equals(source)) {
+        return open.intersect(listing.ranges()).next(0) <= query.lastBatch();
+      }
+    }
+    return open.next(0) <= query.lastBatch();
+  }
+
   /** Whether each batch is stored, refused, or too old for this store. */
   private boolean isFinal(PeerId source, AckQuery query) {
     BatchStore disk = store.disk();
     LogIndex log = find(query);
-    if (awaitsUpload(source, query, log)) {
+    if (awaitsUpload(source, query, log) || awaitsGap(source, query, log)) {
       return false;
     }
     if (log == null) {

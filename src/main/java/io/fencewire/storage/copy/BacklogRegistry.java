@@ -114,6 +114,11 @@ public final class BacklogRegistry implements BatchAdmission {
     }
   }
 
+  /** See {@link RuleBacklog#onNeeded}. To be called after {@link #open}. */
+  public void onNeeded(Consumer<LogIndex> listener) {
+    backlogs.values().forEach(rule -> rule.onNeeded(listener));
+  }
+
   private List<OffsetClient> clients() {
     return backlogs.values().stream().flatMap(one -> one.readers.stream()).toList();
   }
@@ -200,6 +205,16 @@ public final class BacklogRegistry implements BatchAdmission {
     return backlog != null && backlog.isDeferred(log);
   }
 
+  @Override
+  public RangeSet neededBelowFloor(LogIndex log) {
+    return neededBelowFloor(log.topic().name, log.id());
+  }
+
+  RangeSet neededBelowFloor(String topic, LogId log) {
+    RuleBacklog backlog = of(topic);
+    return backlog == null ? new RangeSet() : backlog.neededBelowFloor(topic, log);
+  }
+
   /** Whether a topic's rule keeps only own messages, so that this node is no replica of it. */
   boolean keepsOnlyOwn(String topic) {
     RuleBacklog backlog = of(topic);
@@ -233,7 +248,7 @@ public final class BacklogRegistry implements BatchAdmission {
 
   /**
    * A hub may have evicted messages before it got their group. The author must keep those until the group has passed them.
-   * A gap counts as passed, because the group's report does not show which of its messages have come late.
+   * What it has passed as a gap is among the batches of {@link #neededBelowFloor}.
    */
   private boolean isNeededByGroup(AckQuery query, RuleBacklog backlog) {
     BatchStore disk = Objects.requireNonNull(store.get().disk());

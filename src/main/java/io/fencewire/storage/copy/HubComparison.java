@@ -149,7 +149,7 @@ void setDraining(boolean value) { isDraining = value; }
     return log == null ? null : log.topic().name;
   }
 
-  /** What retention has dropped here, or has declined as too old, is not lacking. Neither is what a validator has refused. */
+  /** What retention has dropped here, or has declined as too old, is not lacking unless a group needs it. Neither is what a validator has refused. */
   private RangeSet lackingBatches(LogId id) {
     RangeSet lacking = new RangeSet();
     LogIndex log = listed.get(id);
@@ -161,6 +161,7 @@ void setDraining(boolean value) { isDraining = value; }
         RangeSet some = listing.ranges().minus(log.onDisk());
         some.remove(0, Math.max(node.store().floor(log), listing.tooOld()));
         lacking.addAll(some);
+        lacking.addAll(listing.ranges().intersect(node.store().writer().toRestore(log)));
       }
       log.topic().tables().stream()
           .filter(table -> listing.serves(table.name()))

@@ -304,7 +304,7 @@ final class OffsetClient {
                     && !known.report.equals(next.report)));
     if (isNews) {
       reports.put(offset.log(), next);
-      rule.offsetChanged();
+      rule.reportChanged(offset.log());
     }
     return isNews;
   }

@@ -2,6 +2,7 @@ package io.fencewire.storage.copy;
 
 import io.fencewire.bus.message.RuleStatus;
 import io.fencewire.bus.message.SyncMessage.OffsetQuery;
+import io.fencewire.bus.message.SyncMessage.OffsetReport;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
@@ -13,6 +14,7 @@ import io.fencewire.storage.journal.Backpressure;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.LogBacklog;
+import io.fencewire.storage.journal.LogFloor;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.journal.RetentionRule;
 import io.fencewire.storage.replica.LocalStore;
@@ -25,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -60,6 +63,7 @@ final class RuleBacklog {
   private final Map<LogIndex, Long> deferred = new LinkedHashMap<>();
   // Freed logs whose authors still ask for a copy, and their topics.
   private final Map<LogId, String> forgotten = new BoundedMap<>(FORGOTTEN_MAX, true);
+  private Consumer<LogIndex> onNeeded = log -> {};
   private boolean isSweeping;
   private boolean isUrgent;
   private boolean isOutdated = true;
@@ -364,7 +368,7 @@ final class RuleBacklog {
     sweep.after(isUrgent ? pauseMillis : SWEEP_MILLIS + 4 * pauseMillis);
     boolean isFirst = true;
     for (LogIndex log : List.copyOf(deferred.keySet())) {
-      long first = firstUnwritten(log);
+      long first = Math.min(firstUnwritten(log), store.writer().firstToRestore(log));
       if (first == RangeSet.NONE) {
         deferred.remove(log);
       } else if (mayFetch(log, first)) {
@@ -412,6 +416,45 @@ final class RuleBacklog {
         .mapToLong(reader -> reader.report(log).offset().message())
         .min()
         .orElse(RangeSet.NONE);
+  }
+
+  /** The batches up to a log's floor that a group of this node has passed as a gap, or has not reached. */
+  RangeSet neededBelowFloor(String topic, LogId log) {
+    RangeSet needed = new RangeSet();
+    LogFloor floor = disk.floorOf(log);
+    for (OffsetClient one : floor.batch() == 0 ? List.<OffsetClient>of() : waits.readersOf(topic)) {
+      if (one.reports.containsKey(log) && isLocalGroup(one.reader)) {
+        OffsetReport report = one.report(log);
+        needed.addAll(MessageRanges.toSet(report.missed()));
+        if (report.offset().message() <= floor.message()
+            && report.offset().batch() <= floor.batch()) {
+          needed.add(report.offset().batch(), floor.batch());
+        }
+      }
+    }
+    needed.remove(floor.batch() + 1, RangeSet.NONE);
+    return needed;
+  }
+
+  private boolean isLocalGroup(Backpressure.AwaitedReader reader) {
+    return retentionClass.origin() == RetentionClass.Origin.GROUPS
+        || options.rules().groupSelectors().containsKey(reader.name());
+  }
+
+  /** Sets who is told of a log in which a group needs evicted batches that a replica has. */
+  void onNeeded(Consumer<LogIndex> listener) {
+    onNeeded = listener;
+  }
+
+  /** A reader has another report about a log. It may need batches that were evicted before its rule began. */
+  void reportChanged(LogId id) {
+    LogIndex log = store.signedLog(id);
+    if (log != null && store.writer().firstToRestore(log) != RangeSet.NONE) {
+      store.writer().retryWrites(log);
+      node.pulls().check(log);
+      onNeeded.accept(log);
+    }
+    offsetChanged();
   }
 
   /** What it must keep of a log. */

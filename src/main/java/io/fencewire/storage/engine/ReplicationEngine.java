@@ -288,6 +288,7 @@ public final class ReplicationEngine {
   /** Starts the refusing rules, with the content of {@link BacklogRegistry#FILE} if there is one. */
   public void openBacklogs(JournalOptions options, byte @Nullable [] file) {
     backlogs.open(context, copies, options, file);
+    backlogs.onNeeded(hubs::lost);
   }
 
   /** The index that gossip reports its batches to. */

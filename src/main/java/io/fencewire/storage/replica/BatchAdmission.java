@@ -1,5 +1,6 @@
 package io.fencewire.storage.replica;
 
+import io.fencewire.common.RangeSet;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.storage.journal.RetentionClass;
 import org.jspecify.annotations.Nullable;
@@ -22,6 +23,9 @@ public interface BatchAdmission {
   RetentionClass outboxOf(String topic);
 
   boolean isDeferred(LogIndex log);
+
+  /** The batches up to a log's floor that a consumer group of this node has yet to get. The floor does not keep them out. */
+  RangeSet neededBelowFloor(LogIndex log);
 
   /** Whether another node's rule, which waits for a reader here, still expects a batch that no replica lists. So does a group whose other hub is silent. */
   boolean isExpected(LogIndex log, long batch);

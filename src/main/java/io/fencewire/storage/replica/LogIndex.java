@@ -72,6 +72,7 @@ public final class LogIndex {
   private long holeTick;
   private int batchBytes;
   private @Nullable LateUploadState late;
+  private @Nullable RangeSet expiredGaps;
 
   // Its entries in this node's catalog. Only those that a peer may have need a retraction.
   private long sequence;
@@ -600,6 +601,18 @@ public final class LogIndex {
     listings.replaceAll(
         one -> new Listing(one.replica, one.epoch, one.table, one.revision, one.ranges, 0));
     return true;
+  }
+
+  /** A group needs these evicted batches, but they are older than the directory's age limit. */
+  void markExpired(RangeSet batches) {
+    if (!batches.isEmpty()) {
+      expiredGaps = Objects.requireNonNullElseGet(expiredGaps, RangeSet::new);
+      expiredGaps.addAll(batches);
+    }
+  }
+
+  RangeSet withoutExpired(RangeSet batches) {
+    return expiredGaps == null ? batches : batches.minus(expiredGaps);
   }
 
   /** Null unless messages are being fetched late. */

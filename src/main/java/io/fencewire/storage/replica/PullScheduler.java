@@ -259,8 +259,16 @@ public final class PullScheduler {
       return List.of();
     }
     List<LogRange> ranges = new ArrayList<>(0);
-    long from =
-        listing.ranges().next(Math.max(store.writer().fetchFloor(log), listing.tooOld()) + 1);
+    long floor = Math.max(store.writer().fetchFloor(log), listing.tooOld());
+    RangeSet needed = store.writer().toRestore(log);
+    if (!needed.isEmpty()) {
+      needed.intersect(listing.ranges()).minus(log.stored()).all().entrySet().stream()
+          .filter(range -> range.getKey() <= floor)
+          .limit(max)
+          .forEach(range -> ranges.add(
+              new LogRange(log.id(), range.getKey(), Math.min(floor, range.getValue()))));
+    }
+    long from = listing.ranges().next(floor + 1);
     while (from != RangeSet.NONE && ranges.size() < max) {
       long next = log.nextAwaited(from);
       if (next == from) {

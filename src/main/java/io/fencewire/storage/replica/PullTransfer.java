@@ -462,6 +462,7 @@ final class PullTransfer {
       if (cursor == null) {
         if (known.latePass == known.log.latePass()) { // else the age limit is outdated
           known.log.markTooOld(replica, range.to());
+          store.writer().markExpired(known.log, range);
         }
       } else if (denied.contains(range.log())) {
         cursor.deny(known.log, known.listing, range);

@@ -5,6 +5,7 @@ import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
+import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.BatchStore.AddResult;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
@@ -127,15 +128,72 @@ public final class StoreWriter {
    */
   private long writeEvicted(BatchStore folder, LogIndex log, Batch batch, long age) {
     long order = publishOrder(age);
-    RetentionClass retentionClass = retentionClass(log);
-    if (!store.verdicts().save(batch)
-        || log.topic().cursors.isEmpty()
-        || folder.addIfSpare(new StoredBatch(batch, age, order), retentionClass)
-            != AddResult.STORED) {
+    StoredBatch stored = new StoredBatch(batch, age, order);
+    AddResult result = !store.verdicts().save(batch)
+        ? AddResult.TOO_OLD
+        : toRestore(log).has(batch.number())
+            ? restore(folder, log, stored)
+            : log.topic().cursors.isEmpty()
+                ? AddResult.TOO_OLD
+                : folder.addIfSpare(stored, retentionClass(log));
+    if (result != AddResult.STORED) {
       return order - EVICTED_OFFSET;
     }
     log.written(batch.number());
     return order;
+  }
+
+  /** The evicted batches that a consumer group needs, and that the directory would take back. */
+  public RangeSet toRestore(LogIndex log) {
+    RangeSet needed = store.backlogs().neededBelowFloor(log);
+    if (needed.isEmpty()) {
+      return needed;
+    }
+    RangeSet open = log.withoutExpired(needed).minus(log.onDisk()).minus(log.unjudged());
+    log.refused().keySet().forEach(number -> open.remove(number, number));
+    return open;
+  }
+
+  /** The first of those that memory or a replica has; {@link RangeSet#NONE} if there is none. */
+  public long firstToRestore(LogIndex log) {
+    RangeSet open = toRestore(log);
+    return open.isEmpty()
+        ? RangeSet.NONE
+        : Math.min(
+            open.intersect(log.listed()).next(0), open.intersect(log.stored()).next(0));
+  }
+
+  /** Such a batch is backlog again, so it waits for its rule's space like a new one. */
+  private AddResult restore(BatchStore folder, LogIndex log, StoredBatch stored) {
+    AddResult result = store.backlogs().admit(log, stored.batch())
+        ? folder.addFetched(stored, retentionClass(log))
+        : AddResult.LATER;
+    if (result == AddResult.TOO_OLD) {
+      markExpired(
+          log, new LogRange(log.id(), stored.batch().number(), stored.batch().number()));
+    }
+    return result;
+  }
+
+  /** These batches are older than the age limit, so not even a group gets them stored. */
+  void markExpired(LogIndex log, LogRange batches) {
+    RangeSet numbers = new RangeSet();
+    numbers.add(batches.from(), batches.to());
+    log.markExpired(toRestore(log).intersect(numbers));
+  }
+
+  /** Nobody fetches a batch that is in memory, so it is restored from there. */
+  private void restoreFromMemory(LogIndex log) {
+    RangeSet open = toRestore(log).intersect(log.stored());
+    for (long number = open.next(0); number != RangeSet.NONE; number = open.next(number + 1)) {
+      StoredBatch held = store.inMemory(log.id(), number);
+      if (disk != null && held != null) {
+        writeEvicted(disk, log, held.batch(), held.age());
+        if (log.onDisk().has(number)) {
+          observer.written(log);
+        }
+      }
+    }
   }
 
   /** Stores a topic's evicted batches that are back in memory. A cursor would not fetch them. */
@@ -168,6 +226,7 @@ public final class StoreWriter {
 
   /** Queues the batches that are only in memory, because the disk was behind or full when they came. */
   public void retryWrites(LogIndex log) {
+    restoreFromMemory(log);
     RangeSet unwritten = log.stored().minus(log.onDisk());
     for (long number = unwritten.next(fetchFloor(log) + 1);
         disk != null && number != RangeSet.NONE;
@@ -244,13 +303,15 @@ public final class StoreWriter {
     LateUploadState late = log.late();
     AddResult result = !store.verdicts().save(batch) || disk == null
         ? AddResult.TOO_OLD
-        : late != null && late.wants(batch)
-            ? disk.addUpload(stored, true)
-            : wasEvicted
-                    || log.isTooOld(batch.number())
-                    || (!keepsHistory && disk.isHistory(stored))
-                ? disk.addIfSpare(stored, retentionClass(log))
-                : addIfAdmitted(disk, log, stored, isUpload);
+        : wasEvicted && toRestore(log).has(batch.number())
+            ? restore(disk, log, stored)
+            : late != null && late.wants(batch)
+                ? disk.addUpload(stored, true)
+                : wasEvicted
+                        || log.isTooOld(batch.number())
+                        || (!keepsHistory && disk.isHistory(stored))
+                    ? disk.addIfSpare(stored, retentionClass(log))
+                    : addIfAdmitted(disk, log, stored, isUpload);
     if (result == AddResult.STORED) {
       if (late != null) {
         late.stored(batch);
