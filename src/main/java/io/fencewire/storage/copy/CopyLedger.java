@@ -540,6 +540,14 @@ final class CopyLedger {
     }
   }
 
+  /** The next start finds no revoked message in the index, so only the file can tell that it lacks a copy. */
+  void saveUncopied() {
+    if (store.disk() != null && !uncopied.isEmpty()) {
+      isDirty = true;
+      save.soon();
+    }
+  }
+
   /** How many stored messages have no copy. */
   long uncopiedCount() {
     return uncopied.stream()

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -114,6 +115,7 @@ public final class CopyTracker {
 
   /** Copies at removed members no longer count. Neither may their catalogs permit an eviction. */
   public void policyChanged(boolean hasOtherReplicas) {
+    ledger.saveUncopied();
     BatchStore disk = store.disk();
     if ((client.dropExpelled() || hasOtherReplicas) && disk != null) {
       for (LogIndex log : store.logs().stream().filter(store::isOwn).toList()) {
@@ -230,6 +232,35 @@ public final class CopyTracker {
     return messages.intersect(CopyPolicy.backlog(log));
   }
 
+  /** For the own logs of some topics, all messages that must stay for lack of a copy. They need not be in the index. */
+  Map<LogId, RangeSet> unreleased(Predicate<String> topics) {
+    Map<LogId, RangeSet> all = new HashMap<>();
+    ledger.uncopiedLogs().stream()
+        .filter(log -> topics.test(log.topic))
+        .forEach(log -> all.put(log.id, unreleased(log)));
+    return all;
+  }
+
+  /** A hub declines a revoked message only until the owner approves it. */
+  private RangeSet unreleased(OwnLogCopies log) {
+    RangeSet kept = revokedWithoutCopy(log);
+    kept.addAll(CopyPolicy.backlog(log));
+    return kept;
+  }
+
+  private RangeSet revokedWithoutCopy(OwnLogCopies log) {
+    RangeSet revoked = store.revocations().numbers(log.topic, log.id);
+    return revoked.isEmpty() ? new RangeSet() : revoked.intersect(CopyPolicy.unsettled(log));
+  }
+
+  /** How many revoked own messages of some topics have no copy. */
+  long revokedWithoutCopy(Predicate<String> topics) {
+    return ledger.uncopiedLogs().stream()
+        .filter(log -> topics.test(log.topic))
+        .mapToLong(log -> revokedWithoutCopy(log).count())
+        .sum();
+  }
+
   /** Whether the application waits for copies of a log, or has named replicas for it. */
   boolean wantsCopies(LogId id) {
     OwnLogCopies log = ledger.find(id);
@@ -241,7 +272,9 @@ public final class CopyTracker {
     OwnLogCopies log = ledger.find(id);
     return log == null || !(log.isInOutbox() || log.isInBacklog)
         ? new RangeSet()
-        : CopyPolicy.backlog(log).intersect(log.files).minus(log.lost);
+        : unreleased(log)
+            .intersect(log.files)
+            .minus(log.lost.minus(revokedWithoutCopy(log)).minus(store.messages(id)));
   }
 
   /** A work queue has handled and freed these own messages. That is no loss. */

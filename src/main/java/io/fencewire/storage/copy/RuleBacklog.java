@@ -1,5 +1,6 @@
 package io.fencewire.storage.copy;
 
+import io.fencewire.bus.message.Delivery.Position;
 import io.fencewire.bus.message.RuleStatus;
 import io.fencewire.bus.message.SyncMessage.OffsetQuery;
 import io.fencewire.bus.message.SyncMessage.OffsetReport;
@@ -246,7 +247,13 @@ final class RuleBacklog {
       sweepSoon();
       return null;
     }
-    List<String> causes = reporter.causes(logs());
+    List<String> causes = new ArrayList<>(reporter.causes(logs()));
+    long revoked = readers.isEmpty() ? copies.revokedWithoutCopy(this::covers) : 0;
+    if (revoked > 0) {
+      causes.add(
+          revoked
+              + " revoked messages stay until the owner approves them, their topic is purged, or a flush accepts their loss");
+    }
     String full = switch (retentionClass.origin()) {
       case CONFIGURED ->
         quota.fitsShare(self, bytes)
@@ -317,6 +324,9 @@ final class RuleBacklog {
       }
     }
     askAgain(uncopied);
+    if (readers.isEmpty()) {
+      copies.unreleased(this::covers).forEach((log, messages) -> keep(backlogs, log, messages));
+    }
     long begunAt = node.clock().now();
     long largest = deferred.values().stream().mapToLong(Long::longValue).max().orElse(0);
     long targetBytes = Math.min(quota.targetBytes(), quota.limitBytes() - largest)
@@ -340,6 +350,17 @@ final class RuleBacklog {
               isOutdated = true;
               swept(SWEEP_MILLIS);
             });
+  }
+
+  /** Revoked own messages are not in the index, and stay all the same: the owner may approve them. */
+  private static void keep(Map<LogId, LogBacklog> backlogs, LogId log, RangeSet messages) {
+    LogBacklog known = backlogs.get(log);
+    if (known == null) { // then all that is in the index stays
+      known = new LogBacklog(
+          List.of(new Position(log, 1, 1)), new RangeSet(), new RangeSet(), new RangeSet());
+    }
+    messages.addAll(known.uncopied());
+    backlogs.put(log, new LogBacklog(known.offsets(), known.missed(), messages, known.letters()));
   }
 
   /** The pause grows with the number of logs, so that a long wait of many topics costs both nodes little. */

@@ -1,5 +1,6 @@
 package io.fencewire.storage.journal;
 
+import io.fencewire.common.RangeMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
@@ -13,7 +14,9 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the backlog of one refusing rule, and frees the segments that have none of it. If that
@@ -28,6 +31,7 @@ final class BacklogSweeper {
 
   private final DiskJournal journal;
   private final RetentionClass retentionClass;
+  private final RevokedBacklog revoked;
   // The sizes of the extents that the last sweep kept whole, so that an index file is read once.
   private Map<SegmentBatchRange, Long> sizes = Map.of();
 
@@ -43,6 +47,7 @@ final class BacklogSweeper {
     private long bytes;
     private long letterBytes;
     private boolean hasBatches;
+    private boolean hasSurplusVoid;
 
     private boolean isOnlyLetters() {
       return letterBytes > 0 && letterBytes == bytes && cuts.isEmpty();
@@ -56,6 +61,7 @@ final class BacklogSweeper {
 
     this.journal = journal;
     this.retentionClass = retentionClass;
+    this.revoked = new RevokedBacklog(store);
   }
 
   /** See {@link BatchStore#free}. */
@@ -82,7 +88,7 @@ final class BacklogSweeper {
         store.remove(segment, BatchIndex.Removal.DISCARDED);
         store.tryDeleteRemoved();
       } else if (isToCompact(segment, backlog)) {
-        compact(segment, backlog);
+        compact(segment, backlog, backlogs);
       }
     }
     unfinished.removeIf(segment -> !index.isListed(segment));
@@ -98,7 +104,7 @@ final class BacklogSweeper {
 
   /** A small gain is worth a rewrite only when even awaited batches have no space. */
   private boolean isToCompact(SegmentInfo segment, SegmentBacklog backlog) {
-    return (!backlog.cuts.isEmpty() || unfinished.contains(segment))
+    return (!backlog.cuts.isEmpty() || backlog.hasSurplusVoid || unfinished.contains(segment))
         && (backlog.bytes <= segment.bytes * 3 / 4
             || journal.usedBytes(retentionClass) >= store.options.keepBytes(retentionClass));
   }
@@ -110,6 +116,8 @@ final class BacklogSweeper {
     Map<SegmentBatchRange, Long> whole = new HashMap<>();
     SegmentBacklog others = new SegmentBacklog();
     boolean hasQueued = false;
+    // A batch may be hidden or restored meanwhile, so both ends of the measurement count.
+    RangeMap<LogId> hidden = index.hidden((log, one) -> true);
     for (LogLocations log : index.logs()) {
       if (store.ruleOf(log.id, log.topic) != retentionClass) {
         continue;
@@ -140,6 +148,18 @@ final class BacklogSweeper {
       authors.merge(log.id.author(), bytes, Long::sum);
     }
     sizes = whole;
+    synchronized (store.fileLock) {
+      index.hidden((log, one) -> true).forEach(hidden::addAll);
+      revoked.measure(closed.keySet(), hidden, backlogs).forEach((segment, share) -> {
+        SegmentBacklog ofSegment = Objects.requireNonNull(closed.get(segment));
+        ofSegment.hasSurplusVoid = share.hasSurplus();
+        share.keptBytes().forEach((author, bytes) -> {
+          ofSegment.hasBatches = true;
+          ofSegment.bytes += bytes;
+          authors.merge(author, bytes, Long::sum);
+        });
+      });
+    }
     // A segment that has nothing else stays for them with its header and its index.
     return new BacklogSize(
         authors,
@@ -207,15 +227,23 @@ final class BacklogSweeper {
     }
   }
 
+  private static boolean lacksCopy(Batch batch, @Nullable LogBacklog backlog) {
+    return backlog != null
+        && backlog.uncopied().next(batch.first()) < batch.first() + batch.count();
+  }
+
   /** The backlog stays under its file name, so a backup that runs meanwhile has it. */
-  private void compact(SegmentInfo segment, SegmentBacklog backlog) {
+  private void compact(
+      SegmentInfo segment, SegmentBacklog backlog, Map<LogId, LogBacklog> backlogs) {
     backlog.cuts.forEach(
         cut -> index.shrink(cut.log, cut.extent, cut.kept, BatchIndex.Removal.DISCARDED));
     store.saveState();
     try {
       store.rewriter.rewrite(segment, reader -> {
         Batch batch = reader.batch();
-        return batch != null && index.extentAt(batch.log(), segment, batch.number()) == null;
+        return batch != null
+            && index.extentAt(batch.log(), segment, batch.number()) == null
+            && !(segment.hasVoid && lacksCopy(batch, backlogs.get(batch.log())));
       });
       unfinished.remove(segment);
     } catch (IOException problem) {

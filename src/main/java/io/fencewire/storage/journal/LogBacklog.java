@@ -9,7 +9,7 @@ import java.util.List;
  *
  * @param offsets one for each reader; all from there on is kept
  * @param missed batches before an offset that the reader has yet to get
- * @param uncopied the numbers of own messages without a copy
+ * @param uncopied the numbers of own messages without a copy. Void batches stay for these too
  * @param letters the numbers of messages that are dead letters on other nodes
  */
 public record LogBacklog(
