@@ -336,6 +336,29 @@ class RuleWaitTest {
   }
 
   @Test
+  void theHoldOfAnUnstartedNodeOutlastsALostRightAndARestart() {
+    ReplicaHost second = net.addDevice(bolt, hub);
+    net.setReads(bolt, "cmd/*");
+    start("inbox@bolt", "audit");
+    read(hub, ALL, "audit");
+    read(bolt, "cmd/a", "inbox");
+    expectCopies(5, "cmd/b");
+    net.setReads(bolt, "cmd/a");
+    net.announce(hub);
+    net.run(30);
+
+    restart(hub);
+    read(hub, ALL, "audit");
+    expectCopies(MANY, "cmd/a");
+    assertThat(hub.storedIds("cmd/b")).hasSize(5);
+
+    read(second, "cmd/a", "inbox");
+    net.run(30);
+    expectCopies(MANY, "cmd/a");
+    assertThat(hub.storedIds("cmd/b")).isEmpty();
+  }
+
+  @Test
   void aReaderMayMoveToTheOldestOfManyNodes() {
     List<ReplicaHost> devices =
         Stream.generate(() -> net.addDevice(bolt, hub)).limit(6).toList();

@@ -31,7 +31,12 @@ record BacklogFile(
   private static final String HEAD = "fwbacklg";
 
   /** One reader of one rule. */
-  record RuleReader(String rule, Backpressure.AwaitedReader reader) {}
+  record RuleReader(String rule, Backpressure.AwaitedReader reader) {
+    /** The key of the nodes on which it has yet to start. No rule has such a name, so release 5 skips it. */
+    RuleReader ofUnstarted() {
+      return new RuleReader("\0unstarted " + rule, reader);
+    }
+  }
 
   byte[] encode() {
     ByteWriter out = StateFileCodec.begin(HEAD).u32(rules.size());

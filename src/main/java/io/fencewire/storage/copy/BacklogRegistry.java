@@ -109,6 +109,16 @@ public final class BacklogRegistry implements BatchAdmission {
           .forEach((key, coverage) -> file.coverage()
               .getOrDefault(key, List.of())
               .forEach(one -> coverage.answered(one.node(), one.selectors(), one.seenMillis())));
+      for (RuleBacklog rule : backlogs.values()) {
+        // The only reader of a rule holds all its topics anyway.
+        for (OffsetClient one : rule.readers.size() > 1 ? rule.readers : List.<OffsetClient>of()) {
+          file.coverage()
+              .getOrDefault(
+                  new BacklogFile.RuleReader(rule.pattern(), one.reader.key()).ofUnstarted(),
+                  List.of())
+              .forEach(one.coverage::restoreUnstarted);
+        }
+      }
     } catch (WireException damaged) {
       port.report("read " + FILE, damaged.getMessage() + "; the readers are asked again");
     }
@@ -347,7 +357,13 @@ public final class BacklogRegistry implements BatchAdmission {
               .computeIfAbsent(client.reader.key(), none -> new ArrayList<>())
               .addAll(client.reports.values()));
       Map<BacklogFile.RuleReader, List<ReaderCoverage.NodeAnswer>> answers = new LinkedHashMap<>();
-      remoteCoverage().forEach((key, coverage) -> answers.put(key, coverage.answers()));
+      remoteCoverage().forEach((key, coverage) -> {
+        answers.put(key, coverage.answers());
+        List<ReaderCoverage.NodeAnswer> unstarted = coverage.unstartedAsAnswers();
+        if (!unstarted.isEmpty()) {
+          answers.put(key.ofUnstarted(), unstarted);
+        }
+      });
       if (hubGroups != null) {
         hubGroups.saveTo(answers);
       }

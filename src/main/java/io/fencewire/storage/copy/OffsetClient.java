@@ -176,17 +176,19 @@ final class OffsetClient {
     task.after(POLL_MILLIS);
   }
 
-  /** The reader may still start on a node that has a directory, and none of the rule's readers so far. */
+  /** The reader may still start on a node that has a directory, and none of the rule's readers so far. A removed node never will. */
   private void trackUnstarted(List<MemberNode> members) {
-    Predicate<PeerId> hasStarted =
-        peer -> rule.readers.stream().anyMatch(one -> one.coverage.hasStartedOn(peer));
-    members.stream()
-        .filter(MemberNode::isReplica)
-        .map(MemberNode::identity)
-        .filter(hasStarted.negate())
-        .forEach(peer -> coverage.addUnstarted(
-            peer, Objects.requireNonNull(polls.get(peer)).scope.topics()));
-    if (coverage.removeUnstarted(hasStarted)) {
+    Predicate<PeerId> isSettled = peer -> node.gossip().isExpelled(peer)
+        || rule.readers.stream().anyMatch(one -> one.coverage.hasStartedOn(peer));
+    boolean hasChanged = coverage.removeUnstarted(isSettled);
+    for (MemberNode member : members) {
+      PeerId peer = member.identity();
+      if (member.isReplica() && !isSettled.test(peer)) {
+        hasChanged |= coverage.addUnstarted(
+            peer, Objects.requireNonNull(polls.get(peer)).scope.topics());
+      }
+    }
+    if (hasChanged) {
       rule.offsetChanged();
     }
   }

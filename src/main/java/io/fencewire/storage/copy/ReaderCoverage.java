@@ -8,7 +8,7 @@ import io.fencewire.protocol.wire.TopicSelector;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +26,9 @@ final class ReaderCoverage {
 
   /** The saved time of a node's last answer is exact to this. */
   private static final long SEEN_MILLIS = 600_000;
+
+  private static final String SAVED_TOPIC = "=";
+  private static final String SAVED_PREFIX = "*";
 
   /** A node's last answer, and its wall time. It has no selectors if the reader has not started there. */
   record NodeAnswer(PeerId node, List<String> selectors, long seenMillis) {}
@@ -132,11 +135,39 @@ final class ReaderCoverage {
     return answer != null && !answer.selectors.isEmpty();
   }
 
-  /** The reader may still start on this node. What it could once read stays, so a lost right frees nothing. */
-  void addUnstarted(PeerId node, TopicFilter readable) {
-    if (unstarted.computeIfAbsent(node, none -> new HashSet<>(2)).add(readable)) {
+  /** The reader may still start on this node. What it could once read stays, so a lost right frees nothing. Returns whether that is new. */
+  boolean addUnstarted(PeerId node, TopicFilter readable) {
+    boolean isNew =
+        unstarted.computeIfAbsent(node, none -> new LinkedHashSet<>(2)).add(readable);
+    if (isNew) {
       indexUnstarted(node, readable);
     }
+    return isNew;
+  }
+
+  /** Those nodes as {@link BacklogFile} saves them: one answer for each filter. */
+  List<NodeAnswer> unstartedAsAnswers() {
+    List<NodeAnswer> all = new ArrayList<>();
+    unstarted.forEach((node, filters) -> filters.forEach(readable -> all.add(new NodeAnswer(
+        node,
+        Stream.concat(
+                readable.topics().stream().map(topic -> SAVED_TOPIC + topic),
+                readable.prefixes().stream().map(prefix -> SAVED_PREFIX + prefix))
+            .toList(),
+        0))));
+    return all;
+  }
+
+  void restoreUnstarted(NodeAnswer saved) {
+    addUnstarted(
+        saved.node, new TopicFilter(marked(saved, SAVED_TOPIC), marked(saved, SAVED_PREFIX)));
+  }
+
+  private static List<String> marked(NodeAnswer saved, String mark) {
+    return saved.selectors.stream()
+        .filter(text -> text.startsWith(mark))
+        .map(text -> text.substring(mark.length()))
+        .toList();
   }
 
   /** Returns whether it had such a node. */
