@@ -148,7 +148,7 @@ record HubDrainClient(Vertx vertx, NodeBus bus, ServerDirectory servers) {
     }
     return groupNames()
         .compose(
-            names -> askGroups(judge, names),
+            names -> askGroups(judge, judge.groupsToAsk(names)),
             problem -> Future.succeededFuture(judge.status(
                 Map.of(), List.of("the hub's groups are unknown: " + problem.getMessage()))));
   }

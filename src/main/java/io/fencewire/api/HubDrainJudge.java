@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Decides from the answers of a hub's stores and groups whether it is drained. What is unknown counts as missing. */
@@ -17,10 +18,13 @@ final class HubDrainJudge {
   private final List<DrainState> stores;
   private final List<String> refusals;
   private final List<String> failures;
+  private final List<String> configuredGroups;
 
   /** Takes the answers of the node's JVMs, and the error of each JVM that gave none. */
   HubDrainJudge(List<DrainState> answers, List<String> failures) {
     this.stores = answers.stream().filter(one -> one.refusal().isEmpty()).toList();
+    this.configuredGroups =
+        answers.stream().flatMap(one -> one.groups().stream()).toList();
     this.refusals = answers.stream()
         .map(DrainState::refusal)
         .filter(text -> !text.isEmpty())
@@ -45,6 +49,11 @@ final class HubDrainJudge {
   /** The JVMs that did not answer. */
   List<String> failures() {
     return failures;
+  }
+
+  /** The groups that must confirm. While the node starts or stops, a configured one is not among those that run. */
+  List<String> groupsToAsk(List<String> running) {
+    return Stream.concat(running.stream(), configuredGroups.stream()).distinct().toList();
   }
 
   boolean isDraining() {

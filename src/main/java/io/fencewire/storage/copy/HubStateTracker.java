@@ -48,12 +48,14 @@ public final class HubStateTracker {
 
   private final ReplicaContext node;
   private final StoreCatalog catalog;
+  private final BacklogRegistry backlogs;
   private final TaskScheduler clock;
   private final TaskScheduler.Task task;
   private final Map<PeerId, HubState> hubs = new TreeMap<>();
   private long drainBeganAt;
 
-  public HubStateTracker(ReplicaContext node, StoreCatalog catalog) {
+  public HubStateTracker(ReplicaContext node, StoreCatalog catalog, BacklogRegistry backlogs) {
+    this.backlogs = backlogs;
     this.node = node;
     this.catalog = catalog;
     this.clock = node.clock();
@@ -158,7 +160,10 @@ public final class HubStateTracker {
     Map<PeerId, String> missing = new LinkedHashMap<>();
     hubs.forEach((id, hub) -> missing.put(id, hub.obstacleToDrain()));
     return new DrainState(
-        node.contents().isDraining(), node.contents().isDraining() ? "" : refusal, missing);
+        node.contents().isDraining(),
+        node.contents().isDraining() ? "" : refusal,
+        missing,
+        backlogs.groups().selectors().keySet().stream().sorted().toList());
   }
 
   /** A round that waits for the catalogs of a hub. */

@@ -176,7 +176,7 @@ public final class ReplicationEngine {
 
     this.sweeper = new StoreSweeper(clock, store, port);
     this.acks = new AckServer(context, backlogs, catalog, this::fetchFrom);
-    this.hubs = new HubStateTracker(context, catalog);
+    this.hubs = new HubStateTracker(context, catalog, backlogs);
   }
 
   /** An author waits for messages to arrive here that gossip does not bring. */
