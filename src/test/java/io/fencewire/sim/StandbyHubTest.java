@@ -535,6 +535,32 @@ assertThat(site.net.causes(first)).isEmpty();
   }
 
   @Test
+  void aHubCountsForADrainOnlyWhenItHasFsyncedTheState() {
+    site.net.start();
+    publishAndWait(1, 2, false);
+    site.net.run(5);
+    ReplicaHost hub = active();
+    ReplicaHost standby = other(hub);
+    standby.folder.resize(0);
+    site.padding = 30_000;
+    publishAndWait(1, 1, true);
+    site.net.run(10);
+
+    missingForDrain(hub);
+    site.net.run(5);
+    assertThat(missingForDrain(hub).get(id(standby))).contains("has not fsynced");
+
+    standby.folder.resize(Long.MAX_VALUE);
+    assertThat(site.net.await(() -> "".equals(missingForDrain(hub).get(id(standby)))))
+        .isTrue();
+    hub.crash(true);
+    standby.crash(true);
+    standby.start();
+    site.net.run(5);
+    assertThat(site.letters(standby)).isEqualTo(site.poisoned);
+  }
+
+  @Test
   void aWipedHubOnASlowLinkIsReportedAndCountsForNoDrainUntilItHasTheState() {
     site.padding = 30_000;
     site.net.start();

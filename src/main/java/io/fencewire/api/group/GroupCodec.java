@@ -89,10 +89,16 @@ final class GroupCodec {
         out.u64(part.receiverRun()).u64(part.transfer()).u32(part.total()).u32(part.offset());
         out.u32(part.bytes().size()).bytes(part.bytes());
       }
+      if (update.wantsFsync()) {
+        out.u8(1);
+      }
     } else if (message instanceof Updated updated) {
       writeStatus(out.u8(7), updated.status())
           .u32(updated.received())
           .u8(updated.isFlushed() ? 1 : 0);
+      if (updated.isFsynced()) {
+        out.u8(1);
+      }
     }
     return Bytes.wrap(out.toArray());
   }
@@ -130,12 +136,14 @@ final class GroupCodec {
             TopicMessage.decode(in),
             TopicMessage.decode(in),
             readStatus(in),
-            in.flag("part") ? readPart(in) : null);
+            in.flag("part") ? readPart(in) : null,
+            in.remaining() > 0 && in.flag("fsync"));
       case 7 ->
         new Updated(
             readStatus(in),
             (int) within(in.u32("received"), 0, GroupMessage.TRANSFER_BYTES, "received"),
-            in.flag("flushed"));
+            in.flag("flushed"),
+            in.remaining() > 0 && in.flag("fsynced"));
       default -> throw new WireException("a group message has the unknown kind " + kind);
     };
   }

@@ -80,6 +80,10 @@ final class GroupReplicator {
     private long dueAt = Long.MIN_VALUE;
     private long takenRound = -1;
     private long confirmedRound = -1;
+    // The last drains for which it was asked to fsync and has done so, and its run then.
+    private long fsyncAskedRound = NO_ROUND;
+    private long fsyncedRound = NO_ROUND;
+    private long fsyncedRun;
     private long takenAt;
     private long upToDateAt;
     private @Nullable HubPhase toldPhase;
@@ -180,7 +184,8 @@ final class GroupReplicator {
         && (!hub.link.isIdle()
             || hub.link.needsAll()
             || hub.toldPhase != announcedPhase(hub)
-            || hub.confirmedRound < round)
+            || hub.confirmedRound < round
+            || (wantsFsync(hub) && hub.fsyncAskedRound != drainRound))
         && !failover.isSilent(hub.identity, millis.getAsLong());
   }
 
@@ -218,8 +223,12 @@ final class GroupReplicator {
     HubStatus status = statusFor(hub);
     long takenRound = hub.takenRound;
     long takenAt = hub.takenAt;
+    boolean wantsFsync = wantsFsync(hub);
+    if (wantsFsync) {
+      hub.fsyncAskedRound = drainRound; // if it fails, the next status asks again
+    }
     return hub.connector
-        .send(new Update(access.name(), access.selector(), status, part))
+        .send(new Update(access.name(), access.selector(), status, part, wantsFsync))
         .map(reply -> {
           long now = millis.getAsLong();
           hub.failures = 0;
@@ -227,6 +236,12 @@ final class GroupReplicator {
           hub.toldPhase = status.phase();
           hub.dueAt = now + STATUS_MILLIS;
           hear(hub, reply.status());
+          if (wantsFsync
+              && reply.isFsynced()
+              && hub.link.hasWholeState()) { // else it has restarted
+            hub.fsyncedRound = hub.fsyncAskedRound;
+            hub.fsyncedRun = reply.status().run();
+          }
           if (part != null) {
             hub.link.confirmed(part, reply.received());
           }
@@ -278,21 +293,30 @@ final class GroupReplicator {
               return (isMine && part != null ? merge(hub, part) : Future.succeededFuture(0))
                   .compose(received -> {
                     listener.heard();
-                    return takeChanges(hub).map(taken -> {
-                      Updated reply = new Updated(
-                          statusFor(hub),
-                          received,
-                          (hub.link.isIdle() && !hub.link.needsAll()) || hub.isFailing());
-                      if (!hub.link.isIdle() && failover.phase() != HubPhase.ACTIVE) {
-                        send(hub, false); // the other hub may wait for it
-                      }
-                      settleConfirmations();
-                      return reply;
-                    });
+                    return fsyncIfAsked(update)
+                        .compose(isFsynced -> takeChanges(hub).map(taken -> {
+                          Updated reply = new Updated(
+                              statusFor(hub),
+                              received,
+                              (hub.link.isIdle() && !hub.link.needsAll()) || hub.isFailing(),
+                              isFsynced);
+                          if (!hub.link.isIdle() && failover.phase() != HubPhase.ACTIVE) {
+                            send(hub, false); // the other hub may wait for it
+                          }
+                          settleConfirmations();
+                          return reply;
+                        }));
                   });
             },
             problem -> Future.succeededFuture(new Rejected(
                 Rejection.DENIED, "it can't accept this node as a hub: " + problem.getMessage())));
+  }
+
+  /** A disk that fails must not stop replication. The reply says so, and the reader's own retries log the cause. */
+  private Future<Boolean> fsyncIfAsked(Update update) {
+    return update.wantsFsync()
+        ? reader.apply(ReaderCommand.Fsync::new).map(true).otherwise(false)
+        : Future.succeededFuture(false);
   }
 
   /** Completes with the bytes of the part's transfer that are here. */
@@ -382,7 +406,7 @@ final class GroupReplicator {
     return now - hub.upToDateAt > LAG_MILLIS;
   }
 
-  /** For each hub, why it lacks the changes up to the first call since {@link #resetDrain}; an empty text if it has them. */
+  /** For each hub, why it lacks the changes up to the first call since {@link #resetDrain}; an empty text if it has fsynced them. */
   Map<PeerId, String> missingForDrain() {
     if (drainRound == NO_ROUND) {
       drainRound = beginRound();
@@ -399,9 +423,28 @@ final class GroupReplicator {
       return "it does not replicate the group"
           + (hub.problem.isEmpty() ? "" : " (" + hub.problem + ")");
     }
-    return hub.confirmedRound >= drainRound && hub.link.hasWholeState() && hub.link.hasMerged()
-        ? ""
-        : "it has not confirmed the offsets and dead letters yet";
+    if (!hasMergedForDrain(hub)) {
+      return "it has not confirmed the offsets and dead letters yet";
+    } else if (hub.connector.lacksFsync()) {
+      return "it runs a release that can't confirm an fsync of the offsets and dead letters";
+    }
+    return hasFsyncedForDrain(hub) ? "" : "it has not fsynced the offsets and dead letters yet";
+  }
+
+  private boolean hasMergedForDrain(HubExchange hub) {
+    return drainRound != NO_ROUND
+        && hub.confirmedRound >= drainRound
+        && hub.link.hasWholeState()
+        && hub.link.hasMerged();
+  }
+
+  private boolean hasFsyncedForDrain(HubExchange hub) {
+    return hub.fsyncedRound == drainRound && hub.link.isFrom(hub.fsyncedRun);
+  }
+
+  /** Only a drain waits for the other hub's disk. */
+  private boolean wantsFsync(HubExchange hub) {
+    return hasMergedForDrain(hub) && !hasFsyncedForDrain(hub) && !hub.connector.lacksFsync();
   }
 
   void resetDrain() {

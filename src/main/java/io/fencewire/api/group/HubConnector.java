@@ -30,6 +30,7 @@ final class HubConnector {
   // certificate.
   private boolean isIdentified;
   private @Nullable PeerId issuer;
+  private int version;
 
   HubConnector(NetworkPort network, GroupAccess access, PeerId hub) {
     this.network = network;
@@ -51,11 +52,20 @@ final class HubConnector {
         });
   }
 
+  /** Whether it was last identified as a release that can't be asked for an fsync. */
+  boolean lacksFsync() {
+    return version < GroupMessage.FSYNC_SINCE;
+  }
+
   private Future<Optional<PeerId>> identify() {
     return network
         .network()
         .request(hub, DirectMessage.EXTENSIONS_TOPIC, Buffer.buffer(), TIMEOUT)
-        .compose(version -> version.getUnsignedByte(0) >= GroupMessage.STANDBY_SINCE
+        .map(reply -> {
+          version = reply.getUnsignedByte(0);
+          return version;
+        })
+        .compose(known -> known >= GroupMessage.STANDBY_SINCE
             ? GroupExchange.issuerOf(network, hub)
             : Future.failedFuture("it runs a release without standby hubs"));
   }

@@ -61,6 +61,9 @@ public sealed interface ReaderCommand {
   /** Takes in the changes of another hub. Counts 1 if that hub has finished further messages. */
   record MergeChanges(PeerId hub, ReaderMessage.ReaderProgress changes) implements ReaderCommand {}
 
+  /** Completes when the offsets and dead letters are fsynced. */
+  record Fsync() implements ReaderCommand {}
+
   /** Skips the messages that are older than this, unless the reader has been used. */
   record SkipHistory(long ageMillis) implements ReaderCommand {}
 

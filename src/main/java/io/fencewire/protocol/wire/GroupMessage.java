@@ -26,6 +26,9 @@ public sealed interface GroupMessage {
   /** The first extension version in which hubs exchange a group's state. */
   int STANDBY_SINCE = 6;
 
+  /** The first extension version in which a hub fsyncs a group's state on request. */
+  int FSYNC_SINCE = 7;
+
   /** The most bytes of a group's state in one {@link Update}. */
   int PART_BYTES = 64 << 10;
 
@@ -70,20 +73,23 @@ public sealed interface GroupMessage {
   record Joined(long session, long timeoutMillis, boolean hasStandbys, boolean takesFinalFailures)
       implements GroupMessage {}
 
-  /** A hub tells another its status, and sends it the next part of the group's changes, if there are any. */
+  /** A hub tells another its status, and sends it the next part of the group's changes, if there are any. For a drain, it asks for an fsync of all that is merged. */
   record Update(
       String group,
       String selector,
       HubStatus status,
-      @Nullable StatePart part) implements ToHub {}
+      @Nullable StatePart part,
+      boolean wantsFsync) implements ToHub {}
 
   /**
    * Answers an {@link Update}.
    *
    * @param received how many bytes of the part's transfer have arrived. All of them means that it is merged
    * @param isFlushed whether the asking hub has confirmed all changes of this one
+   * @param isFsynced whether an fsync was asked for, and has succeeded
    */
-  record Updated(HubStatus status, int received, boolean isFlushed) implements GroupMessage {}
+  record Updated(HubStatus status, int received, boolean isFlushed, boolean isFsynced)
+      implements GroupMessage {}
 
   /**
    * What a hub does for a group.

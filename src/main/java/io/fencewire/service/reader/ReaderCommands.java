@@ -114,6 +114,9 @@ final class ReaderCommands {
           .compose(loaded -> operate(require(call), operation));
     }
     ReaderStore store = require(call);
+    if (command instanceof ReaderCommand.Fsync) {
+      return readers.flush(store).map(new Done(1));
+    }
     if (command instanceof ReaderCommand.SkipHistory skip) {
       return skipHistory(store, skip.ageMillis());
     }

@@ -52,8 +52,10 @@ class GroupCodecFuzzTest {
           "g", 1, Intent.REPORT, 3, 9, List.of(new CallResult(1, CallEnd.FAILED_FINALLY, "gone"))),
       new Joined(5, 6, true, true),
       new GroupMessage.Update(
-          "g", "orders", STATUS, new GroupMessage.StatePart(1, 2, 9, 3, Bytes.parse("ff00"))),
-      new GroupMessage.Updated(STATUS, 5, true),
+          "g", "orders", STATUS, new GroupMessage.StatePart(1, 2, 9, 3, Bytes.parse("ff00")), true),
+      new GroupMessage.Update("billing", "orders", STATUS, null, false),
+      new GroupMessage.Updated(STATUS, 5, true, false),
+      new GroupMessage.Updated(STATUS, 5, true, true),
       new Chunk(Bytes.parse("ff00")),
       new Rejected(Rejection.DENIED, "no"));
 
