@@ -116,6 +116,7 @@ final class GossipBusHandler {
         SyncMessage.GatewayChoice.class,
         (choice, now) ->
             bus.publish(bus.addresses().role(Role.REFRESH), gossip.chooseGateway(choice)));
+    onEvent(SyncMessage.ConfiguredPeers.class, (known, now) -> gossip.setConfiguredPeers(known));
     on(RoleQuestion.AskHeard.class, this::awaitDelivery);
     on(
         BlobMessage.AskBacklog.class,

@@ -4,6 +4,7 @@ import io.fencewire.bus.message.GossipCommand.Publish;
 import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.GossipCommand.Took;
 import io.fencewire.bus.message.RoleAnswer.Published;
+import io.fencewire.bus.message.SyncMessage.ConfiguredPeers;
 import io.fencewire.bus.message.SyncMessage.GatewayChoice;
 import io.fencewire.bus.message.SyncMessage.GatewayFaults;
 import io.fencewire.peer.LogId;
@@ -352,6 +353,12 @@ final class GossipEngine {
         link.reconsider(wanted::has).forEach(log -> repair.suspect(link, log, 0, now));
       }
     }
+  }
+
+  /** A gateway whose configuration names hubs tells its devices of no stranger. */
+  void setConfiguredPeers(ConfiguredPeers known) {
+    replication.handle(known, none -> {});
+    filters.restrictHubs(known.namesHubs() ? replication::isKnown : any -> true);
   }
 
   /** Uses the gateway that the refresher has chosen. Returns why each connected one can't serve this device. */

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -50,6 +51,7 @@ final class TopicFilterExchange {
   private final Consumer<GossipLink> onUseChanged;
   private TopicFilter toDevices = TopicFilter.ofGateway(Stream.empty());
   private Map<PeerId, List<PeerId>> hubsByGateway = Map.of();
+  private Predicate<PeerId> mayBeHub = any -> true;
   /** Null unless this node prefers a gateway. */
   private @Nullable GatewayChoice choice;
 
@@ -191,6 +193,14 @@ final class TopicFilterExchange {
         && (theirs == null || !theirs.hubs().isEmpty());
   }
 
+  /** A gateway names only these peers as its hubs, because its devices empty their outboxes for the copy of such a hub. */
+  void restrictHubs(Predicate<PeerId> permitted) {
+    mayBeHub = permitted;
+    if (wanted.isGateway()) {
+      updateUplinks();
+    }
+  }
+
   /** The hubs of this edge node have other ranks. */
   void hubsRanked() {
     if (servesFailover) {
@@ -246,6 +256,7 @@ final class TopicFilterExchange {
         : dialled.stream().filter(TopicFilterExchange::leadsToHub).toList();
     List<GossipLink> hubs = dialled.stream()
         .filter(link -> link.forwardsAll() || (link.isUnused() && link.filter() == null))
+        .filter(link -> mayBeHub.test(Objects.requireNonNull(link.peer())))
         .toList();
     TopicFilter next =
         servesFailover && !hubs.isEmpty() && hubs.stream().noneMatch(GossipLink::isResponsive)

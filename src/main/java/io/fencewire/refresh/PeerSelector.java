@@ -594,7 +594,7 @@ final class PeerSelector {
     return configured.stream().filter(address -> !isGatewayAt.getOrDefault(address, false));
   }
 
-  private boolean hasHubAddresses() {
+  boolean hasHubAddresses() {
     return hubAddresses().findAny().isPresent()
         || (!options.prefersGateway() && !options.trusted().isEmpty());
   }

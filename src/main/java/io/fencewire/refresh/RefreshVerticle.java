@@ -434,7 +434,8 @@ public final class RefreshVerticle extends VerticleBase {
     hasActed = true;
     if (selector.isEdge()) {
       bus.publish(
-          bus.addresses().role(Role.GOSSIP), new ConfiguredPeers(selector.configuredPeers()));
+          bus.addresses().role(Role.GOSSIP),
+          new ConfiguredPeers(selector.configuredPeers(), selector.hasHubAddresses()));
     }
     if (options.prefersGateway()) {
       useGateways(nanoTime.getAsLong());

@@ -97,7 +97,8 @@ class EdgeLinkTest {
   @ParameterizedTest(name = "the hub is configured: {0}")
   @ValueSource(booleans = {true, false})
   void onlyAKnownHubEndsAnOfferForGood(boolean isConfigured) {
-    ConfiguredPeers configured = new ConfiguredPeers(isConfigured ? List.of(hub.id) : List.of());
+    ConfiguredPeers configured =
+        new ConfiguredPeers(isConfigured ? List.of(hub.id) : List.of(), isConfigured);
     till.turn(() -> till.replication().handle(configured, reply -> {}));
     connect();
     hub.sync.answers = (request, reply) -> reply instanceof CatalogPage page

@@ -566,8 +566,12 @@ public sealed interface SyncMessage extends BusRecord {
     public static final int HOLDERS_MAX = 257;
   }
 
-  /** The peers at the configured bootstrap and trusted addresses. Not answered. */
-  record ConfiguredPeers(List<PeerId> peers) implements SyncMessage {}
+  /**
+   * The peers at the configured bootstrap and trusted addresses. Not answered.
+   *
+   * @param namesHubs whether the configuration has an address for a hub, even if no peer has answered there yet
+   */
+  record ConfiguredPeers(List<PeerId> peers, boolean namesHubs) implements SyncMessage {}
 
   /**
    * Another hub of a consumer group has just gone silent, so a hole in the group's topics may be a message that only that hub has. Not answered.

@@ -291,6 +291,11 @@ public final class ReplicationEngine {
     backlogs.onNeeded(hubs::lost);
   }
 
+  /** Whether a node is a member, or in the configuration. */
+  public boolean isKnown(PeerId peer) {
+    return replicas.isKnown(peer);
+  }
+
   /** The index that gossip reports its batches to. */
   public LocalStore store() {
     return store;
