@@ -19,6 +19,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * Knows the consumer groups of the other hubs. This hub would evict the messages of a group that it lacks, so its copy alone
@@ -33,12 +35,17 @@ final class HubGroupTracker {
   /** In {@link BacklogFile}, a group is a reader of this rule. No configured rule has an empty topic. */
   private static final String SAVED_RULE = "";
 
+  /** There, the nodes of this reader are the hubs that have answered. No rule has such a name, so release 5 skips it. */
+  private static final BacklogFile.RuleReader SAVED_ANSWERS =
+      new BacklogFile.RuleReader("\0answered", new Backpressure.AwaitedReader("", ""));
+
   private final ReplicaContext node;
   private final StorageRules rules;
   private final Runnable onChange;
   private final TaskScheduler.Task poll;
   private final Set<PeerId> asking = new HashSet<>();
   private List<PeerId> hubs = List.of();
+  private final Set<PeerId> answered = new TreeSet<>();
 
   // For each hub, the selectors of the groups that this one lacks, by their names.
   private final Map<PeerId, Map<String, String>> lacking = new TreeMap<>();
@@ -56,21 +63,30 @@ final class HubGroupTracker {
   }
 
   /**
-   * The other hubs that have a group for this topic which this hub lacks. There are none if an explicit refusing rule has the topic, or if
+   * The other hubs that have a group for this topic which this hub lacks. One that has never answered may have such a group,
+   * unless a group of this hub keeps the messages anyway. There are none if an explicit refusing rule has the topic, or if
    * a hub asks, because that has no outbox.
    */
   List<PeerId> hubsNeeding(String topic, PeerId asker) {
-    if (lacking.isEmpty() || isHub(asker)) {
+    if ((lacking.isEmpty() && answered.containsAll(hubs)) || isHub(asker)) {
       return List.of();
     }
     RetentionClass rule = rules.retentionClass(topic);
-    return rule != null && rule.refuses() && rule.origin() == RetentionClass.Origin.CONFIGURED
-        ? List.of()
-        : lacking.entrySet().stream()
-            .filter(hub -> hub.getValue().values().stream()
-                .anyMatch(selector -> TopicSelector.of(selector).matches(topic)))
-            .map(Map.Entry::getKey)
-            .toList();
+    if (rule != null && rule.refuses() && rule.origin() == RetentionClass.Origin.CONFIGURED) {
+      return List.of();
+    }
+    return Stream.concat(
+            lacking.entrySet().stream()
+                .filter(hub -> reads(hub.getValue(), topic))
+                .map(Map.Entry::getKey),
+            hubs.stream()
+                .filter(hub -> !answered.contains(hub) && !reads(rules.groupSelectors(), topic)))
+        .toList();
+  }
+
+  private static boolean reads(Map<String, String> groups, String topic) {
+    return groups.values().stream()
+        .anyMatch(selector -> TopicSelector.of(selector).matches(topic));
   }
 
   /** A hub has come, gone or restarted. */
@@ -86,7 +102,8 @@ final class HubGroupTracker {
 
   private void poll() {
     hubs = node.gossip().otherHubs();
-    if (lacking.keySet().retainAll(hubs)) {
+    lacking.keySet().retainAll(hubs);
+    if (answered.retainAll(hubs)) {
       onChange.run();
     }
     for (PeerId hub : hubs) {
@@ -114,7 +131,7 @@ final class HubGroupTracker {
   private void set(PeerId hub, Map<String, String> selectors) {
     Map<String, String> others = new TreeMap<>(selectors);
     others.entrySet().removeAll(rules.groupSelectors().entrySet());
-    if (!others.equals(lacking.getOrDefault(hub, Map.of()))) {
+    if (answered.add(hub) || !others.equals(lacking.getOrDefault(hub, Map.of()))) {
       lacking.compute(hub, (same, before) -> others.isEmpty() ? null : others);
       onChange.run();
     }
@@ -131,9 +148,17 @@ final class HubGroupTracker {
       }
     });
     saved.forEach(this::set);
+    file.coverage().getOrDefault(SAVED_ANSWERS, List.of()).forEach(one -> answered.add(one.node()));
   }
 
   void saveTo(Map<BacklogFile.RuleReader, List<ReaderCoverage.NodeAnswer>> coverage) {
+    if (!answered.isEmpty()) {
+      coverage.put(
+          SAVED_ANSWERS,
+          answered.stream()
+              .map(hub -> new ReaderCoverage.NodeAnswer(hub, List.of(), 0))
+              .toList());
+    }
     lacking.forEach((hub, groups) -> groups.forEach((name, selector) -> coverage
         .computeIfAbsent(
             new BacklogFile.RuleReader(SAVED_RULE, new Backpressure.AwaitedReader(name, "")),
