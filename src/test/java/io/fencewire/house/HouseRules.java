@@ -106,6 +106,7 @@ final class HouseRules {
       "io.fencewire.storage.journal.TopicPurger",
       "io.fencewire.storage.journal.VoidBatchSweeper",
       "io.fencewire.storage.journal.BacklogSweeper",
+      "io.fencewire.storage.journal.RevokedBacklog",
       "io.fencewire.storage.journal.TopicSizeReader",
       "io.fencewire.gossip.ReplicationAdapter",
       "io.fencewire.gossip.GossipAdapter",
