@@ -311,12 +311,13 @@ static RangeSet inTransit(OwnLogCopies log, Predicate<PeerId> isReachable) {
    * Decides what the outbox releases of a log, and records that in the copies that permit it.
    *
    * @param hubs the nodes that may count as hubs
-   * @param wanted the copies that {@code publish.copies} asks for
+   * @param hubsSince when those last changed
+ * @param wanted the copies that {@code publish.copies} asks for
    * @param isOut whether a hub has been down, full or stalled for long
    * @return the hubs for which a message with too few copies still waits
    */
   static Set<PeerId> settle(
-      OwnLogCopies log, Set<PeerId> hubs, int wanted, Predicate<PeerId> isOut) {
+      OwnLogCopies log, Set<PeerId> hubs, long hubsSince, int wanted, Predicate<PeerId> isOut) {
     Map<PeerId, RangeSet> counted = new LinkedHashMap<>();
     log.copies.forEach((peer, copy) -> {
       if (evidence(log, copy, Purpose.DELETION) != NEVER) {
@@ -324,7 +325,7 @@ static RangeSet inTransit(OwnLogCopies log, Predicate<PeerId> isReachable) {
       }
     });
     if (counted.isEmpty()) {
-      settleWithoutGroups(log, hubs);
+      settleWithoutGroups(log, hubs, hubsSince);
       return Set.of();
     }
     List<RangeSet> sets = List.copyOf(counted.values());
@@ -359,11 +360,12 @@ static RangeSet inTransit(OwnLogCopies log, Predicate<PeerId> isReachable) {
     return awaited;
   }
 
-  /** No hub that has answered keeps the topic for its groups. A silent one may, so each must have stored or declined a message. */
-  private static void settleWithoutGroups(OwnLogCopies log, Set<PeerId> hubs) {
+  /** No hub that has answered keeps the topic for its groups. A silent one may, so each must have stored or declined a message.
+ * An answer from before another hub left does not count, because this one may have got the groups of that since. */
+private static void settleWithoutGroups(OwnLogCopies log, Set<PeerId> hubs, long hubsSince) {
     List<StoreCopy> answers = hubs.stream()
         .map(log.copies::get)
-        .filter(copy -> copy != null && standing(copy) == Standing.HUB_WITHOUT_GROUP)
+        .filter(copy -> copy != null && copy.answeredAt >= hubsSince && standing(copy) == Standing.HUB_WITHOUT_GROUP)
         .toList();
     RangeSet settled =
         answers.isEmpty() || answers.size() < hubs.size() ? new RangeSet() : log.tracked.copy();

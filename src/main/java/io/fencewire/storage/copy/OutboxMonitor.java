@@ -35,6 +35,7 @@ final class OutboxMonitor {
   // For each hub that is out, the last log that was released without it.
   private final Map<PeerId, OwnLogCopies> bypassed = new LinkedHashMap<>();
   private long probeAt;
+private long hubsChangedAt;
 
   /** {@code probe} asks a hub about a log. */
   OutboxMonitor(
@@ -61,10 +62,13 @@ final class OutboxMonitor {
     settle(log);
   }
 
-  /** Releases what has its copies. */
+  /** Other nodes have the role of the hubs now. */
+void hubsChanged() { hubsChangedAt = node.clock().now(); }
+
+/** Releases what has its copies. */
   void settle(OwnLogCopies log) {
     Set<PeerId> awaited = log.isInOutbox()
-        ? CopyPolicy.settle(log, policy.hubs(log), policy.wantedCopies(), hub -> isOut(hub, log))
+        ? CopyPolicy.settle(log, policy.hubs(log), hubsChangedAt, policy.wantedCopies(), hub -> isOut(hub, log))
         : Set.of();
     awaited.forEach(hub -> silentSince.putIfAbsent(hub, node.clock().now()));
     if (awaited.isEmpty()) {

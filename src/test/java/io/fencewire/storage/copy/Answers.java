@@ -27,7 +27,7 @@ final class Answers {
 
   /** Releases what has one copy. */
   static void settle(OwnLogCopies log, PeerId... hubs) {
-    CopyPolicy.settle(log, Set.of(hubs), 1, hub -> false);
+    CopyPolicy.settle(log, Set.of(hubs), 0, 1, hub -> false);
   }
 
   static byte[] encode(List<OwnLogCopies> logs) {

@@ -82,7 +82,7 @@ class CopyPolicyTest {
   return Answers.takeFromHub(log, hub, new LogAck(true, false, messages, messages).with(new AckDetails(content, List.of(), List.of(), List.of(), false, ContentProgress.NONE)));
  }
 
- private Map<Long, Long> kept(Predicate<PeerId> isOut) { CopyPolicy.settle(log, HUBS, 2, isOut); return CopyPolicy.backlog(log).all(); }
+ private Map<Long, Long> kept(Predicate<PeerId> isOut) { CopyPolicy.settle(log, HUBS, 0, 2, isOut); return CopyPolicy.backlog(log).all(); }
 
  @Test void anOutboxWaitsForTheSecondHubUntilThatIsOut() {
   stores(FIRST, 8, 0);
