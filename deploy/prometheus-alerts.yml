@@ -57,7 +57,7 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.node }} has lost a hub or a gateway, and may not survive another loss; /health/ready names it"
+          summary: "{{ $labels.node }} misses a hub or a gateway, or a hub lacks data, so another failure may lose data; /health/ready says which"
       - alert: FencewireSilentCloses
         expr: sum by (node) (increase(fencewire_server_closes_total{reason=~"silent|stalled"}[10m])) > 5
         labels: {severity: warning}
