@@ -222,9 +222,12 @@ class FileQuotaTest {
     PublishOptions atHub = new PublishOptions().setReplicas(hub.identity());
 
     for (int flush = 0; flush < 2; flush++) {
- assertThatThrownBy(() -> await(files(device).flush(atHub.setAcceptLoss(false)))).isInstanceOfSatisfying(NotReplicatedException.class, failure -> assertThat(failure.abandoned()).isEqualTo(1));
-}
-await(files(device).flush(atHub.setAcceptLoss(true)));
+      assertThatThrownBy(() -> await(files(device).flush(atHub.setAcceptLoss(false))))
+          .isInstanceOfSatisfying(
+              NotReplicatedException.class,
+              failure -> assertThat(failure.abandoned()).isEqualTo(1));
+    }
+    await(files(device).flush(atHub.setAcceptLoss(true)));
     assertThat(storedNames(hub)).containsExactlyInAnyOrder("b", "c", "d");
   }
 
@@ -335,7 +338,8 @@ await(files(device).flush(atHub.setAcceptLoss(true)));
         new PublishOptions().setReplicas(hub.identity()).setTimeout(Duration.ofSeconds(5));
 
     assertThatThrownBy(() -> await(device.network().flush(atHub)))
-        .hasMessageContaining("messages 1 of 'videos'").hasMessageContaining("were evicted here");
+        .hasMessageContaining("messages 1 of 'videos'")
+        .hasMessageContaining("were evicted here");
 
     await(device.network().flush(atHub));
     assertThat(storedNames(hub)).containsExactly("second");

@@ -122,7 +122,7 @@ record SampleFiles(Path root, PeerId hub, PolicyVersion policy, String invitatio
     addPeer(shops.vertx, node);
     await(publishAndEvict(node));
     await(node.network().purge("weather/radar"));
-    
+
     await(publishFile(node, "manuals", 10));
     publish(node, "orders", "order 1");
     var reader = await(node.network()
@@ -162,8 +162,10 @@ record SampleFiles(Path root, PeerId hub, PolicyVersion policy, String invitatio
     for (Map.Entry<String, byte[]> file : table.entrySet()) {
       Files.write(root.resolve(file.getKey()), file.getValue());
     }
-// Only release 5 has written this file, and each start reads it.
-Files.copy(Path.of("src/test/resources/released/files/fifth/camera/messages/blobs.state"), root.resolve("hub/blobs.state"));
+    // Only release 5 has written this file, and each start reads it.
+    Files.copy(
+        Path.of("src/test/resources/released/files/fifth/camera/messages/blobs.state"),
+        root.resolve("hub/blobs.state"));
   }
 
   /** The relative paths of all files but the locks, which hold no data. */

@@ -1,6 +1,5 @@
 package io.fencewire.api;
 
-import java.util.function.Supplier;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.BusRecord;
 import io.fencewire.bus.message.RoleAnswer.Published;
@@ -15,6 +14,7 @@ import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import java.util.List;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Asks gossip to wait for copies, and turns its results into failures. */
@@ -39,17 +39,30 @@ record CopyClient(Vertx vertx, NodeBus bus, ServerDirectory servers) {
   }
 
   /** A wait for content lasts while that advances. So after its timeout, gossip is asked again and again whether it still runs. */
-private Future<CopyResult> whileAlive(AwaitCopies command, BiFunction<BusRecord, Long, Future<BusRecord>> gossip) {
- Promise<CopyResult> result = Promise.promise();
- gossip.apply(command, AwaitCopies.WAIT_MILLIS_MAX).map(CopyResult.class::cast).onComplete(result::tryComplete, result::tryFail);
- probeLater(result, command.timeoutMillis(), () -> gossip.apply(new SyncMessage.AskStatus(), GRACE_MILLIS));
- return result.future();
-}
+  private Future<CopyResult> whileAlive(
+      AwaitCopies command, BiFunction<BusRecord, Long, Future<BusRecord>> gossip) {
+    Promise<CopyResult> result = Promise.promise();
+    gossip
+        .apply(command, AwaitCopies.WAIT_MILLIS_MAX)
+        .map(CopyResult.class::cast)
+        .onComplete(result::tryComplete, result::tryFail);
+    probeLater(
+        result,
+        command.timeoutMillis(),
+        () -> gossip.apply(new SyncMessage.AskStatus(), GRACE_MILLIS));
+    return result.future();
+  }
 
-private void probeLater(Promise<CopyResult> result, long millis, Supplier<Future<?>> probe) {
- long timer = vertx.setTimer(Math.max(1, millis), due -> probe.get().onComplete(alive -> probeLater(result, GRACE_MILLIS, probe), problem -> result.tryFail("gossip has stopped answering: " + problem)));
- result.future().onComplete(end -> vertx.cancelTimer(timer));
-}
+  private void probeLater(Promise<CopyResult> result, long millis, Supplier<Future<?>> probe) {
+    long timer = vertx.setTimer(
+        Math.max(1, millis),
+        due -> probe
+            .get()
+            .onComplete(
+                alive -> probeLater(result, GRACE_MILLIS, probe),
+                problem -> result.tryFail("gossip has stopped answering: " + problem)));
+    result.future().onComplete(end -> vertx.cancelTimer(timer));
+  }
 
   private static CopyResult failure(String problem) {
     return new CopyResult(problem, 0, 0, 0, List.of());

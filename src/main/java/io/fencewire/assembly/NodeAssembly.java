@@ -13,6 +13,7 @@ import io.fencewire.bus.message.LanPeer;
 import io.fencewire.gossip.GossipOptions;
 import io.fencewire.gossip.GossipVerticle;
 import io.fencewire.heartbeat.HeartbeatVerticle;
+import io.fencewire.options.ConfigurationException;
 import io.fencewire.options.GroupSpec;
 import io.fencewire.options.NodeOptions;
 import io.fencewire.peer.DialTarget;

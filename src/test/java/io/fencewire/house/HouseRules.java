@@ -306,7 +306,8 @@ final class HouseRules {
       room(
           "service.blob",
           "BlobClient BlobContext BlobDownload BlobFetch BlobFetcher BlobForwarder BlobKeeper BlobReplicator BlobServer"
-              + " BlobService BlobSweeper BlobUpload BlobVerifier ContentAdapter DamagedBlobException GroupCopyChecker" + " LedgerClient LegacyCopyClient ReferenceTracker"),
+              + " BlobService BlobSweeper BlobUpload BlobVerifier ContentAdapter DamagedBlobException GroupCopyChecker"
+              + " LedgerClient LegacyCopyClient ReferenceTracker"),
       room(
           "api.subscription",
           "BodySlice DeliverySequencer ExpiryReporter MessageSubscription QueuedMessage"
@@ -521,22 +522,33 @@ final class HouseRules {
       .accessTargetWhere(accessTo("tests for an edge node, a hub or a gateway", KIND_OF_NODE))
       .because("other classes ask ReplicaTopology by purpose, so no combination is forgotten");
 
-  private static final Pattern ROLE_OR_TOPOLOGY = Pattern.compile(".*\\.(ReplicaTopology\\.(isCache|isUpstreamHub|isBehindCache|storesBehindCaches|copyHubs)|ReplicaSet\\.(isKnown|isConfigured)"
- + "|HubRole\\.(includes|hubs|otherReplicas)|GossipView\\.(hubs|otherHubs)|CopyDefaults\\.roleIn|StoreCopy(\\.route|\\$Route\\.\\w+))");
+  private static final Pattern ROLE_OR_TOPOLOGY = Pattern.compile(
+      ".*\\.(ReplicaTopology\\.(isCache|isUpstreamHub|isBehindCache|storesBehindCaches|copyHubs)|ReplicaSet\\.(isKnown|isConfigured)"
+          + "|HubRole\\.(includes|hubs|otherReplicas)|GossipView\\.(hubs|otherHubs)|CopyDefaults\\.roleIn|StoreCopy(\\.route|\\$Route\\.\\w+))");
 
-/** The verdict class, its file, those that choose whom to send to or to ask, and a hub's own view of the other hubs. */
-private static final String KNOW_ROLES = "CopyPolicy|CopyFile|StoreCopy\\$Route|NamedReplicas|CopyReplicaSelector|HubSelector|MirrorMonitor|BlobForwarder"
- + "|AckServer|VouchServer|HubStateTracker|HubGroupTracker";
+  /** The verdict class, its file, those that choose whom to send to or to ask, and a hub's own view of the other hubs. */
+  private static final String KNOW_ROLES =
+      "CopyPolicy|CopyFile|StoreCopy\\$Route|NamedReplicas|CopyReplicaSelector|HubSelector|MirrorMonitor|BlobForwarder"
+          + "|AckServer|VouchServer|HubStateTracker|HubGroupTracker";
 
-static final ArchRule COPIES_ARE_JUDGED_ONCE = noClasses().that().resideInAnyPackage("io.fencewire.storage.copy", "io.fencewire.service.blob").and()
- .haveNameNotMatching(".*\\.(" + KNOW_ROLES + ")(\\$.*)?").should()
- .accessTargetWhere(accessTo("tests a role or the topology", ROLE_OR_TOPOLOGY).and(describe("is no first value", access -> !access.getOrigin().getFullName().contains("StoreCopy.<init>"))))
- .because("CopyPolicy alone says whose copy counts");
+  static final ArchRule COPIES_ARE_JUDGED_ONCE = noClasses()
+      .that()
+      .resideInAnyPackage("io.fencewire.storage.copy", "io.fencewire.service.blob")
+      .and()
+      .haveNameNotMatching(".*\\.(" + KNOW_ROLES + ")(\\$.*)?")
+      .should()
+      .accessTargetWhere(accessTo("tests a role or the topology", ROLE_OR_TOPOLOGY)
+          .and(describe(
+              "is no first value",
+              access -> !access.getOrigin().getFullName().contains("StoreCopy.<init>"))))
+      .because("CopyPolicy alone says whose copy counts");
 
-static final ArchRule VERDICTS_ARE_NOT_STORED = noFields().should().haveNameMatching("wasHub|provisional|isOwed|isRetained")
- .because("the ledger stores facts; only the decoders of released files know these verdicts");
+  static final ArchRule VERDICTS_ARE_NOT_STORED = noFields()
+      .should()
+      .haveNameMatching("wasHub|provisional|isOwed|isRetained")
+      .because("the ledger stores facts; only the decoders of released files know these verdicts");
 
-static final ArchRule WAITS_ARE_DECIDED_ONCE = noClasses()
+  static final ArchRule WAITS_ARE_DECIDED_ONCE = noClasses()
       .that()
       .haveNameNotMatching(".*\\.(CompletenessPolicy|CursorWait)")
       .should()

@@ -44,12 +44,17 @@ final class DeliveryChecker {
     }
   }
 
-  private String rule(String usual, ConsumerHistory consumer) { return fleet.hasMovedGroups && consumer.topic == PresetTopic.ORDERS ? "PR17" : usual; }
+  private String rule(String usual, ConsumerHistory consumer) {
+    return fleet.hasMovedGroups && consumer.topic == PresetTopic.ORDERS ? "PR17" : usual;
+  }
 
-/** The message is still stored, and the consumer has not gone on to a later one. */
-private boolean isStalled(Debt debt) { return !debt.consumer.hasPassed(debt.item) && fleet.everyHub().anyMatch(hub -> hub.disk.has(debt.item)); }
+  /** The message is still stored, and the consumer has not gone on to a later one. */
+  private boolean isStalled(Debt debt) {
+    return !debt.consumer.hasPassed(debt.item)
+        && fleet.everyHub().anyMatch(hub -> hub.disk.has(debt.item));
+  }
 
-private boolean isEviction(DiskHistory.Copy copy, Publication item) {
+  private boolean isEviction(DiskHistory.Copy copy, Publication item) {
     return copy.fate() == DiskHistory.Fate.DELETED
         && copy.until() < fleet.world.now() - LISTING_NANOS
         && fleet.counts(copy.groups(), item.topic)
@@ -72,7 +77,9 @@ private boolean isEviction(DiskHistory.Copy copy, Publication item) {
     for (Debt debt : debts) {
       if (failed.add(List.of(debt.consumer, isStalled(debt)))) {
         fleet.world.fail(
-            isStalled(debt) ? (debt.consumer.device == null ? "PR9" : "PR10") : rule("PR7", debt.consumer),
+            isStalled(debt)
+                ? (debt.consumer.device == null ? "PR9" : "PR10")
+                : rule("PR7", debt.consumer),
             "%s has neither handled nor reported %d messages, first %s; %s"
                 .formatted(
                     debt.consumer,

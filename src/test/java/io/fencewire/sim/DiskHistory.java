@@ -1,6 +1,5 @@
 package io.fencewire.sim;
 
-import java.util.function.LongPredicate;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
 import io.fencewire.common.EnumNames;
@@ -14,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 
 /**
@@ -35,9 +35,9 @@ final class DiskHistory {
   private Set<Integer> presentContents = Set.of();
   private long bytes;
   private long replacedAt = -1;
-// The deletions that the last backup remembers, and those that the disk has got back from one.
-private LongPredicate inBackup = time -> false;
-private LongPredicate restored = time -> false;
+  // The deletions that the last backup remembers, and those that the disk has got back from one.
+  private LongPredicate inBackup = time -> false;
+  private LongPredicate restored = time -> false;
   private boolean hasEvicted;
   private boolean isScanDue;
   private boolean isAbandoned;
@@ -157,17 +157,20 @@ private LongPredicate restored = time -> false;
     hasEvicted = false;
   }
 
-  private LongPredicate remembered() { long since = replacedAt; return restored.or(time -> time > since); }
+  private LongPredicate remembered() {
+    long since = replacedAt;
+    return restored.or(time -> time > since);
+  }
 
-void backUp() {
-long now = world.now();
-inBackup = remembered().and(time -> time < now);
+  void backUp() {
+    long now = world.now();
+    inBackup = remembered().and(time -> time < now);
     folder.backUp(world.generator());
   }
 
   void restore() {
     replace(folder::restore, Fate.ROLLED_BACK);
-restored = inBackup;
+    restored = inBackup;
   }
 
   /** From now on the disk counts as empty, whatever its node does. */
@@ -178,7 +181,7 @@ restored = inBackup;
   private void replace(Runnable change, Fate fate) {
     scan(Fate.DELETED);
     restored = fate == Fate.DELETED ? restored : time -> false;
-replacedAt = fate == Fate.DELETED ? replacedAt : world.now();
+    replacedAt = fate == Fate.DELETED ? replacedAt : world.now();
     change.run();
     contentSerials.clear();
     scan(fate);

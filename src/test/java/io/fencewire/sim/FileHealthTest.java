@@ -87,9 +87,10 @@ class FileHealthTest {
     publish(first, SIZE);
     site.net.run(20);
     assertThat(states(second)).containsExactly(FileStatus.State.FETCHING);
-    assertThat(site.net.causes(first).get("redundancy")).contains("has yet to fetch the content of 1 file");
+    assertThat(site.net.causes(first).get("redundancy"))
+        .contains("has yet to fetch the content of 1 file");
 
-replaceSecondHub();
+    replaceSecondHub();
     assertThat(states(second)).containsExactly(FileStatus.State.FETCHING);
     String finding = "this hub has yet to fetch the content of 1 file";
     assertThat(site.net.causes(second).get("redundancy")).startsWith(finding);

@@ -97,10 +97,12 @@ final class OutboxChecker {
         .filter(copy -> copy.since() <= leftAt && fleet.counts(copy.groups(), item.topic))
         .toList();
     if (copies.isEmpty()) {
- // A hub that has freed a handled file's reference has no use for its content.
- if (!part.isContent || !fleet.ledger.isDone(item)) { unreported.put(part, leftAt); }
- return;
-}
+      // A hub that has freed a handled file's reference has no use for its content.
+      if (!part.isContent || !fleet.ledger.isDone(item)) {
+        unreported.put(part, leftAt);
+      }
+      return;
+    }
     Set<PresetHost> holders =
         copies.stream().map(DiskHistory.Copy::host).collect(Collectors.toSet());
     long firstAt = copies.stream().mapToLong(DiskHistory.Copy::since).min().orElseThrow();

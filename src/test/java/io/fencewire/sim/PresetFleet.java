@@ -36,8 +36,8 @@ final class PresetFleet {
   /** The instances whose handlers don't return. */
   final Set<PresetHost> hangingInstances = new HashSet<>();
 
-/** Whether the operator has begun a seek, or a change of the groups. */
-boolean hasMovedGroups;
+  /** Whether the operator has begun a seek, or a change of the groups. */
+  boolean hasMovedGroups;
 
   private long changedAt;
   private int keys;
@@ -191,7 +191,7 @@ boolean hasMovedGroups;
   }
 
   /** Whether a group of this hub has yet to handle it. */
-boolean isNeededAt(PresetHost hub, Publication item) {
+  boolean isNeededAt(PresetHost hub, Publication item) {
     ConsumerHistory group = ledger.firstGroup(item.topic);
     return group != null && hub.runningGroups().contains(group.name) && !group.accountsFor(item);
   }

@@ -1,11 +1,11 @@
 package io.fencewire.sim;
 
-import java.time.Duration;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
 import io.fencewire.api.ReaderAdmin;
 import io.fencewire.api.TopicPattern;
 import io.vertx.core.Future;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +24,7 @@ final class PresetOperator {
   private static final String REFUSAL = "can't seek until all its hubs answer";
 
   private static final long RETRY_NANOS = 20 * SECOND;
-private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(40);
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(40);
 
   private final PresetFleet fleet;
   private final PresetLayout layout;
@@ -37,7 +37,9 @@ private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(40);
   private enum Action {
     SEEK,
     CHANGE_GROUPS,
-    REPLACE_HUB, DRAIN_HUB, REPLACE_DEVICE,
+    REPLACE_HUB,
+    DRAIN_HUB,
+    REPLACE_DEVICE,
     REMOVE_DEVICE
   }
 
@@ -65,7 +67,7 @@ private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(40);
       case REPLACE_HUB ->
         anyMember(PresetHost.Kind.HUB).filter(fleet::canDoWithout).ifPresent(this::replaceHub);
       case DRAIN_HUB -> anyMember(PresetHost.Kind.HUB).ifPresent(this::drain);
-case REPLACE_DEVICE -> anyMember(PresetHost.Kind.DEVICE).ifPresent(this::replaceDevice);
+      case REPLACE_DEVICE -> anyMember(PresetHost.Kind.DEVICE).ifPresent(this::replaceDevice);
       case REMOVE_DEVICE ->
         anyMember(PresetHost.Kind.DEVICE)
             .filter(fleet::canDoWithout)
@@ -108,7 +110,7 @@ case REPLACE_DEVICE -> anyMember(PresetHost.Kind.DEVICE).ifPresent(this::replace
       return;
     }
     fleet.hasMovedGroups = true;
-long backSeconds = choices.among(5, 5, 30, -1, 0); // -1 is the start, and 0 the end
+    long backSeconds = choices.among(5, 5, 30, -1, 0); // -1 is the start, and 0 the end
     application.run(() -> {
       hub.note(() -> "seeks " + group
           + (backSeconds > 0
@@ -158,7 +160,7 @@ long backSeconds = choices.among(5, 5, 30, -1, 0); // -1 is the start, and 0 the
   /** Adds the group {@code audit} to the topics of {@code billing}, or removes it. One hub after the other is restarted. */
   private void changeGroups() {
     ConsumerHistory audit = ledger.group(PresetTopic.AUDIT);
-fleet.hasMovedGroups = true;
+    fleet.hasMovedGroups = true;
     world.note(
         756, () -> "the operator " + (audit == null ? "adds" : "removes") + " the group audit");
     if (audit == null) {
@@ -199,28 +201,44 @@ fleet.hasMovedGroups = true;
   // Members.
 
   /** A drained hub is replaced at once, or its drain is cancelled. So is a drain that has failed. */
-private void drain(PresetHost hub) {
- boolean isReplaced = !choices.oneIn(3);
- PresetApplication application = hub.application();
- if (application == null) { return; }
- application.run(() -> {
-  long begunAt = world.now();
-  hub.note(() -> "is being drained");
-  fleet.changed();
-  application.peers.drainHub(DRAIN_TIMEOUT).onComplete(end -> world.after(0, () -> {
-   hub.note(() -> "its drain ends: " + (end.succeeded() ? "done" : end.cause()));
-   if (end.succeeded()) { new DrainChecker(fleet).check(hub, begunAt); }
-   if (end.succeeded() && isReplaced && !hub.isRetired() && fleet.canDoWithout(hub)) { replaceHub(hub); } else { cancelDrain(application); }
-  }));
- });
-}
+  private void drain(PresetHost hub) {
+    boolean isReplaced = !choices.oneIn(3);
+    PresetApplication application = hub.application();
+    if (application == null) {
+      return;
+    }
+    application.run(() -> {
+      long begunAt = world.now();
+      hub.note(() -> "is being drained");
+      fleet.changed();
+      application
+          .peers
+          .drainHub(DRAIN_TIMEOUT)
+          .onComplete(end -> world.after(0, () -> {
+            hub.note(() -> "its drain ends: " + (end.succeeded() ? "done" : end.cause()));
+            if (end.succeeded()) {
+              new DrainChecker(fleet).check(hub, begunAt);
+            }
+            if (end.succeeded() && isReplaced && !hub.isRetired() && fleet.canDoWithout(hub)) {
+              replaceHub(hub);
+            } else {
+              cancelDrain(application);
+            }
+          }));
+    });
+  }
 
-/** A restart ends the drain too, and with it the retries. */
-private void cancelDrain(PresetApplication application) {
- application.run(() -> application.peers.cancelHubDrain().onComplete(cancelled -> fleet.changed(), problem -> world.after(SECOND, () -> cancelDrain(application))));
-}
+  /** A restart ends the drain too, and with it the retries. */
+  private void cancelDrain(PresetApplication application) {
+    application.run(() -> application
+        .peers
+        .cancelHubDrain()
+        .onComplete(
+            cancelled -> fleet.changed(),
+            problem -> world.after(SECOND, () -> cancelDrain(application))));
+  }
 
-/** The old machine is lost. The new one gets a new invitation, and then the old member is removed. */
+  /** The old machine is lost. The new one gets a new invitation, and then the old member is removed. */
   private void replaceHub(PresetHost old) {
     old.kill(true);
     old.retire();

@@ -191,7 +191,9 @@ class StandbyHubTest {
     }
     finish();
     // Both hubs deliver until one retries the other, which it does after 4 s at the latest.
-assertThat(site.repeats()).as("the hub that goes on skips what the other has handled").isLessThan(5_000 / INTERVAL_MILLIS);
+    assertThat(site.repeats())
+        .as("the hub that goes on skips what the other has handled")
+        .isLessThan(5_000 / INTERVAL_MILLIS);
   }
 
   @Test
@@ -261,7 +263,8 @@ assertThat(site.repeats()).as("the hub that goes on skips what the other has han
   @Test
   void theStandbyGoesOnWithTheAttemptsOfAMessage() {
     site.options.setMaxAttempts(3).setBackoff(Duration.ofSeconds(4), Duration.ofSeconds(4));
-site.workers.get(1).onStart = started -> {}; // one attempt may otherwise be a call at each instance
+    site.workers.get(1).onStart =
+        started -> {}; // one attempt may otherwise be a call at each instance
     site.net.start();
     publishAndWait(1, 2, true);
     assertThat(site.net.await(() -> site.poisonCalls >= 2)).isTrue();
@@ -312,11 +315,12 @@ site.workers.get(1).onStart = started -> {}; // one attempt may otherwise be a c
     second.start();
     site.net.run(10);
     assertThat(site.net.causes(second).get("redundancy")).startsWith("this hub has yet to fetch");
-assertThat(site.net.causes(first).get("redundancy")).contains("has yet to fetch", "from this hub");
+    assertThat(site.net.causes(first).get("redundancy"))
+        .contains("has yet to fetch", "from this hub");
     assertThat(site.net.await(() -> site.net.causes(second).isEmpty())).isTrue();
     assertThat(second.storedIds(TOPIC)).containsAll(site.orders);
-site.net.run(4);
-assertThat(site.net.causes(first)).isEmpty();
+    site.net.run(4);
+    assertThat(site.net.causes(first)).isEmpty();
   }
 
   @Test

@@ -107,6 +107,9 @@ final class BlobEntry {
   /** Whether this node has had a whole copy since its last message came, and the quota has removed that. */
   boolean isEvicted;
 
+  /** Whether release 5 has set {@link #isEvicted}. It did so for a part too. */
+  boolean mayHaveBeenPart;
+
   /** Whether it replaces a damaged entry, so that stored messages may refer to it although it lists none. */
   boolean hasLostReferences;
 
@@ -117,6 +120,9 @@ final class BlobEntry {
   Content content = Content.NONE;
   Integrity integrity = Integrity.UNCHECKED;
 
+  /** Whether one of those referred to it when that was last looked for. */
+  boolean isPinned;
+
   /** The bytes of the quota that its part takes. They grow as it arrives. */
   long partBytes;
 
@@ -124,9 +130,9 @@ final class BlobEntry {
   boolean isNotFound;
 
   /** Whether the last fetch in the background has found the store full of newer files. */
-boolean lacksRoom;
+  boolean lacksRoom;
 
-/** Whether its author has denied having it in that fetch. */
+  /** Whether its author has denied having it in that fetch. */
   boolean isDeniedByAuthor;
 
   /** The messages beyond {@link #REFERENCES_MAX} that have referred to it since the start; null if there are none. */
@@ -200,22 +206,32 @@ boolean lacksRoom;
           ? ContentState.STORED
           : ContentState.UNVERIFIED;
     } else if (isEvicted && !isWanted) {
-      return ContentState.EVICTED;
+      return evictedState();
     } else if (id.size() > quota || (isNotFound && isDeniedByAuthor)) {
       return ContentState.DECLINED;
     }
-    return !isWanted ? ContentState.UNWANTED : lacksRoom ? ContentState.NO_ROOM : ContentState.MISSING;
+    return !isWanted
+        ? ContentState.UNWANTED
+        : lacksRoom ? ContentState.NO_ROOM : ContentState.MISSING;
+  }
+
+  ContentState evictedState() {
+    return mayHaveBeenPart ? ContentState.DROPPED : ContentState.EVICTED;
   }
 
   /** This node is to keep a copy. */
   void want() {
     isWanted = true;
     isEvicted = false;
+    mayHaveBeenPart = false;
   }
 
   /** The content leaves. A part is no copy, and neither is what a gateway has not passed on. */
   void drop() {
-    isEvicted |= isWanted && content == Content.COMPLETE && !(isHeld && holders.isEmpty());
+    if (isWanted && content == Content.COMPLETE && !(isHeld && holders.isEmpty())) {
+      isEvicted = true;
+      mayHaveBeenPart = false;
+    }
     isWanted = false;
     isHeld = false;
   }
@@ -292,7 +308,7 @@ boolean lacksRoom;
       out.u8(one.issuer == null ? 0 : 1)
           .bytes(one.issuer == null ? new byte[0] : one.issuer.toBytes());
     }
-    return StateFileCodec.finish(out.u64(deliveredMillis));
+    return StateFileCodec.finish(out.u64(deliveredMillis).u8(mayHaveBeenPart ? 1 : 0));
   }
 
   static BlobEntry decode(byte[] file) throws WireException {
@@ -307,6 +323,7 @@ boolean lacksRoom;
     entry.isHeld = isOwed && (flags & HELD) != 0;
     entry.isEvicted = (flags & EVICTED) != 0;
     entry.wasPinned = (flags & PINNED) != 0;
+    entry.isPinned = entry.wasPinned;
     entry.isSaved = true;
     entry.hasLostReferences = (flags & LOST_REFERENCES) != 0;
     for (int left = in.u16("number of holders"); left > 0; left--) {
@@ -322,8 +339,10 @@ boolean lacksRoom;
     if (in.remaining() > 0) {
       entry.isPublished = (flags & PUBLISHED) != 0;
       entry.deliveredMillis = in.u64("time of the delivery");
+      entry.mayHaveBeenPart = in.flag("may have been a part");
     } else { // in release 5, only an author and its gateway owed a copy or knew holders
       entry.isPublished = (flags & HELD) == 0 && (isOwed || !entry.holders.isEmpty());
+      entry.mayHaveBeenPart = entry.isEvicted;
     }
     return entry;
   }

@@ -89,6 +89,9 @@ final class BlobKeeper {
             }))
         .onComplete(end -> {
           busy.remove(demand.log());
+          if (end.failed() && !store.isClosed()) {
+            node.failures().report("keep a file", BlobContext.describe(end.cause()));
+          }
           entries.values().stream()
               .filter(entry -> !isTooLarge(entry.id) && !entry.isRevoked(node.policy()))
               .forEach(entry -> take(entry, demand));
@@ -197,7 +200,9 @@ final class BlobKeeper {
               if (entry == null || !entry.id.equals(keep.id())) {
                 return withoutReference(journal, keep);
               }
-              if (entry.isEvicted && !entry.isWanted) {
+              if (entry.isEvicted
+                  && !entry.isWanted
+                  && (keep.isRecheck() || !entry.mayHaveBeenPart)) {
                 return Future.succeededFuture(ENDED);
               }
               want(entry, isRetained, isAuthor(peer, keep));

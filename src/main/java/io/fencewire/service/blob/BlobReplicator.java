@@ -104,7 +104,10 @@ final class BlobReplicator {
       return;
     }
     job.isDelivered |= isAwaited;
-if (isAwaited && entry.lacksRoom) { entry.lacksRoom = false; store.changed(entry); }
+    if (isAwaited && entry.lacksRoom) {
+      entry.lacksRoom = false;
+      store.changed(entry);
+    }
     if (job.senders.size() < SourceRanker.TIER_MAX) {
       job.senders.add(sender);
     }
@@ -274,7 +277,8 @@ if (isAwaited && entry.lacksRoom) { entry.lacksRoom = false; store.changed(entry
   /** A sentence for each copy that the quota or the disk refuses, or whose repair has failed. */
   List<String> refusals() {
     return jobs.values().stream()
-        .filter(job -> ((job.isRefused && !job.entry.lacksRoom) || job.entry.integrity == BlobEntry.Integrity.DAMAGED)
+        .filter(job -> ((job.isRefused && !job.entry.lacksRoom)
+                || job.entry.integrity == BlobEntry.Integrity.DAMAGED)
             && isMissing(job.entry)
             && !problem(job.entry).isEmpty())
         .map(job -> job.entry.id

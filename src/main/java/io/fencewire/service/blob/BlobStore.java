@@ -264,7 +264,7 @@ final class BlobStore {
             log,
             numbers,
             new ContentIndex.ContentFacts(
-                state, entry.isPublished && log.author().equals(node.self()), entry.wasPinned));
+                state, entry.isPublished && log.author().equals(node.self()), entry.isPinned));
   }
 
   StoreUsage usage() {
@@ -418,7 +418,11 @@ final class BlobStore {
     entry
         .messages()
         .forEach((log, numbers) -> report(
-            entry, log, numbers, entry.isEvicted ? ContentState.EVICTED : ContentState.UNWANTED));
+            entry, log, numbers, entry.isEvicted ? entry.evictedState() : ContentState.UNWANTED));
+    DiskJournal journal = node.journal();
+    entry.messages().keys().stream()
+        .filter(log -> journal != null && journal.storedMessages(log).isEmpty())
+        .forEach(node.contents()::forget);
     entry.references.forEach(one -> byMessage.remove(one.id(), entry));
     return node.inOrder(() -> {
       if (hasContent || node.journal() != null) {

@@ -96,7 +96,7 @@ final class BlobSweeper {
   /**
    * One file's need for room.
    *
-   * @param size that of the whole file, as far as it is known
+   * @param size that of the whole file in a check; else what has arrived of it, because an announcement must evict nothing
    * @param entry null for a new own file
    */
   private record Claimant(String topic, long size, @Nullable BlobEntry entry, Claim claim) {}
@@ -117,7 +117,10 @@ final class BlobSweeper {
         .compose(fits -> freeBytes())
         .compose(free ->
             checkFetch(new Claimant(entry.id.topic(), entry.id.size(), entry, claim), entry, free))
-        .onSuccess(fits -> { reservation.admitted = entry; entry.lacksRoom = false; }));
+        .onSuccess(fits -> {
+          reservation.admitted = entry;
+          entry.lacksRoom = false;
+        }));
   }
 
   private Future<Void> checkFetch(Claimant claimant, BlobEntry entry, long free) {
@@ -132,9 +135,7 @@ final class BlobSweeper {
     SharePolicy shares = shares(claimant, free);
     // A hub that catches up displaces nothing newer, so a busy topic must not fill the shares of
     // the others first.
-    long forOthers = claimant.claim == Claim.BACKGROUND && shares.isAboveShare(claimant.topic)
-        ? shares.promisedToOthers()
-        : 0;
+    long forOthers = claimant.claim == Claim.BACKGROUND ? shares.promisedToOthers() : 0;
     List<BlobEntry> earlier =
         claimant.claim == Claim.APPLICATION ? List.of() : earlierMissing(entry);
     return (earlier.isEmpty()
@@ -145,39 +146,42 @@ final class BlobSweeper {
                     sizeOf(earlier.stream().filter(one -> needs.backlog().contains(one.id)))))
         .compose(forEarlier ->
             victims(claimant, entry.id.size(), running + Math.max(forOthers, forEarlier), free))
-        .recover(problem -> claimant.claim == Claim.BACKGROUND
-                && problem instanceof FileTransferException
+        .recover(problem ->
+            claimant.claim == Claim.BACKGROUND && problem instanceof FileTransferException
                 ? giveUpIfOld(claimant, entry, forOthers, free)
-                .compose(done -> Future.failedFuture(problem))
-            : Future.failedFuture(problem))
+                    .compose(done -> Future.failedFuture(problem))
+                : Future.failedFuture(problem))
         .mapEmpty();
   }
 
-/**
- * Newer files fill the store. If they fill the share of this file's topic, it would be the next to go, so it is fetched no more. Otherwise it
- * waits for room, or for the drain of a hub that has it.
- */
-private Future<Void> giveUpIfOld(Claimant claimant, BlobEntry entry, long forOthers, long free) {
- return unneededContent(entry).map(found -> {
-  long shortage = shortage(entry.id.size() + forOthers, free);
-  if (!found.isNeeded && shortage > 0 && choose(found, claimant, shortage, free) == null) {
-   long newer = sizeOf(found.entries.stream().filter(one -> one.isWanted && one.id.topic().equals(claimant.topic) && one.arrivalMillis() > entry.arrivalMillis()));
-   entry.lacksRoom = sizeOf(found.entries.stream()) >= shortage(entry.id.size(), free);
-   if (newer > 0 && shares(claimant, free).exceedsOwnShare(newer)) {
-    entry.isWanted = false;
-    store.saveInBackground(entry);
-   }
+  /**
+   * Newer files fill the store. If they fill the share of this file's topic, it would be the next to go, so it is fetched no more. Otherwise it
+   * waits for room, or for the drain of a hub that has it.
+   */
+  private Future<Void> giveUpIfOld(Claimant claimant, BlobEntry entry, long forOthers, long free) {
+    return unneededContent(entry).map(found -> {
+      long shortage = shortage(entry.id.size() + forOthers, free);
+      if (!found.isNeeded && shortage > 0 && choose(found, claimant, shortage, free) == null) {
+        long newer = sizeOf(found.entries.stream()
+            .filter(one -> one.isWanted
+                && one.id.topic().equals(claimant.topic)
+                && one.arrivalMillis() > entry.arrivalMillis()));
+        entry.lacksRoom = sizeOf(found.entries.stream()) >= shortage(entry.id.size(), free);
+        if (newer > 0 && shares(claimant, free).exceedsOwnShare(newer)) {
+          entry.isWanted = false;
+          store.saveInBackground(entry);
+        }
+      }
+      return null;
+    });
   }
-  return null;
- });
-}
 
   /** Makes room for the bytes of an upload that have arrived. If all that may go is not enough, it fails and evicts nothing. */
   Future<Void> grow(Reservation reservation, String topic, long total, long announced) {
     return total > quota()
         ? Future.failedFuture(tooLarge(total))
         : take(
-            new Claimant(topic, Math.max(total, announced), null, Claim.APPLICATION),
+            new Claimant(topic, total, null, Claim.APPLICATION),
             total - reservation.unlistedBytes,
             announced - total,
             bytes -> reservation.unlistedBytes += bytes);
@@ -187,7 +191,7 @@ private Future<Void> giveUpIfOld(Claimant claimant, BlobEntry entry, long forOth
   Future<Void> grow(Reservation reservation, BlobEntry entry, long total, Claim claim) {
     reservation.admitted = entry; // a resumed fetch was admitted in an earlier run
     return take(
-        new Claimant(entry.id.topic(), entry.id.size(), entry, claim),
+        new Claimant(entry.id.topic(), total, entry, claim),
         total - entry.partBytes,
         entry.id.size() - total,
         bytes -> {

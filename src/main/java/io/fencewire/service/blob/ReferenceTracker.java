@@ -341,7 +341,15 @@ final class ReferenceTracker {
     }
   }
 
+  private void setPinned(BlobEntry entry, boolean isPinned) {
+    if (entry.isPinned != isPinned) {
+      entry.isPinned = isPinned;
+      store.changed(entry);
+    }
+  }
+
   private void markPinned(BlobEntry entry) {
+    setPinned(entry, true);
     if (!entry.wasPinned) {
       entry.wasPinned = true;
       store.saveInBackground(entry);
@@ -364,6 +372,8 @@ final class ReferenceTracker {
           markPinned(entry);
         } else if (hasDamage && entry.wasPinned) {
           pinned.add(entry.id);
+        } else {
+          setPinned(entry, false);
         }
       }
       return pinned;

@@ -13,6 +13,7 @@ import java.util.Map;
 final class SharePolicy {
   private final StoreUsage usage;
   private final String topic;
+  private final long capacity;
   private final long size;
   private final long ownShare;
   private final long otherShare;
@@ -27,10 +28,10 @@ final class SharePolicy {
   SharePolicy(StoreUsage usage, long capacity, String topic, long size) {
     this.usage = usage;
     this.topic = topic;
+    this.capacity = capacity;
     this.size = size;
     long others = usage.byTopic().entrySet().stream()
-        .filter(one -> !one.getKey().equals(topic)
-            && one.getValue().keptBytes() + one.getValue().missingBytes() > 0)
+        .filter(one -> !one.getKey().equals(topic) && one.getValue().keptBytes() > 0)
         .count();
     this.ownShare = Math.max(capacity / (others + 1), Math.min(size, capacity / 2));
     this.otherShare = (capacity - ownShare) / Math.max(1, others);
@@ -57,14 +58,23 @@ final class SharePolicy {
     taken.merge(entry.id.topic(), entry.counted.keptBytes(), Long::sum);
   }
 
-  /** The room that the other topics lack of their shares for content that is still to be fetched. */
+  /** The room that the other topics lack of their shares for content that is still to be fetched. It is 0 while this topic is within its own. */
   long promisedToOthers() {
-    return usage.byTopic().entrySet().stream()
-        .filter(one -> !one.getKey().equals(topic))
-        .mapToLong(one -> Math.min(
-            one.getValue().missingBytes(),
-            Math.max(0, otherShare - one.getValue().keptBytes())))
-        .sum();
+    long share = capacity
+        / Math.max(
+            1,
+            usage.byTopic().values().stream()
+                .filter(one -> one.keptBytes() + one.missingBytes() > 0)
+                .count());
+    long kept = usage.of(topic).keptBytes();
+    return kept == 0 || kept + size <= share
+        ? 0
+        : usage.byTopic().entrySet().stream()
+            .filter(one -> !one.getKey().equals(topic))
+            .mapToLong(one -> Math.min(
+                one.getValue().missingBytes(),
+                Math.max(0, share - one.getValue().keptBytes())))
+            .sum();
   }
 
   /**

@@ -161,7 +161,7 @@ public final class AckClient implements StoreWatcher {
 
   /** Other nodes have the role of the hubs now. The outbox may wait for them, or no longer for others. */
   void hubsChanged() {
-outbox.hubsChanged();
+    outbox.hubsChanged();
     for (OwnLogCopies log : List.copyOf(ledger.uncopiedLogs())) {
       if (log.isInOutbox()) {
         outbox.settle(log);

@@ -62,6 +62,15 @@ final class AckDetailsReporter {
     }
   }
 
+  /** The content for which an earlier acknowledgement still holds. */
+  private RangeSet confirmed(AckQuery query) {
+    RangeSet content =
+        node.contents().with(query.log(), ContentState.EVICTED, ContentState.DROPPED);
+    content.remove(backlogs.firstUnread(query.topic(), query.log()), RangeSet.NONE);
+    content.addAll(node.contents().with(query.log(), ContentState.STORED));
+    return content;
+  }
+
   private RangeSet storedMessages(AckQuery query) {
     BatchStore disk = node.store().disk();
     return disk == null ? new RangeSet() : disk.storedMessages(query.log());
@@ -81,25 +90,34 @@ final class AckDetailsReporter {
       RangeSet absent = open.minus(storedMessages(query));
       // What the readers have handled needs no content any more. A dead letter still does.
       RangeSet freed = absent.intersect(backlogs.handledAndFreed(query.topic(), id));
-      open.removeAll(
-          freed.minus(node.contents().with(id, ContentState.MISSING, ContentState.NO_ROOM, ContentState.DECLINED)));
+      open.removeAll(freed.minus(node.contents()
+          .with(id, ContentState.MISSING, ContentState.NO_ROOM, ContentState.DECLINED)));
       declined = open.intersect(node.contents().with(id, ContentState.DECLINED));
       if (isFinal) {
         declined.addAll(open.intersect(absent)
-            .minus(node.contents().with(id, ContentState.MISSING, ContentState.NO_ROOM, ContentState.UNVERIFIED)));
+            .minus(node.contents()
+                .with(id, ContentState.MISSING, ContentState.NO_ROOM, ContentState.UNVERIFIED)));
       }
     }
     RangeSet lacked = query.isConfirmation()
         ? node.contents()
-            .with(id, ContentState.MISSING, ContentState.NO_ROOM, ContentState.UNWANTED, ContentState.DECLINED)
+            .with(
+                id,
+                ContentState.MISSING,
+                ContentState.NO_ROOM,
+                ContentState.UNWANTED,
+                ContentState.DECLINED)
         : new RangeSet();
     LogIndex log = node.store().signedLog(id);
     long first = query.messages().isEmpty() ? 1 : query.messages().get(0).from();
     return new AckDetails(
-        MessageRanges.toList(id, files.minus(open), 1),
+        MessageRanges.toList(
+            id,
+            query.isConfirmation() ? confirmed(query) : files.minus(open),
+            query.isConfirmation() ? first : 1),
         MessageRanges.toList(id, lacked, first),
         MessageRanges.toList(id, declined, 1),
-        MessageRanges.toList(id, handled, 1),
+        MessageRanges.toList(id, handled, first),
         log != null && backlogs.isDeferred(log),
         open.isEmpty() ? ContentProgress.NONE : node.contents().progress(id));
   }

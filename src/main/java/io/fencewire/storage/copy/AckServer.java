@@ -84,7 +84,7 @@ public final class AckServer {
 
   public void serve(ReplicaAddress from, AckRequest request, Consumer<SyncReply> reply) {
     PeerId holder = request.holder();
-BatchStore disk = store.disk();
+    BatchStore disk = store.disk();
     if (!request.logs().stream().allMatch(one -> one.log().author().equals(from.peer()))
         && (holder != null || !gossip.otherHubs().contains(from.peer()))) {
       reply.accept(new SyncFailure(FailureKind.TEMPORARY, "only an author gets acknowledgements"));
@@ -92,9 +92,11 @@ BatchStore disk = store.disk();
       reply.accept(DRAINING);
     } else if (holder != null) {
       vouches.serve(from.peer(), holder, request, reply);
-    } else if (disk != null && disk.isHanging() && request.logs().stream().anyMatch(AckQuery::isConfirmation)) {
-reply.accept(new SyncFailure(FailureKind.TEMPORARY, "its disk hangs"));
-} else if (request.mode() == AckMode.NOW
+    } else if (disk != null
+        && disk.isHanging()
+        && request.logs().stream().anyMatch(AckQuery::isConfirmation)) {
+      reply.accept(new SyncFailure(FailureKind.TEMPORARY, "its disk hangs"));
+    } else if (request.mode() == AckMode.NOW
         || heldCount >= HELD_MAX
         || held.getOrDefault(from.peer(), List.of()).size() >= HELD_PER_PEER) {
       for (AckQuery query : request.logs()) {

@@ -57,6 +57,7 @@ final class CopyLedger {
   static final int EMPTY_LOGS_MAX = 4_096;
 
   private static final int PEERS_MAX = 4_096;
+  private static final int FILE_RANGES_MAX = 4_096;
 
   private final TaskScheduler clock;
   private final LocalStore store;
@@ -233,9 +234,23 @@ final class CopyLedger {
     // A stop saves it, because the disk may evict what the cache still has.
     isDirty |= store.disk() != null;
     log.files.addAll(contents.port().ownFiles(batch));
+    if (log.files.rangeCount() > FILE_RANGES_MAX) {
+      joinOldestFiles(log);
+    }
     uncopied.add(log);
     empty.remove(log);
     return log;
+  }
+
+  /** The plain messages between the two oldest files count as files from now on, if they have left. That may forget a copy, and invents none. */
+  private void joinOldestFiles(OwnLogCopies log) {
+    RangeSet between = new RangeSet();
+    long from = log.files.nextAbsent(log.files.next(0));
+    between.add(from, log.files.next(from) - 1);
+    if (between.last() < store.messages(log.id).next(0)) {
+      log.files.addAll(between);
+      log.copies.values().forEach(copy -> copy.content.addAll(between.intersect(copy.fsynced)));
+    }
   }
 
   ForgottenCopies forgotten() {

@@ -218,13 +218,17 @@ final class CopyPolicy {
   }
 
   /** The files that a reachable gateway has taken. It passes them on, although they may have left this node. */
-static RangeSet inTransit(OwnLogCopies log, Predicate<PeerId> isReachable) {
- RangeSet files = new RangeSet();
- log.copies.forEach((peer, copy) -> { if (isGateway(copy) && isReachable.test(peer)) { files.addAll(copy.content); } });
- return files;
-}
+  static RangeSet inTransit(OwnLogCopies log, Predicate<PeerId> isReachable) {
+    RangeSet files = new RangeSet();
+    log.copies.forEach((peer, copy) -> {
+      if (isGateway(copy) && isReachable.test(peer)) {
+        files.addAll(copy.content);
+      }
+    });
+    return files;
+  }
 
-/** The numbers that at least this many of the sets have. */
+  /** The numbers that at least this many of the sets have. */
   static RangeSet inAtLeast(int count, List<RangeSet> sets) {
     List<RangeSet> levels = Stream.generate(RangeSet::new).limit(count).toList();
     for (RangeSet set : sets) {
@@ -293,7 +297,7 @@ static RangeSet inTransit(OwnLogCopies log, Predicate<PeerId> isReachable) {
     if (!log.isInOutbox()) {
       return uncopied(log);
     }
-    RangeSet rest = log.tracked.minus(log.undeliverable);
+    RangeSet rest = log.tracked.minus(log.undeliverable).minus(log.handled);
     log.copies.values().forEach(copy -> rest.removeAll(copy.relied));
     return rest;
   }
@@ -312,7 +316,7 @@ static RangeSet inTransit(OwnLogCopies log, Predicate<PeerId> isReachable) {
    *
    * @param hubs the nodes that may count as hubs
    * @param hubsSince when those last changed
- * @param wanted the copies that {@code publish.copies} asks for
+   * @param wanted the copies that {@code publish.copies} asks for
    * @param isOut whether a hub has been down, full or stalled for long
    * @return the hubs for which a message with too few copies still waits
    */
@@ -347,12 +351,10 @@ static RangeSet inTransit(OwnLogCopies log, Predicate<PeerId> isReachable) {
           : counted.containsKey(hub)
               ? log.tracked.minus(counted.get(hub)).minus(copy.declined)
               : new RangeSet();
-      boolean isNeeded = !open.intersect(tooFew).isEmpty()
-          || !open.intersect(log.undeliverable).isEmpty();
-      if (isNeeded && !isOut.test(hub)) {
+      log.undeliverable.removeAll(open); // a hub that is out has not declined it
+      if (!open.intersect(tooFew).isEmpty() && !isOut.test(hub)) {
         awaited.add(hub);
         released.removeAll(open.intersect(tooFew));
-        log.undeliverable.removeAll(open);
       }
     }
     counted.forEach((peer, messages) ->
@@ -361,11 +363,13 @@ static RangeSet inTransit(OwnLogCopies log, Predicate<PeerId> isReachable) {
   }
 
   /** No hub that has answered keeps the topic for its groups. A silent one may, so each must have stored or declined a message.
- * An answer from before another hub left does not count, because this one may have got the groups of that since. */
-private static void settleWithoutGroups(OwnLogCopies log, Set<PeerId> hubs, long hubsSince) {
+   * An answer from before another hub left does not count, because this one may have got the groups of that since. */
+  private static void settleWithoutGroups(OwnLogCopies log, Set<PeerId> hubs, long hubsSince) {
     List<StoreCopy> answers = hubs.stream()
         .map(log.copies::get)
-        .filter(copy -> copy != null && copy.answeredAt >= hubsSince && standing(copy) == Standing.HUB_WITHOUT_GROUP)
+        .filter(copy -> copy != null
+            && copy.answeredAt >= hubsSince
+            && standing(copy) == Standing.HUB_WITHOUT_GROUP)
         .toList();
     RangeSet settled =
         answers.isEmpty() || answers.size() < hubs.size() ? new RangeSet() : log.tracked.copy();

@@ -1,9 +1,8 @@
 package io.fencewire.storage.copy;
 
-import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
-import java.util.function.Predicate;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.bus.message.SyncMessage.CopyResult;
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
@@ -22,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -40,7 +40,7 @@ final class CopyWaitQueue {
   private final TaskScheduler clock;
 
   private final CopyLedger ledger;
-private final Predicate<PeerId> isReachable;
+  private final Predicate<PeerId> isReachable;
   private final BiFunction<Quorum, Collection<OwnLogCopies>, String> diagnosis;
   private final Map<OwnLogCopies, Map<Quorum, Demand>> demands = new LinkedHashMap<>();
   private Set<Demand> added = new LinkedHashSet<>();
@@ -155,7 +155,8 @@ private final Predicate<PeerId> isReachable;
     this.clock = node.clock();
 
     this.ledger = ledger;
-this.isReachable = peer -> !node.replicas().hasLinks() || node.replicas().isConnected(new ReplicaAddress(peer, ""));
+    this.isReachable = peer ->
+        !node.replicas().hasLinks() || node.replicas().isConnected(new ReplicaAddress(peer, ""));
     this.diagnosis = diagnosis;
   }
 
@@ -408,7 +409,8 @@ this.isReachable = peer -> !node.replicas().hasLinks() || node.replicas().isConn
         quorum.replicas().isNone() ? declined.size() : quorum.replicas().nodes().size();
     RangeSet lacking =
         waiter.awaited(log).minus(CopyPolicy.satisfied(log, quorum, quorum.minimum(), true));
-    RangeSet hopeless = lacking.minus(ledger.held(log)).minus(CopyPolicy.inTransit(log, isReachable));
+    RangeSet hopeless =
+        lacking.minus(ledger.held(log)).minus(CopyPolicy.inTransit(log, isReachable));
     hopeless.addAll(lacking.intersect(log.undeliverable));
     if (replicas >= quorum.minimum()) {
       hopeless.addAll(

@@ -39,7 +39,7 @@ final class HubComparison {
   private final Map<LogId, LogContent> content = new HashMap<>();
   private final Map<LogId, LogIndex> listed = new HashMap<>();
   private String lack = "";
-private boolean isDraining;
+  private boolean isDraining;
 
   /** The batches and files of one log that this store lacked. */
   private record Lack(RangeSet batches, RangeSet files) {}
@@ -73,9 +73,11 @@ private boolean isDraining;
   }
 
   /** While that hub is being drained, what this store has left out for newer files is lacking too. */
-void setDraining(boolean value) { isDraining = value; }
+  void setDraining(boolean value) {
+    isDraining = value;
+  }
 
-/** That hub has restarted, and lists all its content again. */
+  /** That hub has restarted, and lists all its content again. */
   void forgetContent() {
     content.clear();
   }
@@ -171,31 +173,37 @@ void setDraining(boolean value) { isDraining = value; }
     return lacking;
   }
 
+  /** What that hub pins is lacking here even if retention has dropped it. */
   private RangeSet lackingFiles(LogId id) {
     LogContent theirs = content.get(id);
-    return theirs == null
-        ? new RangeSet()
-        : MessageRanges.toSet(theirs.whole())
-            .minus(node.contents()
-                .with(
-                    id,
-                    ContentState.STORED,
-                    ContentState.UNVERIFIED,
-                    ContentState.EVICTED, ContentState.UNWANTED)).minus(isDraining ? new RangeSet() : node.contents().with(id, ContentState.NO_ROOM));
+    if (theirs == null) {
+      return new RangeSet();
+    }
+    RangeSet lacking = MessageRanges.toSet(theirs.whole())
+        .minus(node.contents()
+            .with(id, ContentState.EVICTED, ContentState.DROPPED, ContentState.UNWANTED))
+        .minus(isDraining ? new RangeSet() : node.contents().with(id, ContentState.NO_ROOM));
+    lacking.addAll(pinned(id));
+    return lacking.minus(node.contents().whole(id));
+  }
+
+  /** The files of a log that the hub, if it is being drained, keeps for table values and dead letters. */
+  RangeSet pinned(LogId id) {
+    LogContent theirs = content.get(id);
+    return theirs == null || !isDraining ? new RangeSet() : MessageRanges.toSet(theirs.pinned());
   }
 
   /** The lacking files that a message, a table value or a dead letter refers to. */
   private RangeSet neededFiles(LogId id) {
     RangeSet lacking = lackingFiles(id);
-    LogContent theirs = content.get(id);
-    if (theirs == null || lacking.isEmpty()) {
+    if (lacking.isEmpty()) {
       return lacking;
     }
-    RangeSet needed = node.contents().with(id, ContentState.MISSING, ContentState.NO_ROOM, ContentState.DECLINED);
+    RangeSet needed =
+        node.contents().with(id, ContentState.MISSING, ContentState.NO_ROOM, ContentState.DECLINED);
     needed.addAll(node.store().messages(id));
-    lacking = lacking.intersect(needed);
-    lacking.addAll(MessageRanges.toSet(theirs.pinned()).minus(node.contents().whole(id)));
-    return lacking;
+    needed.addAll(pinned(id));
+    return lacking.intersect(needed);
   }
 
   /** For the first logs of the oldest open round, the files that this store has to fetch from that hub. */

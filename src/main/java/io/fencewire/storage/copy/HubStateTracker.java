@@ -1,6 +1,5 @@
 package io.fencewire.storage.copy;
 
-import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.bus.message.HubDrainMessage;
 import io.fencewire.bus.message.HubDrainMessage.DrainState;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
@@ -14,6 +13,7 @@ import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.storage.journal.ContentIndex.ContentDemand;
 import io.fencewire.storage.replica.LogIndex;
 import io.fencewire.storage.replica.ReplicaContext;
@@ -103,6 +103,7 @@ public final class HubStateTracker {
     if (hub == null) {
       return new SyncFailure(FailureKind.TEMPORARY, "it does not know this node as a hub");
     }
+    hub.servedAt = clock.now();
     long behindMillis = hub.behindMillis(request.epoch());
     if (behindMillis == HubStateReply.NOT_COMPARED) {
       hub.askSoon();
@@ -180,6 +181,8 @@ public final class HubStateTracker {
     // When the request for the last reply was sent.
     private long lastAt = TaskScheduler.NEVER;
     private long askedAt = TaskScheduler.NEVER;
+    // When this store has last listed its content for that hub.
+    private long servedAt = TaskScheduler.NEVER;
     private long dueAt;
     private boolean isAsking;
     private boolean isFsyncing;
@@ -248,7 +251,7 @@ public final class HubStateTracker {
       }
       last = reply;
       lastAt = sentAt;
-comparison.setDraining(reply.isDraining());
+      comparison.setDraining(reply.isDraining());
       reply.logs().forEach(comparison::changed);
       if (reply.hasMore()) {
         ask(reply, List.of());
@@ -265,15 +268,23 @@ comparison.setDraining(reply.isDraining());
           || reply.behindMillis() == HubStateReply.NOT_COMPARED) {
         dueAt = Math.min(dueAt, askedAt + URGENT_MILLIS);
       }
-      comparison
-          .filesToFetch(HubStateRequest.LOGS_MAX)
-          .forEach(this::fetch); }
+      comparison.filesToFetch(HubStateRequest.LOGS_MAX).forEach(this::fetch);
+    }
 
-/** A hub that is being drained delivers what had no room, as an author would. */
-private void fetch(LogId log, RangeSet files) {
- RangeSet delivered = files.intersect(node.contents().with(log, ContentIndex.ContentState.NO_ROOM));
- node.contents().port().fetch(new ContentDemand(id, log, MessageRanges.first(delivered.isEmpty() ? files : delivered, DEMANDED_MAX), false, !delivered.isEmpty()));
-}
+    /** A hub that is being drained delivers what had no room and what it pins, as an author would. */
+    private void fetch(LogId log, RangeSet files) {
+      RangeSet delivered =
+          files.intersect(node.contents().with(log, ContentIndex.ContentState.NO_ROOM));
+      delivered.addAll(files.intersect(comparison.pinned(log)));
+      node.contents()
+          .port()
+          .fetch(new ContentDemand(
+              id,
+              log,
+              MessageRanges.first(delivered.isEmpty() ? files : delivered, DEMANDED_MAX),
+              false,
+              !delivered.isEmpty()));
+    }
 
     /** A catalog that exceeds the limits of the index hides entries, so it ends no round. */
     private void endListing() {
@@ -323,7 +334,8 @@ private void fetch(LogId log, RangeSet files) {
       String hub = "hub " + id.brief();
       HubStateReply reply = last;
       if (reply == null || clock.now() - lastAt >= OVERDUE_MILLIS) {
-        return List.of("this hub has not compared its data with " + hub + (problem.isEmpty() ? "" : " (" + problem + ")"));
+        return List.of("this hub has not compared its data with " + hub
+            + (problem.isEmpty() ? "" : " (" + problem + ")"));
       }
       List<String> findings = new ArrayList<>();
       if (behindMillis(reply.epoch()) >= OVERDUE_MILLIS) {
@@ -355,6 +367,8 @@ private void fetch(LogId log, RangeSet files) {
             + (problem.isEmpty() ? "it has not answered" : problem);
       } else if (reply.isDraining()) {
         return "it is being drained too";
+      } else if (servedAt < drainBeganAt && !node.contents().changedAfter(0, 1).isEmpty()) {
+        return "it has not asked for the files of this store";
       } else if (lastAt - reply.behindMillis() > drainBeganAt) {
         return "";
       }

@@ -35,7 +35,7 @@ final class OutboxMonitor {
   // For each hub that is out, the last log that was released without it.
   private final Map<PeerId, OwnLogCopies> bypassed = new LinkedHashMap<>();
   private long probeAt;
-private long hubsChangedAt;
+  private long hubsChangedAt;
 
   /** {@code probe} asks a hub about a log. */
   OutboxMonitor(
@@ -63,12 +63,15 @@ private long hubsChangedAt;
   }
 
   /** Other nodes have the role of the hubs now. */
-void hubsChanged() { hubsChangedAt = node.clock().now(); }
+  void hubsChanged() {
+    hubsChangedAt = node.clock().now();
+  }
 
-/** Releases what has its copies. */
+  /** Releases what has its copies. */
   void settle(OwnLogCopies log) {
     Set<PeerId> awaited = log.isInOutbox()
-        ? CopyPolicy.settle(log, policy.hubs(log), hubsChangedAt, policy.wantedCopies(), hub -> isOut(hub, log))
+        ? CopyPolicy.settle(
+            log, policy.hubs(log), hubsChangedAt, policy.wantedCopies(), hub -> isOut(hub, log))
         : Set.of();
     awaited.forEach(hub -> silentSince.putIfAbsent(hub, node.clock().now()));
     if (awaited.isEmpty()) {
@@ -90,9 +93,10 @@ void hubsChanged() { hubsChangedAt = node.clock().now(); }
   private boolean isOut(PeerId hub, OwnLogCopies log) {
     long now = node.clock().now();
     StoreCopy copy = log.copies.get(hub);
-    long since = copy != null && copy.fullSince != TaskScheduler.NEVER
-        ? copy.fullSince
-        : silentSince.getOrDefault(hub, now);
+    long since =
+        copy != null && copy.fullSince != TaskScheduler.NEVER && now - copy.answeredAt < OUT_MILLIS
+            ? copy.fullSince
+            : silentSince.getOrDefault(hub, now);
     boolean isOut = now - since >= OUT_MILLIS && node.topology().hasUplink();
     if (isOut) {
       bypassed.put(hub, log);

@@ -112,11 +112,12 @@ final class StoreCopy {
       content.addAll(confirmed);
       unconfirmedContent.removeAll(confirmed);
     }
+    boolean isAfterPause = now - answeredAt >= OutboxMonitor.OUT_MILLIS;
     answeredAt = now;
     grewAt = fsynced.count() > before ? now : Math.max(grewAt, contentGrewAt);
     if (details == null || !details.isFull() || grewAt == now) {
       fullSince = TaskScheduler.NEVER;
-    } else if (fullSince == TaskScheduler.NEVER) {
+    } else if (fullSince == TaskScheduler.NEVER || isAfterPause) {
       fullSince = now;
     }
   }
@@ -169,6 +170,10 @@ final class StoreCopy {
   /** Takes one page of a confirmation. What the node has evicted in due course still counts. Returns whether it has lost anything. */
   boolean confirm(LogAck ack) {
     isAssumed = false;
+    AckDetails details = ack.details();
+    if (details != null) {
+      unconfirmedContent.removeAll(MessageRanges.toSet(details.content()));
+    }
     long end = MessageRanges.lastCovered(ack.fsynced());
     RangeSet listed = MessageRanges.toSet(ack.fsynced());
     RangeSet gone = fsynced.minus(listed);

@@ -50,6 +50,7 @@ import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.replica.CatalogFetcher;
 import io.fencewire.storage.replica.ChangeNotifier;
+import io.fencewire.storage.replica.CompletenessPolicy;
 import io.fencewire.storage.replica.GossipView;
 import io.fencewire.storage.replica.HolderResolver;
 import io.fencewire.storage.replica.HolderServer;

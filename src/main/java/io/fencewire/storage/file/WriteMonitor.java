@@ -27,9 +27,14 @@ public final class WriteMonitor {
     writingSince = null;
   }
 
-/** Whether the last write has failed, or the running one hangs. */
-public boolean isFailing() { return hasFailed || isHanging(); }
+  /** Whether the last write has failed, or the running one hangs. */
+  public boolean isFailing() {
+    return hasFailed || isHanging();
+  }
 
-/** Whether the running write has taken 30 s. */
-public boolean isHanging() { Long since = writingSince; return since != null && nanoTime.getAsLong() - since >= HUNG_NANOS; }
+  /** Whether the running write has taken 30 s. */
+  public boolean isHanging() {
+    Long since = writingSince;
+    return since != null && nanoTime.getAsLong() - since >= HUNG_NANOS;
+  }
 }

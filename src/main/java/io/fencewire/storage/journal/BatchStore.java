@@ -190,8 +190,8 @@ public interface BatchStore {
   /** Whether the last write has failed, or the running one hangs. */
   boolean isFailing();
 
-/** Whether the running write hangs. What is stored may not be readable then. */
-boolean isHanging();
+  /** Whether the running write hangs. What is stored may not be readable then. */
+  boolean isHanging();
 
   /**
    * Shrinks a refusing class towards a size, and keeps its backlog.

@@ -39,13 +39,15 @@ public final class ContentIndex {
     /** The node wants it, and does not have all of it. */
     MISSING,
     /** The node wants it, but newer files fill its store. Only a delivery displaces those. */
-NO_ROOM,
-/** It is whole, but has not been hashed since the start, or its entry is not saved yet. */
+    NO_ROOM,
+    /** It is whole, but has not been hashed since the start, or its entry is not saved yet. */
     UNVERIFIED,
     /** It is whole, verified and fsynced. */
     STORED,
     /** It was whole, and the quota has evicted it. */
     EVICTED,
+    /** Release 5 has evicted it, and has not saved whether it was whole. That confirms an earlier acknowledgement, and gives no new one. */
+    DROPPED,
     /** It was never whole, and the node does not fetch it unless it is asked to. */
     UNWANTED,
     /** It exceeds the quota, or its author and all hubs have denied having it. */
@@ -109,7 +111,7 @@ NO_ROOM,
    * The facts of one file.
    *
    * @param isPublished whether the content was published in this JVM
-   * @param isPinned whether a table value or a dead letter has referred to it
+   * @param isPinned whether a table value or a dead letter refers to it
    */
   public record ContentFacts(ContentState state, boolean isPublished, boolean isPinned) {}
 
@@ -136,7 +138,7 @@ NO_ROOM,
   /** The node has no message of a log any more, so it drops the facts of the files that have left too. */
   public synchronized void forget(LogId log) {
     if (sequences.containsKey(log)) {
-      RangeSet left = with(log, ContentState.EVICTED, ContentState.UNWANTED);
+      RangeSet left = with(log, ContentState.EVICTED, ContentState.DROPPED, ContentState.UNWANTED);
       Stream.concat(byState.values().stream(), Stream.of(published, pinned))
           .forEach(facts -> put(facts, log, left, false));
       if (with(log, ContentState.values()).isEmpty()) {
@@ -183,7 +185,7 @@ NO_ROOM,
     return published.get(log).minus(whole(log));
   }
 
-  /** The messages of a log whose content a table value or a dead letter has needed. */
+  /** The messages of a log whose content a table value or a dead letter needs. */
   public synchronized RangeSet pinned(LogId log) {
     return pinned.get(log).copy();
   }

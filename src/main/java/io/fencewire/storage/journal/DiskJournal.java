@@ -514,7 +514,10 @@ public final class DiskJournal implements BatchStore, Closeable {
     return writer.isFailing();
   }
 
-@Override public boolean isHanging() { return writer.isHanging(); }
+  @Override
+  public boolean isHanging() {
+    return writer.isHanging();
+  }
 
   /** How many batches were dropped because the disk did not take them in time. */
   public long dropped() {

@@ -415,5 +415,7 @@ final class JournalWriter {
     return monitor.isFailing();
   }
 
-boolean isHanging() { return monitor.isHanging(); }
+  boolean isHanging() {
+    return monitor.isHanging();
+  }
 }

@@ -56,7 +56,10 @@ class CopyFileTest {
     RangeSet unreceived = log.tracked.copy();
     log.copies.values().forEach(one -> unreceived.removeAll(one.received));
     assertThat(unreceived.all()).isEqualTo(Map.of(16L, 20L));
-    for (OwnLogCopies one : List.of(log, sample())) { assertThat(Answers.encode(List.of(one))).startsWith(Arrays.copyOf(file, file.length - Integer.BYTES)); }
+    for (OwnLogCopies one : List.of(log, sample())) {
+      assertThat(Answers.encode(List.of(one)))
+          .startsWith(Arrays.copyOf(file, file.length - Integer.BYTES));
+    }
   }
 
   @Test
