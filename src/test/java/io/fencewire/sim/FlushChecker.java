@@ -43,8 +43,10 @@ final class FlushChecker {
         .filter(item -> flush.lost() > 0)
         .filter(item -> isKnown(item)
             && !item.author.disk.has(item)
-            && !hasCopies(item, flush, 1, flush.endedAt()))
-        .sorted(Comparator.comparing(item -> item.topic.hasFiles))
+            && (!hasCopies(item, flush, 1, flush.endedAt()) || isOnlyAtLostStores(item)))
+        .sorted(
+            Comparator.comparing((Publication item) -> hasCopies(item, flush, 1, flush.endedAt()))
+                .thenComparing(item -> item.topic.hasFiles))
         .limit(flush.lost())
         .forEach(item -> item.isReportedLost = true);
     for (Publication item : flush.copies() > 0 ? own : List.<Publication>of()) {
@@ -63,6 +65,12 @@ final class FlushChecker {
                     fleet.describeCopies(item)));
       }
     }
+  }
+
+  /** The author forgets the copies of a store that is gone, also those that its retention had deleted before. */
+  private boolean isOnlyAtLostStores(Publication item) {
+    return fleet.hubCopies(item).stream()
+        .allMatch(copy -> copy.host().disk.replacedAt() >= copy.since());
   }
 
   /** An author that has lost its directory, or is restored, need not know what it has published before. */
