@@ -297,7 +297,7 @@ final class CopyPolicy {
     if (!log.isInOutbox()) {
       return uncopied(log);
     }
-    RangeSet rest = log.tracked.minus(log.undeliverable).minus(log.handled);
+    RangeSet rest = log.tracked.minus(log.undeliverable);
     log.copies.values().forEach(copy -> rest.removeAll(copy.relied));
     return rest;
   }
@@ -334,7 +334,7 @@ final class CopyPolicy {
     }
     List<RangeSet> sets = List.copyOf(counted.values());
     RangeSet copied = inAtLeast(1, sets);
-    RangeSet tooFew = copied.minus(inAtLeast(wanted, sets));
+    RangeSet tooFew = copied.minus(inAtLeast(wanted, sets)).minus(log.handled);
     log.copies.values().forEach(copy -> tooFew.removeAll(copy.relied));
     log.undeliverable = inAtLeast(
             sets.size(),

@@ -123,6 +123,13 @@ class CopyPolicyTest {
   }
 
   @Test
+  void whatIsHandledNeedsOneCopyButNoSecond() {
+    stores(FIRST, 4, 0);
+    log.handled.add(1, 7);
+    assertThat(kept(hub -> false)).isEqualTo(Map.of(5L, 10L));
+  }
+
+  @Test
   void aHubWithoutTheGroupIsNeverTheOnlyCopy() {
     List<LogRange> all = List.of(new LogRange(LOG, 1, 10));
     Answers.takeFromHub(log, FIRST, new LogAck(false, false, all, all));
