@@ -51,7 +51,10 @@ final class DeliveryChecker {
   /** The message is still stored, and the consumer has not gone on to a later one. */
   private boolean isStalled(Debt debt) {
     return !debt.consumer.hasPassed(debt.item)
-        && fleet.everyHub().anyMatch(hub -> hub.disk.has(debt.item));
+        && fleet.everyHub().anyMatch(hub -> hub.disk.hasReference(debt.item))
+        && (debt.item.topic == PresetTopic.FIRMWARE
+            || Stream.concat(fleet.everyHub(), Stream.of(debt.item.author))
+                .anyMatch(host -> host.disk.has(debt.item)));
   }
 
   private boolean isEviction(DiskHistory.Copy copy, Publication item) {
@@ -114,7 +117,10 @@ final class DeliveryChecker {
         && (device.hasHadWrongClock()
             || item.author.hasHadWrongClock()
             || item.author.disk.replacedAt() >= 0);
-    return !device.isRetired() && !device.isRemoved() && !isOrderUnknown;
+    // A reader waits for evicted content while an absent hub may still have it.
+    boolean mayWait =
+        consumer.topic.hasFiles && !fleet.memberHubs().stream().allMatch(PresetHost::works);
+    return !device.isRetired() && !device.isRemoved() && !isOrderUnknown && !mayWait;
   }
 
   /** The guarantees hold while some node stores a message. A hub must store it until its groups are done, unless its disk is lost.

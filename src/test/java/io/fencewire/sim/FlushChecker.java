@@ -50,8 +50,8 @@ final class FlushChecker {
         .limit(flush.lost())
         .forEach(item -> item.isReportedLost = true);
     for (Publication item : flush.copies() > 0 ? own : List.<Publication>of()) {
-      boolean isCovered =
-          flush.only() != null || (item.acceptedAt() < flush.begunAt() && isKnown(item));
+      boolean isCovered = flush.only() != null
+          || (item.acceptedAt() < flush.begunAt() && isKnown(item) && !hasLeftInEarlierRun(item));
       if (isCovered
           && !hasCopies(item, flush, flush.copies(), flush.begunAt() - NOTICE_NANOS)
           && failed.add(item)) {
@@ -65,6 +65,12 @@ final class FlushChecker {
                     fleet.describeCopies(item)));
       }
     }
+  }
+
+  /** A flush covers only those messages of earlier runs that are still in the directory. PR1 and PR2 judge the others. */
+  private static boolean hasLeftInEarlierRun(Publication item) {
+    return item.author.disk.references(item).stream()
+        .allMatch(copy -> copy.until() < item.author.startedAt);
   }
 
   /** The author forgets the copies of a store that is gone, also those that its retention had deleted before. */

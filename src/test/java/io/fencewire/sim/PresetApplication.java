@@ -7,6 +7,8 @@ import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.FileFetchOptions;
 import io.fencewire.api.FilePublishOptions;
 import io.fencewire.api.FileReference;
+import io.fencewire.api.FileTransfer;
+import io.fencewire.api.FileTransferException;
 import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.Message;
@@ -64,8 +66,11 @@ final class PresetApplication {
   void start() {
     switch (host.kind) {
       case DEVICE -> {
-        readCommands();
+        read(PresetTopic.COMMANDS);
         openPrices();
+        if (fleet.hasFirmware) {
+          read(PresetTopic.FIRMWARE);
+        }
       }
       case OFFICE ->
         register(() -> peers.handle(
@@ -133,6 +138,17 @@ final class PresetApplication {
                 : PublicationLedger.Action.PUBLISH_MESSAGE,
             accepted)
         .andThen(end -> published(item, begunAt, end));
+  }
+
+  /** Announces a file of this size, sends no byte of it, and gives up after a second. */
+  void announceFile(PresetTopic topic, long size) {
+    FileTransfer<?> transfer = peers
+        .files(topic.of(host.member))
+        .publish(
+            new MemoryStreams.Source(new byte[0]).withoutEnd(),
+            new FilePublishOptions().setSize(size));
+    transfer.future().onFailure(this::told);
+    world.after(SECOND, () -> run(transfer::cancel));
   }
 
   private record Receipt(MessageId id, int copies) {}
@@ -213,19 +229,18 @@ final class PresetApplication {
 
   // Receiving.
 
-  private void readCommands() {
-    ConsumerHistory reader = ledger.of(host, PresetTopic.COMMANDS);
+  private void read(PresetTopic topic) {
+    ConsumerHistory reader = ledger.of(host, topic);
     ReaderOptions options = new ReaderOptions()
         .setExceptionHandler(this::told)
         .setGapHandler(gap -> {
           host.note(() -> reader + " has " + gap);
           reader.gap(gap, world.now());
         });
-    register(() -> peers.read(
-        PresetTopic.COMMANDS.of(fleet.office().member), reader.name, options, message -> {
-          reader.called(message.id(), world.now());
-          return handle(reader, message.id(), message.body().getBytes());
-        }));
+    register(() -> peers.read(topic.of(fleet.office().member), reader.name, options, message -> {
+      reader.called(message.id(), world.now());
+      return receive(reader, message);
+    }));
   }
 
   private void openPrices() {
@@ -279,13 +294,18 @@ final class PresetApplication {
       host.note(() -> "never returns from " + MessageLedger.name(message.id()));
       return Promise.<Void>promise().future();
     }
-    Future<byte[]> content = group.topic.hasFiles
-        ? fetch(message)
-        : Future.succeededFuture(message.body().getBytes());
-    return content.compose(bytes -> handle(group, message.id(), bytes));
+    return receive(group, message);
   }
 
-  private Future<byte[]> fetch(Message<Buffer> message) {
+  private Future<Void> receive(ConsumerHistory consumer, Message<Buffer> message) {
+    Future<byte[]> content = consumer.topic.hasFiles
+        ? fetch(consumer, message)
+        : Future.succeededFuture(message.body().getBytes());
+    return content.compose(bytes -> handle(consumer, message.id(), bytes));
+  }
+
+  private Future<byte[]> fetch(ConsumerHistory consumer, Message<Buffer> message) {
+    long begunAt = world.now();
     MemoryStreams.Sink sink = new MemoryStreams.Sink();
     return peers
         .files(message.topic())
@@ -297,6 +317,14 @@ final class PresetApplication {
         .map(fetched -> sink.bytes())
         .recover(problem -> {
           host.note(() -> "can't fetch " + MessageLedger.name(message.id()) + ": " + problem);
+          if (problem instanceof FileTransferException failure
+              && failure.reason() == FileTransferException.Reason.NOT_FOUND) {
+            new EvictionChecker(fleet).checkGone(consumer, message.id(), begunAt);
+            if (consumer.device != null) { // the monitor lists only the dead letters of groups
+              consumer.deadLetter(message.id(), world.now());
+            }
+            return Future.failedFuture(problem);
+          }
           return Future.failedFuture(SimContext.INJECTED);
         });
   }

@@ -39,6 +39,9 @@ final class PresetFleet {
   /** Whether the operator has begun a seek, or a change of the groups. */
   boolean hasMovedGroups;
 
+  /** Whether the office publishes firmware, and the devices fetch it. */
+  boolean hasFirmware;
+
   private long changedAt;
   private int keys;
 
@@ -184,7 +187,11 @@ final class PresetFleet {
         if (other.serial > item.serial && hub.disk.hasEvicted(other)) {
           return false;
         }
-        keepsOlder |= other.serial < item.serial && hub.disk.has(other);
+        // Each topic has its own share of the space for files.
+        keepsOlder |= other.serial < item.serial
+            && hub.disk.has(other)
+            && (!item.topic.hasFiles
+                || (other.topic == item.topic && other.author.equals(item.author)));
       }
     }
     return keepsOlder || !hub.disk.isFilled(PresetLayout.HUB_BYTES_MIN / 2);

@@ -57,6 +57,15 @@ final class PresetHost {
   /** The groups of its next start. */
   final Set<String> groups = new TreeSet<>();
 
+  /** The value of its key {@code files.maxBytes}. */
+  long fileBytes;
+
+  /** When its node has last started. */
+  long startedAt;
+
+  /** Whether its disk has ever been full, so that it had less room than that. */
+  boolean hasHadFullDisk;
+
   private final PresetFleet fleet;
   private final World world;
   private final String name;
@@ -165,6 +174,7 @@ final class PresetHost {
       return;
     }
     runningGroups = Set.copyOf(groups);
+    startedAt = world.now();
     if (kind == Kind.HUB) {
       configuration.set("groups", fleet.groupKeys(groups));
     }
@@ -323,6 +333,7 @@ final class PresetHost {
   }
 
   void fillDisk(boolean isFull) {
+    hasHadFullDisk |= isFull;
     if (isFull != isDiskFull) {
       note(() -> isFull ? "its disk is full" : "its disk has space again");
     }

@@ -17,6 +17,7 @@ final class PresetLayout {
   /** No hub has less space for messages, or for files. */
   static final long HUB_BYTES_MIN = 1 << 20;
 
+  private static final long MIB = 1 << 20;
   private static final SimNet.Uplink THIN_LINK = new SimNet.Uplink(100_000, 20 * MILLI);
 
   private final PresetFleet fleet;
@@ -31,6 +32,7 @@ final class PresetLayout {
 
   /** Adds one to three hubs, an office, one or two instances, and one or two sites with up to four devices. */
   void draw(boolean hasFiles) {
+    fleet.hasFirmware = hasFiles && choices.oneIn(2);
     List<String> groups = hasFiles && !choices.oneIn(3)
         ? List.of(PresetTopic.BILLING, PresetTopic.ARCHIVE)
         : List.of(PresetTopic.BILLING);
@@ -104,6 +106,9 @@ final class PresetLayout {
     if (kind == PresetHost.Kind.DEVICE) {
       fleet.ledger.consumers.add(new ConsumerHistory("reader", PresetTopic.COMMANDS, host));
       fleet.ledger.consumers.add(new ConsumerHistory("table", PresetTopic.PRICES, host));
+      if (fleet.hasFirmware) {
+        fleet.ledger.consumers.add(new ConsumerHistory("updater", PresetTopic.FIRMWARE, host));
+      }
     }
     return host;
   }
@@ -119,6 +124,7 @@ final class PresetLayout {
 
   private void configure(PresetHost host) {
     boolean isHub = host.kind == PresetHost.Kind.HUB;
+    host.fileBytes = (isHub ? choices.among(2, 1) : 1) * MIB;
     host.configuration
         .set(
             "preset",
@@ -130,7 +136,7 @@ final class PresetLayout {
             })
         .set("storage.directory", "simulated")
         .set("storage.maxBytes", (isHub ? choices.among(3, 4) : 2) + "MiB")
-        .set("files.maxBytes", (isHub ? choices.among(2, 1) : 1) + "MiB")
+        .set("files.maxBytes", host.fileBytes / MIB + "MiB")
         .set("cache.maxBytes", "1MiB");
     if (fleet.owner == null) {
       configureOpen(host);

@@ -110,6 +110,14 @@ final class PresetLoad {
     if (host.kind == PresetHost.Kind.OFFICE) {
       publish(
           host, application, choices.oneIn(2) ? PresetTopic.PRICES : PresetTopic.COMMANDS, 200, 1);
+      if (fleet.hasFirmware && choices.oneIn(3)) {
+        publish(
+            host,
+            application,
+            PresetTopic.FIRMWARE,
+            (int) choices.among(20_000, 150_000, 150_000),
+            1);
+      }
       return;
     }
     PresetTopic topic = topics.get(choices.pick(topics.size()));

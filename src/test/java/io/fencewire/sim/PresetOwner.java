@@ -64,7 +64,10 @@ final class PresetOwner {
         fleet.everyHub().<DialTarget>map(hub -> SimNet.address(hub.address)).toList();
     List<String> presence = List.of(PresenceQuery.TOPIC);
     List<String> ofDevices = List.of("orders/", "logs/", "scans/", "videos/");
-    List<String> ofOffice = List.of(PresetTopic.COMMANDS.pattern(), PresetTopic.PRICES.pattern());
+    List<String> ofOffice = List.of(
+        PresetTopic.COMMANDS.pattern(),
+        PresetTopic.PRICES.pattern(),
+        PresetTopic.FIRMWARE.pattern());
     PolicyEditor draft = PolicyEditor.first(network, root, key.peerId())
         .upgrade(hubs)
         .setRole(new RoleRights(HubRole.USUAL_NAME, List.of(), presence, presence))

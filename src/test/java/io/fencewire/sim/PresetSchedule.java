@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A whole network of nodes with presets, under a drawn mix of load, faults and an operator's actions. No case is scripted.
- * Its checks read the disks and what the applications saw. docs/internals/testing.md states the rules, PR1 to PR17.
+ * Its checks read the disks and what the applications saw. docs/internals/testing.md states the rules, PR1 to PR20.
  */
 public final class PresetSchedule implements Schedule {
   /** A group may hold messages back before it goes on, and its backlog then needs time too. */
@@ -36,6 +36,7 @@ public final class PresetSchedule implements Schedule {
     private final PresetOperator operator;
     private final FleetMonitor monitor;
     private final DeliveryChecker deliveries;
+    private final EvictionChecker evictions;
     private final ProgressChecker progress;
     private final RecoveryChecker recovery;
     private final List<Runnable> eachSecond;
@@ -52,6 +53,7 @@ public final class PresetSchedule implements Schedule {
       this.operator = new PresetOperator(fleet, layout);
       this.monitor = new FleetMonitor(fleet);
       this.deliveries = new DeliveryChecker(fleet);
+      this.evictions = new EvictionChecker(fleet);
       this.progress = new ProgressChecker(fleet, deliveries);
       this.recovery = new RecoveryChecker(fleet, monitor, progress);
       this.eachSecond = List.of(
@@ -80,6 +82,7 @@ public final class PresetSchedule implements Schedule {
       eachSecond.forEach(Runnable::run);
       if (seconds % 5 == 0) {
         deliveries.tick();
+        evictions.tick();
         progress.tick();
       }
       world.after(SECOND, () -> tick(seconds + 1));
@@ -130,6 +133,9 @@ public final class PresetSchedule implements Schedule {
       }
       deliveries.checkEnd();
       recovery.checkEnd();
+      if (deliveries.debts().isEmpty() && fleet.memberHubs().stream().allMatch(PresetHost::works)) {
+        evictions.checkEmptyUploads();
+      }
       if (!operator.isIdle()) {
         world.fail("PR13", "the owner can't invite or remove a member; " + fleet.describeFaults());
       }

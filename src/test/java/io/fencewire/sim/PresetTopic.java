@@ -12,6 +12,8 @@ enum PresetTopic {
   VIDEOS("videos/", true),
   /** Messages of the office, which each device reads with a durable reader. */
   COMMANDS("commands/", false),
+  /** Files of the office, which each device fetches with a durable reader. */
+  FIRMWARE("firmware/", true),
   /** Messages of the office, of which each device keeps a table. */
   PRICES("prices/", false);
 

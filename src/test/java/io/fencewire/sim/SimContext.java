@@ -3,6 +3,7 @@ package io.fencewire.sim;
 import static io.fencewire.sim.SimVertx.handler;
 import static io.fencewire.sim.SimVertx.proxy;
 
+import io.fencewire.api.FileTransferException;
 import io.fencewire.api.PermissionDeniedException;
 import io.fencewire.options.ConfigurationException;
 import io.netty.channel.EventLoop;
@@ -196,7 +197,13 @@ final class SimContext {
         // A configured group has no exception handler, so it logs that its hub has lost a right.
         boolean isDeniedGroup =
             args[0] instanceof PermissionDeniedException && actor.toString().endsWith("GroupHub");
-        if (!INJECTED.equals(message) && !isFailedAttempt && !isDeniedGroup) {
+        // An application is told of content that is gone, and of offsets that a full disk has not
+        // saved.
+        boolean isForApplication = actor.toString().endsWith(".app")
+            && (args[0] instanceof FileTransferException transfer
+                ? transfer.reason() == FileTransferException.Reason.NOT_FOUND
+                : message.equals("No space left on device"));
+        if (!INJECTED.equals(message) && !isFailedAttempt && !isDeniedGroup && !isForApplication) {
           world.fail("crash", actor + ": " + Actor.describe((Throwable) args[0]));
         }
         yield null;

@@ -1,0 +1,119 @@
+package io.fencewire.sim;
+
+import static io.fencewire.sim.ReplicaNetwork.SECOND;
+
+import io.fencewire.peer.MessageId;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+
+/** PR18 to PR20: which content a full store may evict, and when a fetch may report content as gone. */
+final class EvictionChecker {
+  /** Content that ends with its message leaves within this time of it. */
+  private static final long SWEEP_NANOS = 10 * SECOND;
+
+  /** Content that has come later may be in a cache, or the hub may have been catching up. */
+  private static final long DELIVERY_NANOS = 10 * SECOND;
+
+  private final PresetFleet fleet;
+  private final World world;
+  private final Set<DiskHistory.Copy> judged = new HashSet<>();
+
+  EvictionChecker(PresetFleet fleet) {
+    this.fleet = fleet;
+    this.world = fleet.world;
+  }
+
+  /** PR18: no hub has had the content from the start of a fetch until that reports it as gone. */
+  void checkGone(ConsumerHistory consumer, MessageId id, long begunAt) {
+    for (Publication item : fleet.ledger.accepted) {
+      if (item.id().equals(id)
+          && !item.author.isRemoved()
+          && fleet.hubCopies(item).stream()
+              .anyMatch(copy ->
+                  copy.isPresent() && copy.since() < begunAt && !copy.host().isRemoved())) {
+        world.fail(
+            "PR18", consumer + " is told that " + item + " is gone; " + fleet.describeCopies(item));
+      }
+    }
+  }
+
+  /** PR19: a hub evicts a file for another topic only while the file's topic is above its share. Call it every few seconds. */
+  void tick() {
+    List<Publication> files =
+        fleet.ledger.accepted.stream().filter(item -> item.topic.hasFiles).toList();
+    for (Publication item : files) {
+      for (DiskHistory.Copy copy : fleet.hubCopies(item)) {
+        if (copy.fate() == DiskHistory.Fate.DELETED
+            && copy.until() < world.now() - SWEEP_NANOS
+            && judged.add(copy)
+            && isEviction(item, copy)
+            && isWithinShare(item, copy)) {
+          world.fail(
+              "PR19",
+              copy.host() + " has evicted " + item
+                  + " for another topic, although its own was within its share; "
+                  + fleet.describeCopies(item));
+        }
+      }
+    }
+  }
+
+  private boolean isEviction(Publication item, DiskHistory.Copy copy) {
+    PresetHost hub = copy.host();
+    return copy.since() < item.acceptedAt() + DELIVERY_NANOS
+        && hub.disk.hasReference(item)
+        && hub.disk.replacedAt() < 0
+        && !hub.hasHadFullDisk
+        && !item.author.isRemoved();
+  }
+
+  /** One file may take half of the store, and the topics share the rest. A topic also makes room for its own next file. */
+  private boolean isWithinShare(Publication item, DiskHistory.Copy copy) {
+    PresetHost hub = copy.host();
+    List<Publication> begun = fleet.ledger.all().stream()
+        .filter(one -> one.topic.hasFiles && one.begunAt <= copy.until())
+        .toList();
+    long bytes = 0;
+    for (Publication one : begun) {
+      if (topicOf(one).equals(topicOf(item))) {
+        List<DiskHistory.Copy> stays = hub.disk.contents(one);
+        if (stays.isEmpty() || stays.stream().anyMatch(stay -> stay.since() >= copy.until())) {
+          return false;
+        }
+        bytes += stays.stream().anyMatch(stay -> stay.until() >= copy.until()) ? one.size : 0;
+      }
+    }
+    return bytes
+        <= hub.fileBytes
+            / 2
+            / begun.stream().map(EvictionChecker::topicOf).distinct().count();
+  }
+
+  private static String topicOf(Publication item) {
+    return item.topic.of(item.author.member);
+  }
+
+  /** PR20: an upload that sends no byte deletes no file. Call it when nothing else is published or fetched. */
+  void checkEmptyUploads() {
+    List<Publication> stored = fleet.ledger.accepted.stream()
+        .filter(item -> item.topic.hasFiles && item.author.disk.has(item))
+        .toList();
+    List<PresetHost> authors =
+        stored.stream().map(item -> item.author).distinct().toList();
+    for (PresetHost author : authors) {
+      PresetTopic topic =
+          author.kind == PresetHost.Kind.OFFICE ? PresetTopic.FIRMWARE : PresetTopic.VIDEOS;
+      author.onApplication(application -> application.announceFile(topic, author.fileBytes / 2));
+    }
+    world.runUntil(world.now() + (authors.isEmpty() ? 0 : 2 * SECOND));
+    stored.stream()
+        .filter(item -> item.author.disk.hasReference(item)
+            && !item.author.disk.has(item)
+            && !item.author.isRemoved())
+        .findFirst()
+        .ifPresent(item -> world.fail(
+            "PR20",
+            "an upload without a byte has deleted " + item + "; " + fleet.describeCopies(item)));
+  }
+}
