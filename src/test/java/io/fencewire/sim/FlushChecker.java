@@ -46,7 +46,7 @@ final class FlushChecker {
             && (!hasCopies(item, flush, 1, flush.endedAt()) || isOnlyAtLostStores(item)))
         .sorted(
             Comparator.comparing((Publication item) -> hasCopies(item, flush, 1, flush.endedAt()))
-                .thenComparing(item -> item.topic.hasFiles))
+                .thenComparing(fleet.ledger::isDone).thenComparing(item -> item.topic.hasFiles))
         .limit(flush.lost())
         .forEach(item -> item.isReportedLost = true);
     for (Publication item : flush.copies() > 0 ? own : List.<Publication>of()) {
