@@ -106,6 +106,9 @@ final class DiskHistory {
         Copy shorter = content.until < reference.until ? content : reference;
         if (later.since < shorter.until) {
           whole.add(new Copy(host, later.groups, later.since, shorter.until, shorter.fate));
+        } else if (reference.fate == Fate.DELETED && content.since >= reference.until) {
+          // Retention has deleted the reference while the content was on its way.
+          whole.add(new Copy(host, reference.groups, content.since, content.since, Fate.DELETED));
         }
       }
     }

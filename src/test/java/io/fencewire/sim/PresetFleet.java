@@ -181,20 +181,24 @@ final class PresetFleet {
     if (hub.disk.hasEvicted(item)) {
       return false;
     }
-    boolean keepsOlder = false;
+    long olderBytes = 0;
     for (Publication other : ledger.accepted) {
       if (other.topic.hasFiles == item.topic.hasFiles && !isNeededAt(hub, other)) {
         if (other.serial > item.serial && hub.disk.hasEvicted(other)) {
           return false;
         }
         // Each topic has its own share of the space for files.
-        keepsOlder |= other.serial < item.serial
+        boolean makesRoom = other.serial < item.serial
             && hub.disk.has(other)
             && (!item.topic.hasFiles
-                || (other.topic == item.topic && other.author.equals(item.author)));
+                || (other.topic == item.topic
+                    && other.author.equals(item.author)
+                    && hub.disk.contents(other).get(0).since() < item.acceptedAt()));
+        olderBytes += makesRoom ? other.size : 0;
       }
     }
-    return keepsOlder || !hub.disk.isFilled(PresetLayout.HUB_BYTES_MIN / 2);
+    return olderBytes >= (item.topic.hasFiles ? item.size : 1)
+        || !hub.disk.isFilled(PresetLayout.HUB_BYTES_MIN / 2);
   }
 
   /** Whether a group of this hub has yet to handle it. */

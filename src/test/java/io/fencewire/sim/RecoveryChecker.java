@@ -69,6 +69,22 @@ final class RecoveryChecker {
         && hubs.stream()
             .allMatch(hub ->
                 !hub.isRetired() && hub.runningGroups().equals(hubs.get(0).runningGroups()))
-        && monitor.hasWarned(fleet.world.now() - 2 * SECOND, fleet.world.now());
+        && monitor.hasWarned(fleet.world.now() - 2 * SECOND, fleet.world.now())
+        && !isFullOfDeadLetters(hubs);
+  }
+
+  /** The files of dead letters stay until an operator discards them. They may leave no room, and a warning about content is then right. */
+  private boolean isFullOfDeadLetters(List<PresetHost> hubs) {
+    ConsumerHistory group = fleet.ledger.firstGroup(PresetTopic.SCANS);
+    List<Publication> letters = fleet.ledger.accepted.stream()
+        .filter(item -> group != null
+            && item.topic == group.topic
+            && group.isDoneWith(item)
+            && !group.needsNoData(item))
+        .filter(item -> hubs.stream().anyMatch(hub -> hub.disk.has(item)))
+        .toList();
+    long bytes = letters.stream().mapToLong(item -> item.size).sum();
+    return monitor.lastWarning().contains("fetch the content of")
+        && hubs.stream().anyMatch(hub -> bytes > hub.fileBytes / 4);
   }
 }

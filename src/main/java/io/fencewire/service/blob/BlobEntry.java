@@ -200,7 +200,7 @@ final class BlobEntry {
   }
 
   /** What replication is told of it. Whole content is a copy only once a restart would find it, and would keep it. */
-  ContentState state(long quota) {
+  ContentState state(long quota, Authorizer policy) {
     if (content == Content.COMPLETE) {
       return isWanted && isSaved && integrity == Integrity.INTACT
           ? ContentState.STORED
@@ -210,7 +210,7 @@ final class BlobEntry {
     } else if (id.size() > quota || (isNotFound && isDeniedByAuthor)) {
       return ContentState.DECLINED;
     }
-    return !isWanted
+    return !isWanted || isRevoked(policy)
         ? ContentState.UNWANTED
         : lacksRoom ? ContentState.NO_ROOM : ContentState.MISSING;
   }

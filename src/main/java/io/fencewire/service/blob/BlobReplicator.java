@@ -244,6 +244,7 @@ final class BlobReplicator {
       job.entry.deliveredMillis = node.wallMillis();
       store.saveInBackground(job.entry);
     }
+    job.isDelivered &= !isRefused; // an author that still waits will ask again
     job.failedAt = node.now();
     job.backoffMillis = demand.fetch().receivedBySource().isEmpty() || isRefused
         ? Math.min(BACKOFF_MAX_MILLIS, 2 * job.backoffMillis)
@@ -280,6 +281,7 @@ final class BlobReplicator {
         .filter(job -> ((job.isRefused && !job.entry.lacksRoom)
                 || job.entry.integrity == BlobEntry.Integrity.DAMAGED)
             && isMissing(job.entry)
+            && !job.entry.isRevoked(node.policy())
             && !problem(job.entry).isEmpty())
         .map(job -> job.entry.id
             + (job.isRefused ? " can't be stored: " : " is damaged, and can't be repaired: ")

@@ -253,9 +253,16 @@ final class BlobStore {
   void changed(BlobEntry entry) {
     if (has(entry)) {
       usage.update(entry, true);
-      ContentState state = entry.state(node.settings().storage().fileBytes());
+      ContentState state = entry.state(node.settings().storage().fileBytes(), node.policy());
       entry.messages().forEach((log, numbers) -> report(entry, log, numbers, state));
     }
+  }
+
+  /** Revoked content is not fetched, so it is not missing. The owner may approve it again. */
+  void policyChanged() {
+    all().stream()
+        .filter(entry -> entry.isWanted && entry.content != Content.COMPLETE)
+        .forEach(this::changed);
   }
 
   private void report(BlobEntry entry, LogId log, RangeSet numbers, ContentState state) {

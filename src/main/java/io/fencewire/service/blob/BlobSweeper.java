@@ -399,9 +399,13 @@ final class BlobSweeper {
     return entries.mapToLong(one -> one.id.size()).sum();
   }
 
+  /** A part of content that is gone is of no use, even to those who need the file. */
   private List<BlobEntry> unneeded(List<BlobEntry> entries, Set<BlobId> needed) {
     return entries.stream()
-        .filter(one -> store.has(one) && one.users == 0 && !needed.contains(one.id))
+        .filter(one -> store.has(one)
+            && one.users == 0
+            && (!needed.contains(one.id)
+                || (one.isNotFound && one.content != BlobEntry.Content.COMPLETE)))
         .toList();
   }
 

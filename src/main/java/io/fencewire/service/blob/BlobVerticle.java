@@ -131,6 +131,7 @@ public final class BlobVerticle extends VerticleBase {
         node.bus().health().add(HealthRegistry.Subject.WRITE, service::refusals);
 
     node.bus().onPolicyChange(() -> {
+      store.policyChanged();
       sweeper.deleteCacheOfFormerAuthors();
       forwarder.retryRefused();
     });

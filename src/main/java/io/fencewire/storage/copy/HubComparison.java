@@ -193,7 +193,7 @@ final class HubComparison {
     return theirs == null || !isDraining ? new RangeSet() : MessageRanges.toSet(theirs.pinned());
   }
 
-  /** The lacking files that a message, a table value or a dead letter refers to. */
+  /** The lacking files that a stored message, a table value or a dead letter refers to. */
   private RangeSet neededFiles(LogId id) {
     RangeSet lacking = lackingFiles(id);
     if (lacking.isEmpty()) {
@@ -201,7 +201,7 @@ final class HubComparison {
     }
     RangeSet needed =
         node.contents().with(id, ContentState.MISSING, ContentState.NO_ROOM, ContentState.DECLINED);
-    needed.addAll(node.store().messages(id));
+    needed.addAll(Objects.requireNonNull(node.store().disk()).storedMessages(id));
     needed.addAll(pinned(id));
     return lacking.intersect(needed);
   }
