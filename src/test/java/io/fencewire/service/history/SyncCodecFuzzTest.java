@@ -28,6 +28,8 @@ class SyncCodecFuzzTest {
         SyncCodecTest.PULL,
         SyncCodecTest.ACK,
         SyncCodecTest.HOLDERS,
+        SyncCodecCopiesTest.COPIES,
+        SyncCodecCopiesTest.HUB_STATE,
         new ChangeNotice())) {
       check(body, bytes -> SyncCodec.decodeReply(bytes, request), SyncCodec::encodeReply);
     }
@@ -55,6 +57,8 @@ class SyncCodecFuzzTest {
     return Stream.of(
             SyncCodecTest.calls().map(SyncCodec::encodeCall),
             SyncCodecTest.replies().map(SyncCodec::encodeReply),
+            SyncCodecCopiesTest.calls().map(SyncCodec::encodeCall),
+            SyncCodecCopiesTest.replies().map(SyncCodec::encodeReply),
             LegacySamples.frames(),
             others)
         .flatMap(some -> some)
