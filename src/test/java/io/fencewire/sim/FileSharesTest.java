@@ -1,6 +1,7 @@
 package io.fencewire.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import io.fencewire.MemoryStreams;
 import io.fencewire.api.FilePublishOptions;
@@ -150,5 +151,18 @@ class FileSharesTest {
     pair.run(90);
 
     assertThat(pair.stored(hub)).hasSize(18).contains("v1", "v2", "v3", "log39");
+  }
+
+  @Test
+  void aBurstOfTinyFilesLeavesAnotherTopicRoomForANewEntry() {
+    try (FileStorePair pair = new FileStorePair()) {
+      pair.hub.configure(pair.hub.journal.withFileCount(20));
+      pair.start();
+      for (int number = 0; number < 40; number++) {
+        pair.publish(pair.device, "logs", "log" + number, 10);
+      }
+
+      assertThatCode(() -> pair.publish(pair.hub, "firmware", "v1", 10)).doesNotThrowAnyException();
+    }
   }
 }

@@ -69,13 +69,13 @@ final class BlobService implements FileService {
     return node.bus().toCaller(result.future());
   }
 
-  private void checkLimits(boolean isNewEntry) {
+  private void checkLimits(String topic, boolean isNewEntry) {
     if (uploads.size() + downloads.size() >= TRANSFERS_MAX) {
       throw new FileTransferException(
           FileTransferException.Reason.QUOTA,
           "this node transfers " + TRANSFERS_MAX + " files, which is the limit; retry later");
     }
-    if (isNewEntry && store.size() >= node.settings().storage().fileCount()) {
+    if (isNewEntry && !store.hasEntryFor(topic)) {
       throw new FileTransferException(FileTransferException.Reason.QUOTA, store.limitRefusal());
     }
   }
@@ -83,7 +83,7 @@ final class BlobService implements FileService {
   @Override
   public Future<Upload> upload(String topic, long size) {
     return call(() -> {
-      checkLimits(true);
+      checkLimits(topic, true);
       BlobId.checkSize(size);
       BlobUpload upload = new BlobUpload(node, store, sweeper, topic);
       Promise<Throwable> abort = Promise.promise();
@@ -155,7 +155,7 @@ final class BlobService implements FileService {
   public Future<Download> download(
       BlobId id, String name, long offset, long length, long timeoutMillis) {
     return call(() -> {
-      checkLimits(store.find(id) == null);
+      checkLimits(id.topic(), store.find(id) == null);
       BlobEntry entry = store.findOrAdd(id);
       BlobDownload.checkNotRevoked(node, entry);
       entry.name = entry.name.isEmpty() ? name : entry.name;

@@ -236,12 +236,16 @@ final class BlobStore {
     if (find(id) != null) {
       return null;
     }
-    return size() >= storage.fileCount()
+    return !hasEntryFor(id.topic())
         ? limitRefusal()
         : SharePolicy.exceedsGroupEntries(usage, storage, id, 1)
             ? "the files of '" + usage.groupRule(id.topic())
                 + "' have used their share of files.maxCount"
             : null;
+  }
+
+  boolean hasEntryFor(String topic) {
+    return !SharePolicy.exceedsEntries(usage, node.settings().storage().fileCount(), topic);
   }
 
   String limitRefusal() {

@@ -77,8 +77,15 @@ final class SharePolicy {
             .sum();
   }
 
-  /**
-   * Whether the entries of a file's consumer groups exceed their share, or those of its author exceed half of that. The groups have the part
+  /** Whether a topic can have no further entry. One within its share may exceed the limit by a tenth, until the others are trimmed. */
+  static boolean exceedsEntries(StoreUsage usage, int limit, String topic) {
+    int own = usage.of(topic).entries();
+    int topics = usage.byTopic().size() + (own == 0 ? 1 : 0);
+    return usage.total().entries() >= limit
+        && (own >= limit / topics || usage.total().entries() > limit + limit / 10);
+  }
+
+  /** Whether the entries of a file's consumer groups exceed their share, or those of its author exceed half of that. The groups have the part
    * of the limit that their messages have of the directory. That applies once half of the limit is used.
    *
    * @param fraction of the share that is allowed
