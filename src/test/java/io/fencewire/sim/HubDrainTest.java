@@ -145,4 +145,23 @@ class HubDrainTest {
     assertThat(net.call(other, PeerNetwork::cancelHubDrain).cause()).isNull();
     expectDrained();
   }
+
+  @Test
+  void aDrainNamesTheFullDiskOfTheOtherHub() {
+    try (OutboxFleet fleet = new OutboxFleet()) {
+      ReplicaHost hub = fleet.startHub(0, OutboxFleet.NO_GROUP);
+      ReplicaHost other = fleet.startHub(1, OutboxFleet.NO_GROUP);
+      fleet.net.startDevices();
+      fleet.net.run(30);
+      other.folder.resize(0);
+      fleet.order(fleet.net.directDevice, 5);
+      fleet.net.run(5);
+
+      assertThat(fleet
+              .net
+              .call(hub, peers -> peers.drainHub(Duration.ofSeconds(15)))
+              .cause())
+          .hasMessageContaining("its failing disk");
+    }
+  }
 }

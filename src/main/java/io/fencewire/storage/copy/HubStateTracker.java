@@ -121,7 +121,10 @@ public final class HubStateTracker {
             .toList(),
         node.contents().isDraining(),
         behindMillis,
-        hub.comparison.lack());
+        hub.comparison.lack().isEmpty()
+                && Objects.requireNonNull(node.store().disk()).isFailing()
+            ? "what its failing disk can't store"
+            : hub.comparison.lack());
   }
 
   private LogContent contentOf(LogId log) {
