@@ -146,12 +146,17 @@ final class BlobSweeper {
                     sizeOf(earlier.stream().filter(one -> needs.backlog().contains(one.id)))))
         .compose(forEarlier ->
             victims(claimant, entry.id.size(), running + Math.max(forOthers, forEarlier), free))
-        .recover(problem ->
-            claimant.claim == Claim.BACKGROUND && problem instanceof FileTransferException
-                ? giveUpIfOld(claimant, entry, forOthers, free)
-                    .compose(done -> Future.failedFuture(problem))
-                : Future.failedFuture(problem))
-        .mapEmpty();
+        .<Void>mapEmpty()
+        .recover(problem -> refused(claimant, entry, forOthers, problem));
+  }
+
+  private Future<Void> refused(
+      Claimant claimant, BlobEntry entry, long forOthers, Throwable problem) {
+    return claimant.claim == Claim.BACKGROUND && problem instanceof FileTransferException
+        ? freeBytes()
+            .compose(free -> giveUpIfOld(claimant, entry, forOthers, free))
+            .compose(done -> Future.failedFuture(problem))
+        : Future.failedFuture(problem);
   }
 
   /**
@@ -160,13 +165,14 @@ final class BlobSweeper {
    */
   private Future<Void> giveUpIfOld(Claimant claimant, BlobEntry entry, long forOthers, long free) {
     return unneededContent(entry).map(found -> {
-      long shortage = shortage(entry.id.size() + forOthers, free);
+      long rest = entry.id.size() - entry.usedBytes();
+      long shortage = shortage(rest + forOthers, free);
       if (!found.isNeeded && shortage > 0 && choose(found, claimant, shortage, free) == null) {
         long newer = sizeOf(found.entries.stream()
             .filter(one -> one.isWanted
                 && one.id.topic().equals(claimant.topic)
                 && one.arrivalMillis() > entry.arrivalMillis()));
-        entry.lacksRoom = sizeOf(found.entries.stream()) >= shortage(entry.id.size(), free);
+        entry.lacksRoom = sizeOf(found.entries.stream()) >= shortage(rest, free);
         if (newer > 0 && shares(claimant, free).exceedsOwnShare(newer)) {
           entry.isWanted = false;
           store.saveInBackground(entry);
@@ -191,13 +197,15 @@ final class BlobSweeper {
   Future<Void> grow(Reservation reservation, BlobEntry entry, long total, Claim claim) {
     reservation.admitted = entry; // a resumed fetch was admitted in an earlier run
     return take(
-        new Claimant(entry.id.topic(), total, entry, claim),
-        total - entry.partBytes,
-        entry.id.size() - total,
-        bytes -> {
-          entry.partBytes += bytes;
-          store.changed(entry);
-        });
+            new Claimant(entry.id.topic(), total, entry, claim),
+            total - entry.partBytes,
+            entry.id.size() - total,
+            bytes -> {
+              entry.partBytes += bytes;
+              store.changed(entry);
+            })
+        .recover(problem -> refused(
+            new Claimant(entry.id.topic(), entry.id.size(), entry, claim), entry, 0, problem));
   }
 
   private Future<Void> take(Claimant claimant, long bytes, long rest, LongConsumer taker) {

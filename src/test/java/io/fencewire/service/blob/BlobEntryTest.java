@@ -6,6 +6,7 @@ import io.fencewire.common.Sha256;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.policy.Authorizer;
 import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
@@ -55,7 +56,7 @@ class BlobEntryTest {
     assertThat(entry.holders).containsExactly(HUB);
     assertThat(entry.references)
         .containsExactly(new BlobEntry.Reference(new MessageId(LOG, 12), 3, Bytes.EMPTY, null));
-    assertThat(entry.state(QUOTA)).isEqualTo(ContentState.MISSING);
+    assertThat(entry.state(QUOTA, Authorizer.OPEN)).isEqualTo(ContentState.MISSING);
   }
 
   @ParameterizedTest(name = "{2} at {0}")
@@ -74,7 +75,7 @@ class BlobEntryTest {
 
     assertThat(entry.name).isEqualTo(name);
     assertThat(entry.isPublished).isEqualTo(isPublished);
-    assertThat(entry.state(QUOTA)).isEqualTo(withoutContent);
+    assertThat(entry.state(QUOTA, Authorizer.OPEN)).isEqualTo(withoutContent);
   }
 
   /** The flags are: wanted (1), no hub has it yet (4), taken as a gateway (16). */
@@ -102,8 +103,8 @@ class BlobEntryTest {
   void whatRelease5HasEvictedMayHaveBeenAPartAlsoAfterASave() throws WireException {
     BlobEntry entry = ofRelease5(EVICTED, List.of());
 
-    assertThat(entry.state(QUOTA)).isEqualTo(ContentState.DROPPED);
-    assertThat(savedAgain(entry).state(QUOTA)).isEqualTo(ContentState.DROPPED);
+    assertThat(entry.state(QUOTA, Authorizer.OPEN)).isEqualTo(ContentState.DROPPED);
+    assertThat(savedAgain(entry).state(QUOTA, Authorizer.OPEN)).isEqualTo(ContentState.DROPPED);
   }
 
   @ParameterizedTest
@@ -116,6 +117,6 @@ class BlobEntryTest {
 
     entry.drop();
 
-    assertThat(savedAgain(entry).state(QUOTA)).isEqualTo(state);
+    assertThat(savedAgain(entry).state(QUOTA, Authorizer.OPEN)).isEqualTo(state);
   }
 }
