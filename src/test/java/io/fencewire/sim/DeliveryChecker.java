@@ -37,15 +37,11 @@ final class DeliveryChecker {
           && fleet.hubCopies(item).stream().anyMatch(copy -> isEviction(copy, item))) {
         evicted.add(item);
         fleet.world.fail(
-            rule("PR14", group),
+            fleet.ruleFor(group.topic, "PR14"),
             "a hub has deleted " + item + ", which " + group + " has yet to handle; "
                 + fleet.describeCopies(item));
       }
     }
-  }
-
-  private String rule(String usual, ConsumerHistory consumer) {
-    return fleet.hasMovedGroups && consumer.topic == PresetTopic.ORDERS ? "PR17" : usual;
   }
 
   /** The message is still stored, and the consumer has not gone on to a later one. */
@@ -82,7 +78,7 @@ final class DeliveryChecker {
         fleet.world.fail(
             isStalled(debt)
                 ? (debt.consumer.device == null ? "PR9" : "PR10")
-                : rule("PR7", debt.consumer),
+                : fleet.ruleFor(debt.consumer.topic, "PR7"),
             "%s has neither handled nor reported %d messages, first %s; %s"
                 .formatted(
                     debt.consumer,

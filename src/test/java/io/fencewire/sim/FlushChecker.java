@@ -46,7 +46,8 @@ final class FlushChecker {
             && (!hasCopies(item, flush, 1, flush.endedAt()) || isOnlyAtLostStores(item)))
         .sorted(
             Comparator.comparing((Publication item) -> hasCopies(item, flush, 1, flush.endedAt()))
-                .thenComparing(fleet.ledger::isDone).thenComparing(item -> item.topic.hasFiles))
+                .thenComparing(fleet.ledger::isDone)
+                .thenComparing(item -> item.topic.hasFiles))
         .limit(flush.lost())
         .forEach(item -> item.isReportedLost = true);
     for (Publication item : flush.copies() > 0 ? own : List.<Publication>of()) {
@@ -56,7 +57,7 @@ final class FlushChecker {
           && !hasCopies(item, flush, flush.copies(), flush.begunAt() - NOTICE_NANOS)
           && failed.add(item)) {
         fleet.world.fail(
-            item.topic.hasFiles ? "PR5" : "PR4",
+            item.topic.hasFiles ? "PR5" : fleet.ruleFor(item.topic, "PR4"),
             "%s has reported %d copies of %s; %s"
                 .formatted(
                     flush.only() == null ? "a flush" : "its publish",

@@ -151,7 +151,7 @@ final class OutboxChecker {
     if (count > reported && !author.isRemoved()) {
       Part part = due.keySet().iterator().next();
       world.fail(
-          part.rule(),
+          fleet.ruleFor(part.item.topic, part.rule()),
           "%s has left its outbox without a copy at a hub that counts. Of %d such, flushes report %d as lost; %s"
               .formatted(part, count, reported, fleet.describeCopies(part.item)));
     }

@@ -130,6 +130,11 @@ final class PresetFleet {
         .toList());
   }
 
+  /** After a seek or a change of the groups, a loss on their topic breaks PR17 in place of its usual rule. */
+  String ruleFor(PresetTopic topic, String usual) {
+    return hasMovedGroups && topic == PresetTopic.ORDERS ? "PR17" : usual;
+  }
+
   /** A machine or a link has failed or come back. */
   void changed() {
     changedAt = world.now();
