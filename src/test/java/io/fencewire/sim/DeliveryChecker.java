@@ -34,7 +34,7 @@ final class DeliveryChecker {
           && (item.topic.hasFiles || !group.hasAttempted(item));
       if (isNeeded
           && !evicted.contains(item)
-          && fleet.hubCopies(item).stream().anyMatch(copy -> isEviction(copy, item))) {
+          && fleet.everyHub().anyMatch(hub -> hasDeleted(hub, item, group.hasAttempted(item)))) {
         evicted.add(item);
         fleet.world.fail(
             fleet.ruleFor(group.topic, "PR14"),
@@ -47,17 +47,21 @@ final class DeliveryChecker {
   /** The message is still stored, and the consumer has not gone on to a later one. */
   private boolean isStalled(Debt debt) {
     return !debt.consumer.hasPassed(debt.item)
-        && fleet.everyHub().anyMatch(hub -> hub.disk.hasReference(debt.item))
-        && (debt.item.topic == PresetTopic.FIRMWARE
-            || Stream.concat(fleet.everyHub(), Stream.of(debt.item.author))
-                .anyMatch(host -> host.disk.has(debt.item)));
+        && Stream.concat(fleet.everyHub(), Stream.of(debt.item.author))
+            .anyMatch(host -> debt.item.topic == PresetTopic.FIRMWARE
+                ? host.disk.hasReference(debt.item)
+                : host.disk.has(debt.item));
   }
 
-  private boolean isEviction(DiskHistory.Copy copy, Publication item) {
-    return copy.fate() == DiskHistory.Fate.DELETED
-        && copy.until() < fleet.world.now() - LISTING_NANOS
-        && fleet.counts(copy.groups(), item.topic)
-        && !copy.host().disk.has(item);
+  /** A dead letter has the reference of its file, so it needs only the content. */
+  private boolean hasDeleted(PresetHost hub, Publication item, boolean mayBeLetter) {
+    List<DiskHistory.Copy> copies = mayBeLetter ? hub.disk.contents(item) : hub.disk.copies(item);
+    return copies.stream().noneMatch(DiskHistory.Copy::isPresent)
+        && !hub.disk.copies(item).isEmpty()
+        && copies.stream()
+            .anyMatch(copy -> copy.fate() == DiskHistory.Fate.DELETED
+                && copy.until() < fleet.world.now() - LISTING_NANOS
+                && fleet.counts(copy.groups(), item.topic));
   }
 
   /** What the consumers still owe, by the guarantees. */

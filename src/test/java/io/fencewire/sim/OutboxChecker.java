@@ -17,6 +17,8 @@ final class OutboxChecker {
   /** Health is sampled, so it may say so a little later than it knows. */
   private static final long SAMPLE_NANOS = 2 * SECOND;
 
+  private static final long RETURN_NANOS = 20 * SECOND;
+
   private final PresetFleet fleet;
   private final FleetMonitor monitor;
   private final World world;
@@ -122,7 +124,12 @@ final class OutboxChecker {
     // may never get it.
     boolean canBeCopied = holders.stream().anyMatch(hub -> hub.disk.has(item))
         && lacking.stream().anyMatch(hub -> fleet.mustKeep(hub, item));
-    if (!monitor.hasWarned(canBeCopied ? leftAt - SAMPLE_NANOS : firstAt, leftAt + SAMPLE_NANOS)) {
+    // An author that has found a hub to be down needs some time to see it return. Its own health
+    // warns meanwhile.
+    boolean isJustBack = lacking.stream().allMatch(hub -> hub.startedAt > leftAt - RETURN_NANOS);
+    if (!isJustBack
+        && !monitor.hasWarned(
+            canBeCopied ? leftAt - SAMPLE_NANOS : firstAt, leftAt + SAMPLE_NANOS)) {
       world.fail(
           "PR3",
           part + " has left its outbox with one copy of two, while no hub reports lost redundancy; "

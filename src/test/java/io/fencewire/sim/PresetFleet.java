@@ -189,7 +189,11 @@ final class PresetFleet {
     long olderBytes = 0;
     for (Publication other : ledger.accepted) {
       if (other.topic.hasFiles == item.topic.hasFiles && !isNeededAt(hub, other)) {
-        if (other.serial > item.serial && hub.disk.hasEvicted(other)) {
+        // The share of a group frees its handled messages in no particular order.
+        boolean isOfShare = item.topic == PresetTopic.ORDERS
+            && other.topic == item.topic
+            && counts(hub.runningGroups(), item.topic);
+        if ((other.serial > item.serial || isOfShare) && hub.disk.hasEvicted(other)) {
           return false;
         }
         // Each topic has its own share of the space for files.

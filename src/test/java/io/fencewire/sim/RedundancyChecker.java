@@ -44,7 +44,7 @@ final class RedundancyChecker {
           && isAtRisk(item, holders.get(0), hubs)) {
         failed.add(item);
         fleet.world.fail(
-            "PR6",
+            fleet.ruleFor(item.topic, "PR6"),
             "no hub reports lost redundancy, but of " + hubs + " only one has " + item + "; "
                 + fleet.describeCopies(item));
       }
