@@ -5,7 +5,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Whether the writes of one writer fail or hang. Any thread may ask. */
 public final class WriteMonitor {
-  private static final long HUNG_NANOS = 30_000_000_000L;
+  /** A write that takes so long hangs. */
+  public static final long HUNG_NANOS = 30_000_000_000L;
 
   private final LongSupplier nanoTime;
   private volatile @Nullable Long writingSince;

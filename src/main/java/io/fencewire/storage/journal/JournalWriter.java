@@ -415,7 +415,11 @@ final class JournalWriter {
     return monitor.isFailing();
   }
 
-  boolean isHanging() {
-    return monitor.isHanging();
+  /** Whether a write hangs, or has been due for as long and has not begun. */
+  synchronized boolean isHanging() {
+    return monitor.isHanging()
+        || (isDirty
+            && trouble.isEmpty()
+            && nanoTime.getAsLong() - dirtySince >= WriteMonitor.HUNG_NANOS);
   }
 }
