@@ -290,6 +290,7 @@ public sealed interface SyncMessage extends BusRecord {
    * @param messages ranges of message numbers, ascending
    * @param files the messages whose content the store is to fetch and confirm
    * @param isNamed whether it is to fetch that content even if it does not retain the topic
+   * @param isDelivery whether the author keeps those files until they have this copy. If not, they displace nothing newer
    */
   record AckQuery(
       String topic,
@@ -297,10 +298,11 @@ public sealed interface SyncMessage extends BusRecord {
       long lastBatch,
       List<LogRange> messages,
       List<LogRange> files,
-      boolean isNamed) {
+      boolean isNamed,
+      boolean isDelivery) {
     /** A question about no content. */
     public AckQuery(String topic, LogId log, long lastBatch, List<LogRange> messages) {
-      this(topic, log, lastBatch, messages, List.of(), false);
+      this(topic, log, lastBatch, messages, List.of(), false, false);
     }
 
     /** Whether it asks to confirm earlier acknowledgements. Such a query has one open range. */
@@ -363,13 +365,15 @@ public sealed interface SyncMessage extends BusRecord {
    * @param content the files whose content it has had whole and fsynced
    * @param lackedContent the files whose content it is known not to have had
    * @param declinedContent the files whose content it will not take
+   * @param evictedContent those of them that a hub has had whole, and that its retention has evicted
    * @param handled the messages that all consumer groups of the topic have handled
-   * @param isFull whether the log's next batch waits for space
+   * @param isFull whether the log's next batch, or the content of one of its files, waits for space
    */
   record AckDetails(
       List<LogRange> content,
       List<LogRange> lackedContent,
       List<LogRange> declinedContent,
+      List<LogRange> evictedContent,
       List<LogRange> handled,
       boolean isFull,
       ContentProgress progress) {}
@@ -426,8 +430,10 @@ public sealed interface SyncMessage extends BusRecord {
    * The files of one log of which a hub has the whole content, as message numbers.
    *
    * @param pinned those that it keeps for table values or dead letters. Only a hub that is being drained names them
+   * @param evicted other files, which it or another hub has evicted whole
    */
-  record LogContent(LogId log, List<LogRange> whole, List<LogRange> pinned) {}
+  record LogContent(
+      LogId log, List<LogRange> whole, List<LogRange> pinned, List<LogRange> evicted) {}
 
   /** Asks gossip what endangers the copies of this node's data. Answered with {@link RedundancyFindings}. */
   record AskRedundancy() implements SyncMessage {}

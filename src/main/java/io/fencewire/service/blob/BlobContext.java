@@ -5,6 +5,7 @@ import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.DownloadActivity;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.peer.MemberState;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.PolicyState;
@@ -62,6 +63,13 @@ record BlobContext(
   Authorizer policy() {
     PolicyState state = bus.policy();
     return state == null ? Authorizer.OPEN : state.current();
+  }
+
+  /** Whether a node is known to be a removed member. */
+  boolean isRemoved(PeerId peer) {
+    PolicyState state = bus.policy();
+    return state != null
+        && state.current().member(peer, state.issuerOf(peer)).state() == MemberState.REMOVED;
   }
 
   boolean isEdge() {

@@ -40,6 +40,10 @@ final class BlobEntry {
   private static final int PINNED = 64;
   private static final int PUBLISHED = 128;
 
+  // The flags of the last byte.
+  private static final int MAY_HAVE_BEEN_PART = 1;
+  private static final int EVICTED_ELSEWHERE = 2;
+
   /** What is on disk. */
   enum Content {
     NONE,
@@ -90,7 +94,7 @@ final class BlobEntry {
   /** When it was last published, on this node's wall clock. */
   long timeMillis;
 
-  /** When its author delivered it, if that was later; else 0. */
+  /** When its author delivered it, if that was later; else 0. After a clock was set back, it is ahead of that clock. */
   long deliveredMillis;
 
   /** Whether this node keeps a copy, and so fetches it unasked. */
@@ -109,6 +113,9 @@ final class BlobEntry {
 
   /** Whether release 5 has set {@link #isEvicted}. It did so for a part too. */
   boolean mayHaveBeenPart;
+
+  /** Whether another hub has evicted it whole. This one says so in its place, because that hub may be replaced. */
+  boolean isEvictedElsewhere;
 
   /** Whether it replaces a damaged entry, so that stored messages may refer to it although it lists none. */
   boolean hasLostReferences;
@@ -131,6 +138,9 @@ final class BlobEntry {
 
   /** Whether the last fetch in the background has found the store full of newer files. */
   boolean lacksRoom;
+
+  /** Whether the quota or the disk has refused the last fetch of a copy. */
+  boolean isRefused;
 
   /** Whether its author has denied having it in that fetch. */
   boolean isDeniedByAuthor;
@@ -210,9 +220,15 @@ final class BlobEntry {
     } else if (id.size() > quota || (isNotFound && isDeniedByAuthor)) {
       return ContentState.DECLINED;
     }
-    return !isWanted || isRevoked(policy)
-        ? ContentState.UNWANTED
-        : lacksRoom ? ContentState.NO_ROOM : ContentState.MISSING;
+    if (!isWanted || isRevoked(policy)) {
+      return lacksRoom && !isWanted ? ContentState.TOO_OLD : ContentState.UNWANTED;
+    }
+    return lacksRoom ? ContentState.NO_ROOM : ContentState.MISSING;
+  }
+
+  /** Whether this node, or a hub that has told it, has evicted the whole content. */
+  boolean isKnownAsEvicted() {
+    return isEvicted || isEvictedElsewhere;
   }
 
   ContentState evictedState() {
@@ -221,6 +237,7 @@ final class BlobEntry {
 
   /** This node is to keep a copy. */
   void want() {
+    lacksRoom &= isWanted;
     isWanted = true;
     isEvicted = false;
     mayHaveBeenPart = false;
@@ -308,7 +325,9 @@ final class BlobEntry {
       out.u8(one.issuer == null ? 0 : 1)
           .bytes(one.issuer == null ? new byte[0] : one.issuer.toBytes());
     }
-    return StateFileCodec.finish(out.u64(deliveredMillis).u8(mayHaveBeenPart ? 1 : 0));
+    return StateFileCodec.finish(out.u64(deliveredMillis)
+        .u8((mayHaveBeenPart ? MAY_HAVE_BEEN_PART : 0)
+            | (isEvictedElsewhere ? EVICTED_ELSEWHERE : 0)));
   }
 
   static BlobEntry decode(byte[] file) throws WireException {
@@ -339,7 +358,9 @@ final class BlobEntry {
     if (in.remaining() > 0) {
       entry.isPublished = (flags & PUBLISHED) != 0;
       entry.deliveredMillis = in.u64("time of the delivery");
-      entry.mayHaveBeenPart = in.flag("may have been a part");
+      int more = in.u8("further flags");
+      entry.mayHaveBeenPart = (more & MAY_HAVE_BEEN_PART) != 0;
+      entry.isEvictedElsewhere = (more & EVICTED_ELSEWHERE) != 0;
     } else { // in release 5, only an author and its gateway owed a copy or knew holders
       entry.isPublished = (flags & HELD) == 0 && (isOwed || !entry.holders.isEmpty());
       entry.mayHaveBeenPart = entry.isEvicted;

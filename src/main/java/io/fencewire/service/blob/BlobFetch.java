@@ -567,7 +567,7 @@ final class BlobFetch implements PieceScheduler.Port {
     return phase == Phase.FETCHING
         && search == Search.DONE
         && scheduler.hasMissing()
-        && scheduler.isGone(hubs, node.isHub() && entry.isEvicted)
+        && scheduler.isGone(hubs, node.isHub() && entry.isKnownAsEvicted())
         && entry.holders.stream().allMatch(scheduler::hasDenied);
   }
 

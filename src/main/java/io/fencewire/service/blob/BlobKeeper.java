@@ -11,6 +11,7 @@ import io.fencewire.service.blob.BlobEntry.Content;
 import io.fencewire.service.blob.BlobReply.CopyState;
 import io.fencewire.storage.journal.Backpressure;
 import io.fencewire.storage.journal.ContentIndex.ContentDemand;
+import io.fencewire.storage.journal.ContentIndex.DemandCause;
 import io.fencewire.storage.journal.DiskJournal;
 import io.vertx.core.Future;
 import java.util.HashSet;
@@ -95,7 +96,8 @@ final class BlobKeeper {
           entries.values().stream()
               .filter(entry -> !isTooLarge(entry.id) && !entry.isRevoked(node.policy()))
               .forEach(entry -> take(entry, demand));
-          if (demand.isAwaited()) {
+          if (demand.cause() == DemandCause.DELIVERY
+              || demand.cause() == DemandCause.FURTHER_COPY) {
             node.contents()
                 .setProgress(demand.log(), progress(demand.log().author(), entries, end.cause()));
           }
@@ -107,7 +109,7 @@ final class BlobKeeper {
         entry,
         !demand.isNamed() || references.retains(entry.id.topic()),
         demand.source().equals(entry.id.author()));
-    replicator.offered(entry, demand.source(), demand.isAwaited());
+    replicator.offered(entry, demand.source(), demand.cause());
     verifier
         .verify(entry)
         .onFailure(problem -> node.failures().report("check a stored file", problem));
@@ -206,7 +208,7 @@ final class BlobKeeper {
                 return Future.succeededFuture(ENDED);
               }
               want(entry, isRetained, isAuthor(peer, keep));
-              replicator.offered(entry, peer, true);
+              replicator.offered(entry, peer, DemandCause.DELIVERY);
               return awaitContent(entry).compose(waited -> copy(entry));
             },
             problem -> Future.succeededFuture(pending(BlobContext.describe(problem))));

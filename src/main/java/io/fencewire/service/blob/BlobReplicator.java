@@ -4,6 +4,7 @@ import io.fencewire.api.FileTransferException;
 import io.fencewire.bus.SingleTimer;
 import io.fencewire.peer.PeerId;
 import io.fencewire.service.blob.BlobRetentionPolicy.Claim;
+import io.fencewire.storage.journal.ContentIndex.DemandCause;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,9 +33,6 @@ final class BlobReplicator {
   private static final long BACKOFF_MAX_MILLIS = 300_000;
   private static final long TICK_MILLIS = 1_000;
 
-  /** A file that its author delivers later than this is evicted by its arrival. That costs another save of its entry. */
-  private static final long LATE_MILLIS = 1_000;
-
   private final BlobContext node;
   private final BlobStore store;
   private final BlobFetcher fetcher;
@@ -58,7 +56,7 @@ final class BlobReplicator {
     private long backoffMillis = BACKOFF_MIN_MILLIS;
     private long storedBytes;
     private String problem = "";
-    private boolean isRefused;
+
     private boolean isHurried;
     // Whether an author waits for it, or a gateway for its author.
     private boolean isDelivered;
@@ -96,15 +94,19 @@ final class BlobReplicator {
     return due.computeIfAbsent(job.entry.id.author(), author -> new ArrayDeque<>());
   }
 
-  /** A node has the content. With {@code isAwaited}, an author waits for this copy; else another hub only stores it. */
-  void offered(BlobEntry entry, PeerId sender, boolean isAwaited) {
+  /** A node has the content, and wants this one to have it too. */
+  void offered(BlobEntry entry, PeerId sender, DemandCause cause) {
+    if (cause == DemandCause.DELIVERY && store.noteArrival(entry)) {
+      store.saveInBackground(entry);
+    }
     check(entry);
     Job job = jobs.get(entry);
     if (job == null) {
       return;
     }
-    job.isDelivered |= isAwaited;
-    if (isAwaited && entry.lacksRoom) {
+    boolean isDelivered = cause == DemandCause.DELIVERY || cause == DemandCause.DRAIN;
+    job.isDelivered |= isDelivered;
+    if (isDelivered && entry.lacksRoom) {
       entry.lacksRoom = false;
       store.changed(entry);
     }
@@ -114,7 +116,7 @@ final class BlobReplicator {
     if (job.demand != null) {
       job.demand.fetch().addSender(sender);
     }
-    if (isAwaited) {
+    if (cause != DemandCause.CATCH_UP) {
       hurry(entry);
     } else {
       job.dueAt = Math.min(job.dueAt, job.failedAt + BACKOFF_MIN_MILLIS);
@@ -230,20 +232,13 @@ final class BlobReplicator {
     running.remove(job);
     job.problem = problem;
     job.storedBytes = demand.fetch().storedBytes();
-    job.isRefused = isRefused;
+    job.entry.isRefused = isRefused;
 
     job.entry.isNotFound =
         demand.fetch().isHopeless() || (job.entry.isNotFound && demand.fetch().lacksSource());
     job.entry.isDeniedByAuthor = demand.fetch().isDeniedByAuthor();
     store.changed(job.entry);
-    boolean isFromAuthor =
-        job.isDelivered || demand.fetch().receivedBySource().containsKey(job.entry.id.author());
-    if (job.entry.content == BlobEntry.Content.COMPLETE
-        && isFromAuthor
-        && node.wallMillis() - job.entry.timeMillis > LATE_MILLIS) {
-      job.entry.deliveredMillis = node.wallMillis();
-      store.saveInBackground(job.entry);
-    }
+
     job.isDelivered &= !isRefused; // an author that still waits will ask again
     job.failedAt = node.now();
     job.backoffMillis = demand.fetch().receivedBySource().isEmpty() || isRefused
@@ -278,13 +273,13 @@ final class BlobReplicator {
   /** A sentence for each copy that the quota or the disk refuses, or whose repair has failed. */
   List<String> refusals() {
     return jobs.values().stream()
-        .filter(job -> ((job.isRefused && !job.entry.lacksRoom)
+        .filter(job -> ((job.entry.isRefused && !job.entry.lacksRoom)
                 || job.entry.integrity == BlobEntry.Integrity.DAMAGED)
             && isMissing(job.entry)
             && !job.entry.isRevoked(node.policy())
             && !problem(job.entry).isEmpty())
         .map(job -> job.entry.id
-            + (job.isRefused ? " can't be stored: " : " is damaged, and can't be repaired: ")
+            + (job.entry.isRefused ? " can't be stored: " : " is damaged, and can't be repaired: ")
             + job.problem)
         .toList();
   }

@@ -22,7 +22,7 @@ final class BlobRetentionPolicy {
   private static final int SLACK_SHARE = 100;
 
   /** A smaller correction of the clock must not turn the newest files into the oldest. */
-  private static final long CLOCK_STEP_MILLIS = 3_600_000;
+  static final long CLOCK_STEP_MILLIS = 3_600_000;
 
   private BlobRetentionPolicy() {}
 

@@ -123,9 +123,10 @@ final class BlobServer {
             : Future.succeededFuture();
     return verified
         .map(intact -> status(peer.peer(), ask, mayForward))
-        .map(reply -> reply instanceof BlobReply.Refusal && entry != null && entry.isEvicted
-            ? new BlobReply.Refusal(BlobReply.Refusal.EVICTED, List.copyOf(entry.holders))
-            : reply);
+        .map(
+            reply -> reply instanceof BlobReply.Refusal && entry != null && entry.isKnownAsEvicted()
+                ? new BlobReply.Refusal(BlobReply.Refusal.EVICTED, List.copyOf(entry.holders))
+                : reply);
   }
 
   // Pieces.

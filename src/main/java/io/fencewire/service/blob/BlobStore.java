@@ -14,6 +14,7 @@ import io.fencewire.storage.file.FileKind;
 import io.fencewire.storage.file.SnapshotFile;
 import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.ContentIndex;
+import io.fencewire.storage.journal.ContentIndex.ContentMark;
 import io.fencewire.storage.journal.ContentIndex.ContentState;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.JournalOptions;
@@ -21,6 +22,7 @@ import io.fencewire.storage.journal.JournalRecord;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -43,6 +45,9 @@ final class BlobStore {
 
   private static final int SCAN_BYTES = 1 << 20;
 
+  /** A file that its author delivers later than this is evicted by its arrival. That costs another save of its entry. */
+  private static final long LATE_MILLIS = 1_000;
+
   private final BlobContext node;
   private final Callable<BlobVerticle.Scratch> scratchFactory;
   private final Map<BlobId, BlobEntry> entries = new LinkedHashMap<>();
@@ -57,6 +62,7 @@ final class BlobStore {
   private final Set<String> orphans = new HashSet<>();
   private BlobVerticle.@Nullable Scratch scratch;
   private @Nullable BlobEntry saving;
+  private long latestArrivalMillis;
   private volatile boolean isClosed;
 
   BlobStore(BlobContext node, Callable<BlobVerticle.Scratch> scratchFactory) {
@@ -257,25 +263,47 @@ final class BlobStore {
   void changed(BlobEntry entry) {
     if (has(entry)) {
       usage.update(entry, true);
+      if (entry.arrivalMillis() > latestArrivalMillis
+          && entry.arrivalMillis() <= node.wallMillis() + BlobRetentionPolicy.CLOCK_STEP_MILLIS) {
+        latestArrivalMillis = entry.arrivalMillis();
+      }
       ContentState state = entry.state(node.settings().storage().fileBytes(), node.policy());
       entry.messages().forEach((log, numbers) -> report(entry, log, numbers, state));
     }
   }
 
-  /** Revoked content is not fetched, so it is not missing. The owner may approve it again. */
+  /** A removed member is no source. Revoked content is not fetched, so it is not missing, until the owner approves it. */
   void policyChanged() {
+    entries.values().forEach(entry -> entry.holders.removeIf(node::isRemoved));
     all().stream()
         .filter(entry -> entry.isWanted && entry.content != Content.COMPLETE)
         .forEach(this::changed);
   }
 
   private void report(BlobEntry entry, LogId log, RangeSet numbers, ContentState state) {
-    node.contents()
-        .set(
-            log,
-            numbers,
-            new ContentIndex.ContentFacts(
-                state, entry.isPublished && log.author().equals(node.self()), entry.isPinned));
+    Set<ContentMark> marks = EnumSet.allOf(ContentMark.class);
+    marks.removeIf(mark -> !switch (mark) {
+      case PUBLISHED -> entry.isPublished && log.author().equals(node.self());
+      case PINNED -> entry.isPinned;
+      case REFUSED -> entry.isRefused && state == ContentState.MISSING;
+      case EVICTED_AT_HUB -> entry.isKnownAsEvicted() && entry.content != Content.COMPLETE;
+    });
+    node.contents().set(log, numbers, new ContentIndex.ContentFacts(state, marks));
+  }
+
+  /** Its author has delivered or published it, so it is the newest file, even if the clock was set back. The caller saves it if this returns true. */
+  boolean noteArrival(BlobEntry entry) {
+    long wall = node.wallMillis();
+    if (latestArrivalMillis > wall + BlobRetentionPolicy.CLOCK_STEP_MILLIS) {
+      latestArrivalMillis = wall;
+    }
+    long arrival = Math.max(wall, latestArrivalMillis + 1);
+    if (entry.deliveredMillis > entry.timeMillis || arrival - entry.timeMillis <= LATE_MILLIS) {
+      return false;
+    }
+    entry.deliveredMillis = arrival;
+    latestArrivalMillis = arrival;
+    return true;
   }
 
   StoreUsage usage() {

@@ -15,11 +15,13 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -167,7 +169,14 @@ final class BlobSweeper {
     return unneededContent(entry).map(found -> {
       long rest = entry.id.size() - entry.usedBytes();
       long shortage = shortage(rest + forOthers, free);
-      if (!found.isNeeded && shortage > 0 && choose(found, claimant, shortage, free) == null) {
+      // Older files of its topic may be in use for the moment.
+      long older = store.all().stream()
+          .filter(one -> !one.isPinned
+              && one.id.topic().equals(claimant.topic)
+              && one.arrivalMillis() < entry.arrivalMillis())
+          .mapToLong(one -> isAdmitted(one) ? one.id.size() : one.usedBytes())
+          .sum();
+      if (!found.isNeeded && shortage > older && choose(found, claimant, shortage, free) == null) {
         long newer = sizeOf(found.entries.stream()
             .filter(one -> one.isWanted
                 && one.id.topic().equals(claimant.topic)
@@ -175,6 +184,7 @@ final class BlobSweeper {
         entry.lacksRoom = sizeOf(found.entries.stream()) >= shortage(rest, free);
         if (newer > 0 && shares(claimant, free).exceedsOwnShare(newer)) {
           entry.isWanted = false;
+          entry.lacksRoom = true;
           store.saveInBackground(entry);
         }
       }
@@ -260,7 +270,7 @@ final class BlobSweeper {
 
   private SharePolicy shares(Claimant claimant, long free) {
     return new SharePolicy(
-        store.usage(), usedBytes() - shortage(0, free), claimant.topic, claimant.size);
+        store.usage(), store.all(), usedBytes() - shortage(0, free), claimant.topic, claimant.size);
   }
 
   /**
@@ -488,8 +498,17 @@ final class BlobSweeper {
           BlobRetentionPolicy.inEvictionOrder(unneeded(all, needs.all()), node.wallMillis()));
       order.sort(Comparator.comparing(
           entry -> entry.usedBytes() <= quota())); // what can never fit goes first
+      // An entry that is only being looked for is in use for a moment. No newer one goes in its
+      // place.
+      Map<String, Long> oldestInUse = all.stream()
+          .filter(one -> one.users > 0
+              && one.content == BlobEntry.Content.NONE
+              && !needs.all().contains(one.id))
+          .collect(Collectors.toMap(one -> one.id.topic(), BlobEntry::arrivalMillis, Math::min));
       for (BlobEntry entry : order) {
-        if (isSurplus(entry)) {
+        if (isSurplus(entry)
+            && entry.arrivalMillis()
+                <= oldestInUse.getOrDefault(entry.id.topic(), Long.MAX_VALUE)) {
           deletions.add(store.remove(entry));
         }
       }

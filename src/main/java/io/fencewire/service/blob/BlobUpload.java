@@ -139,6 +139,8 @@ final class BlobUpload {
             store.setVerified(own);
             own.name = name;
             own.timeMillis = node.wallMillis();
+            own.deliveredMillis = 0;
+            store.noteArrival(own);
             own.want();
             own.isPublished = true;
             own.holders.clear(); // they may have evicted an earlier copy

@@ -113,6 +113,7 @@ public final class BlobVerticle extends VerticleBase {
     references.onReference(check);
     recent.forEach(references::recovered);
     contents.setPort(new ContentAdapter(node, store, references, keeper));
+    store.policyChanged();
     store.all().forEach(check);
     DiskJournal disk = journal;
     if (disk != null) {

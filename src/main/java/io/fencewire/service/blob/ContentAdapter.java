@@ -10,6 +10,7 @@ import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.storage.journal.ContentIndex.ContentDemand;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Predicate;
 
 /** What the file service does for replication. It moves each call to the service's context. */
 final class ContentAdapter implements ContentIndex.ContentPort {
@@ -49,13 +50,27 @@ final class ContentAdapter implements ContentIndex.ContentPort {
 
   @Override
   public void addHolder(PeerId holder, LogId log, RangeSet messages) {
+    update(log, messages, entry -> entry.addHolder(holder));
+  }
+
+  @Override
+  public void noteEvicted(LogId log, RangeSet messages) {
+    update(log, messages, entry -> {
+      boolean isNews = !entry.isEvictedElsewhere;
+      entry.isEvictedElsewhere = true;
+      return isNews;
+    });
+  }
+
+  /** Applies a change to the entries of these messages, and saves those for which it returns true. */
+  private void update(LogId log, RangeSet messages, Predicate<BlobEntry> change) {
     node.bus()
         .run(
             node.context(),
             () -> messages.all().forEach((from, to) -> {
               for (long number = from; number <= to && !store.isClosed(); number++) {
                 BlobEntry entry = store.find(new MessageId(log, number));
-                if (entry != null && entry.addHolder(holder)) {
+                if (entry != null && change.test(entry)) {
                   store.saveInBackground(entry);
                 }
               }

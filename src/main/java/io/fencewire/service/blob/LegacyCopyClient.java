@@ -111,6 +111,7 @@ final class LegacyCopyClient {
           List.of(),
           declined.list(LogRange::new),
           List.of(),
+          List.of(),
           false,
           new ContentProgress(counter, partBytes, problems.isEmpty() ? "" : problems.get(0)));
     }

@@ -230,6 +230,7 @@ final class ReferenceTracker {
         && !entry.hasReference(
             found.reference.id())) { // an earlier copy or search says nothing of this publish
       entry.isEvicted = false;
+      entry.isEvictedElsewhere = false;
       entry.isNotFound = false;
     }
     if (store.addReference(entry, found.reference)) {

@@ -3,8 +3,13 @@ package io.fencewire.service.blob;
 import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.RetentionClass;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.BinaryOperator;
 
 /**
  * Divides a store among its topics, so that one writer can't cost another its files. A topic may use space that is free, and loses it
@@ -15,26 +20,56 @@ final class SharePolicy {
   private final String topic;
   private final long capacity;
   private final long size;
-  private final long ownShare;
-  private final long otherShare;
+  // The shares of the topics whose newest file is larger than an equal share.
+  private final Map<String, Long> largeShares = new HashMap<>();
+  private final long usualShare;
   private final Map<String, Long> taken = new HashMap<>();
 
   /**
-   * The shares while one file needs room. All topics have equal ones, but a single file may have up to half of the store.
+   * The shares while one file needs room. All topics have equal ones, but up to half of the store is for topics whose newest
+   * file is larger than that. The new file comes first, and then the others, from the newest on.
    *
+   * @param entries those of the store
    * @param capacity what the quota and the volume hold
    * @param size that of the file, as far as it is known
    */
-  SharePolicy(StoreUsage usage, long capacity, String topic, long size) {
+  SharePolicy(
+      StoreUsage usage, Collection<BlobEntry> entries, long capacity, String topic, long size) {
     this.usage = usage;
     this.topic = topic;
     this.capacity = capacity;
     this.size = size;
-    long others = usage.byTopic().entrySet().stream()
-        .filter(one -> !one.getKey().equals(topic) && one.getValue().keptBytes() > 0)
-        .count();
-    this.ownShare = Math.max(capacity / (others + 1), Math.min(size, capacity / 2));
-    this.otherShare = (capacity - ownShare) / Math.max(1, others);
+    long topics = 1
+        + usage.byTopic().entrySet().stream()
+            .filter(one -> !one.getKey().equals(topic) && one.getValue().keptBytes() > 0)
+            .count();
+    long equalShare = capacity / topics;
+    long left = capacity / 2;
+    if (Math.min(size, left) > equalShare) {
+      largeShares.put(topic, Math.min(size, left));
+      left -= Math.min(size, left);
+    }
+    for (BlobEntry newest : newestOfEachTopic(entries)) {
+      if (!isOwn(newest) && newest.id.size() > equalShare && newest.id.size() <= left) {
+        largeShares.put(newest.id.topic(), newest.id.size());
+        left -= newest.id.size();
+      }
+    }
+    this.usualShare = (capacity - (capacity / 2 - left)) / Math.max(1, topics - largeShares.size());
+  }
+
+  /** The newest whole copy of each topic, from the newest on. */
+  private static List<BlobEntry> newestOfEachTopic(Collection<BlobEntry> entries) {
+    Comparator<BlobEntry> byArrival = Comparator.comparingLong(BlobEntry::arrivalMillis);
+    Map<String, BlobEntry> newest = new LinkedHashMap<>();
+    entries.stream()
+        .filter(one -> one.isWanted && one.content == BlobEntry.Content.COMPLETE)
+        .forEach(one -> newest.merge(one.id.topic(), one, BinaryOperator.maxBy(byArrival)));
+    return newest.values().stream().sorted(byArrival.reversed()).toList();
+  }
+
+  private long shareOf(String one) {
+    return largeShares.getOrDefault(one, usualShare);
   }
 
   /** Whether this content is on the topic that needs the room. */
@@ -45,12 +80,12 @@ final class SharePolicy {
   /** Whether a topic is above its share, without what was taken from it so far, and with the new file. */
   boolean isAboveShare(String one) {
     long kept = usage.of(one).keptBytes() - taken.getOrDefault(one, 0L);
-    return one.equals(topic) ? exceedsOwnShare(kept) : kept > otherShare;
+    return one.equals(topic) ? exceedsOwnShare(kept) : kept > shareOf(one);
   }
 
   /** Whether the new file would exceed the share of its topic beside so many bytes. */
   boolean exceedsOwnShare(long bytes) {
-    return bytes + size > ownShare;
+    return bytes + size > shareOf(topic);
   }
 
   /** This content is going to be evicted. */

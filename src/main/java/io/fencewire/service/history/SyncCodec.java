@@ -157,7 +157,7 @@ final class SyncCodec {
     for (AckQuery one : ack.logs()) {
       out.topic(one.topic()).log(one.log()).number(one.lastBatch()).ranges(one.messages());
       if (ack.wantsDetails()) {
-        out.flag(one.isNamed()).ranges(one.files());
+        out.flag(one.isNamed()).flag(one.isDelivery()).ranges(one.files());
       }
     }
     PeerId holder = ack.holder();
@@ -285,6 +285,7 @@ final class SyncCodec {
     for (LogContent one : state.logs()) {
       out.log(one.log()).ranges(one.whole());
       out.ranges(one.pinned());
+      out.ranges(one.evicted());
     }
     return out.flag(state.isDraining())
         .number(state.behindMillis())
@@ -301,6 +302,7 @@ final class SyncCodec {
       LogId log = in.log();
       logs.add(new LogContent(
           log,
+          in.ranges(log, SyncMessage.PAGE_RANGES_MAX),
           in.ranges(log, SyncMessage.PAGE_RANGES_MAX),
           in.ranges(log, SyncMessage.PAGE_RANGES_MAX)));
     }
@@ -332,8 +334,9 @@ final class SyncCodec {
       long lastBatch = in.number("last batch", NUMBER_MAX);
       List<LogRange> messages = in.ranges(log, AckRequest.RANGES_MAX);
       boolean isNamed = in.kind == COPIES && in.bytes.flag("named");
+      boolean isDelivery = in.kind == COPIES && in.bytes.flag("delivery");
       List<LogRange> files = in.kind == COPIES ? in.ranges(log, AckRequest.RANGES_MAX) : List.of();
-      logs.add(new AckQuery(topic, log, lastBatch, messages, files, isNamed));
+      logs.add(new AckQuery(topic, log, lastBatch, messages, files, isNamed, isDelivery));
     }
     boolean hasHolder = in.kind == COPIES && in.bytes.flag("vouch");
     return new AckRequest(
@@ -369,6 +372,7 @@ final class SyncCodec {
 
   private static AckDetails details(Decoder in, LogId log) throws WireException {
     return new AckDetails(
+        in.ranges(log, AckRequest.RANGES_MAX),
         in.ranges(log, AckRequest.RANGES_MAX),
         in.ranges(log, AckRequest.RANGES_MAX),
         in.ranges(log, AckRequest.RANGES_MAX),
@@ -410,6 +414,7 @@ final class SyncCodec {
               details.content(),
               details.lackedContent(),
               details.declinedContent(),
+              details.evictedContent(),
               details.handled())
           .forEach(out::ranges);
       ContentProgress progress = details.progress();

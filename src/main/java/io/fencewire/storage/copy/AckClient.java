@@ -669,13 +669,17 @@ public final class AckClient implements StoreWatcher {
       files.removeAll(copy.content.minus(copy.unconfirmedContent));
       messages.removeAll(files.intersect(copy.fsynced).minus(CopyPolicy.outdated(log, copy)));
     }
+    // Deliveries come first. The next question has the other files.
+    RangeSet delivered =
+        files.isEmpty() ? files : files.intersect(CopyPolicy.unsettled(log)).minus(log.handled);
     return new AckQuery(
         log.topic,
         log.id,
         log.lastBatch,
         MessageRanges.toList(log.id, messages, 1),
-        MessageRanges.toList(log.id, files, 1),
-        isNamed);
+        MessageRanges.toList(log.id, delivered.isEmpty() ? files : delivered, 1),
+        isNamed,
+        !delivered.isEmpty());
   }
 
   /** A question about content starts a transfer. In the background, none goes to a neighbour. */

@@ -13,7 +13,9 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.ContentIndex.ContentDemand;
+import io.fencewire.storage.journal.ContentIndex.ContentMark;
 import io.fencewire.storage.journal.ContentIndex.ContentState;
+import io.fencewire.storage.journal.ContentIndex.DemandCause;
 import io.fencewire.storage.replica.LogIndex;
 import io.fencewire.storage.replica.ReplicaContext;
 import java.util.ArrayList;
@@ -54,12 +56,48 @@ final class AckDetailsReporter {
 
   /** Has the file service fetch the asked content from the asker. */
   void fetchContent(PeerId source, AckQuery query, boolean isNamed) {
-    RangeSet open = withoutContent(query).intersect(storedMessages(query));
-    RangeSet undeclined = open.minus(node.contents().with(query.log(), ContentState.DECLINED));
-    RangeSet first = MessageRanges.first(undeclined.isEmpty() ? open : undeclined, DEMANDED_MAX);
-    if (!first.isEmpty()) {
-      node.contents().port().fetch(new ContentDemand(source, query.log(), first, isNamed, true));
+    RangeSet open = withoutContent(query).minus(tooOld(query));
+    if (query.isDelivery()) { // what has come unasked arrives now too
+      open.addAll(MessageRanges.toSet(query.files())
+          .intersect(node.contents().with(query.log(), ContentState.STORED)));
     }
+    open = open.intersect(storedMessages(query));
+    RangeSet undeclined = open.minus(node.contents().with(query.log(), ContentState.DECLINED));
+    RangeSet wanted = undeclined.isEmpty() ? open : undeclined;
+    RangeSet delivered = query.isDelivery() ? wanted.minus(evictedAtHub(query)) : new RangeSet();
+    RangeSet first = MessageRanges.first(delivered.isEmpty() ? wanted : delivered, DEMANDED_MAX);
+    if (!first.isEmpty()) {
+      node.contents()
+          .port()
+          .fetch(new ContentDemand(
+              source,
+              query.log(),
+              first,
+              isNamed,
+              delivered.isEmpty() ? DemandCause.FURTHER_COPY : DemandCause.DELIVERY));
+    }
+  }
+
+  /** The files that another hub has evicted in due course, and that no reader of this store's rule needs. */
+  private RangeSet evictedAtHub(AckQuery query) {
+    RangeSet evicted = node.contents().marked(query.log(), ContentMark.EVICTED_AT_HUB);
+    if (!evicted.isEmpty()) {
+      evicted.remove(backlogs.firstUnread(query.topic(), query.log()), RangeSet.NONE);
+    }
+    return evicted;
+  }
+
+  /** The files for which newer ones leave no room. A delivery displaces those, unless a hub has had it before. */
+  private RangeSet tooOld(AckQuery query) {
+    RangeSet old = node.contents().with(query.log(), ContentState.TOO_OLD, ContentState.NO_ROOM);
+    return query.isDelivery() && !old.isEmpty() ? old.intersect(evictedAtHub(query)) : old;
+  }
+
+  /** The files whose content this store will not take for this question. */
+  RangeSet declinedContent(AckQuery query) {
+    RangeSet declined = tooOld(query);
+    declined.addAll(node.contents().with(query.log(), ContentState.DECLINED));
+    return declined;
   }
 
   /** The content for which an earlier acknowledgement still holds. */
@@ -92,7 +130,7 @@ final class AckDetailsReporter {
       RangeSet freed = absent.intersect(backlogs.handledAndFreed(query.topic(), id));
       open.removeAll(freed.minus(node.contents()
           .with(id, ContentState.MISSING, ContentState.NO_ROOM, ContentState.DECLINED)));
-      declined = open.intersect(node.contents().with(id, ContentState.DECLINED));
+      declined = open.intersect(declinedContent(query));
       if (isFinal) {
         declined.addAll(open.intersect(absent)
             .minus(node.contents()
@@ -105,6 +143,7 @@ final class AckDetailsReporter {
                 id,
                 ContentState.MISSING,
                 ContentState.NO_ROOM,
+                ContentState.TOO_OLD,
                 ContentState.UNWANTED,
                 ContentState.DECLINED)
         : new RangeSet();
@@ -117,8 +156,10 @@ final class AckDetailsReporter {
             query.isConfirmation() ? first : 1),
         MessageRanges.toList(id, lacked, first),
         MessageRanges.toList(id, declined, 1),
+        MessageRanges.toList(id, declined.intersect(evictedAtHub(query)), 1),
         MessageRanges.toList(id, handled, first),
-        log != null && backlogs.isDeferred(log),
+        (log != null && backlogs.isDeferred(log))
+            || !node.contents().marked(id, ContentMark.REFUSED).isEmpty(),
         open.isEmpty() ? ContentProgress.NONE : node.contents().progress(id));
   }
 

@@ -14,7 +14,6 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.journal.BatchStore;
-import io.fencewire.storage.journal.ContentIndex.ContentState;
 import io.fencewire.storage.journal.LogFloor;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.replica.GossipView;
@@ -220,8 +219,7 @@ public final class AckServer {
         if (takesContent(query)) {
           RangeSet open = details.withoutContent(query);
           hasNews |= open.count() < MessageRanges.count(query.files());
-          mayGetContent |= !open.minus(node.contents().with(query.log(), ContentState.DECLINED))
-              .isEmpty();
+          mayGetContent |= !open.minus(details.declinedContent(query)).isEmpty();
         }
         if (asked.isEmpty() && !query.files().isEmpty()) {
           continue;

@@ -139,7 +139,8 @@ final class CopyLedger {
 
   /** A crash may have lost the latest marks of files. Release 5 had none, and named their holders elsewhere. */
   private void addSavedFiles(OwnLogCopies log, boolean isOfRelease5) {
-    RangeSet unmarked = contents.published(log.id).minus(log.files);
+    RangeSet unmarked =
+        contents.marked(log.id, ContentIndex.ContentMark.PUBLISHED).minus(log.files);
     log.files.addAll(unmarked);
     log.copies.forEach((peer, copy) -> {
       RangeMap<LogId> confirmed =
@@ -198,6 +199,10 @@ final class CopyLedger {
       return false;
     }
     RangeSet handled = MessageRanges.toSet(details.handled()).intersect(log.tracked);
+    if (!details.evictedContent().isEmpty()) { // the hubs that had them have been replaced
+      handled.addAll(
+          MessageRanges.toSet(details.evictedContent()).intersect(CopyPolicy.uncopied(log)));
+    }
     if (ack.keepsTopic()
         && CopyPolicy.knowsGroups(log, peer, copy)
         && !handled.minus(log.handled).isEmpty()) {
@@ -209,6 +214,7 @@ final class CopyLedger {
 
   private void copiesLost(OwnLogCopies log, PeerId peer) {
     forgotten.doubt(peer);
+    log.forgetDeclinedFiles();
     changed(log);
     evicted(log.id);
   }
@@ -385,6 +391,7 @@ final class CopyLedger {
             forgotten.doubt(peer);
           }
           log.copies.remove(peer);
+          log.forgetDeclinedFiles();
           changed(log);
           evicted(log.id);
         }
@@ -404,6 +411,7 @@ final class CopyLedger {
     forgotten.drop(peer);
     for (OwnLogCopies log : logs.values()) {
       if (log.copies.remove(peer) != null) {
+        log.forgetDeclinedFiles();
         changed(log);
         evicted(log.id);
       }

@@ -4,7 +4,9 @@ import io.fencewire.bus.message.SyncMessage.LogContent;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicMessage;
+import io.fencewire.storage.journal.ContentIndex.ContentMark;
 import io.fencewire.storage.journal.ContentIndex.ContentState;
 import io.fencewire.storage.replica.LogIndex;
 import io.fencewire.storage.replica.ReplicaContext;
@@ -13,9 +15,11 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -36,7 +40,7 @@ final class HubComparison {
   // The logs to look at in the next round, and that hub's content in the logs that are not
   // resolved.
   private final Set<LogId> changed = new LinkedHashSet<>();
-  private final Map<LogId, LogContent> content = new HashMap<>();
+  private final Map<LogId, Map<Long, LogContent>> content = new HashMap<>();
   private final Map<LogId, LogIndex> listed = new HashMap<>();
   private String lack = "";
   private boolean isDraining;
@@ -66,10 +70,34 @@ final class HubComparison {
     }
   }
 
-  /** That hub has this content of a log now. */
-  void changed(LogContent log) {
+  /** The store of that hub with this epoch has this content of a log now. */
+  void changed(long epoch, LogContent log) {
     changed.add(log.log());
-    content.put(log.log(), log);
+    content.computeIfAbsent(log.log(), none -> new HashMap<>(2)).put(epoch, log);
+  }
+
+  /** Some of the files that the stores of that hub have listed for a log. */
+  private RangeSet theirs(LogId id, Function<LogContent, List<LogRange>> part) {
+    RangeSet files = new RangeSet();
+    content
+        .getOrDefault(id, Map.of())
+        .values()
+        .forEach(one -> files.addAll(MessageRanges.toSet(part.apply(one))));
+    return files;
+  }
+
+  /** A hub that replaces another must know what that has evicted, or a reader would wait for it for ever. */
+  private void inheritEvictions(LogId id) {
+    RangeSet evicted = theirs(id, LogContent::evicted);
+    RangeSet news = evicted.isEmpty()
+        ? evicted
+        : evicted
+            .intersect(Objects.requireNonNull(node.store().disk()).storedMessages(id))
+            .minus(node.contents().marked(id, ContentMark.EVICTED_AT_HUB))
+            .minus(node.contents().whole(id));
+    if (!news.isEmpty()) {
+      node.contents().port().noteEvicted(id, news);
+    }
   }
 
   /** While that hub is being drained, what this store has left out for newer files is lacking too. */
@@ -77,9 +105,9 @@ final class HubComparison {
     isDraining = value;
   }
 
-  /** That hub has restarted, and lists all its content again. */
-  void forgetContent() {
-    content.clear();
+  /** The store with this epoch has ended. */
+  void forgetContent(long epoch) {
+    content.values().forEach(byEpoch -> byEpoch.remove(epoch));
   }
 
   private Stream<LogIndex.Listing> listingsOf(LogIndex log) {
@@ -123,6 +151,7 @@ final class HubComparison {
     String topic = null;
     for (Iterator<Map.Entry<LogId, Lack>> all = open.entrySet().iterator(); all.hasNext(); ) {
       Map.Entry<LogId, Lack> one = all.next();
+      inheritEvictions(one.getKey());
       long ofLog =
           one.getValue().batches.intersect(lackingBatches(one.getKey())).count();
       long filesOfLog =
@@ -175,22 +204,29 @@ final class HubComparison {
 
   /** What that hub pins is lacking here even if retention has dropped it. */
   private RangeSet lackingFiles(LogId id) {
-    LogContent theirs = content.get(id);
-    if (theirs == null) {
+    if (!content.containsKey(id)) {
       return new RangeSet();
     }
-    RangeSet lacking = MessageRanges.toSet(theirs.whole())
+    RangeSet lacking = theirs(id, LogContent::whole)
         .minus(node.contents()
-            .with(id, ContentState.EVICTED, ContentState.DROPPED, ContentState.UNWANTED))
+            .with(
+                id,
+                ContentState.EVICTED,
+                ContentState.DROPPED,
+                ContentState.TOO_OLD,
+                ContentState.UNWANTED))
         .minus(isDraining ? new RangeSet() : node.contents().with(id, ContentState.NO_ROOM));
     lacking.addAll(pinned(id));
-    return lacking.minus(node.contents().whole(id));
+    // A restored backup may have damaged content, so a drain waits until that is verified.
+    return lacking.minus(
+        isDraining
+            ? node.contents().with(id, ContentState.STORED)
+            : node.contents().whole(id));
   }
 
   /** The files of a log that the hub, if it is being drained, keeps for table values and dead letters. */
   RangeSet pinned(LogId id) {
-    LogContent theirs = content.get(id);
-    return theirs == null || !isDraining ? new RangeSet() : MessageRanges.toSet(theirs.pinned());
+    return isDraining ? theirs(id, LogContent::pinned) : new RangeSet();
   }
 
   /** The lacking files that a stored message, a table value or a dead letter refers to. */

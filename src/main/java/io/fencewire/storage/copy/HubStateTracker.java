@@ -15,6 +15,8 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.storage.journal.ContentIndex.ContentDemand;
+import io.fencewire.storage.journal.ContentIndex.ContentMark;
+import io.fencewire.storage.journal.ContentIndex.DemandCause;
 import io.fencewire.storage.replica.LogIndex;
 import io.fencewire.storage.replica.ReplicaContext;
 import io.fencewire.storage.replica.ReplicaState;
@@ -133,8 +135,10 @@ public final class HubStateTracker {
         log,
         MessageRanges.toFullList(log, whole),
         node.contents().isDraining()
-            ? MessageRanges.toFullList(log, whole.intersect(node.contents().pinned(log)))
-            : List.of());
+            ? MessageRanges.toFullList(
+                log, whole.intersect(node.contents().marked(log, ContentMark.PINNED)))
+            : List.of(),
+        MessageRanges.toFullList(log, node.contents().marked(log, ContentMark.EVICTED_AT_HUB)));
   }
 
   /** For health: why data may be on only one hub. */
@@ -173,6 +177,15 @@ public final class HubStateTracker {
   /** A round that waits for the catalogs of a hub. */
   private record Listing(ReplicaState replica, long beganAt, long tick, long epoch) {}
 
+  /** The questions to one store of another hub. A clustered hub has several. */
+  private static final class StoreExchange {
+    private @Nullable HubStateReply last;
+    // When the request for the last reply was sent.
+    private long lastAt = TaskScheduler.NEVER;
+    private boolean isAsking;
+    private String problem = "";
+  }
+
   /** The exchange with one other hub. */
   private final class HubState {
     private final PeerId id;
@@ -180,16 +193,13 @@ public final class HubStateTracker {
     private final TaskScheduler.Task task = clock.task(this::run);
     private @Nullable Listing listing;
     private HubComparison.@Nullable Round compared;
-    private @Nullable HubStateReply last;
-    // When the request for the last reply was sent.
-    private long lastAt = TaskScheduler.NEVER;
+    private final StoreExchange first = new StoreExchange();
+    private final Map<Long, StoreExchange> further = new TreeMap<>();
     private long askedAt = TaskScheduler.NEVER;
     // When this store has last listed its content for that hub.
     private long servedAt = TaskScheduler.NEVER;
     private long dueAt;
-    private boolean isAsking;
     private boolean isFsyncing;
-    private String problem = "";
 
     private HubState(PeerId id) {
       this.id = id;
@@ -207,71 +217,102 @@ public final class HubStateTracker {
         return;
       }
       endListing();
-      if (!isAsking && clock.now() >= dueAt) {
+      if (!first.isAsking && clock.now() >= dueAt) {
         askedAt = clock.now();
         dueAt = askedAt + ROUND_MILLIS;
-        isAsking = true;
-        ask(last, List.copyOf(comparison.filesToFetch(HubStateRequest.LOGS_MAX).keySet()));
+        ask(0, first, logsWithLackingFiles());
       }
       resolve();
-      if (!isAsking) {
+      if (!first.isAsking) {
         task.at(dueAt);
       }
     }
 
-    private void ask(@Nullable HubStateReply before, List<LogId> logs) {
+    private List<LogId> logsWithLackingFiles() {
+      return List.copyOf(comparison.filesToFetch(HubStateRequest.LOGS_MAX).keySet());
+    }
+
+    /** Asks the store with this number; 0 is the one that answers for the hub. */
+    private void ask(long number, StoreExchange store, List<LogId> logs) {
       long sentAt = clock.now();
+      HubStateReply before = store.last;
       HubStateRequest request = new HubStateRequest(
           catalog.epoch(),
           before == null ? 0 : before.epoch(),
           before == null ? 0 : before.sequence(),
           logs);
+      store.isAsking = true;
       node.port()
           .send(
-              new SendRequest(new ReplicaAddress(id, ""), 0, request, List.of(), List.of()),
+              new SendRequest(new ReplicaAddress(id, ""), number, request, List.of(), List.of()),
               answer -> {
                 task.soon();
+                store.isAsking = false;
                 if (answer instanceof HubStateReply reply) {
-                  take(before, reply, sentAt);
+                  take(number, store, reply, sentAt);
                 } else {
-                  isAsking = false;
-                  problem = answer instanceof SyncFailure failure
+                  store.problem = answer instanceof SyncFailure failure
                       ? failure.cause()
                       : "its reply does not match the request";
                 }
               });
     }
 
-    private void take(@Nullable HubStateReply before, HubStateReply reply, long sentAt) {
-      problem = "";
+    private void take(long number, StoreExchange store, HubStateReply reply, long sentAt) {
+      HubStateReply before = store.last;
+      store.problem = "";
+      if (before != null && before.epoch() != reply.epoch()) {
+        comparison.forgetContent(before.epoch());
+      }
       if (before != null && reply.isDraining() && !before.isDraining()) {
-        last = null; // only now does it name what its tables and dead letters need
-        ask(null, List.of());
+        store.last = null; // only now does it name what its tables and dead letters need
+        ask(number, store, List.of());
         return;
       }
-      if (before == null || before.epoch() != reply.epoch()) {
-        comparison.forgetContent();
-      }
-      last = reply;
-      lastAt = sentAt;
-      comparison.setDraining(reply.isDraining());
-      reply.logs().forEach(comparison::changed);
+      store.last = reply;
+      store.lastAt = sentAt;
+      reply.logs().forEach(log -> comparison.changed(reply.epoch(), log));
       if (reply.hasMore()) {
-        ask(reply, List.of());
-        return;
+        ask(number, store, List.of());
+      } else if (number == 0) {
+        compareWith(reply);
       }
-      isAsking = false;
+    }
+
+    /** The hub's first store has listed its content. Its catalogs and its other stores follow. */
+    private void compareWith(HubStateReply reply) {
+      comparison.setDraining(reply.isDraining());
+      ReplicaState replica = node.replicas().relist(id);
       if (listing == null || listing.epoch != reply.epoch()) {
-        listing = new Listing(node.replicas().relist(id), askedAt, clock.tick(), reply.epoch());
-      } else {
-        node.replicas().relist(id);
+        listing = new Listing(replica, askedAt, clock.tick(), reply.epoch());
       }
+      askFurtherStores(replica.secondaries().stream().map(ReplicaState::store).toList());
       if (reply.isDraining()
           || node.contents().isDraining()
           || reply.behindMillis() == HubStateReply.NOT_COMPARED) {
         dueAt = Math.min(dueAt, askedAt + URGENT_MILLIS);
       }
       comparison.filesToFetch(HubStateRequest.LOGS_MAX).forEach(this::fetch);
+    }
+
+    private void askFurtherStores(List<Long> numbers) {
+      further.forEach((number, store) -> {
+        if (!numbers.contains(number) && store.last != null) {
+          comparison.forgetContent(store.last.epoch());
+        }
+      });
+      further.keySet().retainAll(numbers);
+      for (long number : numbers) {
+        StoreExchange store = further.computeIfAbsent(number, none -> new StoreExchange());
+        if (!store.isAsking) {
+          ask(number, store, logsWithLackingFiles());
+        }
+      }
+    }
+
+    private boolean hasListedContent(ReplicaState secondary, long since) {
+      StoreExchange store = further.get(secondary.store());
+      return store != null && store.last != null && !store.last.hasMore() && store.lastAt >= since;
     }
 
     /** A hub that is being drained delivers what had no room and what it pins, as an author would. */
@@ -286,7 +327,7 @@ public final class HubStateTracker {
               log,
               MessageRanges.first(delivered.isEmpty() ? files : delivered, DEMANDED_MAX),
               false,
-              !delivered.isEmpty()));
+              delivered.isEmpty() ? DemandCause.CATCH_UP : DemandCause.DRAIN));
     }
 
     /** A catalog that exceeds the limits of the index hides entries, so it ends no round. */
@@ -301,8 +342,10 @@ public final class HubStateTracker {
       if (!open.replica.isActive()) {
         listing = null;
       } else if (stores.stream()
-          .allMatch(
-              one -> one.catalog().wasListedAfter(open.tick) && !one.catalog().isTruncated())) {
+              .allMatch(one ->
+                  one.catalog().wasListedAfter(open.tick) && !one.catalog().isTruncated())
+          && open.replica.secondaries().stream()
+              .allMatch(one -> hasListedContent(one, open.beganAt))) {
         listing = null;
         Set<Long> epochs =
             stores.stream().map(one -> one.catalog().epoch()).collect(Collectors.toSet());
@@ -335,10 +378,10 @@ public final class HubStateTracker {
 
     private List<String> findings() {
       String hub = "hub " + id.brief();
-      HubStateReply reply = last;
-      if (reply == null || clock.now() - lastAt >= OVERDUE_MILLIS) {
+      HubStateReply reply = first.last;
+      if (reply == null || clock.now() - first.lastAt >= OVERDUE_MILLIS) {
         return List.of("this hub has not compared its data with " + hub
-            + (problem.isEmpty() ? "" : " (" + problem + ")"));
+            + (first.problem.isEmpty() ? "" : " (" + first.problem + ")"));
       }
       List<String> findings = new ArrayList<>();
       if (behindMillis(reply.epoch()) >= OVERDUE_MILLIS) {
@@ -361,18 +404,18 @@ public final class HubStateTracker {
 
     /** Empty if that hub has said, since the drain began, that it has all that this store had then. */
     private String obstacleToDrain() {
-      HubStateReply reply = last;
+      HubStateReply reply = first.last;
       if (reply == null
-          || !problem.isEmpty()
-          || lastAt < drainBeganAt
-          || clock.now() - lastAt >= OVERDUE_MILLIS) {
+          || !first.problem.isEmpty()
+          || first.lastAt < drainBeganAt
+          || clock.now() - first.lastAt >= OVERDUE_MILLIS) {
         return "it is unknown what it has: "
-            + (problem.isEmpty() ? "it has not answered" : problem);
+            + (first.problem.isEmpty() ? "it has not answered" : first.problem);
       } else if (reply.isDraining()) {
         return "it is being drained too";
       } else if (servedAt < drainBeganAt && !node.contents().changedAfter(0, 1).isEmpty()) {
         return "it has not asked for the files of this store";
-      } else if (lastAt - reply.behindMillis() > drainBeganAt) {
+      } else if (first.lastAt - reply.behindMillis() > drainBeganAt) {
         return "";
       }
       return reply.lack().isEmpty()

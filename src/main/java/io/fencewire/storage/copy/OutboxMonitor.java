@@ -53,7 +53,9 @@ final class OutboxMonitor {
   /** A node has answered about a log. With {@code isComplete}, it expects nothing more of it. */
   void answered(PeerId peer, OwnLogCopies log, StoreCopy copy, boolean isComplete) {
     boolean isBypassed = log.equals(bypassed.get(peer));
-    if (copy.grewAt == node.clock().now() || (isComplete && isBypassed)) {
+    boolean isFull =
+        copy.fullSince != TaskScheduler.NEVER && copy.fullSince < node.clock().now();
+    if (!isFull && (copy.grewAt == node.clock().now() || (isComplete && isBypassed))) {
       silentSince.remove(peer);
       if (isBypassed) {
         bypassed.remove(peer);

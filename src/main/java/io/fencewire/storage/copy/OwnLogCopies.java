@@ -45,7 +45,7 @@ final class OwnLogCopies {
   /** The messages that refer to content of this node. */
   final RangeSet files = new RangeSet();
 
-  /** What all consumer groups of the topic have handled, by the word of a hub. */
+  /** What all consumer groups of the topic have handled, by the word of a hub. So is a file that the retention of former hubs has evicted. */
   final RangeSet handled = new RangeSet();
 
   /** What a flush has reported as beyond help. */
@@ -86,6 +86,11 @@ final class OwnLogCopies {
       copies.put(peer, copy);
     }
     return copy;
+  }
+
+  /** Copies are lost. A store that has declined a further copy of a file may take it now, as a delivery. */
+  void forgetDeclinedFiles() {
+    copies.values().forEach(copy -> copy.declined.removeAll(files));
   }
 
   private PeerId leastUseful() {

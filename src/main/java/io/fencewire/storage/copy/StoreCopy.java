@@ -97,6 +97,7 @@ final class StoreCopy {
   /** Takes in an answer. It can't acknowledge what was not published. */
   void acknowledge(OwnLogCopies log, LogAck ack, long now) {
     long before = fsynced.count();
+    long storedBefore = fullSince == TaskScheduler.NEVER ? 0 : stored(log).count();
     keepsTopic = ack.keepsTopic();
     add(log, received, ack.received());
     add(log, fsynced, ack.fsynced());
@@ -115,9 +116,11 @@ final class StoreCopy {
     boolean isAfterPause = now - answeredAt >= OutboxMonitor.OUT_MILLIS;
     answeredAt = now;
     grewAt = fsynced.count() > before ? now : Math.max(grewAt, contentGrewAt);
-    if (details == null || !details.isFull() || grewAt == now) {
+    if (details == null || !details.isFull()) {
       fullSince = TaskScheduler.NEVER;
-    } else if (fullSince == TaskScheduler.NEVER || isAfterPause) {
+    } else if (fullSince == TaskScheduler.NEVER
+        || isAfterPause
+        || stored(log).count() > storedBefore) {
       fullSince = now;
     }
   }

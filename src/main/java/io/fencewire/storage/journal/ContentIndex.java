@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
@@ -24,8 +25,7 @@ public final class ContentIndex {
   private static final int PROGRESS_MAX = 4_096;
 
   private final Map<ContentState, RangeMap<LogId>> byState = new EnumMap<>(ContentState.class);
-  private final RangeMap<LogId> published = new RangeMap<>();
-  private final RangeMap<LogId> pinned = new RangeMap<>();
+  private final Map<ContentMark, RangeMap<LogId>> byMark = new EnumMap<>(ContentMark.class);
   private final Map<LogId, ContentProgress> progress = new BoundedMap<>(PROGRESS_MAX, true);
   private final Map<LogId, Long> sequences = new LinkedHashMap<>();
   private long sequence;
@@ -40,6 +40,8 @@ public final class ContentIndex {
     MISSING,
     /** The node wants it, but newer files fill its store. Only a delivery displaces those. */
     NO_ROOM,
+    /** Newer files fill the share of its topic, so the node has given it up. Only a delivery changes that. */
+    TOO_OLD,
     /** It is whole, but has not been hashed since the start, or its entry is not saved yet. */
     UNVERIFIED,
     /** It is whole, verified and fsynced. */
@@ -54,15 +56,38 @@ public final class ContentIndex {
     DECLINED
   }
 
+  /** What else is known of one file's content, whatever its state is. */
+  public enum ContentMark {
+    /** It was published in this JVM. */
+    PUBLISHED,
+    /** A table value or a dead letter refers to it. */
+    PINNED,
+    /** It is missing, and the quota or the disk has refused it at the last attempt. */
+    REFUSED,
+    /** It is not here, and this hub or another one has evicted it whole. */
+    EVICTED_AT_HUB
+  }
+
+  /** Why this node is to fetch content. */
+  public enum DemandCause {
+    /** Its author keeps it until it has this copy. It arrives as the newest file, whatever its age is. */
+    DELIVERY,
+    /** Its author asks for a copy, but has released it before. It displaces nothing newer. */
+    FURTHER_COPY,
+    /** Another hub stores it. It displaces nothing newer. */
+    CATCH_UP,
+    /** A hub that is being drained stores it. It may displace newer files, because that copy is about to go. */
+    DRAIN
+  }
+
   /**
-   * A node waits for this one to fetch the content of some messages.
+   * A node wants this one to fetch the content of some messages.
    *
    * @param source that node, which has the content or knows its author
    * @param isNamed whether the author relies on this node although that does not retain the topic
-   * @param isAwaited whether an author waits. If not, another hub only stores the content
    */
   public record ContentDemand(
-      PeerId source, LogId log, RangeSet messages, boolean isNamed, boolean isAwaited) {}
+      PeerId source, LogId log, RangeSet messages, boolean isNamed, DemandCause cause) {}
 
   /** What the file service does for replication. Each method may be called on any thread, and does not block. */
   public interface ContentPort {
@@ -73,6 +98,9 @@ public final class ContentIndex {
 
     /** Fetches content, or notes that it is declined. */
     default void fetch(ContentDemand demand) {}
+
+    /** Another hub has evicted the content of these messages whole. */
+    default void noteEvicted(LogId log, RangeSet messages) {}
 
     /** A node has confirmed the content of these own messages, so it is a source for them. */
     default void addHolder(PeerId holder, LogId log, RangeSet messages) {}
@@ -90,6 +118,7 @@ public final class ContentIndex {
 
   public ContentIndex() {
     Stream.of(ContentState.values()).forEach(state -> byState.put(state, new RangeMap<>()));
+    Stream.of(ContentMark.values()).forEach(mark -> byMark.put(mark, new RangeMap<>()));
   }
 
   /** Sets the file service, before replication starts. */
@@ -107,13 +136,8 @@ public final class ContentIndex {
     listener = action;
   }
 
-  /**
-   * The facts of one file.
-   *
-   * @param isPublished whether the content was published in this JVM
-   * @param isPinned whether a table value or a dead letter refers to it
-   */
-  public record ContentFacts(ContentState state, boolean isPublished, boolean isPinned) {}
+  /** The facts of one file. */
+  public record ContentFacts(ContentState state, Set<ContentMark> marks) {}
 
   /** Sets the facts of the messages of a log that refer to one file. */
   public void set(LogId log, RangeSet messages, ContentFacts facts) {
@@ -123,8 +147,10 @@ public final class ContentIndex {
   }
 
   private synchronized boolean apply(LogId log, RangeSet messages, ContentFacts facts) {
-    boolean isChange = put(published, log, messages, facts.isPublished);
-    isChange |= put(pinned, log, messages, facts.isPinned);
+    boolean isChange = false;
+    for (Map.Entry<ContentMark, RangeMap<LogId>> one : byMark.entrySet()) {
+      isChange |= put(one.getValue(), log, messages, facts.marks.contains(one.getKey()));
+    }
     for (Map.Entry<ContentState, RangeMap<LogId>> one : byState.entrySet()) {
       isChange |= put(one.getValue(), log, messages, one.getKey() == facts.state);
     }
@@ -139,7 +165,7 @@ public final class ContentIndex {
   public synchronized void forget(LogId log) {
     if (sequences.containsKey(log)) {
       RangeSet left = with(log, ContentState.EVICTED, ContentState.DROPPED, ContentState.UNWANTED);
-      Stream.concat(byState.values().stream(), Stream.of(published, pinned))
+      Stream.concat(byState.values().stream(), byMark.values().stream())
           .forEach(facts -> put(facts, log, left, false));
       if (with(log, ContentState.values()).isEmpty()) {
         sequences.remove(log);
@@ -175,19 +201,14 @@ public final class ContentIndex {
     return with(log, ContentState.UNVERIFIED, ContentState.STORED);
   }
 
-  /** The messages of an own log whose content was published in this JVM. */
-  public synchronized RangeSet published(LogId log) {
-    return published.get(log).copy();
+  /** The messages of a log whose content has this mark. The caller may change the result. */
+  public synchronized RangeSet marked(LogId log, ContentMark mark) {
+    return Objects.requireNonNull(byMark.get(mark)).get(log).copy();
   }
 
-  /** Those of them whose content is no longer here. */
+  /** The messages of an own log whose content was published in this JVM, and is no longer here. */
   public synchronized RangeSet removed(LogId log) {
-    return published.get(log).minus(whole(log));
-  }
-
-  /** The messages of a log whose content a table value or a dead letter needs. */
-  public synchronized RangeSet pinned(LogId log) {
-    return pinned.get(log).copy();
+    return marked(log, ContentMark.PUBLISHED).minus(whole(log));
   }
 
   /** The first logs whose facts have changed after this number, each with the number of its last change, in that order. */

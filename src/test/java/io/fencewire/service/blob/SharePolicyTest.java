@@ -75,7 +75,7 @@ class SharePolicyTest {
     List<BlobEntry> victims = BlobRetentionPolicy.victims(
         stored,
         size,
-        new SharePolicy(usage, usage.total().usedBytes(), topic, size),
+        new SharePolicy(usage, stored, usage.total().usedBytes(), topic, size),
         entry -> !entry.isWanted,
         NOW);
     return victims == null ? null : victims.stream().map(entry -> entry.name).toList();

@@ -38,8 +38,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 class SyncCodecCopiesTest {
   private static final LogId OTHER = log(2, 5);
   private static final List<AckQuery> QUERIES = List.of(
-      new AckQuery(TOPIC, LOG, 7, range(LOG, 2, 900), range(LOG, 3, 40), true),
-      new AckQuery("größe", OTHER, 1, range(OTHER, 1, 1), List.of(), false));
+      new AckQuery(TOPIC, LOG, 7, range(LOG, 2, 900), range(LOG, 3, 40), true, false),
+      new AckQuery("größe", OTHER, 1, range(OTHER, 1, 1), List.of(), false, true));
 
   static final AckRequest COPIES = new AckRequest(AckMode.FSYNCED, QUERIES, true, null);
   static final HubStateRequest HUB_STATE =
@@ -48,6 +48,7 @@ class SyncCodecCopiesTest {
   private static final AckDetails DETAILS = new AckDetails(
       range(LOG, 3, 4),
       range(LOG, 5, 6),
+      range(LOG, 20, 25),
       range(LOG, 7, 8),
       range(LOG, 1, 2),
       true,
@@ -78,8 +79,9 @@ class SyncCodecCopiesTest {
             301,
             true,
             List.of(
-                new LogContent(LOG, range(LOG, 1, 70_000), range(LOG, 4, 4)),
-                new LogContent(OTHER, List.of(), List.of())),
+                new LogContent(
+                    LOG, range(LOG, 1, 70_000), range(LOG, 4, 4), range(LOG, 70_001, 70_009)),
+                new LogContent(OTHER, List.of(), List.of(), List.of())),
             false,
             12_000,
             "3 messages"),

@@ -97,7 +97,7 @@ class CopyPolicyTest {
         hub,
         new LogAck(true, false, messages, messages)
             .with(new AckDetails(
-                content, List.of(), List.of(), List.of(), false, ContentProgress.NONE)));
+                content, List.of(), List.of(), List.of(), List.of(), false, ContentProgress.NONE)));
   }
 
   private Map<Long, Long> kept(Predicate<PeerId> isOut) {
