@@ -22,14 +22,21 @@ final class HubLink {
   private ByteWriter incoming = new ByteWriter(0);
   private long incomingNumber;
   private long mergedNumber;
+  private long previousRun;
+  private long previousMergedNumber;
 
   /** The other hub has this run. A new one may have lost anything, so it gets the whole state. */
   void setPeerRun(long run) {
     if (run != peerRun) {
+      // A late status of an earlier run interrupts the present one, which does not send its state
+      // again.
+      long merged = run == previousRun ? previousMergedNumber : 0;
+      previousRun = peerRun;
+      previousMergedNumber = mergedNumber;
       peerRun = run;
       restart();
       incomingNumber = 0;
-      mergedNumber = 0;
+      mergedNumber = merged;
     }
   }
 

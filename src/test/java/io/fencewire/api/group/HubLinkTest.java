@@ -48,4 +48,19 @@ class HubLinkTest {
       assertThat(merged).as("seed %d", seed).isEqualTo(sent);
     }
   }
+
+  @Test
+  void aLateStatusOfAnEarlierRunUndoesNoMerge() {
+    HubLink sender = new HubLink();
+    HubLink receiver = new HubLink();
+    receiver.setPeerRun(5);
+    sender.send(Bytes.wrap(new byte[1]));
+    receiver.merged(Objects.requireNonNull(sender.nextPart(1)));
+
+    receiver.setPeerRun(3);
+    assertThat(receiver.hasMerged()).isFalse();
+    receiver.setPeerRun(5);
+
+    assertThat(receiver.hasMerged()).isTrue();
+  }
 }
