@@ -261,6 +261,8 @@ public final class AckClient implements StoreWatcher {
         continueCheck(peer, check);
       } else {
         failed(peer, answer instanceof SyncFailure failure ? failure : null);
+        ledger.suspend(peer.id); // a probe has suspended only one log
+        waiters.suspended();
         retryCheck(peer, check);
       }
       task.soon();

@@ -312,7 +312,7 @@ final class CopyLedger {
       StoreCopy copy = log.copies.get(peer);
       if (copy != null
           && (topic == null || log.topic.equals(topic))
-          && !copy.fsynced.intersect(log.tracked).isEmpty()) {
+          && !copy.fsynced.intersect(log.tracked).minus(log.handled).isEmpty()) {
         if (copy.isSuspended()) {
           return false;
         }
