@@ -86,7 +86,7 @@ final class BlobEntry {
   final String stem;
   final List<Reference> references = new ArrayList<>(1);
 
-  /** The nodes that have confirmed a copy to this one. They are sources for a fetch; the ledger decides what their copies are worth. */
+  /** The nodes that have confirmed a copy to this one, or have offered what it could not store. They are sources for a fetch; the ledger decides what their copies are worth. */
   final Set<PeerId> holders = new LinkedHashSet<>();
 
   String name = "";

@@ -485,6 +485,12 @@ final class BlobFetch implements PieceScheduler.Port {
   }
 
   private void failedToWrite(Throwable problem) {
+    if (node.isHub()) { // it refers those who ask to these, or they might take the content for gone
+      scheduler
+          .completeSources()
+          .filter(peer -> !peer.equals(entry.id.author()) && !peer.equals(node.self()))
+          .forEach(entry::addHolder);
+    }
     if (problem instanceof DamagedBlobException) {
       damaged(problem);
     } else {
@@ -628,7 +634,8 @@ final class BlobFetch implements PieceScheduler.Port {
     if (failure != null || isHopeless()) {
       return pieces.isEmpty()
           ? new BlobReply.Refusal(
-              failure != null ? problem() : "it does not have the file, and has not found it")
+              failure != null ? problem() : "it does not have the file, and has not found it",
+              List.copyOf(entry.holders))
           : new BlobReply.Status(BlobReply.Activity.PARTIAL, progress(), pieces, problem());
     }
     BlobReply.Activity activity = isForwarding

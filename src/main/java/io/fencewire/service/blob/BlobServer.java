@@ -165,7 +165,9 @@ final class BlobServer {
     }
     return entry.holders.isEmpty()
         ? ABSENT
-        : new BlobReply.Refusal("it has evicted the file", List.copyOf(entry.holders));
+        : new BlobReply.Refusal(
+            "it does not have the file any more, or has no room for it",
+            List.copyOf(entry.holders));
   }
 
   /** Only edge nodes ask for this, and only gateways and hubs do it. So such requests can't form a cycle. */

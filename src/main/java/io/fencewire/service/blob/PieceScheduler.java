@@ -432,6 +432,11 @@ final class PieceScheduler {
     return source != null && source.hasDenied();
   }
 
+  /** The nodes that have said that they have all pieces. */
+  Stream<PeerId> completeSources() {
+    return sources.values().stream().filter(BlobSource::isComplete).map(source -> source.peer);
+  }
+
   /** The nodes to which the sources have referred this one. */
   Stream<PeerId> namedHolders() {
     return sources.values().stream()
