@@ -44,6 +44,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
@@ -82,6 +83,9 @@ final class HubRoleNetwork {
   /** Their {@code storage.maxBytes}. */
   long hubBytes = JournalOptions.NONE.keepBytes();
 
+  /** Adjusts each of them before its first start. */
+  Consumer<ReplicaHost> beforeHubStart = hub -> {};
+
   private final SigningIdentity root = new ToyIdentity(100);
   private final PrivateNetwork network = new PrivateNetwork("simulated", root.peerId());
   private final Map<ReplicaHost, PolicyState> states = new HashMap<>();
@@ -119,11 +123,33 @@ final class HubRoleNetwork {
         .sign(root);
   }
 
+  /** Lets the devices read the orders. To be called before the first hub starts. */
+  void permitDevicesToRead() {
+    policy = PolicyEditor.after(policy)
+        .upgrade(List.of())
+        .setReads("device", List.of(ORDERS))
+        .sign(root);
+  }
+
   /** Starts a hub with a new key. Its invitation names the hubs that run. */
   ReplicaHost startHub(int address) {
-    List<Integer> running = runningHubs().stream().map(hub -> hub.address).toList();
-    ReplicaHost hub = add("hub" + hubs.size(), address, HUB_INVITATION, List.of(), running);
+    return startHub(newNode("hub" + hubs.size(), address, false), address);
+  }
+
+  /** Starts such a hub with a JVM at each address. */
+  List<ReplicaHost> startClusteredHub(int first, int second) {
+    ReplicaNetwork.Node node = newNode("hub" + hubs.size(), first, true);
+    return List.of(startHub(node, first), startHub(node, second));
+  }
+
+  private ReplicaHost startHub(ReplicaNetwork.Node node, int address) {
+    List<Integer> running = runningHubs().stream()
+        .filter(hub -> !hub.node.equals(node))
+        .map(hub -> hub.address)
+        .toList();
+    ReplicaHost hub = add(node, "hub" + hubs.size(), address, HUB_INVITATION, List.of(), running);
     hub.configure(hub.journal.with(hubRules).keeping(hubBytes));
+    beforeHubStart.accept(hub);
     hubs.add(hub);
     hub.start();
     run(1);
@@ -142,20 +168,33 @@ final class HubRoleNetwork {
     return hubs.stream().filter(hub -> hub.app() != null).toList();
   }
 
+  private ReplicaNetwork.Node newNode(String name, int address, boolean isClustered) {
+    return new ReplicaNetwork.Node(
+        name,
+        new ToyIdentity(keys++),
+        new SimCluster(world, isClustered),
+        new AtomicLong(),
+        new HashMap<>(),
+        address >= HUB_ADDRESSES);
+  }
+
   private ReplicaHost add(
       String name,
       int address,
       int invitation,
       List<ReplicaHost> dialled,
       List<Integer> bootstrap) {
+    return add(newNode(name, address, false), name, address, invitation, dialled, bootstrap);
+  }
+
+  private ReplicaHost add(
+      ReplicaNetwork.Node node,
+      String name,
+      int address,
+      int invitation,
+      List<ReplicaHost> dialled,
+      List<Integer> bootstrap) {
     boolean isHub = invitation == HUB_INVITATION;
-    ReplicaNetwork.Node node = new ReplicaNetwork.Node(
-        name,
-        new ToyIdentity(keys++),
-        new SimCluster(world, false),
-        new AtomicLong(),
-        new HashMap<>(),
-        address >= HUB_ADDRESSES);
     ReplicaHost host =
         new ReplicaHost(replicas, node, name, address, dialled, replicas.journalOptions(true));
     host.memoryBytes = world.choices().among(8 << 10, 1 << 20);

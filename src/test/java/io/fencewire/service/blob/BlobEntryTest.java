@@ -100,6 +100,17 @@ class BlobEntryTest {
   }
 
   @Test
+  void theEvictionAtAnotherHubOutlastsASave() throws WireException {
+    BlobEntry entry = ofRelease5(WANTED, List.of());
+    assertThat(savedAgain(entry).isKnownAsEvicted()).isFalse();
+
+    entry.isEvictedElsewhere = true;
+
+    assertThat(savedAgain(entry).isKnownAsEvicted()).isTrue();
+    assertThat(savedAgain(entry).mayHaveBeenPart).isFalse();
+  }
+
+  @Test
   void whatRelease5HasEvictedMayHaveBeenAPartAlsoAfterASave() throws WireException {
     BlobEntry entry = ofRelease5(EVICTED, List.of());
 

@@ -128,6 +128,16 @@ class SharePolicyTest {
   }
 
   @Test
+  void aSmallFileEvictsAnOldOneOfItsTopicAndNotTheOnlyLargeFileOfAnother() {
+    keep("logs", 1);
+    keep("metrics", 2);
+    keep("traces", 2);
+    add(nextId("firmware", AUTHOR, 400), true);
+
+    assertThat(victimsFor("logs", 100)).containsExactly("logs1");
+  }
+
+  @Test
   void aTopicWithOnlyCachedContentHasNoShare() {
     keep("firmware", 5);
     keep("logs", 4);
