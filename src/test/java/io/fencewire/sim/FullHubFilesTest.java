@@ -94,4 +94,41 @@ class FullHubFilesTest {
 
     assertThat(fleet.stored(author)).containsExactlyInAnyOrder("v3", "v4", "v5");
   }
+
+  @Test
+  void aRepeatedQuestionMakesNoFileNewerThanTheNextOne() {
+    fleet.configureHubs(FileFleet::withRoomForThree);
+    net.startHub(0);
+    net.startHub(1);
+    fleet.startAuthor();
+
+    fleet.publish("v1", "v2", "v3");
+    net.hubs.forEach(hub -> hub.skewClock(-1_800_000));
+    fleet.publish("v4", "v5");
+    net.run(5);
+
+    for (ReplicaHost hub : net.hubs) {
+      assertThat(fleet.stored(hub)).containsExactlyInAnyOrder("v3", "v4", "v5");
+    }
+  }
+
+  @Test
+  void messagesOnTheTopicOfTheFilesHideNoFullHub() {
+    author.configure(FileFleet.withRoomForThree(author.journal));
+    net.hubBytes = 64 << 20;
+    net.startHub(0);
+    ReplicaHost full = net.startHub(1);
+    fleet.startAuthor();
+    full.folder.resize(8 << 20); // files must leave 16 MiB free
+    fleet.publish("a", "b", "c");
+
+    for (int second = 0; second < 90; second++) {
+      Buffer order = Buffer.buffer("order " + second);
+      fleet.get(author, peers -> peers.publish(ORDERS, order, new PublishOptions().setCopies(0)));
+      net.run(1);
+    }
+
+    fleet.publish("d");
+    assertThat(fleet.health(author)).containsKey("redundancy");
+  }
 }

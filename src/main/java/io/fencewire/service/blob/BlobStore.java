@@ -63,6 +63,7 @@ final class BlobStore {
   private BlobVerticle.@Nullable Scratch scratch;
   private @Nullable BlobEntry saving;
   private long latestArrivalMillis;
+  private long latestDeliveryMillis;
   private volatile boolean isClosed;
 
   BlobStore(BlobContext node, Callable<BlobVerticle.Scratch> scratchFactory) {
@@ -296,13 +297,16 @@ final class BlobStore {
     long wall = node.wallMillis();
     if (latestArrivalMillis > wall + BlobRetentionPolicy.CLOCK_STEP_MILLIS) {
       latestArrivalMillis = wall;
+      latestDeliveryMillis = 0;
     }
     long arrival = Math.max(wall, latestArrivalMillis + 1);
-    if (entry.deliveredMillis > entry.timeMillis || arrival - entry.timeMillis <= LATE_MILLIS) {
+    if (entry.deliveredMillis > entry.timeMillis
+        || (arrival - entry.timeMillis <= LATE_MILLIS && entry.timeMillis > latestDeliveryMillis)) {
       return false;
     }
     entry.deliveredMillis = arrival;
     latestArrivalMillis = arrival;
+    latestDeliveryMillis = arrival;
     return true;
   }
 

@@ -4,7 +4,6 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.storage.replica.ReplicaContext;
 import io.fencewire.storage.replica.TaskScheduler;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -29,7 +28,8 @@ final class OutboxMonitor {
   private final BiConsumer<PeerId, OwnLogCopies> probe;
   private final TaskScheduler.Task check;
 
-  private final Set<OwnLogCopies> waiting = new LinkedHashSet<>();
+  // The logs that wait for a further copy, and since when.
+  private final Map<OwnLogCopies, Long> waiting = new LinkedHashMap<>();
   private final Map<PeerId, Long> silentSince = new LinkedHashMap<>();
 
   // For each hub that is out, the last log that was released without it.
@@ -79,7 +79,7 @@ final class OutboxMonitor {
     if (awaited.isEmpty()) {
       waiting.remove(log);
     } else {
-      waiting.add(log);
+      waiting.putIfAbsent(log, node.clock().now());
     }
     if (!waiting.isEmpty() || !bypassed.isEmpty()) {
       check.after(CHECK_MILLIS + waiting.size());
@@ -88,16 +88,18 @@ final class OutboxMonitor {
 
   /** Whether a message of this log has a copy, and waits for another. */
   boolean isWaiting(OwnLogCopies log) {
-    return waiting.contains(log);
+    return waiting.containsKey(log);
   }
 
-  /** A node that is offline itself can't tell that a hub is down. */
+  /** A node that is offline itself can't tell that a hub is down. While all hubs are full, none is behind, so that time does not count. */
   private boolean isOut(PeerId hub, OwnLogCopies log) {
     long now = node.clock().now();
     StoreCopy copy = log.copies.get(hub);
     long since =
         copy != null && copy.fullSince != TaskScheduler.NEVER && now - copy.answeredAt < OUT_MILLIS
-            ? copy.fullSince
+            ? Math.max(
+                copy.fullSince,
+                bypassed.containsKey(hub) ? copy.fullSince : waiting.getOrDefault(log, now))
             : silentSince.getOrDefault(hub, now);
     boolean isOut = now - since >= OUT_MILLIS && node.topology().hasUplink();
     if (isOut) {
@@ -110,9 +112,9 @@ final class OutboxMonitor {
     if (!node.topology().hasUplink()) {
       silentSince.keySet().retainAll(bypassed.keySet());
     }
-    for (OwnLogCopies log : List.copyOf(waiting)) {
+    for (OwnLogCopies log : List.copyOf(waiting.keySet())) {
       settle(log);
-      if (!waiting.contains(log)) {
+      if (!isWaiting(log)) {
         ledger.changed(log);
       }
     }

@@ -97,7 +97,7 @@ final class StoreCopy {
   /** Takes in an answer. It can't acknowledge what was not published. */
   void acknowledge(OwnLogCopies log, LogAck ack, long now) {
     long before = fsynced.count();
-    long storedBefore = fullSince == TaskScheduler.NEVER ? 0 : stored(log).count();
+
     keepsTopic = ack.keepsTopic();
     add(log, received, ack.received());
     add(log, fsynced, ack.fsynced());
@@ -120,9 +120,14 @@ final class StoreCopy {
       fullSince = TaskScheduler.NEVER;
     } else if (fullSince == TaskScheduler.NEVER
         || isAfterPause
-        || stored(log).count() > storedBefore) {
+        || now == (lacksContent(log) ? contentGrewAt : grewAt)) {
       fullSince = now;
     }
+  }
+
+  /** Whether it has the message of a file, and still has to take the content. Further messages are then no sign of space. */
+  private boolean lacksContent(OwnLogCopies log) {
+    return !log.files.intersect(fsynced).minus(content).minus(declined).isEmpty();
   }
 
   /** Notes how its fetches advance. The attempts of a node that fails again and again are no progress. */
