@@ -95,7 +95,13 @@ final class FlushChecker {
     boolean isSafe = copies.stream()
         .filter(copy -> copy.fate() != DiskHistory.Fate.DESTROYED || copy.until() > lostBy)
         .anyMatch(copy -> flush.only() != null || fleet.counts(copy.groups(), item.topic));
+    // A file that retention has evicted needs no copy at the hubs that have replaced its own.
+    boolean isRetired = item.topic.hasFiles
+        && copies.stream()
+            .anyMatch(copy -> copy.fate() == DiskHistory.Fate.DELETED
+                && (copy.host().isRemoved() || copy.host().disk.replacedAt() > copy.until()));
     return fleet.ledger.isDone(item)
+        || (isSafe && isRetired)
         || (isSafe && copies.stream().map(DiskHistory.Copy::host).distinct().count() >= count);
   }
 }

@@ -116,7 +116,7 @@ class ReplacedHubFilesTest {
                     .apply(peers)
                     .onSuccess(content -> fetched.add(message.body().name()))
                     .mapEmpty()));
-    net.run(150); // a search for gone content takes half a minute behind a gateway
+    net.run(45); // each of the three takes some seconds, because the author is looked for
 
     assertThat(fetched).containsExactly(NEWEST);
   }

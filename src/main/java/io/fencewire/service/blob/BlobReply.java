@@ -51,6 +51,11 @@ sealed interface BlobReply {
     static Status complete() {
       return new Status(Activity.COMPLETE, 0, new BitSet(), "");
     }
+
+    /** Whether it has no piece, and looks for the blob like the asker. Nodes that do so must not wait for each other. */
+    boolean isOnlyLooking() {
+      return activity == Activity.SHARING && progress == 0 && pieces.isEmpty();
+    }
   }
 
   /** The reply to {@link BlobRequest.Read}. */

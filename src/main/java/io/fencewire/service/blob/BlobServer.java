@@ -123,10 +123,12 @@ final class BlobServer {
             : Future.succeededFuture();
     return verified
         .map(intact -> status(peer.peer(), ask, mayForward))
-        .map(
-            reply -> reply instanceof BlobReply.Refusal && entry != null && entry.isKnownAsEvicted()
-                ? new BlobReply.Refusal(BlobReply.Refusal.EVICTED, List.copyOf(entry.holders))
-                : reply);
+        .map(reply -> (reply instanceof BlobReply.Refusal
+                    || (reply instanceof BlobReply.Status status && status.isOnlyLooking()))
+                && entry != null
+                && entry.isKnownAsEvicted()
+            ? new BlobReply.Refusal(BlobReply.Refusal.EVICTED, List.copyOf(entry.holders))
+            : reply);
   }
 
   // Pieces.

@@ -220,9 +220,9 @@ final class BlobSource {
     return hasRefused && problem.equals(BlobReply.Refusal.EVICTED);
   }
 
-  /** Whether it has a piece or promises one, or has yet to answer or fail for the first time. */
+  /** Whether it has a piece or fetches for this node, or has yet to answer or fail for the first time. */
   boolean mayGive() {
-    return isUnknown() || status != null;
+    return isUnknown() || (status != null && !status.isOnlyLooking());
   }
 
   private boolean is(Activity activity) {
