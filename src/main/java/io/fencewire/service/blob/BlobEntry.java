@@ -94,7 +94,7 @@ final class BlobEntry {
   /** When it was last published, on this node's wall clock. */
   long timeMillis;
 
-  /** When its author delivered it, if that was later; else 0. After a clock was set back, it is ahead of that clock. */
+  /** When its author delivered it; 0 if that is not known. After a clock was set back, it is ahead of that clock. */
   long deliveredMillis;
 
   /** Whether this node keeps a copy, and so fetches it unasked. */
@@ -129,6 +129,9 @@ final class BlobEntry {
 
   /** Whether one of those referred to it when that was last looked for. */
   boolean isPinned;
+
+  /** When it was last found whole, on the wall clock; 0 if not since the start. */
+  long verifiedMillis;
 
   /** The bytes of the quota that its part takes. They grow as it arrives. */
   long partBytes;

@@ -63,7 +63,6 @@ final class BlobStore {
   private BlobVerticle.@Nullable Scratch scratch;
   private @Nullable BlobEntry saving;
   private long latestArrivalMillis;
-  private long latestDeliveryMillis;
   private volatile boolean isClosed;
 
   BlobStore(BlobContext node, Callable<BlobVerticle.Scratch> scratchFactory) {
@@ -292,22 +291,25 @@ final class BlobStore {
     node.contents().set(log, numbers, new ContentIndex.ContentFacts(state, marks));
   }
 
-  /** Its author has delivered or published it, so it is the newest file, even if the clock was set back. The caller saves it if this returns true. */
+  /** Its author delivers or publishes it, so its age counts from its arrival, even if the clock was set back. Returns whether the caller has to save it. */
   boolean noteArrival(BlobEntry entry) {
+    if (entry.deliveredMillis > entry.timeMillis) {
+      return false;
+    }
     long wall = node.wallMillis();
     if (latestArrivalMillis > wall + BlobRetentionPolicy.CLOCK_STEP_MILLIS) {
       latestArrivalMillis = wall;
-      latestDeliveryMillis = 0;
     }
-    long arrival = Math.max(wall, latestArrivalMillis + 1);
-    if (entry.deliveredMillis > entry.timeMillis
-        || (arrival - entry.timeMillis <= LATE_MILLIS && entry.timeMillis > latestDeliveryMillis)) {
-      return false;
-    }
-    entry.deliveredMillis = arrival;
-    latestArrivalMillis = arrival;
-    latestDeliveryMillis = arrival;
-    return true;
+    long arrival = latestArrivalMillis > wall + LATE_MILLIS
+        ? latestArrivalMillis + 1
+        : entry.content == Content.COMPLETE && entry.verifiedMillis > 0
+            ? entry.verifiedMillis
+            : wall;
+    boolean isLate = arrival - entry.timeMillis > LATE_MILLIS;
+    entry.deliveredMillis =
+        isLate ? arrival : entry.timeMillis + 1; // a repeated question changes nothing
+    latestArrivalMillis = Math.max(latestArrivalMillis, entry.deliveredMillis);
+    return isLate;
   }
 
   StoreUsage usage() {
@@ -356,6 +358,7 @@ final class BlobStore {
   void setVerified(BlobEntry entry) {
     setContent(entry, Content.COMPLETE);
     entry.integrity = Integrity.INTACT;
+    entry.verifiedMillis = node.wallMillis();
     entry.isNotFound = false;
     changed(entry);
   }
