@@ -182,7 +182,10 @@ class BusTest {
   private void usePatterns() throws InterruptedException {
     succeed("{'do': 'read', 'pattern': 'doors.*'}");
     String reader = "{'pattern': 'alarm*', 'as': 'guard', 'do': ";
-    listen(succeed(reader + "'continue'}").getString("address"), "a reader");
+    // A notice of expiry is told only once, so the listener comes first.
+    String address = HUB + ".pattern.continue.alarm*.guard";
+    listen(address, "a reader");
+    assertThat(succeed(reader + "'continue'}").getString("address")).isEqualTo(address);
     next("expired");
     succeed("{'do': 'readers'}");
     manage(reader);
