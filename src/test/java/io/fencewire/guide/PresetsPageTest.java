@@ -227,10 +227,10 @@ class PresetsPageTest {
     until(
         () -> stored.contains(allowed) && revoked.containsAll(forbidden),
         () -> stored + " and " + revoked.size());
-    awaitSpace(anna.network(), ORDERS);
     assertThatThrownBy(() -> anna.network().flush().await())
         .isInstanceOf(NotReplicatedException.class);
     await(anna.network().flush(new PublishOptions().setAcceptLoss(true)));
+    awaitSpace(anna.network(), ORDERS);
   }
 
   @Test
