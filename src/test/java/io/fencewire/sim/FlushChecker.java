@@ -80,6 +80,11 @@ final class FlushChecker {
         .allMatch(copy -> copy.host().disk.replacedAt() >= copy.since());
   }
 
+  /** Without a role for hubs, a flush names no replica, and relies on the last answer of one that does not return. */
+  private boolean isTrustedWhileAbsent(PresetHost hub) {
+    return fleet.owner == null && hub.isRetired();
+  }
+
   /** An author that has lost its directory, or is restored, need not know what it has published before. */
   private static boolean isKnown(Publication item) {
     return item.author.disk.replacedAt() < item.begunAt;
@@ -93,7 +98,9 @@ final class FlushChecker {
         .toList();
     // Only a flush needs a copy that empties the outbox.
     boolean isSafe = copies.stream()
-        .filter(copy -> copy.fate() != DiskHistory.Fate.DESTROYED || copy.until() > lostBy)
+        .filter(copy -> copy.fate() != DiskHistory.Fate.DESTROYED
+            || copy.until() > lostBy
+            || isTrustedWhileAbsent(copy.host()))
         .anyMatch(copy -> flush.only() != null || fleet.counts(copy.groups(), item.topic));
     // A file that retention has evicted needs no copy at the hubs that have replaced its own.
     boolean isRetired = item.topic.hasFiles

@@ -131,7 +131,7 @@ final class OutboxChecker {
         && !monitor.hasWarned(
             canBeCopied ? leftAt - SAMPLE_NANOS : firstAt, leftAt + SAMPLE_NANOS)) {
       world.fail(
-          "PR3",
+          fleet.ruleFor(item.topic, "PR3"),
           part + " has left its outbox with one copy of two, while no hub reports lost redundancy; "
               + fleet.describeCopies(item));
     }

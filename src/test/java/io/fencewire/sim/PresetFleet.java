@@ -202,6 +202,7 @@ final class PresetFleet {
             && (!item.topic.hasFiles
                 || (other.topic == item.topic
                     && other.author.equals(item.author)
+                    && (ledger.firstGroup(other.topic) == null || ledger.isDone(other))
                     && hub.disk.contents(other).get(0).since() < item.acceptedAt()));
         olderBytes += makesRoom ? other.size : 0;
       }
