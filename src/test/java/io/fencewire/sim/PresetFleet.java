@@ -199,11 +199,11 @@ final class PresetFleet {
         // Each topic has its own share of the space for files.
         boolean makesRoom = other.serial < item.serial
             && hub.disk.has(other)
+            && hub.disk.copies(other).get(0).since() < item.acceptedAt()
             && (!item.topic.hasFiles
                 || (other.topic == item.topic
                     && other.author.equals(item.author)
-                    && (ledger.firstGroup(other.topic) == null || ledger.isDone(other))
-                    && hub.disk.contents(other).get(0).since() < item.acceptedAt()));
+                    && (ledger.firstGroup(other.topic) == null || ledger.isDone(other))));
         olderBytes += makesRoom ? other.size : 0;
       }
     }
