@@ -46,11 +46,14 @@ final class DeliveryChecker {
 
   /** The message is still stored, and the consumer has not gone on to a later one. */
   private boolean isStalled(Debt debt) {
+    // Content may be evicted, or lost with a hub. The consumer then waits until every hub has
+    // denied it.
+    boolean mayLackContent = debt.item.topic == PresetTopic.FIRMWARE
+        || fleet.hubCopies(debt.item).stream().anyMatch(DiskHistory.Copy::isLost);
     return !debt.consumer.hasPassed(debt.item)
         && Stream.concat(fleet.everyHub(), Stream.of(debt.item.author))
-            .anyMatch(host -> debt.item.topic == PresetTopic.FIRMWARE
-                ? host.disk.hasReference(debt.item)
-                : host.disk.has(debt.item));
+            .anyMatch(host ->
+                mayLackContent ? host.disk.hasReference(debt.item) : host.disk.has(debt.item));
   }
 
   /** A dead letter has the reference of its file, so it needs only the content. */

@@ -106,9 +106,9 @@ final class DiskHistory {
         Copy shorter = content.until < reference.until ? content : reference;
         if (later.since < shorter.until) {
           whole.add(new Copy(host, later.groups, later.since, shorter.until, shorter.fate));
-        } else if (reference.fate == Fate.DELETED && content.since >= reference.until) {
-          // Retention has deleted the reference while the content was on its way.
-          whole.add(new Copy(host, reference.groups, content.since, content.since, Fate.DELETED));
+        } else if (shorter.fate == Fate.DELETED) {
+          // Retention has deleted the one while the other was on its way.
+          whole.add(new Copy(host, shorter.groups, later.since, later.since, Fate.DELETED));
         }
       }
     }
