@@ -46,10 +46,13 @@ final class DeliveryChecker {
 
   /** The message is still stored, and the consumer has not gone on to a later one. */
   private boolean isStalled(Debt debt) {
-    // Content may be evicted, or lost with a hub. The consumer then waits until every hub has
-    // denied it.
+    // Content may be evicted, or lost with a machine. The consumer then waits until enough nodes
+    // have denied it.
     boolean mayLackContent = debt.item.topic == PresetTopic.FIRMWARE
-        || fleet.hubCopies(debt.item).stream().anyMatch(DiskHistory.Copy::isLost);
+        || Stream.concat(
+                fleet.hubCopies(debt.item).stream(),
+                debt.item.author.disk.copies(debt.item).stream())
+            .anyMatch(DiskHistory.Copy::isLost);
     return !debt.consumer.hasPassed(debt.item)
         && Stream.concat(fleet.everyHub(), Stream.of(debt.item.author))
             .anyMatch(host ->
