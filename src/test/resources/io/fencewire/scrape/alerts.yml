@@ -350,7 +350,7 @@ tests:
         alertname: FencewireRedundancyLost
         exp_alerts:
           - exp_labels: {severity: warning, node: beta}
-            exp_annotations: {summary: "beta has lost a hub or a gateway, and may not survive another loss; /health/ready names it"}
+            exp_annotations: {summary: "beta misses a hub or a gateway, or a hub lacks data, so another failure may lose data; /health/ready says which"}
       - eval_time: 7m
         alertname: FencewireDegraded
         exp_alerts:
