@@ -196,8 +196,9 @@ final class PresetFleet {
         if ((other.serial > item.serial || isOfShare) && hub.disk.hasEvicted(other)) {
           return false;
         }
-        // Each topic has its own share of the space for files.
+        // A group has its own share of the space for messages, and each topic has one for files.
         boolean makesRoom = other.serial < item.serial
+            && (other.topic == PresetTopic.ORDERS) == (item.topic == PresetTopic.ORDERS)
             && hub.disk.has(other)
             && hub.disk.copies(other).get(0).since() < item.acceptedAt()
             && (!item.topic.hasFiles
