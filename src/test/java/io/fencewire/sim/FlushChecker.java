@@ -43,10 +43,10 @@ final class FlushChecker {
         .filter(item -> flush.lost() > 0)
         .filter(item -> isKnown(item)
             && !item.author.disk.has(item)
-            && (!hasCopies(item, flush, 1, flush.endedAt()) || isOnlyAtLostStores(item)))
+            && (!hasCopies(item, flush, 1, flush.endedAt()) || isOnlyAtLostStores(item) || hasLeftEveryHubAfterALoss(item)))
         .sorted(
             Comparator.comparing((Publication item) -> hasCopies(item, flush, 1, flush.endedAt()))
-                .thenComparing(fleet.ledger::isDone)
+                .thenComparing(fleet.ledger::isDone).thenComparing(item -> !isOnlyAtLostStores(item))
                 .thenComparing(item -> item.topic.hasFiles))
         .limit(flush.lost())
         .forEach(item -> item.isReportedLost = true);
@@ -78,6 +78,12 @@ final class FlushChecker {
   private boolean isOnlyAtLostStores(Publication item) {
     return fleet.hubCopies(item).stream()
         .allMatch(copy -> copy.host().disk.replacedAt() >= copy.since());
+  }
+
+  /** A wiped hub may get a message back from another and evict it, before the author has learned of that copy. */
+  private boolean hasLeftEveryHubAfterALoss(Publication item) {
+    List<DiskHistory.Copy> copies = fleet.hubCopies(item);
+    return copies.stream().anyMatch(DiskHistory.Copy::isLost) && copies.stream().noneMatch(DiskHistory.Copy::isPresent);
   }
 
   /** Without a role for hubs, a flush names no replica, and relies on the last answer of one that does not return. */
