@@ -5,6 +5,7 @@ import io.fencewire.bus.FutureLoops;
 import io.fencewire.service.blob.BlobEntry.Content;
 import io.fencewire.service.blob.BlobEntry.Integrity;
 import io.vertx.core.Future;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -39,7 +40,8 @@ final class BlobVerifier {
       return running.getOrDefault(entry, Future.succeededFuture());
     }
     Future<Void> verified = thread
-        .executeBlocking(() -> store.file(entry).scan(this::endsScan))
+        .executeBlocking(
+            () -> store.isClosed() ? new BitSet() : store.file(entry).scan(this::endsScan))
         .transform(scan -> {
           if (isDue(entry)) { // else it was evicted or replaced meanwhile
             if (new BlobLayout(entry.id.size()).allPieces().equals(scan.result())) {
