@@ -346,7 +346,8 @@ final class CopyPolicy {
     RangeSet released = copied.copy();
     for (PeerId hub : hubs) {
       StoreCopy copy = log.copies.get(hub);
-      RangeSet open = copy == null
+      // A hub that lacked the groups before the hubs changed may count now.
+      RangeSet open = copy == null || (!counted.containsKey(hub) && copy.answeredAt < hubsSince)
           ? log.tracked
           : counted.containsKey(hub)
               ? log.tracked.minus(counted.get(hub)).minus(copy.declined)

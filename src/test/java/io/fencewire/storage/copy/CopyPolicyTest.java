@@ -130,6 +130,17 @@ class CopyPolicyTest {
   }
 
   @Test
+  void aHubWithoutTheGroupIsAwaitedAgainAfterTheHubsHaveChanged() {
+    List<LogRange> some = List.of(new LogRange(LOG, 1, 2));
+    StoreCopy second = Answers.takeFromHub(log, SECOND, new LogAck(false, false, some, some));
+    stores(FIRST, 10, 0);
+
+    assertThat(CopyPolicy.settle(log, HUBS, second.answeredAt + 1, 2, hub -> false))
+        .containsExactly(SECOND);
+    assertThat(CopyPolicy.settle(log, HUBS, second.answeredAt, 2, hub -> false)).isEmpty();
+  }
+
+  @Test
   void aHubWithoutTheGroupIsNeverTheOnlyCopy() {
     List<LogRange> all = List.of(new LogRange(LOG, 1, 10));
     Answers.takeFromHub(log, FIRST, new LogAck(false, false, all, all));
