@@ -62,6 +62,22 @@ final class FleetMonitor {
         .anyMatch(known -> !known.warnedAt.subSet(from, true, until, true).isEmpty());
   }
 
+  /** Runs the action unless an author reports lost redundancy now. One that is down runs it too. */
+  void unlessAuthorWarns(PresetHost author, Runnable action) {
+    PresetApplication application = author.application();
+    if (application == null) {
+      action.run();
+      return;
+    }
+    application.run(() -> DegradationProbe.causes(
+            new NodeBus(application.vertx(), author.toString()))
+        .onComplete(end -> {
+          if (end.failed() || !end.result().containsKey("redundancy")) {
+            action.run();
+          }
+        }));
+  }
+
   /** What a hub has last reported when it was not well. */
   String lastWarning() {
     return lastWarning;

@@ -130,10 +130,13 @@ final class OutboxChecker {
     if (!isJustBack
         && !monitor.hasWarned(
             canBeCopied ? leftAt - SAMPLE_NANOS : firstAt, leftAt + SAMPLE_NANOS)) {
-      world.fail(
-          fleet.ruleFor(item.topic, "PR3"),
-          part + " has left its outbox with one copy of two, while no hub reports lost redundancy; "
-              + fleet.describeCopies(item));
+      monitor.unlessAuthorWarns(
+          item.author,
+          () -> world.fail(
+              fleet.ruleFor(item.topic, "PR3"),
+              part
+                  + " has left its outbox with one copy of two, while no hub reports lost redundancy; "
+                  + fleet.describeCopies(item)));
     }
   }
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /**
  * Times how long the outbox has waited for each further hub, and has {@link CopyPolicy} settle the
@@ -22,6 +23,9 @@ final class OutboxMonitor {
   /** A hub that is out is asked so often whether it has come back. */
   private static final long PROBE_MILLIS = 5_000;
 
+  /** Health names a hub for so long after the last release without it, so that monitoring sees a short outage too. */
+  private static final long REPORT_MILLIS = 10_000;
+
   private final ReplicaContext node;
   private final CopyPolicy policy;
   private final CopyLedger ledger;
@@ -34,6 +38,7 @@ final class OutboxMonitor {
 
   // For each hub that is out, the last log that was released without it.
   private final Map<PeerId, OwnLogCopies> bypassed = new LinkedHashMap<>();
+  private final Map<PeerId, Long> bypassedAt = new LinkedHashMap<>();
   private long probeAt;
   private long hubsChangedAt;
 
@@ -104,6 +109,7 @@ final class OutboxMonitor {
     boolean isOut = now - since >= OUT_MILLIS && node.topology().hasUplink();
     if (isOut) {
       bypassed.put(hub, log);
+      bypassedAt.put(hub, now);
     }
     return isOut;
   }
@@ -133,7 +139,9 @@ final class OutboxMonitor {
 
   /** For health: a sentence for each hub that is out. */
   List<String> findings() {
-    return bypassed.keySet().stream()
+    bypassedAt.values().removeIf(time -> node.clock().now() - time >= REPORT_MILLIS);
+    return Stream.concat(bypassed.keySet().stream(), bypassedAt.keySet().stream())
+        .distinct()
         .map(hub -> "hub " + hub.brief() + " has been down, full or stalled for "
             + OUT_MILLIS / 1_000 + " s, so the outbox releases messages without its copy")
         .toList();
