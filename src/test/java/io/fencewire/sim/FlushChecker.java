@@ -43,10 +43,13 @@ final class FlushChecker {
         .filter(item -> flush.lost() > 0)
         .filter(item -> isKnown(item)
             && !item.author.disk.has(item)
-            && (!hasCopies(item, flush, 1, flush.endedAt()) || isOnlyAtLostStores(item) || hasLeftEveryHubAfterALoss(item)))
+            && (!hasCopies(item, flush, 1, flush.endedAt())
+                || isOnlyAtLostStores(item)
+                || hasLeftEveryHubAfterALoss(item)))
         .sorted(
             Comparator.comparing((Publication item) -> hasCopies(item, flush, 1, flush.endedAt()))
-                .thenComparing(fleet.ledger::isDone).thenComparing(item -> !isOnlyAtLostStores(item))
+                .thenComparing(fleet.ledger::isDone)
+                .thenComparing(item -> !isOnlyAtLostStores(item))
                 .thenComparing(item -> item.topic.hasFiles))
         .limit(flush.lost())
         .forEach(item -> item.isReportedLost = true);
@@ -83,12 +86,13 @@ final class FlushChecker {
   /** A wiped hub may get a message back from another and evict it, before the author has learned of that copy. */
   private boolean hasLeftEveryHubAfterALoss(Publication item) {
     List<DiskHistory.Copy> copies = fleet.hubCopies(item);
-    return copies.stream().anyMatch(DiskHistory.Copy::isLost) && copies.stream().noneMatch(DiskHistory.Copy::isPresent);
+    return copies.stream().anyMatch(DiskHistory.Copy::isLost)
+        && copies.stream().noneMatch(DiskHistory.Copy::isPresent);
   }
 
-  /** Without a role for hubs, a flush names no replica, and relies on the last answer of one that does not return. */
-  private boolean isTrustedWhileAbsent(PresetHost hub) {
-    return fleet.owner == null && hub.isRetired();
+  /** A flush that names no role, or that accepts a loss, relies on the last answer of a hub that does not return. */
+  private boolean isTrustedWhileAbsent(PresetHost hub, PublicationLedger.Flush flush) {
+    return (fleet.owner == null || flush.acceptsLoss()) && hub.isRetired();
   }
 
   /** An author that has lost its directory, or is restored, need not know what it has published before. */
@@ -106,7 +110,7 @@ final class FlushChecker {
     boolean isSafe = copies.stream()
         .filter(copy -> copy.fate() != DiskHistory.Fate.DESTROYED
             || copy.until() > lostBy
-            || isTrustedWhileAbsent(copy.host()))
+            || isTrustedWhileAbsent(copy.host(), flush))
         .anyMatch(copy -> flush.only() != null || fleet.counts(copy.groups(), item.topic));
     // A file that retention has evicted needs no copy at the hubs that have replaced its own.
     boolean isRetired = item.topic.hasFiles

@@ -166,7 +166,7 @@ final class PresetApplication {
     ledger.accepted.add(item);
     if (receipt.copies > 0) {
       ledger.flushes.add(
-          new PublicationLedger.Flush(host, item, begunAt, world.now(), receipt.copies, 0));
+          new PublicationLedger.Flush(host, item, begunAt, world.now(), receipt.copies, 0, false));
     }
   }
 
@@ -185,13 +185,13 @@ final class PresetApplication {
           host.note(() ->
               "its flush ends: " + (end.succeeded() ? end.result() + " copies" : end.cause()));
           if (end.succeeded()) {
+            ledger.flushes.add(new PublicationLedger.Flush(
+                host, null, begunAt, world.now(), end.result(), 0, acceptsLoss));
             acceptsLoss = false;
-            ledger.flushes.add(
-                new PublicationLedger.Flush(host, null, begunAt, world.now(), end.result(), 0));
           } else if (end.cause() instanceof NotReplicatedException failure && !isStopped) {
             acceptsLoss |= failure.abandoned() > 0;
             ledger.flushes.add(new PublicationLedger.Flush(
-                host, null, begunAt, world.now(), 0, failure.abandoned()));
+                host, null, begunAt, world.now(), 0, failure.abandoned(), acceptsLoss));
           }
         });
   }

@@ -42,7 +42,8 @@ final class PublicationLedger {
       long begunAt,
       long endedAt,
       int copies,
-      long lost) {}
+      long lost,
+      boolean acceptsLoss) {}
 
   /** What an application does again and again. */
   enum Action {
