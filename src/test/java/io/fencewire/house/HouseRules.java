@@ -305,7 +305,7 @@ final class HouseRules {
               + " StreamSource StreamTarget"),
       room(
           "service.blob",
-          "BlobClient BlobContext BlobDownload BlobFetch BlobFetcher BlobForwarder BlobKeeper BlobReplicator BlobServer"
+          "BlobAllocator BlobClient BlobContext BlobDownload BlobFetch BlobFetcher BlobForwarder BlobKeeper BlobReplicator BlobServer"
               + " BlobService BlobSweeper BlobUpload BlobVerifier ContentAdapter DamagedBlobException GroupCopyChecker"
               + " LedgerClient LegacyCopyClient ReferenceTracker"),
       room(

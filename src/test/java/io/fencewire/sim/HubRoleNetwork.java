@@ -123,6 +123,13 @@ final class HubRoleNetwork {
         .sign(root);
   }
 
+  /** Lets the devices publish these topics too. To be called before the first hub starts. */
+  void permitDevicesToPublish(String pattern) {
+    policy = PolicyEditor.after(policy)
+        .setRole(new RoleRights("device", List.of(ORDERS, "quiet", pattern), List.of(), List.of()))
+        .sign(root);
+  }
+
   /** Lets the devices read the orders. To be called before the first hub starts. */
   void permitDevicesToRead() {
     policy = PolicyEditor.after(policy)

@@ -187,6 +187,7 @@ final class PresetFleet {
       return false;
     }
     long olderBytes = 0;
+    long newerBytes = 0;
     for (Publication other : ledger.accepted) {
       if (other.topic.hasFiles == item.topic.hasFiles && !isNeededAt(hub, other)) {
         // The share of a group frees its handled messages in no particular order.
@@ -206,10 +207,30 @@ final class PresetFleet {
                     && other.author.equals(item.author)
                     && (ledger.firstGroup(other.topic) == null || ledger.isDone(other))));
         olderBytes += makesRoom ? other.size : 0;
+        newerBytes += other.serial > item.serial
+                && other.topic == item.topic
+                && other.author.equals(item.author)
+                && hub.disk.has(other)
+            ? other.size
+            : 0;
       }
+    }
+    // A hub that catches up gives up a file if newer ones of its topic fill an equal share.
+    if (item.topic.hasFiles
+        && newerBytes > 0
+        && newerBytes + item.size > hub.fileBytes / fileTopics()) {
+      return false;
     }
     return olderBytes >= (item.topic.hasFiles ? item.size : 1)
         || !hub.disk.isFilled(PresetLayout.HUB_BYTES_MIN / 2);
+  }
+
+  private long fileTopics() {
+    return ledger.accepted.stream()
+        .filter(one -> one.topic.hasFiles)
+        .map(one -> List.of(one.topic, one.author))
+        .distinct()
+        .count();
   }
 
   /** Whether a group of this hub has yet to handle it. */

@@ -152,8 +152,36 @@ class ReplacedHubFilesTest {
     assertThat(newest).hasSize(18).contains("log33", "log50");
 
     ReplicaHost hub = replaceFirstHub();
-    net.run(60);
-
+    net.run(120); // each sweep frees a twentieth of the entries
     assertThat(fleet.stored(hub)).containsExactlyInAnyOrderElementsOf(newest);
+  }
+
+  /** The topics publish one after the other, so the hubs keep files that are older than some that they have deleted. */
+  @ParameterizedTest(name = "{0} topics")
+  @ValueSource(ints = {6, 20, 30})
+  void aNewHubStoresAsManyFilesOfManyTopicsAsTheOtherAtTheLimitOfEntries(int topics) {
+    net.permitDevicesToPublish("logs/*");
+    fleet.configureHubs(storage -> storage.withFileCount(100));
+    start();
+    for (int number = 0; number < 240; number++) {
+      fleet.get(
+          author, FileStorePair.publishing("logs/" + number * topics / 240, "log" + number, 2_000));
+      net.run(number % 10 == 0 ? 5 : 0);
+    }
+    fleet.get(author, PeerNetwork::flush);
+    author.crash(false);
+    net.run(10);
+    ReplicaHost other = net.hubs.get(1);
+    assertThat(fleet.stored(other)).hasSize(90);
+
+    other.crash(false);
+    other.start();
+    net.run(30);
+    assertThat(fleet.stored(other)).hasSize(90);
+
+    ReplicaHost hub = replaceFirstHub();
+    net.run(180);
+    assertThat(fleet.stored(hub)).hasSize(90);
+    assertThat(fleet.health(hub)).isEmpty();
   }
 }

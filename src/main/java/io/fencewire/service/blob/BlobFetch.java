@@ -48,7 +48,7 @@ final class BlobFetch implements PieceScheduler.Port {
 
   private final BlobContext node;
   private final BlobStore store;
-  private final BlobSweeper sweeper;
+  private final BlobAllocator allocator;
   private final BlobClient client;
   private final BlobFetcher fetcher;
   private final BlobLayout layout;
@@ -59,7 +59,7 @@ final class BlobFetch implements PieceScheduler.Port {
   private final Set<Future<?>> diskTasks = new HashSet<>();
   private final Map<Integer, Integer> checksums = new BoundedMap<>(CHECKSUMS_MAX, false);
   private final AtomicLong scannedPieces = new AtomicLong();
-  private BlobSweeper.@Nullable Reservation reservation;
+  private BlobAllocator.@Nullable Reservation reservation;
   private List<PeerId> replicas = List.of();
   private Set<PeerId> hubs = Set.of();
   private Future<?> listing = Future.succeededFuture();
@@ -183,13 +183,13 @@ final class BlobFetch implements PieceScheduler.Port {
   BlobFetch(
       BlobContext node,
       BlobStore store,
-      BlobSweeper sweeper,
+      BlobAllocator allocator,
       BlobClient client,
       BlobFetcher fetcher,
       BlobEntry entry) {
     this.node = node;
     this.store = store;
-    this.sweeper = sweeper;
+    this.allocator = allocator;
     this.client = client;
     this.fetcher = fetcher;
     this.entry = entry;
@@ -306,7 +306,7 @@ final class BlobFetch implements PieceScheduler.Port {
     long now = node.now();
     if (entry.content == Content.NONE
         && entry.id.size() > node.settings().storage().fileBytes()) {
-      fail(sweeper.tooLarge(entry.id.size()));
+      fail(allocator.tooLarge(entry.id.size()));
       return;
     }
     if (listing.isComplete() && now >= listAt) {
@@ -433,7 +433,7 @@ final class BlobFetch implements PieceScheduler.Port {
   }
 
   private Future<Void> create() {
-    return sweeper.admit(room(), entry, claim()).compose(admitted -> {
+    return allocator.admit(room(), entry, claim()).compose(admitted -> {
       if (isEnded) {
         return Future.failedFuture(cancelled());
       }
@@ -443,8 +443,8 @@ final class BlobFetch implements PieceScheduler.Port {
     });
   }
 
-  private BlobSweeper.Reservation room() {
-    reservation = Objects.requireNonNullElseGet(reservation, sweeper::reservation);
+  private BlobAllocator.Reservation room() {
+    reservation = Objects.requireNonNullElseGet(reservation, allocator::reservation);
     return reservation;
   }
 
@@ -464,7 +464,7 @@ final class BlobFetch implements PieceScheduler.Port {
     long total = arrivedBytes;
     growing = growing.transform(before -> total <= entry.partBytes
         ? Future.succeededFuture()
-        : sweeper.grow(room(), entry, total, claim()));
+        : allocator.grow(room(), entry, total, claim()));
     return growing;
   }
 
@@ -540,7 +540,7 @@ final class BlobFetch implements PieceScheduler.Port {
             ? Future.succeededFuture(false)
             : Future.join(List.copyOf(diskTasks)).transform(idle -> Future.succeededFuture(true)))
         .andThen(
-            idle -> Optional.ofNullable(reservation).ifPresent(BlobSweeper.Reservation::release));
+            idle -> Optional.ofNullable(reservation).ifPresent(BlobAllocator.Reservation::release));
   }
 
   // Its state.

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class BlobFetcher {
   private final BlobContext node;
   private final BlobStore store;
-  private final BlobSweeper sweeper;
+  private final BlobAllocator allocator;
   private final BlobClient client;
   private final Map<BlobId, BlobFetch> running = new LinkedHashMap<>();
   // The fetches that have ended, and still have a task on the disk.
@@ -22,10 +22,10 @@ final class BlobFetcher {
   private long fetchedBytes;
   private long corruptPieces;
 
-  BlobFetcher(BlobContext node, BlobStore store, BlobSweeper sweeper, BlobClient client) {
+  BlobFetcher(BlobContext node, BlobStore store, BlobAllocator allocator, BlobClient client) {
     this.node = node;
     this.store = store;
-    this.sweeper = sweeper;
+    this.allocator = allocator;
     this.client = client;
   }
 
@@ -34,7 +34,7 @@ final class BlobFetcher {
       BlobEntry entry, int from, int to, BlobRetentionPolicy.Claim claim, long timeoutMillis) {
     BlobFetch fetch = running.get(entry.id);
     if (fetch == null) {
-      fetch = new BlobFetch(node, store, sweeper, client, this, entry);
+      fetch = new BlobFetch(node, store, allocator, client, this, entry);
       running.put(entry.id, fetch);
       store.acquire(entry);
       fetch.start(ending.getOrDefault(entry.id, Future.succeededFuture()));

@@ -28,7 +28,7 @@ final class BlobService implements FileService {
 
   private final BlobContext node;
   private final BlobStore store;
-  private final BlobSweeper sweeper;
+  private final BlobAllocator allocator;
   private final BlobFetcher fetcher;
   private final BlobReplicator replicator;
   private final BlobForwarder forwarder;
@@ -42,14 +42,14 @@ final class BlobService implements FileService {
   BlobService(
       BlobContext node,
       BlobStore store,
-      BlobSweeper sweeper,
+      BlobAllocator allocator,
       BlobFetcher fetcher,
       BlobReplicator replicator,
       BlobForwarder forwarder,
       BlobServer server) {
     this.node = node;
     this.store = store;
-    this.sweeper = sweeper;
+    this.allocator = allocator;
     this.fetcher = fetcher;
     this.replicator = replicator;
     this.forwarder = forwarder;
@@ -75,8 +75,9 @@ final class BlobService implements FileService {
           FileTransferException.Reason.QUOTA,
           "this node transfers " + TRANSFERS_MAX + " files, which is the limit; retry later");
     }
-    if (isNewEntry && !store.hasEntryFor(topic)) {
-      throw new FileTransferException(FileTransferException.Reason.QUOTA, store.limitRefusal());
+    String refusal = isNewEntry ? store.entryQuota().refusal(topic) : null;
+    if (refusal != null) {
+      throw new FileTransferException(FileTransferException.Reason.QUOTA, refusal);
     }
   }
 
@@ -85,7 +86,7 @@ final class BlobService implements FileService {
     return call(() -> {
       checkLimits(topic, true);
       BlobId.checkSize(size);
-      BlobUpload upload = new BlobUpload(node, store, sweeper, topic);
+      BlobUpload upload = new BlobUpload(node, store, allocator, topic);
       Promise<Throwable> abort = Promise.promise();
       uploads.put(upload, abort);
       return upload
@@ -191,7 +192,7 @@ final class BlobService implements FileService {
 
     @Override
     public Future<Void> makeRoom(long bytes, LongSupplier freeBytes) {
-      return call(() -> sweeper.makeRoomFor(download.entry(), bytes, freeBytes));
+      return call(() -> allocator.makeRoomFor(download.entry(), bytes, freeBytes));
     }
 
     @Override
@@ -275,7 +276,7 @@ final class BlobService implements FileService {
   Usage usageNow() {
     return new Usage(
         node.settings().storage().fileBytes(),
-        sweeper.usedBytes(),
+        allocator.usedBytes(),
         store.size(),
         fetcher.all().stream()
             .filter(fetch -> fetch.entry.content != Content.COMPLETE)

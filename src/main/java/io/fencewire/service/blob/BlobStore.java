@@ -17,7 +17,6 @@ import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.storage.journal.ContentIndex.ContentMark;
 import io.fencewire.storage.journal.ContentIndex.ContentState;
 import io.fencewire.storage.journal.DiskJournal;
-import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.JournalRecord;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -37,7 +36,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The entries of a node and their files. It saves what it is told, reports their facts to the {@link ContentIndex}, and {@link BlobSweeper} decides what is deleted. */
+/** The entries of a node and their files. It saves what it is told, reports their facts to the {@link ContentIndex}, and {@link BlobAllocator} and {@link BlobSweeper} decide what is deleted. */
 final class BlobStore {
 
   private static final Logger LOG = LoggerFactory.getLogger(BlobStore.class);
@@ -56,6 +55,7 @@ final class BlobStore {
   private final Set<BlobEntry> awaited = new LinkedHashSet<>();
   private final Map<MessageId, BlobEntry> byMessage = new HashMap<>();
   private final StoreUsage usage;
+  private final EntryQuota entryQuota;
   // Only release 5 has written that file. The ledger takes its counts over.
   private Map<String, Long> lossesOfRelease5 = Map.of();
   // The content whose entry is missing or damaged. It may be the only copy.
@@ -68,7 +68,8 @@ final class BlobStore {
   BlobStore(BlobContext node, Callable<BlobVerticle.Scratch> scratchFactory) {
     this.node = node;
     this.scratchFactory = scratchFactory;
-    this.usage = new StoreUsage(node.settings().storage().rules());
+    this.usage = new StoreUsage();
+    this.entryQuota = new EntryQuota(node.settings().storage());
   }
 
   /**
@@ -208,6 +209,7 @@ final class BlobStore {
 
   private void add(BlobEntry entry) {
     entries.put(entry.id, entry);
+    entryQuota.add(entry.id);
     entry.references.forEach(one -> byMessage.put(one.id(), entry));
     changed(entry);
   }
@@ -238,25 +240,11 @@ final class BlobStore {
   /** Why a file can have no new entry; null if it can, or has one. */
   @Nullable
   String entryRefusal(BlobId id) {
-    JournalOptions storage = node.settings().storage();
-    if (find(id) != null) {
-      return null;
-    }
-    return !hasEntryFor(id.topic())
-        ? limitRefusal()
-        : SharePolicy.exceedsGroupEntries(usage, storage, id, 1)
-            ? "the files of '" + usage.groupRule(id.topic())
-                + "' have used their share of files.maxCount"
-            : null;
+    return find(id) == null ? entryQuota.refusal(id) : null;
   }
 
-  boolean hasEntryFor(String topic) {
-    return !SharePolicy.exceedsEntries(usage, node.settings().storage().fileCount(), topic);
-  }
-
-  String limitRefusal() {
-    return "this node knows " + node.settings().storage().fileCount()
-        + " files, which is the limit of files.maxCount";
+  EntryQuota entryQuota() {
+    return entryQuota;
   }
 
   /** Counts an entry again, and tells replication its facts. */
@@ -455,16 +443,19 @@ final class BlobStore {
   /** Deletes an entry and its content. */
   Future<Void> remove(BlobEntry entry) {
     boolean hasContent = entry.content != Content.NONE;
+    ContentState unfetched =
+        entry.lacksRoom && !entry.isWanted ? ContentState.TOO_OLD : ContentState.UNWANTED;
     drop(entry);
     setContent(entry, Content.NONE);
     if (!entries.remove(entry.id, entry)) {
       return Future.succeededFuture();
     }
     usage.update(entry, false);
+    entryQuota.remove(entry.id);
     entry
         .messages()
-        .forEach((log, numbers) -> report(
-            entry, log, numbers, entry.isEvicted ? entry.evictedState() : ContentState.UNWANTED));
+        .forEach((log, numbers) ->
+            report(entry, log, numbers, entry.isEvicted ? entry.evictedState() : unfetched));
     DiskJournal journal = node.journal();
     entry.messages().keys().stream()
         .filter(log -> journal != null && journal.storedMessages(log).isEmpty())

@@ -24,11 +24,11 @@ final class BlobUpload {
 
   private final BlobContext node;
   private final BlobStore store;
-  private final BlobSweeper sweeper;
+  private final BlobAllocator allocator;
 
   private final String topic;
   private final String file;
-  private final BlobSweeper.Reservation reservation;
+  private final BlobAllocator.Reservation reservation;
   private final MessageDigest chunk = Sha256.begin();
   private final ByteWriter chunkHashes = new ByteWriter(1024);
   private Future<?> step = Future.succeededFuture();
@@ -38,16 +38,16 @@ final class BlobUpload {
   private long announcedSize;
   private long size;
 
-  BlobUpload(BlobContext node, BlobStore store, BlobSweeper sweeper, String topic) {
+  BlobUpload(BlobContext node, BlobStore store, BlobAllocator allocator, String topic) {
     this.node = node;
     this.store = store;
-    this.sweeper = sweeper;
+    this.allocator = allocator;
 
     this.topic = topic;
     this.file =
         HexFormat.of().toHexDigits(RuntimeEnvironment.of(node.vertx()).random().nextLong())
             + SUFFIX;
-    this.reservation = sweeper.reservation();
+    this.reservation = allocator.reservation();
   }
 
   String topic() {
@@ -71,7 +71,7 @@ final class BlobUpload {
 
   Future<Void> begin(long expectedSize) {
     announcedSize = expectedSize;
-    return step(() -> sweeper
+    return step(() -> allocator
         .check(topic, expectedSize)
         .compose(fits -> node.inOrder(() -> store.disk().write(file, new byte[0]))));
   }
@@ -80,7 +80,7 @@ final class BlobUpload {
     BlobId.checkSize(total);
     return total <= reservation.unlistedBytes
         ? Future.succeededFuture()
-        : sweeper.grow(reservation, topic, total, announcedSize);
+        : allocator.grow(reservation, topic, total, announcedSize);
   }
 
   Future<Void> append(byte[] bytes) {

@@ -93,9 +93,10 @@ public final class BlobVerticle extends VerticleBase {
     PeerRightsClient rights = new PeerRightsClient(node.bus(), peers);
     BlobClient client = new BlobClient(node, peers, rights);
     ReferenceTracker references = new ReferenceTracker(node, store, new LedgerClient(node));
-    BlobSweeper sweeper = new BlobSweeper(node, store, references);
-    BlobFetcher fetcher = new BlobFetcher(node, store, sweeper, client);
+    BlobAllocator allocator = new BlobAllocator(node, store, references);
+    BlobFetcher fetcher = new BlobFetcher(node, store, allocator, client);
     BlobReplicator replicator = new BlobReplicator(node, store, fetcher);
+    BlobSweeper sweeper = new BlobSweeper(node, store, references, allocator, replicator);
     BlobForwarder forwarder = new BlobForwarder(node, store, client);
     BlobVerifier verifier = new BlobVerifier(node, store, fetcher, replicator);
     BlobKeeper keeper = new BlobKeeper(
@@ -103,7 +104,7 @@ public final class BlobVerticle extends VerticleBase {
     BlobServer server =
         new BlobServer(node, store, fetcher, replicator, verifier, keeper, client, rights);
     BlobService service =
-        new BlobService(node, store, sweeper, fetcher, replicator, forwarder, server);
+        new BlobService(node, store, allocator, fetcher, replicator, forwarder, server);
     LegacyCopyClient legacy = new LegacyCopyClient(node, references, client);
 
     Consumer<BlobEntry> check = entry -> {

@@ -423,7 +423,14 @@ final class ReferenceTracker {
    * @param all what a table value, a dead letter, a refusing rule or the outbox needs
    * @param backlog the part whose messages a rule has not freed yet
    */
-  record Needs(Set<BlobId> all, Set<BlobId> backlog) {}
+  record Needs(Set<BlobId> all, Set<BlobId> backlog) {
+
+    /** Whether an entry must stay. A part of content that is gone is of no use, even to those who need the file. */
+    boolean keeps(BlobEntry entry) {
+      return all.contains(entry.id)
+          && (!entry.isNotFound || entry.content == BlobEntry.Content.COMPLETE);
+    }
+  }
 
   /** Which of these entries are needed. */
   Future<Needs> needs(Collection<BlobEntry> entries) {

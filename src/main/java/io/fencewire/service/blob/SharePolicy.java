@@ -1,8 +1,5 @@
 package io.fencewire.service.blob;
 
-import io.fencewire.protocol.wire.BlobId;
-import io.fencewire.storage.journal.JournalOptions;
-import io.fencewire.storage.journal.RetentionClass;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -110,30 +107,5 @@ final class SharePolicy {
                 one.getValue().missingBytes(),
                 Math.max(0, share - one.getValue().keptBytes())))
             .sum();
-  }
-
-  /** Whether a topic can have no further entry. One within its share may exceed the limit by a tenth, until the others are trimmed. */
-  static boolean exceedsEntries(StoreUsage usage, int limit, String topic) {
-    int own = usage.of(topic).entries();
-    int topics = usage.byTopic().size() + (own == 0 ? 1 : 0);
-    return usage.total().entries() >= limit
-        && (own >= limit / topics || usage.total().entries() > limit + limit / 10);
-  }
-
-  /** Whether the entries of a file's consumer groups exceed their share, or those of its author exceed half of that. The groups have the part
-   * of the limit that their messages have of the directory. That applies once half of the limit is used.
-   *
-   * @param fraction of the share that is allowed
-   */
-  static boolean exceedsGroupEntries(
-      StoreUsage usage, JournalOptions storage, BlobId file, double fraction) {
-    RetentionClass rule =
-        usage.total().entries() < storage.fileCount() / 2 ? null : usage.groupRule(file.topic());
-    if (rule == null) {
-      return false;
-    }
-    double share = fraction * storage.fileCount() * storage.keepBytes(rule) / storage.keepBytes();
-    return usage.entriesOf(rule, null) >= share
-        || usage.entriesOf(rule, file.author()) >= share / 2;
   }
 }

@@ -209,12 +209,7 @@ final class HubComparison {
     }
     RangeSet lacking = theirs(id, LogContent::whole)
         .minus(node.contents()
-            .with(
-                id,
-                ContentState.EVICTED,
-                ContentState.DROPPED,
-                ContentState.TOO_OLD,
-                ContentState.UNWANTED))
+            .with(id, ContentState.EVICTED, ContentState.DROPPED, ContentState.TOO_OLD))
         .minus(isDraining ? new RangeSet() : node.contents().with(id, ContentState.NO_ROOM));
     lacking.addAll(pinned(id));
     // A restored backup may have damaged content, so a drain waits until that is verified.

@@ -164,7 +164,12 @@ public final class ContentIndex {
   /** The node has no message of a log any more, so it drops the facts of the files that have left too. */
   public synchronized void forget(LogId log) {
     if (sequences.containsKey(log)) {
-      RangeSet left = with(log, ContentState.EVICTED, ContentState.DROPPED, ContentState.UNWANTED);
+      RangeSet left = with(
+          log,
+          ContentState.EVICTED,
+          ContentState.DROPPED,
+          ContentState.TOO_OLD,
+          ContentState.UNWANTED);
       Stream.concat(byState.values().stream(), byMark.values().stream())
           .forEach(facts -> put(facts, log, left, false));
       if (with(log, ContentState.values()).isEmpty()) {

@@ -6,11 +6,6 @@ import io.fencewire.common.Sha256;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.protocol.wire.Bytes;
-import io.fencewire.storage.journal.Backpressure;
-import io.fencewire.storage.journal.GroupRule;
-import io.fencewire.storage.journal.JournalOptions;
-import io.fencewire.storage.journal.RetentionRule;
-import io.fencewire.storage.journal.StorageRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -22,20 +17,7 @@ class SharePolicyTest {
   private static final long NOW = 1_000_000;
   private static final PeerId AUTHOR = peer(1);
 
-  /** The group of the orders has a fifth of the directory, and so 20 of the 100 entries. */
-  private static final JournalOptions STORAGE = JournalOptions.NONE
-      .keeping(100 << 20)
-      .withFileCount(100)
-      .with(StorageRules.NONE.retainingAll(List.of(new GroupRule(
-          new RetentionRule(
-              "groups/billing",
-              20 << 20,
-              null,
-              new Backpressure(
-                  List.of(new Backpressure.AwaitedReader("billing", "")), 10 << 20, false)),
-          List.of("orders")))));
-
-  private final StoreUsage usage = new StoreUsage(STORAGE.rules());
+  private final StoreUsage usage = new StoreUsage();
   private final List<BlobEntry> stored = new ArrayList<>();
 
   private static PeerId peer(int seed) {
@@ -151,35 +133,5 @@ class SharePolicyTest {
     keep("logs", 3).get(0).deliveredMillis = 50;
 
     assertThat(victimsFor("logs", 100)).containsExactly("logs2");
-  }
-
-  private boolean exceedsEntries(String topic, PeerId author) {
-    return SharePolicy.exceedsGroupEntries(usage, STORAGE, nextId(topic, author, 1), 1);
-  }
-
-  @Test
-  void oneAuthorGetsHalfOfTheEntriesOfAGroup() {
-    keep("logs", 50);
-    keep("orders", 9);
-    assertThat(exceedsEntries("orders", AUTHOR)).isFalse();
-
-    BlobEntry tenth = keep("orders", 1).get(0);
-    assertThat(exceedsEntries("orders", AUTHOR)).isTrue();
-    assertThat(exceedsEntries("orders", peer(2))).isFalse();
-
-    usage.update(tenth, false);
-    assertThat(exceedsEntries("orders", AUTHOR)).isFalse();
-  }
-
-  @Test
-  void aGroupIsHeldToItsShareOfTheEntriesOnceHalfOfAllAreUsed() {
-    keep("orders", peer(2), 10);
-    keep("orders", peer(3), 10);
-    keep("logs", 29);
-    assertThat(exceedsEntries("orders", AUTHOR)).isFalse();
-
-    keep("logs", 1);
-    assertThat(exceedsEntries("orders", AUTHOR)).isTrue();
-    assertThat(exceedsEntries("logs", AUTHOR)).isFalse();
   }
 }
