@@ -85,13 +85,22 @@ record HubDrainClient(Vertx vertx, NodeBus bus, ServerDirectory servers) {
       }
       FutureLoops.delay(client.vertx, Math.min(POLL_MILLIS, left))
           .onFailure(done::fail)
-          .onSuccess(later -> client.status().onComplete(this::check, problem -> {
-            if (problem instanceof NodeNotRunningException) {
-              done.fail(problem);
+          .onSuccess(later -> poll(missing));
+    }
+
+    /** A question that gets no answer must not outlast the caller's timeout. */
+    private void poll(String missing) {
+      Future<HubDrainStatus> status = client.status();
+      FutureLoops.awaitAtMost(client.vertx, status, Math.max(POLL_MILLIS, leftMillis.getAsLong()))
+          .onComplete(waited -> {
+            if (status.succeeded()) {
+              check(status.result());
+            } else if (status.cause() instanceof NodeNotRunningException) {
+              done.fail(status.cause());
             } else {
-              retry(String.valueOf(problem.getMessage()));
+              retry(status.failed() ? String.valueOf(status.cause().getMessage()) : missing);
             }
-          }));
+          });
     }
 
     private void fail(String why) {

@@ -140,17 +140,26 @@ final class BlobForwarder {
     tickAt = node.now() + pauseMillis;
     timer.arm(pauseMillis, this::tick);
     pauseMillis = Math.min(BACKOFF_MAX_MILLIS, 2 * pauseMillis);
-    client.topology().onSuccess(listed -> {
-      HubRole role = node.settings().storage().copies().roleIn(node.policy());
-      List<PeerId> present = role == null ? listed.upstream() : listed.upstreamTo(otherHubs(role));
-      boolean hasNewPeer = !upstream.containsAll(present);
-      upstream = present;
-      due.clear();
-      offers.values().stream()
-          .filter(offer -> offer.dueAt != IN_FLIGHT && (hasNewPeer || node.now() >= offer.dueAt))
-          .forEach(due::add);
-      offerDue();
-    });
+    client
+        .topology()
+        .onSuccess(listed -> {
+          HubRole role = node.settings().storage().copies().roleIn(node.policy());
+          List<PeerId> present =
+              role == null ? listed.upstream() : listed.upstreamTo(otherHubs(role));
+          boolean hasNewPeer = !upstream.containsAll(present);
+          upstream = present;
+          due.clear();
+          offers.values().stream()
+              .filter(
+                  offer -> offer.dueAt != IN_FLIGHT && (hasNewPeer || node.now() >= offer.dueAt))
+              .forEach(due::add);
+          offerDue();
+        })
+        .onFailure(problem -> {
+          if (!isStopped) {
+            node.failures().report("look for a hub that takes a device's files", problem);
+          }
+        });
   }
 
   private void offerDue() {
