@@ -3,17 +3,21 @@ package io.fencewire.sim;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
 import io.fencewire.peer.MessageId;
+import java.util.Arrays;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
-/** PR18 to PR20: which content a full store may evict, and when a fetch may report content as gone. */
+/** PR18 to PR21: which content a full store may evict, and when a fetch may report content as gone. */
 final class EvictionChecker {
   /** Content that ends with its message leaves within this time of it. */
   private static final long SWEEP_NANOS = 10 * SECOND;
 
   /** Content that has come later may be in a cache, or the hub may have been catching up. */
   private static final long DELIVERY_NANOS = 10 * SECOND;
+
+  /** No hub has room for such a file. */
+  private static final int OVERSIZED_BYTES = 2_200_000;
 
   private final PresetFleet fleet;
   private final World world;
@@ -115,5 +119,28 @@ final class EvictionChecker {
         .ifPresent(item -> world.fail(
             "PR20",
             "an upload without a byte has deleted " + item + "; " + fleet.describeCopies(item)));
+  }
+
+  /** PR21: a file that all hubs decline does not keep the outbox full. Call it last, because it gives a device a larger store than any hub has. */
+  void checkDeclinedFile() {
+    PresetHost device = fleet.all(PresetHost.Kind.DEVICE).get(0);
+    if (!device.works()) {
+      return;
+    }
+    device.fileBytes = 2L * OVERSIZED_BYTES - 1;
+    device.configuration.set("files.maxBytes", device.fileBytes);
+    device.stop(device::start);
+    for (int number = 1; number <= 2; number++) {
+      world.runUntil(world.now() + (number == 1 ? 15 * SECOND : ProgressChecker.STEADY_NANOS));
+      byte[] content = new byte[OVERSIZED_BYTES];
+      Arrays.fill(content, (byte) -number);
+      device.onApplication(application -> application
+          .publishUnlisted(PresetTopic.VIDEOS, content)
+          .onFailure(problem -> world.fail(
+              "PR21",
+              device + " has only files that the hubs have taken or declined, but can't publish: "
+                  + problem)));
+    }
+    world.runUntil(world.now() + 5 * SECOND);
   }
 }

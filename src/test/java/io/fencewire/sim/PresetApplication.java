@@ -151,6 +151,15 @@ final class PresetApplication {
     world.after(SECOND, () -> run(transfer::cancel));
   }
 
+  /** Publishes a file that the ledger does not know. */
+  Future<?> publishUnlisted(PresetTopic topic, byte[] content) {
+    return peers
+        .files(topic.of(host.member))
+        .publish(
+            new MemoryStreams.Source(content), new FilePublishOptions().setSize(content.length))
+        .future();
+  }
+
   private record Receipt(MessageId id, int copies) {}
 
   private void published(Publication item, long begunAt, AsyncResult<Receipt> end) {

@@ -343,7 +343,10 @@ public final class AckClient implements StoreWatcher {
 
   /** As many hubs are asked as copies are wanted. The others follow if one of those can't help. */
   private int hubsToAsk(OwnLogCopies log) {
-    if (log.asksAllHubs || CopyPolicy.awaitsGroupHub(log) || outbox.isWaiting(log)) {
+    if (log.asksAllHubs
+        || CopyPolicy.awaitsGroupHub(log)
+        || CopyPolicy.awaitsOtherHub(log)
+        || outbox.isWaiting(log)) {
       return ReplicaSet.PARTNERS_MAX;
     }
     return log.isInOutbox() ? policy.wantedCopies() : 1;
@@ -778,6 +781,9 @@ public final class AckClient implements StoreWatcher {
     }
     long declinedBefore = copy.declined.count();
     noteDeclined(peer, mode, answer, copy, reply.kind());
+    if (copy.declined.count() > declinedBefore && CopyPolicy.awaitsOtherHub(log)) {
+      written(log);
+    }
 
     RangeSet asked = numbersOf(answer.query);
     RangeSet rest = MessageRanges.toSet(answer.query.messages())

@@ -390,6 +390,14 @@ final class CopyPolicy {
                 && !copy.stored(log).intersect(uncopied(log)).isEmpty());
   }
 
+  /** Whether the outbox keeps a message that a hub has declined. It does so until each other hub has taken or declined it. */
+  static boolean awaitsOtherHub(OwnLogCopies log) {
+    return log.isInOutbox()
+        && log.copies.values().stream()
+            .anyMatch(copy -> !copy.declined.isEmpty()
+                && !copy.declined.intersect(backlog(log)).isEmpty());
+  }
+
   // This node's present hubs.
 
   void setDefaults(CopyDefaults configured) {
