@@ -133,8 +133,12 @@ final class GossipBusHandler {
         BlobMessage.AskGroupHubs.class,
         (ask, message, now) -> NodeBus.answer(
             message,
-            new BlobMessage.GroupHubs(
+            new BlobMessage.Hubs(
                 gossip.replication().backlogs().hubsNeeding(ask.topic(), ask.asker()))));
+    on(
+        BlobMessage.AskConfiguredHubs.class,
+        (ask, message, now) ->
+            NodeBus.answer(message, new BlobMessage.Hubs(gossip.replication().configuredHubs())));
     on(
         BlobMessage.AskFileCopies.class,
         (ask, message, now) -> NodeBus.answer(

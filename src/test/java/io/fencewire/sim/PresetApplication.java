@@ -15,6 +15,7 @@ import io.fencewire.api.Message;
 import io.fencewire.api.NotReplicatedException;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PublishOptions;
+import io.fencewire.api.PublishedFile;
 import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.TopicPattern;
 import io.fencewire.peer.MessageId;
@@ -152,7 +153,7 @@ final class PresetApplication {
   }
 
   /** Publishes a file that the ledger does not know. */
-  Future<?> publishUnlisted(PresetTopic topic, byte[] content) {
+  Future<PublishedFile> publishUnlisted(PresetTopic topic, byte[] content) {
     return peers
         .files(topic.of(host.member))
         .publish(

@@ -62,6 +62,16 @@ final class PresetLayout {
           addresses++,
           fleet.all(PresetHost.Kind.DEVICE).get(0).lan);
     }
+    configureAll();
+  }
+
+  /** Adds a machine at the next address that only its own LAN can dial. */
+  PresetHost addHidden(PresetHost.Kind kind, String member, @Nullable SimLan lan) {
+    return add(kind, member, addresses++, lan);
+  }
+
+  /** Writes the configurations of the machines that were added, and creates their network. */
+  void configureAll() {
     fleet.hosts.forEach(this::configure);
     if (fleet.owner != null) {
       fleet.owner.create(fleet.hosts.stream()
@@ -94,7 +104,7 @@ final class PresetLayout {
     return links.getOrDefault(address, ReplicaNetwork.NORMAL_LINK);
   }
 
-  private PresetHost add(PresetHost.Kind kind, String member, int address, @Nullable SimLan lan) {
+  PresetHost add(PresetHost.Kind kind, String member, int address, @Nullable SimLan lan) {
     long earlier =
         fleet.hosts.stream().filter(host -> host.member.equals(member)).count();
     PresetHost host = new PresetHost(

@@ -18,11 +18,14 @@ public sealed interface BlobMessage extends BusRecord {
   /** False also while a reader has not reported. */
   record HandledState(boolean isHandled) implements BlobMessage {}
 
-  /** To gossip: which other hubs must have the asker's files of a topic too? Answered with {@link GroupHubs}. */
+  /** To gossip: which other hubs must have the asker's files of a topic too? Answered with {@link Hubs}. */
   record AskGroupHubs(String topic, PeerId asker) implements BlobMessage {}
 
-  /** The hubs that have a consumer group for the topic which this hub lacks. */
-  record GroupHubs(List<PeerId> hubs) implements BlobMessage {}
+  /** To gossip: which peers of the configuration store every topic, connected or not? Answered with {@link Hubs}. */
+  record AskConfiguredHubs() implements BlobMessage {}
+
+  /** The hubs that were asked for. */
+  record Hubs(List<PeerId> hubs) implements BlobMessage {}
 
   /** The messages that are needed. */
   record Backlog(List<Position> messages) implements BlobMessage {}

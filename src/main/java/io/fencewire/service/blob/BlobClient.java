@@ -260,7 +260,7 @@ final class BlobClient {
         : state.hubs().all().stream().map(hub -> hub.node().identity()).toList();
   }
 
-  /** Searches the network for nodes with a directory. All transfers share one search. */
+  /** Searches the network for nodes with a directory, and adds the configured hubs, which may be down. All transfers share one search. */
   Future<List<PeerId>> searchReplicas() {
     if (search == null || (search.isComplete() && node.now() - searchAt >= SEARCH_MILLIS)) {
       search = orNone(bus.askHere(
@@ -274,8 +274,20 @@ final class BlobClient {
                       reply instanceof SyncMessage.SyncFailure failure
                           ? failure.cause()
                           : reply.toString())))
+          .compose(found -> configuredHubs()
+              .map(hubs ->
+                  Stream.concat(found.stream(), hubs.stream()).distinct().toList()))
           .andThen(searched -> searchAt = node.now());
     }
     return search;
+  }
+
+  private Future<List<PeerId>> configuredHubs() {
+    return orNone(bus.askHere(
+            bus.addresses().role(Role.GOSSIP),
+            new BlobMessage.AskConfiguredHubs(),
+            LIST_TIMEOUT_MILLIS,
+            BlobMessage.Hubs.class)
+        .map(BlobMessage.Hubs::hubs));
   }
 }

@@ -34,7 +34,7 @@ final class GroupCopyChecker {
             node.bus().addresses().role(Role.GOSSIP),
             new BlobMessage.AskGroupHubs(keep.id().topic(), asker),
             BlobClient.TIMEOUT_MILLIS,
-            BlobMessage.GroupHubs.class)
+            BlobMessage.Hubs.class)
         .compose(found -> {
           BlobRequest request = new BlobRequest.Keep(keep.id(), keep.message(), false, false);
           List<Future<BlobReply>> replies = found.hubs().stream()

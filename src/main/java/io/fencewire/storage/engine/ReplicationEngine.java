@@ -328,6 +328,11 @@ public final class ReplicationEngine {
     return backlogs;
   }
 
+  /** The nodes at the configured addresses that store every topic, connected or not. */
+  public List<PeerId> configuredHubs() {
+    return replicas.configuredHubs();
+  }
+
   /** The replays, readers and tables. */
   public CursorRegistry cursors() {
     return cursors;

@@ -55,6 +55,7 @@ public final class ReplicaSet {
       Collections.newSetFromMap(new BoundedMap<>(AUTHORS_MAX, true));
   private final Set<PeerId> configured = Collections.newSetFromMap(new BoundedMap<>(FAR_MAX, true));
   private BiConsumer<ReplicaState, LogIndex> onListed = (replica, log) -> {};
+  private List<PeerId> atConfiguredAddresses = List.of();
   private boolean hasIgnoredOffer;
   private int links;
   private long aloneSince;
@@ -146,9 +147,22 @@ public final class ReplicaSet {
 
   /** These peers are in the configuration. */
   public void configured(List<PeerId> peers) {
+    atConfiguredAddresses = peers;
     if (configured.addAll(peers)) {
       changed();
     }
+  }
+
+  /** The nodes that were last met at the configured addresses, if they store every topic in a directory. */
+  public List<PeerId> configuredHubs() {
+    return atConfiguredAddresses.stream()
+        .filter(peer -> {
+          ReplicaState replica = find(new ReplicaAddress(peer, ""));
+          return replica != null
+              && replica.source().isPersistent()
+              && !replica.source().isByTopic();
+        })
+        .toList();
   }
 
   public boolean isConfigured(PeerId peer) {

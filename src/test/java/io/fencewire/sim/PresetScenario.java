@@ -1,0 +1,91 @@
+package io.fencewire.sim;
+
+import static io.fencewire.sim.ReplicaNetwork.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.vertx.core.Future;
+import io.vertx.core.Promise;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/** The machines of the schedule {@code presets} for a direct test: two hubs with the group {@code billing}, an office and an instance. */
+final class PresetScenario implements AutoCloseable {
+
+  final World world = new World(new SeededChoices(1), Trace.silent());
+  final PresetFleet fleet;
+  final PresetLayout layout;
+  final List<PresetHost> hubs = new ArrayList<>();
+  final PresetHost office;
+  final PresetHost instance;
+  final ConsumerHistory billing =
+      new ConsumerHistory(PresetTopic.BILLING, PresetTopic.ORDERS, null);
+  private final Silence silence = new Silence();
+
+  PresetScenario(boolean isPrivate) {
+    fleet = new PresetFleet(world, isPrivate);
+    layout = new PresetLayout(fleet);
+    fleet.ledger.consumers.add(billing);
+    for (int address = 0; address < 2; address++) {
+      hubs.add(layout.add(PresetHost.Kind.HUB, "hub" + address, address, null));
+    }
+    hubs.forEach(hub -> hub.groups.add(billing.name));
+    office = layout.addHidden(PresetHost.Kind.OFFICE, "office", null);
+    instance = layout.addHidden(PresetHost.Kind.INSTANCE, "instance", null);
+  }
+
+  /** Adds a device or a gateway. Call it before {@link #start}. */
+  PresetHost add(PresetHost.Kind kind, @Nullable SimLan lan) {
+    return layout.addHidden(kind, "node" + fleet.hosts.size(), lan);
+  }
+
+  /** Starts all machines, and gives them time to settle. */
+  void start() {
+    layout.configureAll();
+    fleet.hosts.forEach(PresetHost::start);
+    run(30);
+  }
+
+  void run(long seconds) {
+    world.runUntil(world.now() + seconds * SECOND);
+  }
+
+  /** Runs until a condition holds, which must be within so many seconds. */
+  void expectWithin(long seconds, String what, BooleanSupplier condition) {
+    for (long left = seconds; left > 0 && !condition.getAsBoolean(); left--) {
+      run(1);
+    }
+    assertThat(condition.getAsBoolean()).as("%s within %d s", what, seconds).isTrue();
+  }
+
+  /** Runs an action of an application until it has ended. */
+  <T> Future<T> call(PresetHost host, Function<PresetApplication, Future<T>> action) {
+    Promise<T> result = Promise.promise();
+    PresetApplication application = Objects.requireNonNull(host.application());
+    application.run(() -> action.apply(application).onComplete(result));
+    expectWithin(120, "a call of " + host + " ends", result.future()::isComplete);
+    return result.future();
+  }
+
+  /** Publishes a small message, without waiting for copies. */
+  Publication publish(PresetHost author, PresetTopic topic) {
+    Publication item = fleet.ledger.create(author, topic, 500, false, world.now());
+    assertThat(call(author, application -> application.publish(item, false).mapEmpty())
+            .cause())
+        .isNull();
+    return item;
+  }
+
+  void cut(PresetHost one, PresetHost other, boolean isCut) {
+    fleet.net.cut(one.address, other.address, isCut);
+  }
+
+  @Override
+  public void close() {
+    silence.close();
+    assertThat(world.violation()).isNull();
+  }
+}
