@@ -109,6 +109,7 @@ final class CopyLedger {
     for (int i = saved.size() - 1; i >= 0; i--) {
       OwnLogCopies log = saved.get(i);
       if (store.signedLog(log.id) != null
+          || hasOwnContent(log)
           || (!CopyPolicy.uncopied(log).isEmpty() && evictedLogs++ < EVICTED_LOGS_MAX)) {
         logs.put(log.id, log);
         log.copies.forEach((peer, copy) -> stores.put(peer, copy.store));
@@ -518,7 +519,8 @@ final class CopyLedger {
         all.hasNext() && empty.size() > EMPTY_LOGS_MAX; ) {
       OwnLogCopies log = all.next();
       // The summary is not saved, so it would hide a loss from a flush after a restart.
-      boolean isKeptLoss = uncopied.contains(log) && uncopied.size() <= EVICTED_LOGS_MAX;
+      boolean isKeptLoss =
+          uncopied.contains(log) && (uncopied.size() <= EVICTED_LOGS_MAX || hasOwnContent(log));
       if (!isKeptLoss && !isAwaited.test(log) && !evicting.contains(log)) {
         all.remove();
         logs.remove(log.id);
@@ -581,5 +583,13 @@ final class CopyLedger {
   /** How many messages were evicted without a copy since the start. */
   long lostCount() {
     return lostCount;
+  }
+
+  /** Release 5 let a file's message leave before its content had a copy. Only this log then keeps the content. */
+  private boolean hasOwnContent(OwnLogCopies log) {
+    return !contents
+        .marked(log.id, ContentIndex.ContentMark.PUBLISHED)
+        .intersect(contents.whole(log.id))
+        .isEmpty();
   }
 }

@@ -17,6 +17,7 @@ import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.bus.message.SyncMessage.SyncReply;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.MessageId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
@@ -51,15 +52,9 @@ class CopyTrackerTest {
   private final List<CopyResult> results = new ArrayList<>();
   private final List<String> losses = new ArrayList<>();
   private final Set<PeerId> expelled = new HashSet<>();
+  private final ContentIndex contents = new ContentIndex();
   private final ReplicationEngine engine = new ReplicationEngine(
-      SELF,
-      1,
-      1,
-      1,
-      Fakes.gossip(expelled),
-      Fakes.port(this::sent, losses::add),
-      new ContentIndex(),
-      0);
+      SELF, 1, 1, 1, Fakes.gossip(expelled), Fakes.port(this::sent, losses::add), contents, 0);
   private long millis;
   private int topics;
   private boolean acceptsLoss;
@@ -538,5 +533,26 @@ class CopyTrackerTest {
     if (command.request() instanceof AckRequest request) {
       calls.add(new Call(request, reply));
     }
+  }
+
+  @Test
+  void aFileOfRelease5StaysInTheOutboxAlthoughAllMessagesOfItsLogHaveLeft() {
+    OwnLogCopies saved = new OwnLogCopies(new LogId(SELF, 7), "videos");
+    saved.protection = CopyPolicy.Protection.OUTBOX;
+    saved.tracked.add(1, 2);
+    StoreCopy atHub = saved.copyAt(HUB, 1);
+    List.of(atHub.received, atHub.fsynced, atHub.relied).forEach(messages -> messages.add(1, 2));
+    RangeSet file = new RangeSet();
+    file.add(2, 2);
+    contents.set(
+        saved.id,
+        file,
+        new ContentIndex.ContentFacts(
+            ContentIndex.ContentState.UNVERIFIED, Set.of(ContentIndex.ContentMark.PUBLISHED)));
+
+    engine.copies().open(new CopyFile(List.of(saved), null).encode());
+
+    assertThat(engine.copies().copiesOf(new MessageId(saved.id, 2)).isUncopied())
+        .isTrue();
   }
 }
