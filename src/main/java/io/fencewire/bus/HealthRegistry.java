@@ -28,6 +28,8 @@ public final class HealthRegistry {
     CERTIFICATE,
     /** A machine that stands in for this one is missing, which degrades the node. */
     REDUNDANCY,
+    /** The storage directory has failed or hung for some seconds. Groups then move to another hub, and report that themselves. */
+    STALL,
     /** Another node's clock is ahead. That may be its own fault, so it does not degrade this node. */
     CLOCK,
     /** Strangers can join. The operator may want that, so it does not degrade the node. */

@@ -108,6 +108,7 @@ public final class GossipVerticle extends VerticleBase {
   private CopyDefaults copyDefaults = CopyDefaults.NONE;
   private ContentIndex contents = new ContentIndex();
   private Runnable removeHealthCheck = () -> {};
+  private Runnable removeStallCheck = () -> {};
   private FailureLog failures;
   private long start;
   private LongConsumer startSaver = number -> {};
@@ -340,6 +341,11 @@ public final class GossipVerticle extends VerticleBase {
     contents.onChange(log -> inTurn(() -> gossip.replication().contentChanged(log)));
     removeHealthCheck =
         bus.health().add(HealthRegistry.Subject.REDUNDANCY, this::findLostRedundancy);
+    removeStallCheck = bus.health()
+        .add(
+            HealthRegistry.Subject.STALL,
+            () -> Future.succeededFuture(
+                journal != null && journal.isStalled() ? "the disk fails or hangs" : ""));
     startPeriodicTasks();
     if (vertx.isClustered()) {
       others = bus.listen(bus.addresses().servers(), message -> {
@@ -403,6 +409,7 @@ public final class GossipVerticle extends VerticleBase {
       adapter.revocations().close();
       ended = true;
       removeHealthCheck.run();
+      removeStallCheck.run();
       stopWatchingPolicy.run();
       stopWatchingHubs.run();
       timer.disarmAll();

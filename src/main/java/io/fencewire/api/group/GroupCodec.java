@@ -89,16 +89,12 @@ final class GroupCodec {
         out.u64(part.receiverRun()).u64(part.transfer()).u32(part.total()).u32(part.offset());
         out.u32(part.bytes().size()).bytes(part.bytes());
       }
-      if (update.wantsFsync()) {
-        out.u8(1);
-      }
+      writeFlags(out, update.wantsFsync(), update.status());
     } else if (message instanceof Updated updated) {
       writeStatus(out.u8(7), updated.status())
           .u32(updated.received())
           .u8(updated.isFlushed() ? 1 : 0);
-      if (updated.isFsynced()) {
-        out.u8(1);
-      }
+      writeFlags(out, updated.isFsynced(), updated.status());
     }
     return Bytes.wrap(out.toArray());
   }
@@ -131,21 +127,43 @@ final class GroupCodec {
             in.remaining() > 0 && in.flag("final failures"));
       case 4 -> new Chunk(in.bytes(in.u32("length"), "chunk"));
       case 5 -> new Rejected(in.constant(Rejection.values(), "rejection"), readText(in));
-      case 6 ->
-        new Update(
-            TopicMessage.decode(in),
-            TopicMessage.decode(in),
-            readStatus(in),
-            in.flag("part") ? readPart(in) : null,
-            in.remaining() > 0 && in.flag("fsync"));
-      case 7 ->
-        new Updated(
-            readStatus(in),
-            (int) within(in.u32("received"), 0, GroupMessage.TRANSFER_BYTES, "received"),
-            in.flag("flushed"),
-            in.remaining() > 0 && in.flag("fsynced"));
+      case 6 -> readUpdate(in);
+      case 7 -> readUpdated(in);
       default -> throw new WireException("a group message has the unknown kind " + kind);
     };
+  }
+
+  private static Update readUpdate(ByteReader in) throws WireException {
+    String group = TopicMessage.decode(in);
+    String selector = TopicMessage.decode(in);
+    HubStatus status = readStatus(in);
+    StatePart part = in.flag("part") ? readPart(in) : null;
+    boolean wantsFsync = in.remaining() > 0 && in.flag("fsync");
+    return new Update(
+        group,
+        selector,
+        status.stalled(in.remaining() > 0 && in.flag("stalled")),
+        part,
+        wantsFsync);
+  }
+
+  private static Updated readUpdated(ByteReader in) throws WireException {
+    HubStatus status = readStatus(in);
+    int received = (int) within(in.u32("received"), 0, GroupMessage.TRANSFER_BYTES, "received");
+    boolean isFlushed = in.flag("flushed");
+    boolean isFsynced = in.remaining() > 0 && in.flag("fsynced");
+    return new Updated(
+        status.stalled(in.remaining() > 0 && in.flag("stalled")), received, isFlushed, isFsynced);
+  }
+
+  /** The trailing flags of an update and of its reply. Those at the end are left out if they are false. */
+  private static void writeFlags(ByteWriter out, boolean isOfFsync, HubStatus status) {
+    if (isOfFsync || status.isStalled()) {
+      out.u8(isOfFsync ? 1 : 0);
+    }
+    if (status.isStalled()) {
+      out.u8(1);
+    }
   }
 
   private static ByteWriter writeStatus(ByteWriter out, HubStatus status) {
@@ -166,7 +184,8 @@ final class GroupCodec {
         within(in.u64("term"), 0, 1L << 60, "term"),
         in.u8("rank"),
         in.flag("asked"),
-        within(in.u64("age"), -1, 1L << 40, "age"));
+        within(in.u64("age"), -1, 1L << 40, "age"),
+        false);
   }
 
   private static StatePart readPart(ByteReader in) throws WireException {

@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>A hub <em>wants</em> to deliver while instances ask it. If they ask nobody, and no hub is silent, the active or
  *       else the first hub wants to, so that messages expire and health reports the missing instances.
+ *   <li>A hub whose disk fails or hangs does not want to deliver, if it hears another one whose disk works.
  *   <li>It <em>claims</em> the group if no other hub is active, and withdraws if an earlier one claims it too.
  *   <li>It becomes <em>active</em> when each other hub is silent, or has answered the claim as a standby with nothing left
  *       to send. So two hubs that reach each other never begin together.
@@ -52,6 +53,7 @@ final class GroupFailover {
   private boolean isLeaving;
   private boolean isNew;
   private boolean isAsked;
+  private boolean isStalled;
   private long sequence;
   private long claimSequence;
   private long term;
@@ -114,7 +116,20 @@ final class GroupFailover {
 
   /** The next status to send. */
   HubStatus status(long now) {
-    return new HubStatus(run, ++sequence, phase, term, rank, isAsked, isNew ? now - createdAt : -1);
+    return new HubStatus(
+        run, ++sequence, phase, term, rank, isAsked, isNew ? now - createdAt : -1, isStalled);
+  }
+
+  /** Says whether this hub's disk fails or hangs. */
+  void setStalled(boolean value) {
+    isStalled = value;
+  }
+
+  /** Whether this hub, or another one that is not silent, has said that its disk fails or hangs. */
+  boolean isStalled(PeerId hub, long now) {
+    return hub.equals(self)
+        ? isStalled
+        : live(now).stream().anyMatch(one -> one.identity.equals(hub) && one.status.isStalled());
   }
 
   /** An instance that may join has tried to. */
@@ -217,14 +232,19 @@ final class GroupFailover {
   }
 
   private boolean wants(List<LiveHub> live) {
-    if (!isEligible || isLeaving) {
+    if (!isEligible
+        || isLeaving
+        || (isStalled && live.stream().anyMatch(one -> !one.status.isStalled()))) {
       return false;
     }
     return isAsked
         || (live.size() == others.size()
             && (knowsAll || !isNew)
             && live.stream().noneMatch(one -> one.status.isAsked())
-            && (phase == HubPhase.ACTIVE || live.stream().noneMatch(this::isEarlier)));
+            && (phase == HubPhase.ACTIVE
+                || live.stream()
+                    .filter(one -> isStalled || !one.status.isStalled())
+                    .noneMatch(this::isEarlier)));
   }
 
   /** Each hub states its own rank, so two hubs agree on their order even if their lists differ. */

@@ -388,6 +388,8 @@ final class GroupReplicator {
     for (HubExchange hub : hubs.values()) {
       if (isUnreachable(hub, now)) {
         problems.put(hub.identity, describe(hub));
+      } else if (failover.isStalled(hub.identity, now)) {
+        problems.put(hub.identity, "the disk of hub " + hub.identity.brief() + " fails or hangs");
       } else if (isLagging(hub, now)) {
         problems.put(
             hub.identity,

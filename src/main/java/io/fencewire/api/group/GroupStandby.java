@@ -149,6 +149,9 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
   }
 
   void tick() {
+    bus.health()
+        .findings(HealthRegistry.Subject.STALL)
+        .onComplete(found -> failover.setStalled(!found.isEmpty()), bus.reporter()::handle);
     updateHubs();
     step();
     replicator.tick();
@@ -186,7 +189,10 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
     return !hubs.contains(self)
         ? "the hub does not have the role of the group's hubs"
         : switch (failover.phase()) {
-          case STANDBY -> "the hub is a standby";
+          case STANDBY ->
+            failover.isStalled(self, millis.getAsLong())
+                ? "the hub's disk fails or hangs"
+                : "the hub is a standby";
           case CLAIMING -> "the hub waits for the other hubs before it takes over";
           case ACTIVE -> "the group's reader does not run yet";
           case DRAINING, STOPPED -> "the hub is starting, or hands the group over";

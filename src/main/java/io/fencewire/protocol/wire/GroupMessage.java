@@ -108,10 +108,16 @@ public sealed interface GroupMessage {
       long term,
       int rank,
       boolean isAsked,
-      long newMillis) {
+      long newMillis,
+      boolean isStalled) {
     /** The same in another phase. */
     public HubStatus in(HubPhase other) {
-      return new HubStatus(run, sequence, other, term, rank, isAsked, newMillis);
+      return new HubStatus(run, sequence, other, term, rank, isAsked, newMillis, isStalled);
+    }
+
+    /** The same of a hub whose disk works, or does not. */
+    public HubStatus stalled(boolean value) {
+      return new HubStatus(run, sequence, phase, term, rank, isAsked, newMillis, value);
     }
   }
 

@@ -8,8 +8,13 @@ public final class WriteMonitor {
   /** A write that takes so long hangs. */
   public static final long HUNG_NANOS = 30_000_000_000L;
 
+  /** Work moves to another hub or gateway if a disk has made no progress for so long. */
+  public static final long STALLED_NANOS = 8_000_000_000L;
+
   private final LongSupplier nanoTime;
   private volatile @Nullable Long writingSince;
+  // When the first write after the last successful one began.
+  private volatile @Nullable Long tryingSince;
   private volatile boolean hasFailed;
 
   /** A monitor that has seen no write. */
@@ -20,11 +25,17 @@ public final class WriteMonitor {
   /** A write begins. */
   public void begin() {
     writingSince = nanoTime.getAsLong();
+    if (!hasFailed) {
+      tryingSince = writingSince;
+    }
   }
 
   /** That write has ended. */
   public void end(boolean isWritten) {
     hasFailed = !isWritten;
+    if (isWritten) {
+      tryingSince = null;
+    }
     writingSince = null;
   }
 
@@ -37,5 +48,11 @@ public final class WriteMonitor {
   public boolean isHanging() {
     Long since = writingSince;
     return since != null && nanoTime.getAsLong() - since >= HUNG_NANOS;
+  }
+
+  /** Whether it has tried to write for {@link #STALLED_NANOS}, without success. */
+  public boolean isStalled() {
+    Long since = tryingSince;
+    return since != null && nanoTime.getAsLong() - since >= STALLED_NANOS;
   }
 }

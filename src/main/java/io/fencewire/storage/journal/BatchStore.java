@@ -193,6 +193,9 @@ public interface BatchStore {
   /** Whether the running write hangs. What is stored may not be readable then. */
   boolean isHanging();
 
+  /** Whether its writes or its reads have failed or hung for some seconds, so that another node should do its work. */
+  boolean isStalled();
+
   /**
    * Shrinks a refusing class towards a size, and keeps its backlog.
    *

@@ -12,6 +12,7 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.file.DirectoryGuard;
 import io.fencewire.storage.file.FailureLog;
+import io.fencewire.storage.file.ReadMonitor;
 import io.fencewire.storage.file.StorageDirectory;
 import io.fencewire.storage.journal.BatchStore.AddResult;
 import io.fencewire.storage.journal.BatchStore.BatchMark;
@@ -51,6 +52,7 @@ public final class DiskJournal implements BatchStore, Closeable {
   private final SegmentStore store;
   private final BatchIndex index;
   private final BatchReader reader;
+  private final ReadMonitor reads;
   private final VoidBatchSweeper sweeper;
   private final JournalWriter writer;
   private final SegmentScrubber scrubber;
@@ -112,6 +114,7 @@ public final class DiskJournal implements BatchStore, Closeable {
     sweeper = new VoidBatchSweeper(store, reader);
     reader.expire();
     scrubber = new SegmentScrubber(store);
+    reads = new ReadMonitor(store.context.nanoTime());
     writer = new JournalWriter(store, reader, retryNanos, listener == null ? () -> {} : listener);
     long free = disk.freeBytes();
     if (options.keepBytes() - bytes() > free) {
@@ -390,7 +393,9 @@ public final class DiskJournal implements BatchStore, Closeable {
     List<StoredBatch> all = new ArrayList<>();
     long left = bytesMax;
     for (int i = 0; i < ranges.size() && (left > 0 || all.isEmpty()); i++) {
-      for (BatchReader.Found one : reader.read(ranges.get(i), left / (ranges.size() - i))) {
+      LogRange range = ranges.get(i);
+      long share = left / (ranges.size() - i);
+      for (BatchReader.Found one : reads.watch(() -> reader.read(range, share))) {
         all.add(new StoredBatch(one.stored().batch(), one.age(), one.stored().order()));
         left -= one.stored().batch().size();
       }
@@ -517,6 +522,11 @@ public final class DiskJournal implements BatchStore, Closeable {
   @Override
   public boolean isHanging() {
     return writer.isHanging();
+  }
+
+  @Override
+  public boolean isStalled() {
+    return writer.isStalled() || reads.isStalled();
   }
 
   /** How many batches were dropped because the disk did not take them in time. */

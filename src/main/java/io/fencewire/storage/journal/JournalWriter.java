@@ -416,10 +416,16 @@ final class JournalWriter {
   }
 
   /** Whether a write hangs, or has been due for as long and has not begun. */
-  synchronized boolean isHanging() {
-    return monitor.isHanging()
-        || (isDirty
-            && trouble.isEmpty()
-            && nanoTime.getAsLong() - dirtySince >= WriteMonitor.HUNG_NANOS);
+  boolean isHanging() {
+    return monitor.isHanging() || isOverdue(WriteMonitor.HUNG_NANOS);
+  }
+
+  /** Whether no write has succeeded for some seconds, although one is due. */
+  boolean isStalled() {
+    return monitor.isStalled() || isOverdue(WriteMonitor.STALLED_NANOS);
+  }
+
+  private synchronized boolean isOverdue(long nanos) {
+    return isDirty && trouble.isEmpty() && nanoTime.getAsLong() - dirtySince >= nanos;
   }
 }

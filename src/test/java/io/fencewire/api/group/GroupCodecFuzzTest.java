@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 /** The codec returns what it was given, and throws only its own exception for damaged bytes. */
 class GroupCodecFuzzTest {
   private static final GroupMessage.HubStatus STATUS =
-      new GroupMessage.HubStatus(-3, 4, GroupMessage.HubPhase.CLAIMING, 5, 1, true, -1);
+      new GroupMessage.HubStatus(-3, 4, GroupMessage.HubPhase.CLAIMING, 5, 1, true, -1, true);
   private static final List<GroupMessage> SAMPLES = List.of(
       new Join("g", "orders", 500, 7),
       new Poll(
