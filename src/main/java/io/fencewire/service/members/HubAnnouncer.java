@@ -1,9 +1,11 @@
 package io.fencewire.service.members;
 
+import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerRequest;
 import io.fencewire.bus.FutureLoops;
 import io.fencewire.bus.SingleTimer;
+import io.fencewire.peer.Failure;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
@@ -40,6 +42,7 @@ final class HubAnnouncer {
   private final SingleTimer timer;
   private final Set<PeerId> due = new LinkedHashSet<>();
   private final Set<PeerId> inFlight = new HashSet<>();
+  private final Set<PeerId> askedForUrls = new HashSet<>();
   private final Map<PeerId, Integer> retryTicks = new LinkedHashMap<>();
   private boolean isScheduled;
   private long ticks;
@@ -88,6 +91,32 @@ final class HubAnnouncer {
       }
     });
     sendDue();
+    if (ticks % RETRY_TICKS_MAX == 0) {
+      askForUrls();
+    }
+  }
+
+  /** The request goes through the gateway, and only the hub can answer it. One that has not arrived is repeated. */
+  private void askForUrls() {
+    exchange.hubsToAsk().stream()
+        .filter(askedForUrls::add)
+        .forEach(hub -> network
+            .request(hub, MemberCodec.TOPIC, Buffer.buffer(new byte[] {MemberCodec.URL}))
+            .map(reply -> reply.length() == 0 ? null : WebSocketUrl.parse(reply.toString()))
+            .onComplete(url -> {
+              askedForUrls.remove(hub);
+              if (url.cause() instanceof PeerException failure
+                  && failure.failure() != Failure.REFUSED) {
+                LOG.debug("a hub has not told its URL, and is asked again: {}", failure.toString());
+              } else { // release 5 refuses the question
+                exchange.answered(hub, url.result());
+              }
+            }));
+  }
+
+  /** Answers that request. */
+  Buffer ownUrl() {
+    return Buffer.buffer(exchange.ownUrl());
   }
 
   private void check(PeerId peer) {
@@ -146,6 +175,7 @@ final class HubAnnouncer {
                 return Future.failedFuture("the sender is no direct peer");
               }
               check(request.from());
+              askForUrls();
               return Future.succeededFuture(Buffer.buffer());
             }));
   }

@@ -1,5 +1,6 @@
 package io.fencewire.service.members;
 
+import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.AddressKind;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.ListenAddress;
@@ -15,8 +16,10 @@ import io.fencewire.policy.PolicyState;
 import java.util.ArrayDeque;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,6 +34,11 @@ final class HubExchange {
   private final @Nullable ListenAddress ownUrl;
   // For a moment a peer may have two connections. The latest one counts.
   private final Map<PeerId, ArrayDeque<Link>> links = new LinkedHashMap<>();
+
+  // The URLs that an uplink has named which is no hub. Such a one counts once the hub itself has
+  // confirmed it.
+  private final Map<PeerId, ListenAddress> claimedUrls = new BoundedMap<>(HubReport.HUBS_MAX);
+  private final Set<PeerId> hubsToAsk = new LinkedHashSet<>();
 
   /** The connection to one peer. */
   private static final class Link {
@@ -200,8 +208,39 @@ final class HubExchange {
             ? isHub(peer) // a name may lead anywhere
             : isUplink && !links.containsKey(node.identity());
         state.hubs().add(isBelieved ? reachableFrom(link, hub) : new KnownHub(node, null, false));
+        if (hub.hasUrl() && isUplink && !isBelieved) {
+          noteClaim(node.identity(), Objects.requireNonNull(hub.address()));
+        }
       }
     }
     return true;
+  }
+
+  private void noteClaim(PeerId hub, ListenAddress url) {
+    boolean isKnown = state.hubs().all().stream()
+        .anyMatch(one -> one.node().identity().equals(hub) && url.equals(one.address()));
+    if (!url.equals(claimedUrls.put(hub, url)) && !isKnown) {
+      hubsToAsk.add(hub);
+    }
+  }
+
+  /** The hubs that are to be asked for their URLs, because a gateway has named a new one. */
+  List<PeerId> hubsToAsk() {
+    hubsToAsk.removeIf(hub -> !isHub(hub));
+    return List.copyOf(hubsToAsk);
+  }
+
+  /** This node's own URL, as the reply to that question. */
+  String ownUrl() {
+    return ownUrl == null ? "" : ownUrl.toString();
+  }
+
+  /** A hub has answered on a connection on which it has authenticated. {@code url} is null if it has none, or can't tell. */
+  void answered(PeerId hub, @Nullable WebSocketUrl url) {
+    hubsToAsk.remove(hub);
+    MemberNode node = state.hubs().find(hub);
+    if (url != null && node != null && isReported(node)) {
+      state.hubs().add(new KnownHub(node, ListenAddress.webSocket(url), true));
+    }
   }
 }

@@ -39,6 +39,9 @@ final class MemberCodec {
   /** A {@link HubReport}, which has a layout of its own. */
   static final int HUBS = 6;
 
+  /** Asks a hub for its own URL, since extension version 7. The request has only this byte. The reply is empty if there is none. */
+  static final int URL = 7;
+
   static final int LETTERS_PER_PAGE = 256;
   static final int PROFILE_PAGE_BYTES = 64 * 1024;
 

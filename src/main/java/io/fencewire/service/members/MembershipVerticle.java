@@ -337,6 +337,9 @@ public final class MembershipVerticle extends VerticleBase {
     if (request.body().length() > 0 && request.body().getByte(0) == MemberCodec.HUBS) {
       return hubs.receive(request);
     }
+    if (request.body().length() == 1 && request.body().getByte(0) == MemberCodec.URL) {
+      return Future.succeededFuture(hubs.ownUrl());
+    }
     return FutureLoops.decode(
             () -> MemberCodec.decodeCall(ByteReader.of(Bytes.wrap(request.body().getBytes()))))
         .compose(call -> {

@@ -227,4 +227,24 @@ class HubExchangeTest {
           .containsExactly(real.identity());
     }
   }
+
+  @Test
+  void aDeviceTakesAUrlFromItsGatewayOnceTheHubHasConfirmedIt() {
+    WebSocketUrl url = WebSocketUrl.parse("wss://hub.example.org/two");
+    PolicyState state = state(ONE);
+    state.followHubs(ROLE.name());
+    HubExchange exchange = connect(state, MEMBER, Direction.OUTBOUND);
+
+    exchange.received(
+        MEMBER.identity(),
+        report(TWO, ListenAddress.webSocket(WebSocketUrl.parse("ws://intranet/admin"))));
+    assertThat(state.hubs().addresses()).isEmpty();
+    assertThat(exchange.hubsToAsk()).containsExactly(TWO.identity());
+
+    exchange.answered(TWO.identity(), url);
+    assertThat(state.hubs().addresses()).containsExactly(ListenAddress.webSocket(url));
+
+    exchange.received(MEMBER.identity(), report(TWO, ListenAddress.webSocket(url)));
+    assertThat(exchange.hubsToAsk()).isEmpty();
+  }
 }

@@ -14,6 +14,7 @@ import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.PathKind;
 import io.fencewire.policy.HubDirectory;
 import io.vertx.core.Vertx;
+import io.vertx.core.json.JsonArray;
 import java.nio.file.Path;
 import java.util.Objects;
 import org.junit.jupiter.api.AfterEach;
@@ -93,6 +94,32 @@ class HubUrlTest {
             .anyMatch(path -> path.kind() == PathKind.WEB_SOCKET
                 && path.connection().peer().equals(second.identity())),
         () -> "the device has " + await(device.network().paths()));
+  }
+
+  @Test
+  void aDeviceBehindAGatewayLearnsTheUrlOfTheSecondHub() {
+    Node gateway = await(Fencewire.start(
+        vertx,
+        new FencewireOptions()
+            .setInvitation(await(owner.invite("site", "relay")))
+            .set("gossip.gateway", true)));
+    Node device = await(Fencewire.start(
+        vertx,
+        new FencewireOptions()
+            .setInvitation(await(owner.invite("scale", "member")))
+            .set("gossip.edge", true)
+            .set("peers.outbound", 0)
+            .set(
+                "peers.trusted",
+                new JsonArray().add(gateway.identity() + "@" + gateway.address()))));
+
+    secondHub(url(secondPort));
+
+    HubDirectory known =
+        Objects.requireNonNull(PolicyRegistry.ofNode(vertx, device.name())).hubs();
+    until(
+        () -> known.addresses().contains(DialTarget.parse(url(secondPort))),
+        () -> "the device knows " + known.addresses());
   }
 
   @Test
