@@ -14,6 +14,7 @@ import io.fencewire.protocol.wire.Ping;
 import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.server.flight.FlightEvent.Order;
 import java.util.List;
+import java.util.Objects;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
@@ -335,13 +336,23 @@ record DuplicateConnectionResolver(
   /** Both connections of one peer are alive. */
   private void met(ServerConnection newer, ServerConnection older, long now) {
     PeerId peer = newer.handshake().proven().peer();
-    // A relayed connection's address names the relay, not the peer's machine.
-    boolean elsewhere = !newer.remote().isThrough()
-        && !older.remote().isThrough()
-        && !newer.remote().ip().equals(older.remote().ip());
-    if (elsewhere && duplicateKeys.met(peer, now)) {
+    if (isElsewhere(newer, older) && duplicateKeys.met(peer, now)) {
       port.twins(peer, older.remote(), newer.remote());
     }
+  }
+
+  /**
+   * A relayed connection's address names the relay, not the peer's machine. One machine tries several relays at once, but it dials through none while it has a
+   * connection that answers.
+   */
+  private boolean isElsewhere(ServerConnection newer, ServerConnection older) {
+    if (!newer.remote().isThrough()) {
+      return !older.remote().isThrough()
+          && !newer.remote().ip().equals(older.remote().ip());
+    }
+    return newer.direction() == Direction.INBOUND
+        && !Objects.equals(newer.remote().relay(), older.remote().relay())
+        && newer.openedAt() - older.provenAt() > yieldNanos();
   }
 
   private void contest(PeerConnection theirs, long now) {

@@ -195,7 +195,7 @@ class DuplicateDialTest {
   }
 
   @Test
-  void aPeerThatComesThroughTwoRelaysIsNoTwin() {
+  void twoMachinesBehindTwoGatewaysAreReported() {
     a.ip =
         ListenAddress.through(new ToyServer(network, 4).identity().peerId(), 1).ip();
     a.dial(b);
@@ -204,6 +204,21 @@ class DuplicateDialTest {
         ListenAddress.through(new ToyServer(network, 5).identity().peerId(), 1).ip();
     for (int i = 0; i < 3 * DuplicateKeyDetector.COLLISIONS; i++) {
       redial(again);
+    }
+    assertThat(b.said).filteredOn(said -> said.startsWith("twins")).hasSize(1);
+  }
+
+  @Test
+  void aPeerThatTriesTwoRelaysAtOnceIsNoTwin() {
+    a.ip =
+        ListenAddress.through(new ToyServer(network, 4).identity().peerId(), 1).ip();
+    a.dial(b);
+    ToyServer again = new ToyServer(network, 3, 1, options(3));
+    again.ip =
+        ListenAddress.through(new ToyServer(network, 5).identity().peerId(), 1).ip();
+    for (int i = 0; i < DuplicateKeyDetector.COLLISIONS + 1; i++) {
+      again.dial(b);
+      network.advance(Duration.ofMillis(100));
     }
     assertThat(b.said).noneMatch(said -> said.startsWith("twins"));
   }
