@@ -310,7 +310,11 @@ public final class NodeAssembly {
             discovery,
             environment.newRandom(),
             environment.clocks().nanoTime())
-        .withBootstrap(membership == null ? List::of : membership::bootstrap);
+        .withBootstrap(membership == null ? List::of : membership::bootstrap)
+        .withIdentity(self);
+    if (membership == null && options.journal().rules().retainsAll()) {
+      refresher.asOpenHub();
+    }
     return options.reach().usesLan() ? refresher.withLan(self, lanKind(), isDialable()) : refresher;
   }
 

@@ -113,9 +113,9 @@ final class GossipBusHandler {
     onEvent(RoleMessage.Snapshot.class, this::reconcile);
     onEvent(Frames.class, (frames, now) -> siblings.heard(frames, links, now));
     onEvent(
-        SyncMessage.GatewayChoice.class,
+        SyncMessage.UplinkChoice.class,
         (choice, now) ->
-            bus.publish(bus.addresses().role(Role.REFRESH), gossip.chooseGateway(choice)));
+            bus.publish(bus.addresses().role(Role.REFRESH), gossip.chooseUplinks(choice)));
     onEvent(SyncMessage.ConfiguredPeers.class, (known, now) -> gossip.setConfiguredPeers(known));
     on(RoleQuestion.AskHeard.class, this::awaitDelivery);
     on(

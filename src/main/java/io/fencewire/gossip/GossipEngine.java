@@ -5,8 +5,8 @@ import io.fencewire.bus.message.GossipCommand.Subscribe;
 import io.fencewire.bus.message.GossipCommand.Took;
 import io.fencewire.bus.message.RoleAnswer.Published;
 import io.fencewire.bus.message.SyncMessage.ConfiguredPeers;
-import io.fencewire.bus.message.SyncMessage.GatewayChoice;
-import io.fencewire.bus.message.SyncMessage.GatewayFaults;
+import io.fencewire.bus.message.SyncMessage.UplinkChoice;
+import io.fencewire.bus.message.SyncMessage.UplinkFaults;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.Authorizer;
@@ -361,11 +361,13 @@ final class GossipEngine {
     filters.restrictHubs(known.namesHubs() ? replication::isKnown : any -> true);
   }
 
-  /** Uses the gateway that the refresher has chosen. Returns why each connected one can't serve this device. */
-  GatewayFaults chooseGateway(GatewayChoice choice) {
+  /** Uses the uplinks that the refresher has chosen. Returns what speaks against them. */
+  UplinkFaults chooseUplinks(UplinkChoice choice) {
     filters.choose(choice);
+    replication.copies().choose(choice);
 
     Map<PeerId, String> faults = new LinkedHashMap<>();
+
     filters.gateways().forEach(link -> {
       String denied = link.scope().isAll()
           ? null
@@ -374,7 +376,7 @@ final class GossipEngine {
           Objects.requireNonNull(link.peer()),
           denied == null ? "" : "it may not read '" + denied + "'");
     });
-    return new GatewayFaults(faults);
+    return new UplinkFaults(faults, replication.copies().bypassedHubs(), replication.isStalled());
   }
 
   /** Sets the topics of the stored readers and tables, and drops those that are long unused. */

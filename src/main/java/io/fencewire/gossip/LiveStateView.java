@@ -198,11 +198,6 @@ final class LiveStateView implements GossipView, LinkView {
   }
 
   @Override
-  public boolean usesOneHub() {
-    return engine.filters().servesFailover();
-  }
-
-  @Override
   public boolean isUnused(PeerId peer) {
     GossipLink link = engine.links().of(peer);
     return link != null && link.isUnused();
@@ -327,12 +322,12 @@ final class LiveStateView implements GossipView, LinkView {
   }
 
   @Override
-  public void rankHubs(List<PeerId> hubs) {
+  public void rankHubs(List<PeerId> hubs, List<PeerId> standbys) {
     for (PeerId hub : hubs) {
       GossipLink link = engine.links().of(hub);
       if (link != null) {
         link.sender()
-            .setRank(hub.equals(hubs.get(0)) ? BatchSender.Rank.PRIMARY : BatchSender.Rank.STANDBY);
+            .setRank(standbys.contains(hub) ? BatchSender.Rank.STANDBY : BatchSender.Rank.PRIMARY);
       }
     }
     engine.filters().hubsRanked();

@@ -1,7 +1,7 @@
 package io.fencewire.gossip;
 
 import io.fencewire.bus.message.Holding;
-import io.fencewire.bus.message.SyncMessage.GatewayChoice;
+import io.fencewire.bus.message.SyncMessage.UplinkChoice;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.policy.ReadScope;
@@ -53,7 +53,7 @@ final class TopicFilterExchange {
   private Map<PeerId, List<PeerId>> hubsByGateway = Map.of();
   private Predicate<PeerId> mayBeHub = any -> true;
   /** Null unless this node prefers a gateway. */
-  private @Nullable GatewayChoice choice;
+  private @Nullable UplinkChoice choice;
 
   /** Whether this is a gateway that a device with failover has dialled. It then uses one hub at a time. */
   private boolean servesFailover;
@@ -93,7 +93,7 @@ final class TopicFilterExchange {
       Consumer<GossipLink> onUseChanged,
       boolean prefersGateway,
       long now) {
-    this.choice = prefersGateway ? GatewayChoice.NONE : null;
+    this.choice = prefersGateway ? UplinkChoice.NONE : null;
     this.onUseChanged = onUseChanged;
     this.onDeniedDevice = onDeniedDevice;
     this.onGateways = onGateways;
@@ -165,7 +165,7 @@ final class TopicFilterExchange {
   }
 
   /** The refresher has chosen this device's gateway. */
-  void choose(GatewayChoice next) {
+  void choose(UplinkChoice next) {
     if (choice != null && !next.equals(choice)) {
       choice = next;
       updateUplinks();
@@ -178,7 +178,7 @@ final class TopicFilterExchange {
       gateways()
           .min(Comparator.comparing(link -> !link.isResponsive()
               || Objects.requireNonNull(link.filter()).hubs().isEmpty()))
-          .ifPresent(link -> choose(new GatewayChoice(link.peer(), false)));
+          .ifPresent(link -> choose(UplinkChoice.NONE.withGateway(link.peer(), false)));
     }
   }
 

@@ -32,6 +32,7 @@ public enum Right {
           "kept.groups",
           "kept.blobs",
           "kept.sync",
+          "kept.distance",
           "kept.extensions",
           "kept.issuer",
           "kept.replica",

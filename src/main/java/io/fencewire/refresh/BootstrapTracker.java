@@ -7,6 +7,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * Says which configured bootstrap addresses to dial although no slot is free. Nodes behind NAT can
@@ -70,12 +71,23 @@ final class BootstrapTracker {
   List<DialTarget> due(Predicate<DialTarget> isConnected, long now) {
     boolean hasOne = entries.entrySet().stream()
         .anyMatch(one -> one.getValue().state == State.REFERRED || isConnected.test(one.getKey()));
-    return entries.entrySet().stream()
-        .filter(one -> one.getValue().state == State.WANTED || !hasOne)
-        .filter(one -> now - one.getValue().since >= INTERVAL_NANOS)
-        .map(Map.Entry::getKey)
+    return rested(now)
+        .filter(address -> isWanted(address) || !hasOne)
         .filter(isConnected.negate())
         .toList();
+  }
+
+  /** The addresses that were neither dialled nor left in the last seconds. */
+  Stream<DialTarget> rested(long now) {
+    return entries.entrySet().stream()
+        .filter(one -> now - one.getValue().since >= INTERVAL_NANOS)
+        .map(Map.Entry::getKey);
+  }
+
+  /** Whether it was dialled, and not left on purpose. */
+  boolean isWanted(DialTarget address) {
+    Entry entry = entries.get(address);
+    return entry != null && entry.state == State.WANTED;
   }
 
   boolean isSpare(DialTarget address) {

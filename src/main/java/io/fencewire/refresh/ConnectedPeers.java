@@ -10,6 +10,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.protocol.wire.UplinkStatus;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -54,6 +55,9 @@ final class ConnectedPeers {
    * @param busy whether bytes are queued or unacknowledged on it
    * @param topics what it wants; null unless it is an edge node
    * @param isResponsive false from an unanswered probe until its next byte
+   * @param isIdle whether no request, stream or circuit has used it lately
+   * @param status what it has said of itself as an uplink
+   * @param toldStatus what it was told of this node as an uplink
    */
   record Peer(
       PeerConnection connection,
@@ -61,7 +65,10 @@ final class ConnectedPeers {
       long since,
       boolean busy,
       @Nullable TopicFilter topics,
-      boolean isResponsive) {
+      boolean isResponsive,
+      boolean isIdle,
+      UplinkStatus status,
+      UplinkStatus toldStatus) {
     boolean isEdge() {
       return topics != null;
     }
@@ -129,7 +136,10 @@ final class ConnectedPeers {
               since,
               held.busy(),
               held.peerTopics(),
-              held.isResponsive()));
+              held.isResponsive(),
+              held.isIdle(),
+              held.peerStatus(),
+              held.ownStatus()));
     }
     // A member is an edge node only while its policy or its options say so.
     isEdge &= connections.stream().allMatch(held -> held.member() == null);
@@ -180,6 +190,10 @@ final class ConnectedPeers {
   /** Whether this is an edge node that prefers a gateway, is the gateway of such nodes, or knows a further hub. */
   boolean failsOver() {
     return prefersGateway || servesFailover || (isEdge && knowsOtherHubs);
+  }
+
+  boolean servesFailover() {
+    return servesFailover;
   }
 
   /** This is a gateway of devices that prefer one. */

@@ -239,6 +239,24 @@ final class DialCandidatePicker {
         && backoff.isOverWithoutPeers(address, now);
   }
 
+  /** The same for an address whose peer may be connected at another one. */
+  boolean mayReplace(DialTarget address, long now) {
+    return isFree(address) && backoff.isOverWithoutPeers(address, now);
+  }
+
+  /** Whether the whole backoff of an address is over. */
+  boolean isRested(DialTarget address, long now) {
+    return backoff.isOver(address, now);
+  }
+
+  /** The configured addresses without a connection that were not dialled in the last seconds. */
+  List<DialTarget> furtherBootstrap(long now) {
+    return bootstrapTracker
+        .rested(now)
+        .filter(address -> mayRedial(address, now))
+        .toList();
+  }
+
   /** Whether an address may be dialled now in place of another one. */
   boolean mayFallBack(DialTarget address, long now) {
     return mayRedial(address, now) && backoff.cooldownNanos(address, now) <= 0;

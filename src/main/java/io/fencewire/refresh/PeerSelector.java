@@ -1,14 +1,10 @@
 package io.fencewire.refresh;
 
-import io.fencewire.bus.message.DirectMessage.CloseDeadCircuits;
 import io.fencewire.bus.message.DirectMessage.Reached;
 import io.fencewire.bus.message.KnownAddress;
-import io.fencewire.bus.message.LanPeer;
 import io.fencewire.bus.message.RoleAnswer.UplinkAnswer;
 import io.fencewire.bus.message.RoleMessage.Snapshot;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
-import io.fencewire.bus.message.ServerCommand.CloseConnection;
-import io.fencewire.bus.message.SyncMessage.GatewayChoice;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
@@ -20,13 +16,11 @@ import io.fencewire.refresh.ConnectedPeers.Peer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.random.RandomGenerator;
@@ -60,21 +54,6 @@ final class PeerSelector {
   /** For this long after its start, a node expects that an operator is about to list it. */
   private static final long NEW_NODE_NANOS = 600_000_000_000L;
 
-  /** A device without an uplink dials the next hub after this time, though a dial is in flight. */
-  private static final long NEXT_HUB_NANOS = 1_000_000_000L;
-
-  private static final long FILTER_NANOS = 5_000_000_000L;
-
-  /** By then the requests have arrived for which a gateway has dialled this device. */
-  private static final long VISIT_NANOS = 5_000_000_000L;
-
-  /** A close before this age reaches the server while that still spares the peer's requests and streams. */
-  private static final long PROTECTED_NANOS = CloseConnection.PEERS_USE_NANOS / 10 * 9;
-
-  // Of discovered gateways: the connections, and the dials in flight.
-  private static final int LAN_GATEWAYS_MAX = 8;
-  private static final int LAN_DIALS_MAX = 3;
-
   private final RefreshOptions options;
   private final long cooldownNanos;
 
@@ -82,7 +61,9 @@ final class PeerSelector {
   private final AddressBook book = new AddressBook();
   private final DialBackoff backoff;
   private final ConnectedPeers peers;
-  private final GatewaySelector gateways;
+  private final UplinkSelector uplinks;
+  private final UplinkDialPlanner planner;
+  private final UplinkStatusSender statusSender;
   private final UplinkReporter uplinkReporter;
   private final PendingDials dials = new PendingDials();
   private final AddressExchange exchange;
@@ -96,13 +77,8 @@ final class PeerSelector {
   private final List<Close> closesNow = new ArrayList<>();
   private final Map<ConnectionToken, DialTarget> ownDials =
       new BoundedMap<>(ConnectedPeers.OWNERS_MAX);
-  // Whether a gateway was there when we last dialled these addresses.
-  private final Map<DialTarget, Boolean> isGatewayAt = new BoundedMap<>(ConnectedPeers.OWNERS_MAX);
-  private final Set<DialTarget> probedHubs = new HashSet<>(); // in flight
-  // In flight too. Other beacons may evict, hide or replace their entries in the table meanwhile.
-  private final Set<LanPeer> lanDials = new HashSet<>();
-  private List<PeerId> ownHubs = List.of();
-  private List<PeerId> roleHubs = List.of();
+  private List<PeerId> otherRoleHubs = List.of();
+  private boolean isOpenHub;
   private List<DialTarget> configured; // by the operator, or by the owner of the network
   private List<DialTarget> discovered = List.of();
   private List<DialTarget> bootstrap; // both
@@ -110,8 +86,7 @@ final class PeerSelector {
   private boolean lacksReplacement; // for a peer that is to be rotated away
   private final long startedAt;
   private boolean isPrivate;
-  private long hubDialAt;
-  private LanPeer.Kind lanKind = LanPeer.Kind.FULL;
+
   private long dialFailures;
   private long failuresBefore; // when no peer was missing
 
@@ -132,8 +107,7 @@ final class PeerSelector {
 
     this.cooldownNanos = Math.min(COOLDOWN_NANOS, 2 * options.interval().toNanos());
     this.peers = new ConnectedPeers(options.prefersGateway());
-    this.gateways = new GatewaySelector(peers, id -> configuredPeers().contains(id));
-    this.uplinkReporter = new UplinkReporter(options, peers, gateways, lan);
+
     this.rules = new AddressRules(options);
     this.backoff = new DialBackoff(random);
     this.exchange = new AddressExchange(book, rules, peers, random);
@@ -155,10 +129,13 @@ final class PeerSelector {
         now);
     this.fallback =
         new WebSocketFallback(peers, dials, this::configuredBeside, picker::mayFallBack);
+    UplinkPort uplinkPort = new UplinkPort();
+    this.planner = new UplinkDialPlanner(options, peers, lan, picker, dials, uplinkPort, now);
+    this.uplinks = new UplinkSelector(options, peers, planner, uplinkPort);
+    this.uplinkReporter = new UplinkReporter(options, peers, uplinks, lan);
+    this.statusSender = new UplinkStatusSender(peers);
     this.missing = options.dialled();
     this.startedAt = now;
-
-    this.hubDialAt = now;
   }
 
   /** Adds addresses to those of the configuration, instead of what was found before. */
@@ -176,13 +153,37 @@ final class PeerSelector {
 
   /** Sets the hubs of a role that members have reported, and whether one has a known address. */
   void setRoleHubs(List<PeerId> hubs, boolean hasAddress) {
-    roleHubs = hubs;
+    planner.setRoleHubs(hubs);
     peers.setKnowsOtherHubs(hasAddress);
   }
 
-  /** See {@link ConnectedPeers#serveFailover}. */
-  void serveFailover() {
+  /** Sets the other hubs of this node's own role; none unless it is a hub. */
+  void setOtherRoleHubs(List<PeerId> hubs) {
+    otherRoleHubs = hubs;
+  }
+
+  /** This is a hub of an open network, so its bootstrap addresses are those of the other hubs. */
+  void setOpenHub() {
+    isOpenHub = true;
+  }
+
+  UplinkSelector uplinks() {
+    return uplinks;
+  }
+
+  UplinkDialPlanner planner() {
+    return planner;
+  }
+
+  UplinkStatusSender statusSender() {
+    return statusSender;
+  }
+
+  /** See {@link ConnectedPeers#serveFailover}. Returns whether that is news. */
+  boolean serveFailover() {
+    boolean isNews = !peers.servesFailover();
     peers.serveFailover();
+    return isNews;
   }
 
   /** See {@link ConnectedPeers#failsOver}. */
@@ -203,58 +204,6 @@ final class PeerSelector {
     backoff.retryNotAdmitted();
   }
 
-  /** Says what kind of node this is, if it has {@code discovery.lan}, before any connection shows it. */
-  void setLanKind(LanPeer.Kind kind) {
-    lanKind = kind;
-  }
-
-  private boolean isLanEdge() {
-    return lanKind != LanPeer.Kind.FULL;
-  }
-
-  /**
-   * A full node on the LAN, for an edge node that has no uplink. One is dialled at a time, so that
-   * false beacons leave room for the configured addresses. {@link LanNeighbourSelector} dials all
-   * other neighbours. A gateway keeps to its configured hubs, because its devices rely on those.
-   */
-  private Optional<LanPeer> lanHub(long now) {
-    boolean hasOwnHubs = lanKind == LanPeer.Kind.GATEWAY && hasHubAddresses();
-    if (!isLanEdge() || hasOwnHubs || options.dialled() == 0 || peers.dialled() > 0) {
-      return Optional.empty();
-    }
-    List<LanPeer> full =
-        lan.peers(now).stream().filter(peer -> peer.kind() == LanPeer.Kind.FULL).toList();
-    return !beingDialled(full, LanPeer.Kind.FULL).isEmpty()
-        ? Optional.empty()
-        : full.stream()
-            .filter(peer -> !peers.isConnected(peer.identity()))
-            .filter(peer -> rules.mayDial(peer.target()))
-            .filter(peer -> backoff.isOverWithoutPeers(peer.target(), now))
-            .findFirst();
-  }
-
-  /** The nodes of this kind with a dial in flight, also those that are no longer announced. */
-  private List<LanPeer> beingDialled(List<LanPeer> announced, LanPeer.Kind kind) {
-    return Stream.concat(announced.stream(), lanDials.stream())
-        .filter(peer -> peer.kind() == kind && dials.contains(peer.target()))
-        .distinct()
-        .toList();
-  }
-
-  private void dialOnLan(LanPeer peer, long now) {
-    lanDials.add(peer);
-    dialPreferringTcp(peer.target(), now);
-  }
-
-  /** The peers that have authenticated at the configured addresses. */
-  List<PeerId> configuredPeers() {
-    return configuredAddresses().map(peers::ownerOf).filter(Objects::nonNull).toList();
-  }
-
-  private Stream<DialTarget> configuredAddresses() {
-    return Stream.concat(configured.stream(), options.trusted().stream().map(TrustedPeer::address));
-  }
-
   /** The trusted addresses if this is one, else the bootstrap addresses. A hub's URL must not stand in for a gateway. */
   private List<DialTarget> configuredBeside(DialTarget address) {
     List<DialTarget> trusted =
@@ -271,6 +220,8 @@ final class PeerSelector {
   boolean isSettled() {
     return missing <= 0
         && !options.prefersGateway()
+        && !peers.servesFailover()
+        && !statusSender.isPending()
         && !rotation.isRunning()
         && !fallback.isRacing()
         && options.trusted().stream().allMatch(picker::isConnected);
@@ -281,7 +232,7 @@ final class PeerSelector {
     return options.dialled() == 0 && !noPeerReporter.searchesLan()
         ? null
         : noPeerReporter.explain(
-            peers.size(), !isAdmitted || isLanEdge() || options.prefersGateway(), now);
+            peers.size(), !isAdmitted || planner.isLanEdge() || options.prefersGateway(), now);
   }
 
   /** Sets why LAN discovery has brought no peer, for {@link #explainNoPeer}. */
@@ -325,11 +276,11 @@ final class PeerSelector {
     }
     fallback.due(now).forEach(this::dial);
     picker.missingTrusted(now).forEach(address -> dialPreferringTcp(address, now));
-    if (options.prefersGateway()) {
-      failOver(now);
-    }
-    uplinkReporter.update(configuredGateways(), peer -> isHub(peer, now), now);
-    boolean needsHubs = !options.prefersGateway() || gateways.needsHubs();
+    uplinks.tick(now);
+    uplinkReporter.update(planner.configuredGateways(), peer -> planner.isHub(peer, now), now);
+    updateStatus(now);
+
+    boolean needsHubs = uplinks.needsHubs();
     missing = needsHubs ? options.dialled() - peers.dialled() - dials.unseen(peers) : 0;
     boolean waits = peers.dialled() > 0 && dials.mayWait(now);
     List<DialTarget> candidates = picker.candidates(waits ? 0 : missing, now);
@@ -342,12 +293,13 @@ final class PeerSelector {
     boolean asks = knowsTooFew && !options.trustedOnly();
     if (needsHubs) {
       picker.lostBootstrap(now).forEach(address -> dialPreferringTcp(address, now));
-      lanHub(now).ifPresent(peer -> dialOnLan(peer, now));
+      planner.dialLanHub(now);
     }
 
     dialsNow.forEach(address -> bootstrapTracker.dialled(address, now));
-    closeSurplus(now);
-    closeReplaced();
+    if (!rotation.isRunning()) {
+      closeSurplus(now);
+    }
     return new Actions(
         dialsNow,
         picker.probes(missing, now),
@@ -393,8 +345,9 @@ final class PeerSelector {
   private void update(List<Snapshot> snapshots, long now) {
     rules.listeningAt(snapshots.stream().map(Snapshot::listening).collect(Collectors.toSet()));
     dials.seen(now);
-    lanDials.removeIf(peer -> !dials.contains(peer.target()));
+
     peers.update(snapshots.stream().flatMap(one -> one.holdings().stream()).toList(), now);
+    planner.update(now);
     List<Peer> neighbours = peers.live().stream()
         .filter(peer -> peer.isEdge() && peer.isDialled())
         .filter(peer -> peers.addressesOf(peer.id()).stream().anyMatch(bootstrap::contains))
@@ -427,7 +380,7 @@ final class PeerSelector {
     }
     book.forget(address);
     if (!isNeighbour
-        && !(options.prefersGateway() && mayBeGateway(peer, now))
+        && !(options.prefersGateway() && UplinkDialPlanner.mayBeGateway(peer, now))
         && ownDials.containsKey(peer.token())
         && !isTrusted(peer)
         && peers.hasFullNode()
@@ -453,168 +406,74 @@ final class PeerSelector {
         .toList();
   }
 
-  // A device that prefers a gateway.
+  // Uplinks.
 
-  private void failOver(long now) {
-    peers.live().stream()
-        .filter(peer -> peer.isDialled() && peer.isGateway() == mayBeGateway(peer, now))
-        .forEach(peer -> peers
-            .addressesOf(peer.id())
-            .forEach(address -> isGatewayAt.put(address, peer.isGateway())));
-    List<DialTarget> candidates = gatewayCandidates();
-    candidates.stream()
-        .filter(address -> picker.mayRedial(address, now))
-        .forEach(address -> dialPreferringTcp(address, now));
-    lanGateways(now).forEach(peer -> dialOnLan(peer, now));
-    closeInboundGateways(candidates, now);
-    ownHubs = probedHubs.isEmpty()
-        ? findOwnHubs()
-        : ownHubs; // a partial list would rule out a good gateway
-    gateways.update(
-        Math.max(candidates.size(), configuredGateways()) + (isLanEdge() ? 2 : 0), ownHubs, now);
-    gateways.dead().forEach(token -> closesNow.add(new Close(token, CloseReason.SILENT)));
-    if (gateways.usesGateway()) { // a server refuses this while a request or a stream is open
-      peers.fullNodes().stream()
-          .filter(peer -> ownDials.containsKey(peer.token()) && !isTrusted(peer))
-          .forEach(peer -> closesNow.add(new Close(peer.token(), CloseReason.ROTATION)));
-    } else if (gateways.needsHubs()
-        && options.dialled() > 0
-        && peers.dialled() == 0
-        && now - hubDialAt >= 0) {
-      picker
-          .nextHub(now)
-          .forEach(address ->
-              dialPreferringTcp(address, now)); // dials to dead gateways and hubs must not delay it
-      hubDialAt = now + NEXT_HUB_NANOS;
-    }
-  }
-
-  /**
-   * A gateway serves only the nodes that have dialled it. Its own connection, made for requests, prevents that dial and may
-   * never be idle. A server refuses the close while a request or a stream is open.
-   */
-  private void closeInboundGateways(List<DialTarget> candidates, long now) {
-    peers.live().stream()
-        .filter(peer -> peer.isInboundGateway() && now - peer.since() >= VISIT_NANOS)
-        .filter(peer -> now - peer.since() < PROTECTED_NANOS)
-        .filter(peer -> isTrusted(peer)
-            || lan.has(peer.id(), now)
-            || peers.addressesOf(peer.id()).stream().anyMatch(candidates::contains))
-        .forEach(peer -> closesNow.add(new Close(peer.token(), CloseReason.ROTATION)));
-  }
-
-  /** An edge node shows that it is a gateway with its first filter. */
-  private static boolean mayBeGateway(Peer peer, long now) {
-    return peer.isGateway() || (peer.isEdge() && now - peer.since() < FILTER_NANOS);
-  }
-
-  /** The connections to ping unless they have had traffic lately. */
-  List<ConnectionToken> watchedGateways() {
-    return gateways.watched();
-  }
-
-  /** The circuits to close, through gateways that have lost their hubs. */
-  List<CloseDeadCircuits> deadCircuits() {
-    return gateways.deadCircuits();
-  }
-
-  /** The addresses of gateways beside the trusted ones. Without those or a LAN, any of {@code peers.bootstrap} may be one. */
-  private List<DialTarget> gatewayCandidates() {
-    return bootstrap.stream()
-        .filter(address -> isGatewayAt.getOrDefault(
-            address,
-            !isLanEdge() && options.trusted().isEmpty() && options.bootstrap().contains(address)))
-        .toList();
-  }
-
-  /** The gateways that beacons announce. Few are dialled at a time, so that false beacons leave room for the hubs. */
-  private List<LanPeer> lanGateways(long now) {
-    List<LanPeer> announced = lan.peers(now).stream()
-        .filter(peer -> peer.kind() == LanPeer.Kind.GATEWAY)
-        .toList();
-    List<LanPeer> inFlight = beingDialled(announced, LanPeer.Kind.GATEWAY);
-    long connected =
-        announced.stream().filter(peer -> peers.isConnected(peer.target())).count();
-    Set<PeerId> chosen =
-        inFlight.stream().map(LanPeer::identity).collect(Collectors.toCollection(HashSet::new));
-    return announced.stream()
-        .filter(peer -> !peers.isConnected(peer.identity()) && picker.mayRedial(peer.target(), now))
-        .filter(peer ->
-            isGatewayAt.getOrDefault(peer.target(), true) || backoff.isOver(peer.target(), now))
-        .filter(peer -> chosen.add(peer.identity()))
-        .limit(Math.max(0, Math.min(LAN_DIALS_MAX, LAN_GATEWAYS_MAX - connected) - inFlight.size()))
-        .toList();
-  }
-
-  /** Whether this is a gateway that would not carry this device's messages to its neighbours. */
-  boolean isUnfitGateway(PeerId peer) {
-    return gateways.isUnfit(peer);
-  }
-
-  private int configuredGateways() {
-    return (int)
-        Stream.concat(options.trusted().stream().map(TrustedPeer::address), configured.stream())
+  private void updateStatus(long now) {
+    List<DialTarget> hubs =
+        isOpenHub ? configured.stream().filter(bootstrapTracker::isWanted).toList() : List.of();
+    statusSender.update(
+        Stream.concat(
+                otherRoleHubs.stream(), hubs.stream().map(peers::ownerOf).filter(Objects::nonNull))
             .distinct()
-            .filter(address -> isGatewayAt.getOrDefault(address, isTrustedAddress(address)))
-            .count();
+            .toList(),
+        hubs.stream().anyMatch(address -> peers.ownerOf(address) == null),
+        now);
   }
 
-  /** Gossip has judged the gateways. Returns whether that is news. */
-  boolean gatewaysJudged(Map<PeerId, String> faults) {
-    return gateways.judged(faults);
-  }
-
-  /** The gateway that gossip is to use. */
-  GatewayChoice gatewayChoice() {
-    return gateways.choice();
-  }
-
-  /** Hubs to probe through gateways. Each must be answered by {@link #audited}. */
-  List<GatewayAuditor.Probe> audits(long now) {
-    return gateways.audits(now);
-  }
-
+  /** A probe of a hub through a gateway has ended. */
   void audited(GatewayAuditor.Probe probe, Reached result, long now) {
-    gateways.audited(probe, result, isPrivate, now);
+    uplinks.audited(probe, result, isPrivate, now);
   }
 
-  /** Addresses to probe, to learn the identities of the hubs. Each must be answered by {@link #probed}. */
-  List<DialTarget> hubProbes(long now) {
-    List<DialTarget> due = gateways.probesHubs(now)
-        ? hubAddresses()
-            .filter(address -> !peers.isConnected(address))
-            .limit(PendingDials.IN_FLIGHT_MAX)
-            .toList()
-        : List.of();
-    probedHubs.addAll(due);
-    return due;
-  }
+  /** How the choice of uplinks sees the node, and acts on it. */
+  private final class UplinkPort implements UplinkSelector.Port, UplinkDialPlanner.Port {
+    @Override
+    public List<DialTarget> configured() {
+      return configured;
+    }
 
-  private Stream<DialTarget> hubAddresses() {
-    return configured.stream().filter(address -> !isGatewayAt.getOrDefault(address, false));
-  }
+    @Override
+    public List<DialTarget> bootstrap() {
+      return bootstrap;
+    }
 
-  boolean hasHubAddresses() {
-    return hubAddresses().findAny().isPresent()
-        || (!options.prefersGateway() && !options.trusted().isEmpty());
-  }
+    @Override
+    public void dial(DialTarget address, long now) {
+      dialPreferringTcp(address, now);
+    }
 
-  /** Whether a full node counts as an uplink. One that has dialled this node, or is on its LAN, may have none itself. */
-  private boolean isHub(Peer peer, long now) {
-    return (peer.isDialled() && !lan.has(peer.id(), now))
-        || configuredPeers().contains(peer.id())
-        || roleHubs.contains(peer.id())
-        || (!hasHubAddresses() && (peer.isDialled() || !peers.isGateway()));
-  }
+    @Override
+    public boolean isOwnDial(Peer peer) {
+      return ownDials.containsKey(peer.token());
+    }
 
-  private List<PeerId> findOwnHubs() {
-    List<PeerId> edges =
-        peers.live().stream().filter(Peer::isEdge).map(Peer::id).toList();
-    return Stream.concat(hubAddresses().map(peers::ownerOf), roleHubs.stream())
-        .filter(Objects::nonNull)
-        .filter(id -> !edges.contains(id))
-        .distinct()
-        .toList();
+    @Override
+    public boolean isTrusted(Peer peer) {
+      return PeerSelector.this.isTrusted(peer);
+    }
+
+    @Override
+    public int rank(Peer hub) {
+      return peers.addressesOf(hub.id()).stream()
+          .mapToInt(bootstrapTracker::rank)
+          .min()
+          .orElse(Integer.MAX_VALUE);
+    }
+
+    @Override
+    public void close(Peer peer, CloseReason reason) {
+      closesNow.add(new Close(peer.token(), reason));
+    }
+
+    @Override
+    public void leave(Peer peer, CloseReason reason, long now) {
+      closeWithCooldown(peer, reason, now);
+      if (reason != CloseReason.ROTATION) { // else it would count as lost, and be dialled again
+        peers
+            .addressesOf(peer.id())
+            .forEach(address -> bootstrapTracker.ended(address, CloseReason.ROTATION, now));
+      }
+    }
   }
 
   // Rotation.
@@ -653,7 +512,7 @@ final class PeerSelector {
       if (!peers.isConnectedOnce(victim)) {
         return; // a server is about to close one of its connections: the next snapshot will tell
       }
-      rotateAway(victim, now);
+      closeWithCooldown(victim, CloseReason.ROTATION, now);
     }
 
     @Override
@@ -679,46 +538,25 @@ final class PeerSelector {
 
   /** A bootstrap peer that is back takes the slot of the newest idle peer from the book. */
   private void closeSurplus(long now) {
-    List<Peer> own = peers.live().stream()
-        .filter(peer -> peer.isDialled() && ownDials.containsKey(peer.token()))
-        .filter(peer -> !peer.isEdge() && !isTrusted(peer) && peers.isConnectedOnce(peer))
-        .filter(peer -> !peers.isReplaced(peer))
-        .toList();
-    if (own.size() <= options.dialled() || rotation.isRunning()) {
+    if (peers.isEdge()) {
+      uplinks.closeSurplus(now);
       return;
     }
-    if (peers.isEdge()) { // after a failover it returns to its own hub
-      own.stream()
-          .max(Comparator.comparingInt(this::rank).thenComparingLong(Peer::since))
-          .ifPresent(peer -> rotateAway(peer, now));
-    } else {
+    List<Peer> own = peers.fullNodes().stream()
+        .filter(peer -> peer.isDialled() && ownDials.containsKey(peer.token()))
+        .filter(peer -> !isTrusted(peer) && peers.isConnectedOnce(peer))
+        .toList();
+    if (own.size() > options.dialled()) {
       own.stream()
           .filter(peer -> !peer.busy())
           .filter(peer -> peers.addressesOf(peer.id()).stream().noneMatch(configured::contains))
           .max(Comparator.comparingLong(Peer::since))
-          .ifPresent(peer -> rotateAway(peer, now));
+          .ifPresent(peer -> closeWithCooldown(peer, CloseReason.ROTATION, now));
     }
   }
 
-  /** Once another hub answers, a silent one is closed. Else the relayed connections through it would block for a minute. */
-  private void closeReplaced() {
-    List<Peer> hubs = peers.fullNodes().stream().filter(Peer::isDialled).toList();
-    if (!options.prefersGateway() && hubs.stream().anyMatch(Peer::isResponsive)) {
-      hubs.stream()
-          .filter(hub -> peers.isReplaced(hub) && ownDials.containsKey(hub.token()))
-          .forEach(hub -> closesNow.add(new Close(hub.token(), CloseReason.SILENT)));
-    }
-  }
-
-  private int rank(Peer peer) {
-    return peers.addressesOf(peer.id()).stream()
-        .mapToInt(bootstrapTracker::rank)
-        .min()
-        .orElse(Integer.MAX_VALUE);
-  }
-
-  private void rotateAway(Peer victim, long now) {
-    closesNow.add(new Close(victim.token(), CloseReason.ROTATION));
+  private void closeWithCooldown(Peer victim, CloseReason reason, long now) {
+    closesNow.add(new Close(victim.token(), reason));
     peers
         .addressesOf(victim.id())
         .forEach(address -> backOff(address, RedialPolicy.AFTER_COOLDOWN, now));
@@ -785,7 +623,8 @@ final class PeerSelector {
   private boolean isRequired(DialTarget address) {
     return isTrustedAddress(address)
         || options.bootstrap().contains(address)
-        || (configured.contains(address) && (!roleHubs.isEmpty() || !noPeerReporter.searchesLan()));
+        || (configured.contains(address)
+            && (planner.knowsRoleHubs() || !noPeerReporter.searchesLan()));
   }
 
   private void refused(DialTarget address, CloseReason refusal, long now) {
@@ -799,7 +638,7 @@ final class PeerSelector {
 
   /** A probe has ended. */
   void probed(DialTarget address, ConnectAnswer answer, long now) {
-    probedHubs.remove(address);
+    planner.probed(address);
     if (answer.peer() != null) {
       peers.met(address, answer.peer());
     }
@@ -821,7 +660,7 @@ final class PeerSelector {
     noPeerReporter.ended(reason);
     // We never rotate a trusted peer away: it did that, and has a slot for an inbound peer.
     // A device that has left a hub for its gateway may need it again at any time.
-    boolean wanted = reason == CloseReason.ROTATION && (isTrusted(peer) || gateways.usesGateway());
+    boolean wanted = reason == CloseReason.ROTATION && (isTrusted(peer) || uplinks.usesGateway());
     RedialPolicy policy = wanted
         ? RedialPolicy.AT_ONCE
         : peer.live() ? RedialPolicy.afterLive(reason) : RedialPolicy.after(reason);

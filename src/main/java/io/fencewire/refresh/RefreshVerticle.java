@@ -21,29 +21,35 @@ import io.fencewire.bus.message.RoleAnswer.RoleStats;
 import io.fencewire.bus.message.RoleMessage;
 import io.fencewire.bus.message.RoleMessage.Snapshot;
 import io.fencewire.bus.message.RoleQuestion;
+import io.fencewire.bus.message.ServerAnswer;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.bus.message.SyncMessage.ConfiguredPeers;
 import io.fencewire.bus.message.SyncMessage.DialFailed;
-import io.fencewire.bus.message.SyncMessage.GatewayFaults;
 import io.fencewire.bus.message.SyncMessage.ServesFailover;
+import io.fencewire.bus.message.SyncMessage.UplinkFaults;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.DialTarget;
+import io.fencewire.peer.Failure;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.peer.ServerId;
+import io.fencewire.policy.HubRole;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.AddressRequest;
 import io.fencewire.protocol.wire.AddressResponse;
+import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.NoncePing;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.eventbus.Message;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -77,6 +83,14 @@ public final class RefreshVerticle extends VerticleBase {
   /** A device pings its gateway after this time without traffic. */
   private static final long GATEWAY_IDLE_NANOS = 2_000_000_000L;
 
+  /** A gateway pings its hub after this time without traffic, and so does a hub. */
+  private static final long HUB_IDLE_NANOS = 3_000_000_000L;
+
+  /** No node has a handler for it. The refusal comes when the whole request has arrived. */
+  private static final String DISTANCE_TOPIC = TopicMessage.OF_KEEPERS + "distance";
+
+  private static final long SAMPLE_NANOS = 5_000_000_000L;
+
   private static final long REACH_MILLIS = 30_000;
   private static final String TICK = "tick";
 
@@ -101,9 +115,6 @@ public final class RefreshVerticle extends VerticleBase {
 
   @SuppressWarnings("NullAway.Init")
   private AddressBookSaver saver;
-
-  // Null unless this node is a gateway of devices that fail over.
-  private @Nullable HubWatcher hubWatcher;
 
   private Runnable removeHealthCheck = () -> {};
   private Runnable removeRedundancyCheck = () -> {};
@@ -189,6 +200,18 @@ public final class RefreshVerticle extends VerticleBase {
     return this;
   }
 
+  /** Sets the node's identity, by which an edge node ranks its hubs. */
+  public RefreshVerticle withIdentity(PeerId self) {
+    selector.uplinks().setIdentity(self);
+    return this;
+  }
+
+  /** Says that the node is a hub of an open network. It then tells its edge nodes when it has lost a bootstrap peer. */
+  public RefreshVerticle asOpenHub() {
+    selector.setOpenHub();
+    return this;
+  }
+
   private LanPeer.Kind kind() {
     PolicyState policy = bus.policy();
     return configuredKind.restricted(policy != null && policy.isRestricted());
@@ -207,6 +230,7 @@ public final class RefreshVerticle extends VerticleBase {
     selector.setRoleHubs(
         policy.hubs().all().stream().map(hub -> hub.node().identity()).toList(),
         !policy.hubs().addresses().isEmpty());
+    selector.setOtherRoleHubs(HubRole.otherReplicas(policy));
   }
 
   @Override
@@ -310,14 +334,14 @@ public final class RefreshVerticle extends VerticleBase {
       tickSoon();
     } else if (record instanceof LanMessage said) {
       hearLan(said, message, now);
-    } else if (record instanceof GatewayFaults judged) {
-      if (selector.gatewaysJudged(judged.faults())) {
+    } else if (record instanceof UplinkFaults judged) {
+      boolean isNewStall = judged.isStalled() && selector.statusSender().stalled(now);
+      if (selector.uplinks().judged(judged.faults(), Set.copyOf(judged.bypassedHubs()))
+          || isNewStall) {
         tickSoon();
       }
     } else if (record instanceof ServesFailover) {
-      if (hubWatcher == null) {
-        hubWatcher = new HubWatcher(client, timers, nanoTime);
-        selector.serveFailover();
+      if (selector.serveFailover()) {
         tickSoon();
       }
     } else if (record instanceof RoleQuestion.AskUplink) {
@@ -378,9 +402,6 @@ public final class RefreshVerticle extends VerticleBase {
   private void stopTicks() {
     nextTick = NextTick.NONE;
     timers.disarmAll();
-    if (hubWatcher != null) {
-      hubWatcher.stop();
-    }
   }
 
   private void tick() {
@@ -397,15 +418,13 @@ public final class RefreshVerticle extends VerticleBase {
       // If one server were missing, its connections would look as if they had ended.
       if (answers.succeeded() && !snapshots.isEmpty()) {
         if (neighbours != null) {
-          selector.setLanKind(kind());
+          selector.planner().setLanKind(kind());
         }
         act(selector.tick(snapshots, askedAt));
         if (neighbours != null) {
           selectNeighbours(neighbours, snapshots, askedAt);
         }
-        if (hubWatcher != null) {
-          hubWatcher.update(snapshots.stream().flatMap(one -> one.holdings().stream()));
-        }
+
         explainNoPeer();
         discover(askedAt);
       }
@@ -435,8 +454,11 @@ public final class RefreshVerticle extends VerticleBase {
     if (selector.isEdge()) {
       bus.publish(
           bus.addresses().role(Role.GOSSIP),
-          new ConfiguredPeers(selector.configuredPeers(), selector.hasHubAddresses()));
+          new ConfiguredPeers(
+              selector.planner().configuredPeers(), selector.planner().hasHubAddresses()));
     }
+    bus.publish(bus.addresses().role(Role.GOSSIP), selector.uplinks().choice());
+    watchHubs();
     if (options.prefersGateway()) {
       useGateways(nanoTime.getAsLong());
     }
@@ -450,21 +472,55 @@ public final class RefreshVerticle extends VerticleBase {
             client.send(answer.token(), Lease.NONE, new AddressResponse(answer.addresses())));
   }
 
+  /** Pings the idle hubs on which edge nodes rely, and tells those nodes what this one can do for them. */
+  private void watchHubs() {
+    List<ConnectionToken> hubs = selector.uplinks().watchedHubs();
+    hubs.stream()
+        .limit(1)
+        .forEach(first -> ping(first, HUB_IDLE_NANOS)
+            .onSuccess(
+                answer -> selector.uplinks().pingedFirstHub(answer.outcome() == Outcome.BUSY)));
+    hubs.stream().skip(1).forEach(hub -> ping(hub, HUB_IDLE_NANOS));
+
+    UplinkStatusSender sender = selector.statusSender();
+    sender.watched().forEach(hub -> ping(hub, HUB_IDLE_NANOS));
+    // The next snapshot shows which of these were not written.
+    sender.untold().stream()
+        .limit(ServerClient.IN_FLIGHT_MAX / 2)
+        .forEach(token -> client.send(token, Lease.NONE, sender.status()));
+  }
+
+  private Future<ServerAnswer.Answer> ping(ConnectionToken token, long idleNanos) {
+    return client.ping(token, Lease.NONE, NoncePing.PROBE.nonce(), idleNanos);
+  }
+
   private void useGateways(long now) {
-    bus.publish(bus.addresses().role(Role.GOSSIP), selector.gatewayChoice());
-    selector.hubProbes(now).forEach(this::probe);
-    selector.audits(now).forEach(this::audit);
-    selector
-        .watchedGateways()
-        .forEach(
-            token -> client.ping(token, Lease.NONE, NoncePing.PROBE.nonce(), GATEWAY_IDLE_NANOS));
-    selector.deadCircuits().forEach(dead -> bus.publish(bus.addresses().reach(), dead));
+    UplinkSelector uplinks = selector.uplinks();
+    uplinks.hubProbes(now).forEach(this::probe);
+    uplinks.audits(now).forEach(this::audit);
+    uplinks.nextSample().ifPresent(this::measure);
+    uplinks.watchedGateways().forEach(token -> ping(token, GATEWAY_IDLE_NANOS));
+    uplinks.deadCircuits().forEach(dead -> bus.publish(bus.addresses().reach(), dead));
+  }
+
+  private void measure(ConnectedPeers.Peer gateway) {
+    long begunAt = nanoTime.getAsLong();
+    Bytes padding = Bytes.wrap(new byte[GatewayDistanceMeter.SAMPLE_BYTES]);
+    client
+        .ask(gateway.token().serverId(), gateway.id(), DISTANCE_TOPIC, 0, padding, SAMPLE_NANOS)
+        .onComplete(reply -> {
+          boolean hasArrived = reply.succeeded() && reply.result().failure() == Failure.NO_HANDLER;
+          selector
+              .uplinks()
+              .measured(gateway, hasArrived ? nanoTime.getAsLong() - begunAt : Long.MAX_VALUE);
+          tickSoon();
+        });
   }
 
   private void selectNeighbours(LanNeighbourSelector lan, List<Snapshot> snapshots, long askedAt) {
     List<Holding> connections = snapshots.stream()
         .flatMap(one -> one.holdings().stream())
-        .filter(held -> !selector.isUnfitGateway(held.connection().peer()))
+        .filter(held -> !selector.uplinks().isUnfit(held.connection().peer()))
         .toList();
     LanNeighbourSelector.Actions actions =
         lan.tick(kind(), connections, selector.dialing() > 0, askedAt);

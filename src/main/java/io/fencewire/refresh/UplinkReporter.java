@@ -27,7 +27,7 @@ final class UplinkReporter {
 
   private final RefreshOptions options;
   private final ConnectedPeers peers;
-  private final GatewaySelector gateways;
+  private final UplinkSelector gateways;
   private final LanPeerTable lan;
   private final OutageTimer outage = new OutageTimer();
   private final Map<DialTarget, String> failures = new BoundedMap<>(FAILURES_MAX);
@@ -38,7 +38,7 @@ final class UplinkReporter {
   private boolean hadUplink;
 
   UplinkReporter(
-      RefreshOptions options, ConnectedPeers peers, GatewaySelector gateways, LanPeerTable lan) {
+      RefreshOptions options, ConnectedPeers peers, UplinkSelector gateways, LanPeerTable lan) {
     this.lan = lan;
     this.options = options;
     this.peers = peers;

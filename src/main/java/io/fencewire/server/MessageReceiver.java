@@ -3,6 +3,7 @@ package io.fencewire.server;
 import io.fencewire.peer.CloseOrigin;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
+import io.fencewire.peer.Direction;
 import io.fencewire.peer.Outcome;
 import io.fencewire.peer.Role;
 import io.fencewire.protocol.wire.AddressResponse;
@@ -16,6 +17,7 @@ import io.fencewire.protocol.wire.Ping;
 import io.fencewire.protocol.wire.PolicyMessage;
 import io.fencewire.protocol.wire.Pong;
 import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.protocol.wire.UplinkStatus;
 import io.fencewire.protocol.wire.WireException;
 import io.fencewire.protocol.wire.WireMessage;
 import java.util.EnumSet;
@@ -165,6 +167,7 @@ record MessageReceiver(
         exchanges.received(connection, message, arrived.size(), now);
       case PUZZLE_REQUEST, BLOCK_REQUEST -> request(connection, message, now);
       case TOPICS -> filter(connection, arrived);
+      case UPLINK -> uplinkStatus(connection, arrived);
       case POLICY -> members.received(connection, (PolicyMessage) message);
       case BLOCK_RESPONSE, PUZZLE_RESPONSE, CHALLENGE_REQUEST, CHALLENGE_RESPONSE, FRAGMENT ->
         violation(connection, message.type() + " was not requested", now);
@@ -269,6 +272,16 @@ record MessageReceiver(
     connection.peerTopics((TopicFilter) arrived.message());
     members.noteTopics(connection);
     gossip(connection, arrived);
+  }
+
+  /** The server keeps the status of a peer that it has dialled. The refresher reads it in its next snapshot. */
+  private void uplinkStatus(ServerConnection connection, ReceiveBuffer.Arrived arrived) {
+    boolean isNews = connection.direction() == Direction.OUTBOUND
+        && !arrived.message().equals(connection.peerStatus());
+    if (isNews) {
+      connection.peerStatus((UplinkStatus) arrived.message());
+    }
+    forward(Role.REFRESH, connection, arrived, isNews);
   }
 
   private void gossip(ServerConnection connection, ReceiveBuffer.Arrived arrived) {

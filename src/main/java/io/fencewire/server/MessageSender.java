@@ -15,6 +15,7 @@ import io.fencewire.protocol.wire.Reply;
 import io.fencewire.protocol.wire.Request;
 import io.fencewire.protocol.wire.StreamData;
 import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.protocol.wire.UplinkStatus;
 import io.fencewire.protocol.wire.WireMessage;
 import io.fencewire.server.SendQueue.Lane;
 import io.fencewire.server.flight.FlightEvent.Commanded;
@@ -43,11 +44,12 @@ final class MessageSender {
       MessageType.WANT,
       MessageType.STOP,
       MessageType.GONE,
-      MessageType.TOPICS);
+      MessageType.TOPICS,
+      MessageType.UPLINK);
 
   /** These overtake batches. Have and Gone don't: the peer would ask for what is on its way. */
   private static final Set<MessageType> URGENT =
-      EnumSet.of(MessageType.WANT, MessageType.STOP, MessageType.TOPICS);
+      EnumSet.of(MessageType.WANT, MessageType.STOP, MessageType.TOPICS, MessageType.UPLINK);
 
   /** The bulk bytes of one write on a fast link. An urgent frame may wait behind them. */
   private static final int WRITE_BYTES = 64 * 1024;
@@ -124,6 +126,8 @@ final class MessageSender {
       connection.protocol().written(message, now);
       if (message instanceof TopicFilter filter) {
         connection.ownTopics(filter);
+      } else if (message instanceof UplinkStatus status) {
+        connection.ownStatus(status);
       }
     }
     return outcome;

@@ -244,7 +244,9 @@ final class ServerBus implements ServerPort {
         member.issuer(),
         connection.replies().isResponsive(),
         connection.isIdle(reading()),
-        connection.socket().path());
+        connection.socket().path(),
+        connection.peerStatus(),
+        connection.ownStatus());
   }
 
   private Snapshot snapshot(List<Holding> holdings) {

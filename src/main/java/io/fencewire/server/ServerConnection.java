@@ -15,6 +15,7 @@ import io.fencewire.protocol.handshake.Handshake;
 import io.fencewire.protocol.handshake.ProtocolSession;
 import io.fencewire.protocol.wire.MessageType;
 import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.protocol.wire.UplinkStatus;
 import io.fencewire.server.exchange.ConnectionRequests;
 import io.fencewire.server.exchange.ConnectionStreams;
 import io.fencewire.server.flight.FlightEvent;
@@ -69,6 +70,8 @@ final class ServerConnection {
   private @Nullable Long dialledAt;
   private @Nullable TopicFilter peerTopics;
   private @Nullable TopicFilter ownTopics;
+  private UplinkStatus peerStatus = UplinkStatus.WORKING;
+  private UplinkStatus ownStatus = UplinkStatus.WORKING;
   private long openedAt;
   private long exchangedAt;
   private long servedApplicationAt;
@@ -245,6 +248,24 @@ final class ServerConnection {
 
   void ownTopics(TopicFilter filter) {
     ownTopics = filter;
+  }
+
+  /** What the peer has last said of itself as an uplink. */
+  UplinkStatus peerStatus() {
+    return peerStatus;
+  }
+
+  void peerStatus(UplinkStatus status) {
+    peerStatus = status;
+  }
+
+  /** What the peer was last told of this node as an uplink. */
+  UplinkStatus ownStatus() {
+    return ownStatus;
+  }
+
+  void ownStatus(UplinkStatus status) {
+    ownStatus = status;
   }
 
   /** What gossip was last told of it. */

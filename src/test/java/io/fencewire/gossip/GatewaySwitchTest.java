@@ -2,7 +2,7 @@ package io.fencewire.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.bus.message.SyncMessage.GatewayChoice;
+import io.fencewire.bus.message.SyncMessage.UplinkChoice;
 import io.fencewire.gossip.GossipWorld.Node;
 import io.fencewire.gossip.GossipWorld.Reader;
 import io.fencewire.gossip.GossipWorld.Wire;
@@ -98,7 +98,8 @@ class GatewaySwitchTest {
   }
 
   private void use(Node device, Node gateway) {
-    device.turn(() -> device.gossip.filters().choose(new GatewayChoice(gateway.id, true)));
+    device.turn(
+        () -> device.gossip.filters().choose(UplinkChoice.NONE.withGateway(gateway.id, true)));
     world.run(10_000);
   }
 

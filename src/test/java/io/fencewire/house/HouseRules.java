@@ -124,7 +124,6 @@ final class HouseRules {
       "io.fencewire.service.table.TableFile",
       "io.fencewire.gossip.SiblingLinks",
       "io.fencewire.refresh.RefresherFailover",
-      "io.fencewire.refresh.HubWatcher",
       "io.fencewire.refresh.AddressBookFile",
       "io.fencewire.refresh.AddressBookSaver",
       "io.fencewire.assembly.ClusterIdentityCheck",
@@ -528,7 +527,7 @@ final class HouseRules {
 
   /** The verdict class, its file, those that choose whom to send to or to ask, and a hub's own view of the other hubs. */
   private static final String KNOW_ROLES =
-      "CopyPolicy|CopyFile|StoreCopy\\$Route|NamedReplicas|CopyReplicaSelector|HubSelector|MirrorMonitor|BlobForwarder"
+      "CopyPolicy|CopyFile|StoreCopy\\$Route|NamedReplicas|CopyReplicaSelector|StandbyHubTracker|MirrorMonitor|BlobForwarder"
           + "|AckServer|VouchServer|HubStateTracker|HubGroupTracker";
 
   static final ArchRule COPIES_ARE_JUDGED_ONCE = noClasses()

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.protocol.wire.UplinkStatus;
 import io.fencewire.refresh.ConnectedPeers.Peer;
 import java.util.List;
 import java.util.Set;
@@ -73,7 +74,16 @@ class AddressRulesTest {
       })
   void aReservedAddressIsDialledOnlyIfAnOperatorNamesIt(String text) {
     ListenAddress address = ListenAddress.parse(text);
-    Peer anybody = new Peer(Stage.connection(1, 1), true, 0, false, null, true);
+    Peer anybody = new Peer(
+        Stage.connection(1, 1),
+        true,
+        0,
+        false,
+        null,
+        true,
+        true,
+        UplinkStatus.WORKING,
+        UplinkStatus.WORKING);
     assertThat(rules.mayBelieve(address, anybody)).isFalse();
     assertThat(rules.mayTell(address, anybody)).isFalse();
     assertThat(rules.mayDial(address)).isTrue();

@@ -52,7 +52,7 @@ class LanDialsTest {
         new RefreshOptions(
             1, Duration.ofMinutes(30), List.of(), List.of(), null, false, prefersGateway),
         1);
-    stage.refresh.setLanKind(Kind.EDGE);
+    stage.refresh.planner().setLanKind(Kind.EDGE);
     return stage;
   }
 

@@ -15,6 +15,7 @@ import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PathKind;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.protocol.wire.UplinkStatus;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -55,7 +56,9 @@ class LanNeighbourSelectorTest {
         null,
         isResponsive,
         isIdle,
-        PathKind.DIRECT);
+        PathKind.DIRECT,
+        UplinkStatus.WORKING,
+        UplinkStatus.WORKING);
   }
 
   private static Holding hub(boolean isResponsive) {

@@ -36,6 +36,6 @@ class NetworkBootstrapTest {
     stage.live(20, 1);
 
     assertThat(stage.held).extracting(one -> one.connection().peer()).containsExactly(Stage.id(2));
-    assertThat(stage.refresh.configuredPeers()).containsExactly(Stage.id(2));
+    assertThat(stage.refresh.planner().configuredPeers()).containsExactly(Stage.id(2));
   }
 }

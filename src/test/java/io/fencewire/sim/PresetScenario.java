@@ -55,8 +55,9 @@ final class PresetScenario implements AutoCloseable {
 
   /** Runs until a condition holds, which must be within so many seconds. */
   void expectWithin(long seconds, String what, BooleanSupplier condition) {
-    for (long left = seconds; left > 0 && !condition.getAsBoolean(); left--) {
-      run(1);
+    long end = world.now() + seconds * SECOND;
+    while (world.now() < end && !condition.getAsBoolean()) {
+      world.runUntil(world.now() + SECOND / 4);
     }
     assertThat(condition.getAsBoolean()).as("%s within %d s", what, seconds).isTrue();
   }
@@ -70,12 +71,10 @@ final class PresetScenario implements AutoCloseable {
     return result.future();
   }
 
-  /** Publishes a small message, without waiting for copies. */
-  Publication publish(PresetHost author, PresetTopic topic) {
+  /** Begins to publish a small message. The ledger has it once it is accepted. */
+  Publication send(PresetHost author, PresetTopic topic) {
     Publication item = fleet.ledger.create(author, topic, 500, false, world.now());
-    assertThat(call(author, application -> application.publish(item, false).mapEmpty())
-            .cause())
-        .isNull();
+    author.onApplication(application -> application.publish(item, false));
     return item;
   }
 

@@ -8,6 +8,7 @@ import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.AleoBlockLocators.Locator;
 import io.fencewire.protocol.wire.TopicFilter;
+import io.fencewire.protocol.wire.UplinkStatus;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * @param isResponsive false from an unanswered probe until the peer's next byte
  * @param isIdle whether nothing is queued or open on it, and no application has used it for a minute
  * @param path how its bytes reach the peer
+ * @param peerStatus what its peer has said of itself as an uplink
+ * @param ownStatus what its peer was told of this node as an uplink
  */
 public record Holding(
     PeerConnection connection,
@@ -41,7 +44,9 @@ public record Holding(
     @Nullable PeerId issuer,
     boolean isResponsive,
     boolean isIdle,
-    PathKind path) {
+    PathKind path,
+    UplinkStatus peerStatus,
+    UplinkStatus ownStatus) {
   /**
    * The total bytes exchanged with gossip. They correct its counts after a lost message.
    *
@@ -79,7 +84,9 @@ public record Holding(
         null,
         true,
         !busy,
-        connection.address().isThrough() ? PathKind.RELAYED : PathKind.DIRECT);
+        connection.address().isThrough() ? PathKind.RELAYED : PathKind.DIRECT,
+        UplinkStatus.WORKING,
+        UplinkStatus.WORKING);
   }
 
   /** A connection between two nodes that carry every topic. */

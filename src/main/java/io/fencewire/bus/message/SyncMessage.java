@@ -587,18 +587,34 @@ public sealed interface SyncMessage extends BusRecord {
   record AwaitedHub(String group, @Nullable String selector) implements SyncMessage {}
 
   /**
-   * The gateway that a device uses. Its other gateways stand by. Each gossip instance publishes {@link GatewayFaults} in return.
+   * The uplinks that an edge node uses. The others stand by. Each gossip instance publishes {@link UplinkFaults} in return.
    *
-   * @param gateway null if all stand by
+   * @param gateway null if all gateways stand by
    * @param replacesHubs whether the hubs that are still connected stand by too
+   * @param hubs the connected full nodes, the best first. The best of them that has a directory is used
+   * @param splitHubs those of them that are used too, because they have no link to a better one
    */
-  record GatewayChoice(@Nullable PeerId gateway, boolean replacesHubs) implements SyncMessage {
-    /** No gateway is used. */
-    public static final GatewayChoice NONE = new GatewayChoice(null, false);
+  record UplinkChoice(
+      @Nullable PeerId gateway, boolean replacesHubs, List<PeerId> hubs, List<PeerId> splitHubs)
+      implements SyncMessage {
+    /** No uplink is chosen. */
+    public static final UplinkChoice NONE = new UplinkChoice(null, false, List.of(), List.of());
+
+    /** The same hubs with another gateway. */
+    public UplinkChoice withGateway(@Nullable PeerId other, boolean isOnly) {
+      return new UplinkChoice(other, isOnly, hubs, splitHubs);
+    }
   }
 
-  /** To the refresher: why each connected gateway can't serve this device; an empty text if it can. Not answered. */
-  record GatewayFaults(Map<PeerId, String> faults) implements SyncMessage {}
+  /**
+   * What one gossip instance knows against the node's uplinks, and against the node as an uplink of others.
+   *
+   * @param faults why each connected gateway can't serve this device; an empty text if it can
+   * @param bypassedHubs those that have taken no messages for some time, while another hub has
+   * @param isStalled whether this instance's disk fails or hangs
+   */
+  record UplinkFaults(Map<PeerId, String> faults, List<PeerId> bypassedHubs, boolean isStalled)
+      implements SyncMessage {}
 
   /** To the refresher, repeatedly: this node is a gateway of devices that fail over. Not answered. */
   record ServesFailover() implements SyncMessage {}

@@ -55,7 +55,9 @@ public enum MessageType {
   /** The topics that an edge node wants. */
   TOPICS(271, TopicFilter.class, TopicFilter::decode),
   /** The policy of a private network. */
-  POLICY(272, PolicyMessage.class, PolicyMessage::decode);
+  POLICY(272, PolicyMessage.class, PolicyMessage::decode),
+  /** Whether a hub or a gateway can serve its edge nodes. */
+  UPLINK(273, UplinkStatus.class, UplinkStatus::decode);
 
   /** Reads the body of a message. */
   private interface Decoder {
@@ -109,7 +111,8 @@ public enum MessageType {
 
   /** Whether a connection with this extension version has it. */
   public boolean isIn(int extensions) {
-    return !isExtension() || extensions >= (id >= FRAGMENT.id ? 4 : 1);
+    int since = id >= FRAGMENT.id ? 4 : 1;
+    return !isExtension() || extensions >= (this == UPLINK ? UplinkStatus.EXTENSIONS_SINCE : since);
   }
 
   /** The type with this id, or null if there is none. */

@@ -34,6 +34,7 @@ public enum WireLimits implements FrameLimits {
         case FRAGMENT -> ID + FrameFragment.BODY_MAX;
         case TOPICS -> ID + TopicFilter.BYTES_MAX;
         case POLICY -> ID + 4 + PolicyMessage.BYTES_MAX;
+        case UPLINK -> ID + 3 + UplinkStatus.HUBS_MAX * 32;
       };
     }
   },

@@ -35,7 +35,8 @@ public sealed interface WireMessage
         StreamReset,
         FrameFragment,
         TopicFilter,
-        PolicyMessage {
+        PolicyMessage,
+        UplinkStatus {
 
   /** Which message this is. */
   default MessageType type() {

@@ -72,7 +72,7 @@ public final class AckClient implements StoreWatcher {
   private static final int SCANNED_PER_MILLI = 64;
 
   private final ReplicaContext node;
-  private final HubSelector hubs;
+  private final StandbyHubTracker hubs;
   private final CopyPolicy policy;
   private final CopyReplicaSelector selector;
   private final TaskScheduler clock;
@@ -104,7 +104,7 @@ public final class AckClient implements StoreWatcher {
 
   AckClient(
       ReplicaContext node,
-      HubSelector hubs,
+      StandbyHubTracker hubs,
       CopyPolicy policy,
       CopyLedger ledger,
       CopyWaitQueue waiters) {

@@ -25,13 +25,13 @@ final class CopyReplicaSelector {
   private static final long SPARE_MILLIS = 1_500;
 
   private final ReplicaContext node;
-  private final HubSelector hubs;
+  private final StandbyHubTracker hubs;
   private final CopyPolicy policy;
   private final TaskScheduler.Task task;
 
   /** The task runs when more nodes are due to be asked. */
   CopyReplicaSelector(
-      ReplicaContext node, HubSelector hubs, CopyPolicy policy, TaskScheduler.Task task) {
+      ReplicaContext node, StandbyHubTracker hubs, CopyPolicy policy, TaskScheduler.Task task) {
     this.policy = policy;
     this.node = node;
     this.hubs = hubs;

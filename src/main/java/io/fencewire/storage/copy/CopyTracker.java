@@ -5,6 +5,7 @@ import io.fencewire.bus.message.Receipt;
 import io.fencewire.bus.message.SyncMessage.AwaitCopies;
 import io.fencewire.bus.message.SyncMessage.ContentProgress;
 import io.fencewire.bus.message.SyncMessage.CopyResult;
+import io.fencewire.bus.message.SyncMessage.UplinkChoice;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
@@ -50,6 +51,7 @@ public final class CopyTracker {
   private final CopyLedger ledger;
   private final CopyWaitQueue waiters;
   private final CopyPolicy policy;
+  private final StandbyHubTracker standbys;
   private final AckClient client;
   private final TaskScheduler clock;
   private final LocalStore store;
@@ -73,7 +75,8 @@ public final class CopyTracker {
     this.ledger = new CopyLedger(node, this::lost, this::isAwaited);
     this.waiters = new CopyWaitQueue(node, ledger, this::diagnose);
     this.policy = new CopyPolicy(node, this::ofRole);
-    this.client = new AckClient(node, new HubSelector(self, node), policy, ledger, waiters);
+    this.standbys = new StandbyHubTracker(node);
+    this.client = new AckClient(node, standbys, policy, ledger, waiters);
   }
 
   /** Sets what callers wait for by default. To be called before any of them waits. */
@@ -332,6 +335,16 @@ public final class CopyTracker {
                     .filter(text -> !text.isEmpty())
                     .findFirst()
                     .orElse(""));
+  }
+
+  /** The refresher has chosen the hubs of this edge node. */
+  public void choose(UplinkChoice choice) {
+    standbys.choose(choice);
+  }
+
+  /** The hubs that have taken nothing for 20 s, while another hub has. */
+  public List<PeerId> bypassedHubs() {
+    return client.outbox().bypassedHubs();
   }
 
   /** For health: the hubs without which the outbox releases messages. */

@@ -137,6 +137,10 @@ final class OutboxMonitor {
     }
   }
 
+  List<PeerId> bypassedHubs() {
+    return List.copyOf(bypassed.keySet());
+  }
+
   /** For health: a sentence for each hub that is out. */
   List<String> findings() {
     bypassedAt.values().removeIf(time -> node.clock().now() - time >= REPORT_MILLIS);

@@ -328,6 +328,12 @@ public final class ReplicationEngine {
     return backlogs;
   }
 
+  /** Whether the directory fails or hangs, so that another node should do this one's work. */
+  public boolean isStalled() {
+    BatchStore disk = store.disk();
+    return disk != null && disk.isStalled();
+  }
+
   /** The nodes at the configured addresses that store every topic, connected or not. */
   public List<PeerId> configuredHubs() {
     return replicas.configuredHubs();

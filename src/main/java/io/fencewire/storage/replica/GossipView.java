@@ -138,7 +138,7 @@ public interface GossipView {
   void acknowledged(PeerId peer, LogId log, long number);
 
   /** Own batches are pushed to the first of these hubs, and only announced to the others. */
-  void rankHubs(List<PeerId> hubs);
+  void rankHubs(List<PeerId> hubs, List<PeerId> standbys);
 
   /** A caller waits for a standby hub's copy of an own log, so it is sent its batches for a while. */
   void sendDirectly(PeerId hub, LogId log);

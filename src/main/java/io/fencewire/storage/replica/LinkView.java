@@ -28,9 +28,6 @@ public interface LinkView {
   /** Whether this node chooses one of its gateways, and dials the hubs without one. */
   boolean prefersGateway();
 
-  /** Whether this is a gateway that uses one hub, and keeps the others in reserve. */
-  boolean usesOneHub();
-
   /** Whether this node keeps its link to a gateway or a hub in reserve. */
   boolean isUnused(PeerId peer);
 

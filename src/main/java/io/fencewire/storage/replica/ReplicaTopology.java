@@ -5,7 +5,6 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.TopicFilter;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -397,16 +396,6 @@ public final class ReplicaTopology {
                 one -> one.origin() == ReplicaState.Origin.NODE && one.source().isPersistent())
             .toList()
         : List.of();
-  }
-
-  /**
-   * The better of those come first. A node that has dialled this gateway may have no other way to the network. Nor may one
-   * that was discovered, so a gateway that uses only one hub prefers those of its configuration.
-   */
-  public Comparator<ReplicaState> hubOrder(Predicate<PeerId> isConfigured) {
-    return Comparator.comparing((ReplicaState hub) -> links.isDownlink(hub.peer()))
-        .thenComparing(hub -> hub.isUnresponsive() || !hub.isTrusted())
-        .thenComparing(hub -> links.usesOneHub() && !isConfigured.test(hub.peer()));
   }
 
   /** Whether a peer is among the first to be asked for a copy. */

@@ -59,6 +59,13 @@ public final class RandomMessages {
       case STREAM_RESET -> new StreamReset(u32(), failure(), u32());
       case FRAGMENT -> new FrameFragment(bytes(1 + random.nextInt(200)));
       case TOPICS -> new TopicFilter(list(0, 4, this::topic), list(0, 2, this::topic));
+      case UPLINK ->
+        new UplinkStatus(
+            random.nextBoolean(),
+            random.nextBoolean(),
+            Stream.generate(() -> PeerId.of(bytes(PeerId.SIZE).unwrap()))
+                .limit(random.nextInt(UplinkStatus.HUBS_MAX + 1))
+                .toList());
       case POLICY -> new PolicyMessage(bytes(1 + random.nextInt(500)));
     };
   }

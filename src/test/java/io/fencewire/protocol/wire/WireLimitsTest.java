@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.NodeType;
+import io.fencewire.peer.PeerId;
 import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -44,6 +45,7 @@ class WireLimitsTest {
     "STREAM_CREDIT, 18, 0",
     "STREAM_RESET, 11, 0",
     "POLICY, 131078, 0",
+    "UPLINK, 261, 0",
   })
   void eachProfileHasALimitForEachType(MessageType type, int inPrivate, int inAleo) {
     assertThat(WireLimits.PRIVATE.max(type)).isEqualTo(inPrivate);
@@ -105,6 +107,10 @@ class WireLimitsTest {
             zeros(Batch.CERTIFICATE_SIZE),
             digest -> Bytes.wrap(new byte[64])),
         new PolicyMessage(body),
+        new UplinkStatus(
+            true,
+            true,
+            Collections.nCopies(UplinkStatus.HUBS_MAX, PeerId.of(new byte[PeerId.SIZE]))),
         new HaveBatchesMessage(Batches.ranges(1024)),
         new WantBatchesMessage(Batches.ranges(1024), true),
         new StopPushMessage(Collections.nCopies(1024, Batches.LOG)),

@@ -16,7 +16,6 @@ final class FakeLinks implements LinkView {
   final Set<PeerId> downlinks = new HashSet<>();
   final Set<PeerId> unused = new HashSet<>();
   boolean isGateway;
-  boolean usesOneHub;
 
   @Nullable
   TopicFilter own;
@@ -49,11 +48,6 @@ final class FakeLinks implements LinkView {
   @Override
   public boolean prefersGateway() {
     return false;
-  }
-
-  @Override
-  public boolean usesOneHub() {
-    return usesOneHub;
   }
 
   @Override

@@ -10,7 +10,6 @@ import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.storage.replica.ReplicaTopology.Kind;
 import io.fencewire.storage.replica.ReplicaTopology.Relation;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -131,23 +130,6 @@ class ReplicaTopologyTest {
     assertThat(topology.forwardsForSite(peer)).isTrue();
     assertThat(topology.mayForward(peer)).isTrue();
     assertThat(topology.hasUplink()).as("it is that gateway's hub").isTrue();
-  }
-
-  @Test
-  void aGatewayPrefersItsHubToTheFullNodesOfItsSite() {
-    become(Kind.EDGE_NODE);
-    ReplicaState inbound = add(Relation.FULL_PEER, Fakes.peer(3));
-    ReplicaState discovered = add(Relation.FULL_PEER, Fakes.peer(4));
-    ReplicaState hub = add(Relation.FULL_PEER, Fakes.peer(5));
-    links.downlinks.add(inbound.peer());
-    Comparator<ReplicaState> order = topology.hubOrder(hub.peer()::equals);
-    assertThat(replicas.stream().sorted(order)).containsExactly(discovered, hub, inbound);
-
-    links.usesOneHub = true;
-    assertThat(replicas.stream().sorted(order)).containsExactly(hub, discovered, inbound);
-
-    hub.responsivenessChanged(false);
-    assertThat(replicas.stream().sorted(order)).containsExactly(discovered, hub, inbound);
   }
 
   @Test

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A device that prefers a gateway, among peers that come and go. */
-class GatewaySelectorTest {
+class UplinkSelectorTest {
   private static final int HUB = 1;
   private static final int FIRST = 2;
   private static final int SECOND = 3;
@@ -43,7 +43,7 @@ class GatewaySelectorTest {
     run(600);
 
     assertThat(dialled).containsExactlyInAnyOrder(FIRST, SECOND);
-    assertThat(stage.refresh.gatewayChoice().gateway()).isEqualTo(id(FIRST));
+    assertThat(stage.refresh.uplinks().choice().gateway()).isEqualTo(id(FIRST));
     assertThat(stage.refresh.uplink().problem()).isEmpty();
   }
 
@@ -62,7 +62,7 @@ class GatewaySelectorTest {
     down.add(FIRST);
     run(10);
 
-    assertThat(stage.refresh.gatewayChoice().gateway()).isEqualTo(id(SECOND));
+    assertThat(stage.refresh.uplinks().choice().gateway()).isEqualTo(id(SECOND));
     assertThat(dialled).doesNotContain(HUB);
     assertThat(stage.refresh.uplink().lostGateways()).isOne();
     assertThat(stage.refresh.uplink().problem())
@@ -93,7 +93,7 @@ class GatewaySelectorTest {
     hasNoHub.add(FIRST);
     run(10);
 
-    assertThat(stage.refresh.deadCircuits())
+    assertThat(stage.refresh.uplinks().deadCircuits())
         .containsExactly(new CloseDeadCircuits(id(FIRST), List.of(id(HUB))));
   }
 
@@ -105,7 +105,7 @@ class GatewaySelectorTest {
         source.equals("trusted") ? List.of(FIRST) : List.of());
     Runnable beacon = () -> {
       if (source.equals("announced")) {
-        stage.refresh.setLanKind(LanPeer.Kind.EDGE);
+        stage.refresh.planner().setLanKind(LanPeer.Kind.EDGE);
         stage.lan.heard(new LanPeer(id(FIRST), address(FIRST), LanPeer.Kind.GATEWAY), stage.now);
       }
     };
@@ -121,7 +121,7 @@ class GatewaySelectorTest {
     assertThat(stage.held).anyMatch(one -> one.connection().token().equals(visit));
 
     run(40);
-    assertThat(stage.refresh.gatewayChoice().gateway()).isEqualTo(id(FIRST));
+    assertThat(stage.refresh.uplinks().choice().gateway()).isEqualTo(id(FIRST));
     assertThat(peers()).containsExactly(FIRST);
   }
 
@@ -144,6 +144,29 @@ class GatewaySelectorTest {
     run(60);
 
     assertThat(peers()).containsExactlyInAnyOrder(FIRST, SECOND);
+  }
+
+  @Test
+  void aGatewayPrefersItsHubToTheFullNodesOfItsSite() {
+    stage = new Stage(
+        new RefreshOptions(
+            2,
+            Duration.ofMinutes(30),
+            List.of(address(HUB), address(FIRST)),
+            List.of(),
+            null,
+            false),
+        1);
+    TopicFilter own = TopicFilter.ofGateway(Stream.empty());
+    // This one has dialled the gateway, although it is at a configured address.
+    stage.met(address(FIRST), FIRST, stage.asEdge(FIRST, Direction.INBOUND, null, own));
+    stage.asEdge(SECOND, Direction.OUTBOUND, null, own);
+    stage.asEdge(HUB, Direction.OUTBOUND, null, own);
+
+    stage.tick();
+
+    assertThat(stage.refresh.uplinks().choice().hubs())
+        .containsExactly(id(HUB), id(SECOND), id(FIRST));
   }
 
   private ConnectionToken dialledByGateway(int number) {
@@ -203,7 +226,7 @@ class GatewaySelectorTest {
   @Test
   void aGatewayDoesNotTakeAFullNodeOfItsSiteForItsHub() {
     stage = new Stage(Stage.options(1, List.of(address(HUB)), List.of()), 1);
-    stage.refresh.setLanKind(LanPeer.Kind.GATEWAY);
+    stage.refresh.planner().setLanKind(LanPeer.Kind.GATEWAY);
     stage.lan.heard(new LanPeer(id(7), address(7), LanPeer.Kind.FULL), stage.now);
     down.add(HUB);
     run(15);
@@ -228,7 +251,7 @@ class GatewaySelectorTest {
   @Test
   void aDeviceAtASiteWithoutAGatewayIsHealthyAndSoonAtItsHub() {
     stage = device(List.of(HUB), List.of());
-    stage.refresh.setLanKind(LanPeer.Kind.EDGE);
+    stage.refresh.planner().setLanKind(LanPeer.Kind.EDGE);
     run(4);
     assertThat(peers()).containsExactly(HUB);
     run(600);
@@ -239,7 +262,7 @@ class GatewaySelectorTest {
   @Test
   void aGatewayThatSendsBeaconsAndCannotBeDialledIsMissed() {
     stage = device(List.of(HUB), List.of());
-    stage.refresh.setLanKind(LanPeer.Kind.EDGE);
+    stage.refresh.planner().setLanKind(LanPeer.Kind.EDGE);
     down.add(FIRST);
     for (int beacon = 0; beacon < 4; beacon++) {
       stage.lan.heard(new LanPeer(id(FIRST), address(FIRST), LanPeer.Kind.GATEWAY), stage.now);
@@ -263,20 +286,20 @@ class GatewaySelectorTest {
   @Test
   void aDiscoveredGatewayWithOnlyANewHubOfTheRoleIsUsed() {
     stage = device(List.of(HUB), List.of());
-    stage.refresh.setLanKind(LanPeer.Kind.EDGE);
+    stage.refresh.planner().setLanKind(LanPeer.Kind.EDGE);
     run(5);
     stage.refresh.setRoleHubs(List.of(id(HUB), id(9)), true);
     stage.asEdge(FIRST, TopicFilter.ofGateway(Stream.of(id(9))));
     run(20);
 
-    assertThat(stage.refresh.gatewayChoice().gateway()).isEqualTo(id(FIRST));
+    assertThat(stage.refresh.uplinks().choice().gateway()).isEqualTo(id(FIRST));
   }
 
   @Test
   void aGatewayThatStandsByIsPingedToo() {
     run(10);
 
-    assertThat(stage.refresh.watchedGateways()).hasSize(2);
+    assertThat(stage.refresh.uplinks().watchedGateways()).hasSize(2);
   }
 
   @Test
@@ -284,7 +307,7 @@ class GatewaySelectorTest {
     forwardsNothing.add(FIRST);
     run(30);
 
-    assertThat(stage.refresh.deadCircuits())
+    assertThat(stage.refresh.uplinks().deadCircuits())
         .containsExactly(new CloseDeadCircuits(id(FIRST), List.of()));
   }
 
@@ -315,8 +338,8 @@ class GatewaySelectorTest {
       PeerSelector.Actions actions = stage.tickAfter(1);
       actions.dials().forEach(this::dial);
       actions.closes().forEach(close -> end(close.token(), close.reason()));
-      stage.refresh.gatewaysJudged(Map.of(id(FIRST), "", id(SECOND), ""));
-      for (GatewayAuditor.Probe probe : stage.refresh.audits(stage.now)) {
+      stage.refresh.uplinks().judged(Map.of(id(FIRST), "", id(SECOND), ""), Set.of());
+      for (GatewayAuditor.Probe probe : stage.refresh.uplinks().audits(stage.now)) {
         boolean forwards =
             forwardsNothing.stream().noneMatch(number -> id(number).equals(probe.gateway()));
         stage.refresh.audited(probe, new Reached(forwards, ""), stage.now);

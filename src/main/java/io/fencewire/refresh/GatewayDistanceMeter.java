@@ -1,0 +1,89 @@
+package io.fencewire.refresh;
+
+import io.fencewire.peer.ConnectionToken;
+import io.fencewire.refresh.ConnectedPeers.Peer;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * Measures which of a device's gateways are near. Beacons also cross a layer-2 VPN, so they prove nothing. The meter times a padded request, which shows both
+ * a long and a narrow link. The best of a few samples counts, because a busy machine only adds to the time.
+ */
+final class GatewayDistanceMeter {
+
+  /** The body of a request. */
+  static final int SAMPLE_BYTES = 120_000;
+
+  // A gateway gets the most while it may still prove to be near.
+  private static final int SAMPLES_MIN = 3;
+  private static final int SAMPLES_MAX = 8;
+
+  /** A gateway that takes less is near, and needs no further sample. */
+  private static final long NEAR_NANOS = 20_000_000L;
+
+  /** A far gateway takes so many times as long as the nearest. Smaller differences would divide a site among its gateways. */
+  private static final int FAR_FACTOR = 2;
+
+  private final Map<ConnectionToken, Samples> byConnection = new HashMap<>();
+  private boolean isSampling;
+
+  private record Samples(int count, long bestNanos) {
+    private static final Samples NONE = new Samples(0, Long.MAX_VALUE);
+  }
+
+  /** Sets the gateways to compare. A single one is not measured. */
+  void update(List<Peer> gateways) {
+    List<ConnectionToken> tokens = gateways.stream().map(Peer::token).toList();
+    byConnection.keySet().retainAll(tokens);
+    if (tokens.size() > 1) {
+      tokens.forEach(token -> byConnection.putIfAbsent(token, Samples.NONE));
+    }
+  }
+
+  /** The gateway to measure now. One sample runs at a time, and must be answered by {@link #measured}. */
+  Optional<Peer> next(List<Peer> gateways) {
+    Optional<Peer> next = isSampling
+        ? Optional.empty()
+        : gateways.stream()
+            .filter(one -> byConnection.containsKey(one.token()) && !isComplete(samples(one)))
+            .min(Comparator.comparingInt(one -> samples(one).count));
+    isSampling |= next.isPresent();
+    return next;
+  }
+
+  /** A sample has ended. One that has failed has taken {@code Long.MAX_VALUE}. */
+  void measured(ConnectionToken gateway, long nanos) {
+    isSampling = false;
+    byConnection.computeIfPresent(
+        gateway,
+        (same, before) -> new Samples(before.count + 1, Math.min(before.bestNanos, nanos)));
+  }
+
+  private Samples samples(Peer gateway) {
+    return byConnection.getOrDefault(gateway.token(), Samples.NONE);
+  }
+
+  boolean isComplete() {
+    return byConnection.values().stream().allMatch(this::isComplete);
+  }
+
+  private boolean isComplete(Samples samples) {
+    return samples.bestNanos < NEAR_NANOS
+        || samples.count >= (isSlow(samples.bestNanos) ? SAMPLES_MIN : SAMPLES_MAX);
+  }
+
+  /** Whether another gateway is clearly nearer, or this one has yet to be measured beside a measured one. */
+  boolean isFar(Peer gateway) {
+    return isSlow(samples(gateway).bestNanos);
+  }
+
+  private boolean isSlow(long own) {
+    long nearest =
+        byConnection.values().stream().mapToLong(Samples::bestNanos).min().orElse(Long.MAX_VALUE);
+
+    return own >= NEAR_NANOS && own / FAR_FACTOR > nearest;
+  }
+}
