@@ -2,6 +2,7 @@ package io.fencewire.service.reach;
 
 import io.fencewire.api.PeerRequest;
 import io.fencewire.api.PeerStatus;
+import io.fencewire.bus.message.DirectMessage.Reached;
 import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.Direction;
 import io.fencewire.peer.PeerConnection;
@@ -20,15 +21,16 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Chooses the next hop of a circuit: the target itself, its gateway, or a gateway's hub. A circuit goes
- * up once at most, and then down, so it can't loop.
+ * Chooses the next hop of a circuit: the target itself, its gateway, a gateway's hub, or another hub.
+ * A circuit goes up once at most, then to another hub once at most, and then down, so it can't loop.
  */
 final class CircuitRouter {
 
   private final NeighbourClient neighbours;
   private final DeviceTable devices;
   private final boolean isGateway;
-  private final Function<PeerId, Future<?>> lookUp;
+  private final HubLocator otherHubs;
+  private final Function<PeerId, Future<Reached>> lookUp;
   private final Map<PeerId, PeerRouteRecord> hubsOfGateways = new BoundedMap<>(8);
 
   /** {@code lookUp} tries to connect this node to a peer. */
@@ -36,7 +38,9 @@ final class CircuitRouter {
       NeighbourClient neighbours,
       DeviceTable devices,
       boolean isGateway,
-      Function<PeerId, Future<?>> lookUp) {
+      HubLocator otherHubs,
+      Function<PeerId, Future<Reached>> lookUp) {
+    this.otherHubs = otherHubs;
     this.neighbours = neighbours;
     this.devices = devices;
     this.isGateway = isGateway;
@@ -121,11 +125,36 @@ final class CircuitRouter {
         .recover(ifNoRoute(() -> Future.succeededFuture(false)));
   }
 
+  /** The reply to a caller that asks for a route: yes, no, or what the other hubs say. */
+  Future<Buffer> describeRoute(PeerId caller, PeerId target) {
+    return hasRoute(caller, target)
+        .compose(has -> has
+            ? Future.succeededFuture(ReachRequestCodec.answer(true))
+            : referral(caller, target)
+                .map(HubReferral::encode)
+                .recover(ifNoRoute(() -> Future.succeededFuture(ReachRequestCodec.answer(false)))));
+  }
+
+  private Future<HubReferral> referral(PeerId caller, PeerId target) {
+    return ifTrue(otherHubs.serves(caller), caller)
+        .compose(checked -> otherHubs.locate(caller, target));
+  }
+
+  private Future<PeerId> across(PeerId caller, PeerId target) {
+    return referral(caller, target)
+        .compose(found -> found.routes().isEmpty()
+            ? Future.failedFuture(new NoRouteException())
+            : Future.succeededFuture(
+                Objects.requireNonNull(found.routes().get(0).relay())));
+  }
+
   /** The neighbour to which a circuit goes on. Fails if there is none. */
   Future<PeerId> nextHop(PeerId caller, PeerId target) {
     devices.rotate(target);
     return down(caller, target)
-        .recover(ifNoRoute(() -> hubsFor(caller).compose(hubs -> up(hubs, target))));
+        .recover(ifNoRoute(() -> isGateway
+            ? hubsFor(caller).compose(hubs -> up(hubs, target))
+            : across(caller, target)));
   }
 
   private Future<PeerId> down(PeerId caller, PeerId target) {
@@ -165,7 +194,9 @@ final class CircuitRouter {
         .compose(any -> answers.stream().filter(Future::succeeded).findFirst().orElseThrow())
         .recover(none -> lookUp
             .apply(target)
-            .compose(ended -> neighbours.connectionsOf(target))
+            .compose(ended -> ended.isAtLimit()
+                ? Future.failedFuture(RelayService.full(ended.why()))
+                : neighbours.connectionsOf(target))
             .compose(all -> all.isEmpty()
                 ? Future.failedFuture(new NoRouteException())
                 : Future.succeededFuture(

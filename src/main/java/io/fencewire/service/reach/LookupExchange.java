@@ -55,6 +55,7 @@ final class LookupExchange {
   private final NodeKind configuredKind;
   private final BiConsumer<LookupMessage, @Nullable PeerId> onMessage;
   private final Handler<Throwable> onFailure;
+  private final HubAddressBook hubs;
   private final LookupRouter router;
   private final Map<PeerId, ArrayDeque<LookupMessage>> queues = new HashMap<>();
   private final Map<PeerConnection, Registration> registrations = new LinkedHashMap<>();
@@ -76,8 +77,10 @@ final class LookupExchange {
       NeighbourClient neighbours,
       PeerId self,
       NodeKind kind,
+      HubAddressBook hubs,
       BiConsumer<LookupMessage, @Nullable PeerId> onMessage,
       Handler<Throwable> onFailure) {
+    this.hubs = hubs;
     this.vertx = vertx;
     this.bus = bus;
     this.network = network;
@@ -133,6 +136,11 @@ final class LookupExchange {
   /** Whether this node hears the answers to other nodes' queries. */
   boolean hearsAll() {
     return kind != NodeKind.EDGE || hasPeer(NodeKind.FULL);
+  }
+
+  /** Whether this node is a hub, and that peer one of its edge nodes. */
+  boolean isHubOf(PeerId peer) {
+    return kind == NodeKind.HUB && router.has(peer);
   }
 
   private boolean hasPeer(NodeKind wanted) {
@@ -299,6 +307,9 @@ final class LookupExchange {
         .compose(reply -> FutureLoops.decode(
             () -> NodeKind.read(new ByteReader(reply.getBytes(), 0, reply.length()))))
         .onSuccess(peerKind -> {
+          if (peerKind == NodeKind.HUB && connection.direction() == Direction.OUTBOUND) {
+            hubs.dialled(connection.peer(), connection.address());
+          }
           known.kind = peerKind;
           known.keys = keys;
           known.isInFlight = false;

@@ -71,6 +71,14 @@ final class PeerRouteCache {
     return true;
   }
 
+  /** This node itself knows that a hub is at this address, so the backoff starts at seconds. */
+  void expect(ListenAddress address, PeerId hub, long now) {
+    Owner owner = owners.get(address);
+    if (owner == null || !owner.peer.equals(hub)) {
+      authenticated(address, hub, now);
+    }
+  }
+
   /** The expected peer has authenticated at this address, so it may be dialled again. */
   void authenticated(ListenAddress address, PeerId peer, long now) {
     dialled.remove(address);

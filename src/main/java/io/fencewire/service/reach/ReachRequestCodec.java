@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The kinds of reach request and their encoding: a kind byte, then its arguments.
  */
 enum ReachRequestCodec {
-  /** Are you connected to this peer, and do you relay for it? */
+  /** Are you connected to this peer, and do you relay for it? A hub adds a {@link HubReferral} to a no. */
   WHERE,
   /** Publish a query for this peer's record. */
   ASK_NETWORK,
@@ -99,6 +99,11 @@ enum ReachRequestCodec {
       case OFFER -> new Request(request, null, null, 0, DirectOffer.read(in));
       case DO_YOU, ASK_NETWORK_WHO_DOES -> new Request(request, null, ProviderQuery.read(in));
     };
+  }
+
+  /** Encodes yes or no as a reply. */
+  static Buffer answer(boolean isYes) {
+    return Buffer.buffer(new byte[] {(byte) (isYes ? 1 : 0)});
   }
 
   /** Whether the reply is yes. */

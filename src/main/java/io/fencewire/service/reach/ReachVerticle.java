@@ -30,6 +30,8 @@ import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.ServerId;
 import io.fencewire.peer.Service;
+import io.fencewire.policy.KnownHub;
+import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.ByteReader;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.NodeKind;
@@ -108,6 +110,7 @@ public final class ReachVerticle extends VerticleBase {
   private final DeviceTable devices = new DeviceTable();
   private final Budget warnings = new Budget(1, 1);
   private final Budget fullWarnings = new Budget(1, 1);
+  private boolean isRecordDue;
   private long queriesRefused;
   private long errors;
 
@@ -162,6 +165,7 @@ public final class ReachVerticle extends VerticleBase {
       neighbours.enableIndex();
     }
     bus = new NodeBus(vertx, node);
+    HubAddressBook hubs = new HubAddressBook(this::hubsOfPolicy);
     routes = new RouteFinder(
         context,
         network,
@@ -170,16 +174,18 @@ public final class ReachVerticle extends VerticleBase {
         options.ask(),
         onDemand,
         devices,
+        hubs,
         new LanRouteClient(bus, options),
         this::publish);
     directPaths = new DirectPathFinder(context, bus, neighbours, self, options, onDemand);
-    router =
-        new CircuitRouter(neighbours, devices, options.isGateway(), peer -> routes.reach(peer, 0));
+    HubLocator otherHubs = new HubLocator(vertx, neighbours, hubs, peer -> lookups.isHubOf(peer));
+    router = new CircuitRouter(
+        neighbours, devices, options.isGateway(), otherHubs, peer -> routes.reach(peer, 0));
     relay = new RelayService(
         vertx, options, new RelayPort(), RuntimeEnvironment.of(vertx).nanoTime());
 
     lookups = new LookupExchange(
-        vertx, bus, network, neighbours, self, kind, this::received, this::failed);
+        vertx, bus, network, neighbours, self, kind, hubs, this::received, this::failed);
     providers = new ProviderDiscovery(context, bus, neighbours, self, options.ask(), this::publish);
     MessageConsumer<DirectMessage> wanted =
         bus.listen(bus.addresses().reach(), DirectMessage.class, this::find);
@@ -281,6 +287,11 @@ public final class ReachVerticle extends VerticleBase {
     }
   }
 
+  private List<KnownHub> hubsOfPolicy() {
+    PolicyState policy = bus.policy();
+    return policy == null ? List.of() : policy.hubs().all();
+  }
+
   private void dialIfDialable(PeerId relayed) {
     if (!options.isGateway()) {
       routes.bypassRelay(relayed);
@@ -345,7 +356,7 @@ public final class ReachVerticle extends VerticleBase {
   }
 
   private static Buffer yes(boolean really) {
-    return Buffer.buffer(new byte[] {(byte) (really ? 1 : 0)});
+    return ReachRequestCodec.answer(really);
   }
 
   private Future<Buffer> answer(PeerRequest request) {
@@ -357,10 +368,11 @@ public final class ReachVerticle extends VerticleBase {
     }
     return switch (asked.kind()) {
       case WHERE ->
-        router
-            .hasRoute(request.from(), Objects.requireNonNull(asked.peer()))
-            .onFailure(this::failed)
-            .map(may -> yes(options.passBytes() > 0 && may));
+        options.passBytes() == 0
+            ? Future.succeededFuture(yes(false))
+            : router
+                .describeRoute(request.from(), Objects.requireNonNull(asked.peer()))
+                .onFailure(this::failed);
       case ASK_NETWORK -> {
         PeerId peer = Objects.requireNonNull(asked.peer());
         yield askNetwork(request.from(), LookupMessage.key(peer), PeerRouteRecord.query(peer));
@@ -501,12 +513,22 @@ public final class ReachVerticle extends VerticleBase {
         providers.wanted(query, message.id().toString(), this::offer);
       } else if (type == PeerRouteRecord.QUERY
           && self.equals(PeerId.of(in.array(PeerId.SIZE, "identity")))
-          && !recordLimit.isOver(now())) {
-        recordLimit.take(1, now());
-        peerRecord().onSuccess(peerRecord -> publish(peerRecord.encode())).onFailure(this::failed);
+          && !isRecordDue) {
+        publishRecord();
       }
     } catch (WireException broken) {
       // a later version may send other formats
+    }
+  }
+
+  /** At the rate limit, one later record answers all queries that have come until then. */
+  private void publishRecord() {
+    isRecordDue = recordLimit.isOver(now());
+    if (isRecordDue) {
+      vertx.setTimer((recordLimit.freeAt() - now()) / 1_000_000 + 1, due -> publishRecord());
+    } else {
+      recordLimit.take(1, now());
+      peerRecord().onSuccess(peerRecord -> publish(peerRecord.encode())).onFailure(this::failed);
     }
   }
 

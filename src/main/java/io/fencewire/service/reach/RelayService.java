@@ -99,8 +99,22 @@ final class RelayService {
 
   /** Whether a stream has failed at a limit, so that a retry may succeed. */
   static boolean isFull(@Nullable Throwable problem) {
-    return problem instanceof PeerException refusal
-        && (refusal.failure() == Failure.BUSY || refusal.code() == FULL);
+    return problem instanceof LimitException
+        || (problem instanceof PeerException refusal
+            && (refusal.failure() == Failure.BUSY || refusal.code() == FULL));
+  }
+
+  /** A failure at a limit. */
+  static Exception full(String why) {
+    return new LimitException(why);
+  }
+
+  private static final class LimitException extends Exception {
+    private static final long serialVersionUID = 1;
+
+    private LimitException(String why) {
+      super(why, null, false, false);
+    }
   }
 
   /** Opens a circuit for this stream, which begins with the target's peer id. */

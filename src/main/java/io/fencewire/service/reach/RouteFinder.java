@@ -1,5 +1,6 @@
 package io.fencewire.service.reach;
 
+import io.fencewire.api.PeerException;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PeerStatus;
 import io.fencewire.api.PeerStream;
@@ -12,6 +13,7 @@ import io.fencewire.peer.AddressKind;
 import io.fencewire.peer.CloseReason;
 import io.fencewire.peer.ConnectionState;
 import io.fencewire.peer.Direction;
+import io.fencewire.peer.Failure;
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
@@ -65,9 +67,12 @@ final class RouteFinder {
   private final ReachVerticle.Guests onDemand;
   private final Consumer<byte[]> publish;
   private final DeviceTable devices;
+  private final HubAddressBook hubs;
   private final LanRouteClient lan;
   private final PeerRouteCache records = new PeerRouteCache();
   private final Map<PeerId, RunningLookup> lookups = new HashMap<>();
+  // All lookups through a relay share its dial.
+  private final Map<PeerRoute, Future<Void>> relayDials = new HashMap<>();
   private final Map<PeerId, Integer> relayFailures = new BoundedMap<>(LOOKUPS_MAX);
   private final Set<PeerId> relayed = Collections.newSetFromMap(new BoundedMap<>(4 * LOOKUPS_MAX));
   private final Set<PeerId> reachedForSync =
@@ -84,8 +89,10 @@ final class RouteFinder {
       Ask ask,
       ReachVerticle.Guests onDemand,
       DeviceTable devices,
+      HubAddressBook hubs,
       LanRouteClient lan,
       Consumer<byte[]> publish) {
+    this.hubs = hubs;
     this.lan = lan;
     this.devices = devices;
     this.context = context;
@@ -102,7 +109,8 @@ final class RouteFinder {
   }
 
   /** Handles a peer record. Without a forwarder, it has come with its signature. */
-  void recordReceived(PeerId author, @Nullable PeerId forwarder, PeerRouteRecord peerRecord) {
+  void recordReceived(PeerId author, @Nullable PeerId forwarder, PeerRouteRecord received) {
+    PeerRouteRecord peerRecord = new PeerRouteRecord(hubs.complete(received.routes()));
     records.add(author, peerRecord, now());
     RunningLookup running = lookups.get(author);
     if (running != null) {
@@ -152,7 +160,10 @@ final class RouteFinder {
     private final Promise<Reached> end = Promise.promise();
     private @Nullable RouteLookup lookup;
     private List<ListenAddress> onLan = List.of();
+    private List<PeerId> asked = List.of();
     private boolean wasRefused;
+    // A limit or a timeout has kept a question from its answer.
+    private boolean isInconclusive;
     private boolean isInternal;
     private boolean isOfApplication;
     private int retries;
@@ -177,10 +188,11 @@ final class RouteFinder {
       if (end.future().isComplete()) {
         return;
       }
+      asked = relays(neighbours);
       List<PeerId> publishers =
           ask != Ask.NETWORK ? List.of() : neighbours.isEmpty() ? List.of(self) : neighbours;
-      RouteLookup begun = new RouteLookup(
-          onLan, relays(neighbours), publishers, RouteFinder.this::isUnreliable, this, now());
+      RouteLookup begun =
+          new RouteLookup(onLan, asked, publishers, RouteFinder.this::isUnreliable, this, now());
       PeerRouteRecord known = records.of(peer, now());
       if (ask == Ask.NETWORK && known != null && !known.routes().isEmpty()) {
         begun.remember(known.routes().get(0));
@@ -225,9 +237,42 @@ final class RouteFinder {
     public void ask(PeerId neighbour) {
       neighbours
           .ask(neighbour, ReachRequestCodec.WHERE.of(peer))
-          .andThen(answer -> wasRefused |= answer.failed())
-          .onComplete(answer -> later(() -> dispatch(one -> one.answered(
-              neighbour, answer.succeeded() && ReachRequestCodec.isYes(answer.result()), now()))));
+          .onFailure(this::questionFailed)
+          .otherwise(Buffer.buffer())
+          .onSuccess(answer -> later(() -> dispatch(one -> answered(one, neighbour, answer))));
+    }
+
+    private void questionFailed(Throwable problem) {
+      wasRefused = true;
+      isInconclusive |= RelayService.isFull(problem)
+          || (problem instanceof PeerException failure && failure.failure() == Failure.TIMEOUT);
+    }
+
+    private void answered(RouteLookup current, PeerId neighbour, Buffer answer) {
+      boolean isYes = ReachRequestCodec.isYes(answer);
+      HubReferral referral = isYes || ask != Ask.NETWORK ? null : HubReferral.decode(answer);
+      if (referral == null) {
+        current.answered(neighbour, isYes, now());
+      } else {
+        current.referred(neighbour, routesAfter(neighbour, referral), now());
+      }
+    }
+
+    /**
+     * A circuit through one hub costs less than through two, and may become a direct connection. If
+     * no hub has the peer, an application tries those that its own hub could not ask.
+     */
+    private List<PeerRoute> routesAfter(PeerId hub, HubReferral referral) {
+      if (!referral.routes().isEmpty()) {
+        return Stream.concat(
+                hubs.complete(referral.routes()).stream(), Stream.of(new PeerRoute(hub, null)))
+            .toList();
+      }
+      return hubs.all().stream()
+          .filter(other -> isOfApplication && !referral.covers(other) && !asked.contains(other))
+          .flatMap(other -> hubs.routesThrough(other).stream())
+          .map(route -> peer.equals(route.relay()) ? new PeerRoute(null, route.address()) : route)
+          .toList();
     }
 
     @Override
@@ -237,8 +282,13 @@ final class RouteFinder {
       } else {
         neighbours
             .ask(neighbour, ReachRequestCodec.ASK_NETWORK.of(peer))
-            .onComplete(answer ->
-                wasRefused |= answer.failed() || !ReachRequestCodec.isYes(answer.result()));
+            .onComplete(
+                answer -> {
+                  if (!ReachRequestCodec.isYes(answer)) {
+                    questionFailed(RelayService.full("the peer has published no query"));
+                  }
+                },
+                this::questionFailed);
       }
     }
 
@@ -249,20 +299,23 @@ final class RouteFinder {
 
     @Override
     public void tryRoute(PeerRoute route) {
-      later(() -> dials.begin(() -> !end.future().isComplete(), () -> tryRouteNow(route)));
+      later(() -> connectToRelay(route)
+          .onComplete(
+              connected -> dials.begin(() -> !end.future().isComplete(), () -> tryRouteNow(route)),
+              problem -> later(() -> dispatch(one -> one.routeFailed(route, now())))));
     }
 
     private void tryRouteNow(PeerRoute route) {
-      Future<ConnectAnswer> taken = route.address() == null
-          ? connectThrough(Objects.requireNonNull(route.relay()), peer)
-          : dialRoute(route, peer, route.relay() == null && onLan.contains(route.address()));
+      Future<ConnectAnswer> taken = route.relay() != null
+          ? connectThrough(route.relay(), peer)
+          : dialAt(Objects.requireNonNull(route.address()), peer, onLan.contains(route.address()));
       taken.onComplete(answer -> later(() -> dials.ended(!timedOut(answer))));
       taken.onComplete(answer -> later(() -> dispatch(one -> {
         CloseReason refusal = answer.succeeded() ? answer.result().refusal() : null;
         if (answer.succeeded() && refusal == null) {
           one.found();
         } else if (RelayService.isFull(answer.cause())
-            || (refusal == CloseReason.SURPLUS && route.address() == null)) {
+            || (refusal == CloseReason.SURPLUS && route.relay() != null)) {
           one.relayFull(route, now(), retryPause(), retryUntil);
         } else if (refusal != null && refusal.isLostToAnother()) { // the peer is dialling us too
           context
@@ -293,7 +346,8 @@ final class RouteFinder {
       lookups.remove(peer, this);
       failed += connected ? 0 : 1;
       String hint = wasRefused && !connected ? "; a peer did not forward the lookup, so retry" : "";
-      boolean isAtLimit = !connected && !isClosed && lookup != null && lookup.hasFullRelay();
+      boolean isAtLimit =
+          !connected && !isClosed && (isInconclusive || (lookup != null && lookup.hasFullRelay()));
       if (connected && isInternal) {
         reachedForSync.add(peer);
       } else {
@@ -484,10 +538,48 @@ final class RouteFinder {
             .toList()));
   }
 
-  /** Dials the route's address, which is that of the peer or of its relay. */
-  private Future<ConnectAnswer> dialRoute(PeerRoute route, PeerId peer, boolean isOnLan) {
-    ListenAddress address = Objects.requireNonNull(route.address());
-    PeerId there = route.relay() == null ? peer : route.relay();
+  /** Connects to the relay of a route, unless it has none or that is a neighbour. */
+  private Future<Void> connectToRelay(PeerRoute route) {
+    PeerId relay = route.relay();
+    ListenAddress address = route.address();
+    if (relay == null || address == null) {
+      return Future.succeededFuture();
+    }
+    Future<Void> running = relayDials.get(route);
+    if (running != null) {
+      return running;
+    }
+    Promise<Void> connected = Promise.promise();
+    relayDials.put(route, connected.future());
+    // On a slow link, a second connection to the relay would replace the first.
+    neighbours
+        .mayRelayTo(relay)
+        .compose(isNeighbour -> isNeighbour ? Future.succeededFuture() : dialRelay(address, relay))
+        .onComplete(end -> context.runOnContext(turn -> {
+          relayDials.remove(route);
+          connected.handle(end);
+        }));
+    return connected.future();
+  }
+
+  private Future<Void> dialRelay(ListenAddress address, PeerId relay) {
+    return Future.<ConnectAnswer>future(dialled -> dials.begin(
+            () -> true,
+            () -> dialAt(address, relay, false)
+                .onComplete(answer -> context.runOnContext(turn -> {
+                  dials.ended(!timedOut(answer));
+                  dialled.handle(answer);
+                }))))
+        // A refusal may mean that another dial has just connected.
+        .compose(answer -> answer.refusal() == null
+                || answer.refusal() == CloseReason.ALREADY_CONNECTED
+                || answer.refusal().isLostToAnother()
+            ? Future.succeededFuture()
+            : Future.failedFuture("the relay has refused the connection: " + answer.refusal()));
+  }
+
+  /** Dials the address of a peer or of its relay. */
+  private Future<ConnectAnswer> dialAt(ListenAddress address, PeerId there, boolean isOnLan) {
     return neighbours.peers().compose(all -> {
       List<PeerStatus> direct = all.stream()
           .filter(
@@ -497,29 +589,25 @@ final class RouteFinder {
         // A second connection would replace the first, which may survive the outage.
         return Future.failedFuture("the node at this address is unresponsive");
       }
-      if (route.relay() != null && !direct.isEmpty()) {
-        // On a slow link, a second connection to the relay would replace the first.
-        return connectThrough(there, peer);
+      boolean isOfHub = hubs.routesThrough(there).contains(new PeerRoute(there, address));
+      if (isOfHub) {
+        records.expect(address, there, now());
       }
       boolean reachable = AddressKind.of(address) == AddressKind.PUBLIC
           || all.stream().anyMatch(one -> AddressKind.reaches(one.connection().address(), address));
-      boolean mayDial = isOnLan
+      boolean mayDial = isOnLan || isOfHub
           ? records.mayDialOwner(address, there, now())
           : address.port() != 0 && reachable && records.mayDial(address, there, now());
       if (!mayDial) {
         return Future.failedFuture("the address is not dialable, or was dialled recently");
       }
-      return (isOnLan ? lan.dial(address) : onDemand.visit(address, there)).compose(answer -> {
-        if (answer.refusal() != null) {
-          if (there.equals(answer.peer())) {
-            records.refused(address, there, now());
-          }
-          return Future.succeededFuture(answer);
+      return (isOnLan ? lan.dial(address) : onDemand.visit(address, there)).map(answer -> {
+        if (answer.refusal() == null) {
+          records.authenticated(address, there, now());
+        } else if (there.equals(answer.peer())) {
+          records.refused(address, there, now());
         }
-        records.authenticated(address, there, now());
-        return route.relay() == null
-            ? Future.succeededFuture(answer)
-            : connectThrough(route.relay(), peer);
+        return answer;
       });
     });
   }
@@ -544,7 +632,7 @@ final class RouteFinder {
   Future<Void> dial(@Nullable ListenAddress address, PeerId peer) {
     return address == null
         ? Future.failedFuture("the peer is not dialable")
-        : dialRoute(new PeerRoute(null, address), peer, false)
+        : dialAt(address, peer, false)
             .compose(answer -> answer.refusal() == null
                 ? Future.succeededFuture()
                 : Future.failedFuture("the peer is not dialable"));

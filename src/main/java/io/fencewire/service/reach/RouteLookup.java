@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The state machine that finds a route to one peer. It dials the peer on the LAN, if it was heard there. Then it asks all neighbours whether they are
- * connected to the peer. If none is, it tries a cached route. If that is missing or fails, a
+ * connected to the peer. A hub may refer it to other hubs.
+ * Next it tries a cached route. If that is missing or fails, a
  * neighbour queries the network for the peer's record, which lists routes. The first route is tried
  * immediately, and the next one concurrently after a delay. The first LIVE connection ends the
  * lookup. A full relay is retried until the timeout.
@@ -129,6 +130,12 @@ final class RouteLookup {
       }
     }
     settle(now);
+  }
+
+  /** A hub has replied that it lacks the peer, and that these routes may lead there. */
+  void referred(PeerId hub, List<PeerRoute> referred, long now) {
+    referred.stream().filter(seen::add).forEach(routes::add);
+    answered(hub, false, now);
   }
 
   /** The peer's record has arrived. */

@@ -7,6 +7,7 @@ import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -25,8 +26,12 @@ class CircuitRouterTest {
   void aFailedListingOfThePeersDoesNotMeanThatThereIsNoRoute() {
     NeighbourClient neighbours =
         new NeighbourClient(PeerNetwork.of(vertx, "absent"), PEER, RuntimeEnvironment.of(vertx));
-    CircuitRouter router =
-        new CircuitRouter(neighbours, new DeviceTable(), true, peer -> Future.succeededFuture());
+    CircuitRouter router = new CircuitRouter(
+        neighbours,
+        new DeviceTable(),
+        true,
+        new HubLocator(vertx, neighbours, new HubAddressBook(List::of), peer -> false),
+        peer -> Future.succeededFuture());
 
     assertThatThrownBy(() -> router.hasRoute(PEER, PEER).await()).hasMessageContaining("absent");
   }
