@@ -18,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -28,8 +29,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes dial commands. A host name is resolved at each dial. Its addresses are tried in order
- * until one leads to a peer, all within one dial timeout. The server's own listen address is never
+ * Executes dial commands. A host name is resolved at each dial, also that of a URL. Its addresses
+ * are tried in order until one leads to a peer, whatever stage fails. They share one dial timeout.
+ * The server's own listen address is never
  * dialled.
  *
  * @param pending counts the dials without an answer, except probes
@@ -61,6 +63,8 @@ record DialHandler(
     pending.addAndGet(looks ? 0 : 1);
     if (looks && !server.dials().mayLook()) {
       answer.accept(ConnectAnswer.undone(Outcome.UNSUPPORTED, nanoTime.getAsLong()));
+    } else if (urlHost(target) instanceof HostAddress host) {
+      lookUp(host, attempt);
     } else if (target instanceof ListenAddress address) {
       attempt.begin(List.of(address));
     } else if (target instanceof HostAddress host) {
@@ -68,8 +72,15 @@ record DialHandler(
     }
   }
 
+  /** The host of a URL; null for any other target. */
+  private static @Nullable DialTarget urlHost(DialTarget target) {
+    return target instanceof ListenAddress address && address.isWebSocket()
+        ? Objects.requireNonNull(address.url()).host()
+        : null;
+  }
+
   private void lookUp(HostAddress host, Attempt attempt) {
-    if (resolver.isFull()) {
+    if (resolver.isFull(host)) {
       server.counters().count(ServerCounters.Event.NAMES_REFUSED);
       attempt.fail(
           "too many host names are being looked up; the limit is " + HostResolver.PENDING_MAX);
@@ -85,6 +96,8 @@ record DialHandler(
   private final class Attempt {
     private final DialTarget target;
     private final boolean looks;
+    // The URL, if its host name is resolved. The connection has that as its address.
+    private final @Nullable ListenAddress url;
     private final long until;
     private final Consumer<ConnectAnswer> caller;
     private final @Nullable PeerId expected;
@@ -92,6 +105,7 @@ record DialHandler(
     private final Queue<ListenAddress> left = new ArrayDeque<>();
     private final List<String> failures = new ArrayList<>();
     private final Set<ListenAddress> others = new LinkedHashSet<>();
+    private long leastNanos;
     private @Nullable PeerId met;
     private CloseReason refusal = CloseReason.SELF_CONNECTION;
 
@@ -103,11 +117,15 @@ record DialHandler(
         Consumer<ConnectAnswer> caller) {
       this.target = target;
       this.looks = looks;
-      this.until = now
-          + server.dialNanos() * (target.isWebSocket() ? TcpSocketProvider.WEB_SOCKET_STEPS : 1);
+      this.url = urlHost(target) instanceof HostAddress ? (ListenAddress) target : null;
+      this.until = now + dialNanos();
       this.caller = caller;
       this.mayCross = expected != null;
       this.expected = expected != null ? expected : server.dials().expectedAt(target);
+    }
+
+    private long dialNanos() {
+      return server.dialNanos() * (target.isWebSocket() ? TcpSocketProvider.WEB_SOCKET_STEPS : 1);
     }
 
     private void begin(AsyncResult<List<ListenAddress>> found) {
@@ -126,7 +144,10 @@ record DialHandler(
           .filter(address -> AddressKind.of(address) != AddressKind.NOWHERE)
           .toList();
       dialable.stream().limit(ADDRESSES_MAX).forEach(left::add);
-      dialable.stream().skip(ADDRESSES_MAX).forEach(others::add);
+      if (url == null) {
+        dialable.stream().skip(ADDRESSES_MAX).forEach(others::add);
+      }
+      leastNanos = dialNanos() / Math.max(1, left.size());
       if (left.isEmpty()) {
         fail("no dialable address in " + addresses);
       } else {
@@ -137,9 +158,10 @@ record DialHandler(
     private void next() {
       long now = nanoTime.getAsLong();
       ListenAddress address = left.remove();
-      PeerConnection present = server.dials().liveTo(address);
-      ServerConnection underWay = server.dials().underWay(address);
-      CloseReason against = refusal(address);
+      ListenAddress remote = url == null ? address : url;
+      PeerConnection present = server.dials().liveTo(remote);
+      ServerConnection underWay = server.dials().underWay(remote);
+      CloseReason against = refusal(remote);
       if (underWay != null) {
         underWay.looks(underWay.looks() && looks);
         await(underWay, address);
@@ -162,14 +184,14 @@ record DialHandler(
       }
     }
 
-    /** Each address that is left has the same share of the time that is left. */
+    /** Each address that is left has the same share of the time that is left. A handshake that hangs takes none of its time. */
     private void dial(ListenAddress address, long now) {
-      long timeout = Math.max(1, (until - now) / (left.size() + 1));
+      long timeout = Math.max(leastNanos, (until - now) / (left.size() + 1));
       SocketPort socket = target instanceof HostAddress host
           ? network.dial(address, host.name())
-          : network.dial(address);
-      ServerConnection connection =
-          server.dial(socket, Direction.OUTBOUND, address, expected, timeout, now);
+          : url == null ? network.dial(address) : network.dialUrl(url, address);
+      ServerConnection connection = server.dial(
+          socket, Direction.OUTBOUND, url == null ? address : url, expected, timeout, now);
       connection.looks(looks);
       connection.mayCross(mayCross);
       await(connection, address);
@@ -188,7 +210,7 @@ record DialHandler(
       } else if (present != null) {
         connected(address, present);
       } else {
-        answer.others().forEach(other -> named(address, other));
+        answer.others().forEach(other -> named(url == null ? address : url, other));
         String detail = answer.detail().isEmpty() ? why.name() : answer.detail();
         addressFailed(address, answer.peer(), why, detail);
       }
@@ -206,7 +228,8 @@ record DialHandler(
     /** Tries the next address. If one of several is our own, the name may still lead to a peer. */
     private void addressFailed(
         ListenAddress address, @Nullable PeerId peer, CloseReason against, String why) {
-      failures.add(target instanceof ListenAddress ? why : address + ": " + why);
+      boolean isOnly = target instanceof ListenAddress && left.isEmpty() && failures.isEmpty();
+      failures.add(isOnly ? why : address + ": " + why);
       if (against != CloseReason.SELF_CONNECTION) {
         refusal = against;
         met = peer;
@@ -234,8 +257,10 @@ record DialHandler(
 
     private void answer(ConnectAnswer answer) {
       pending.addAndGet(looks ? 0 : -1);
-      caller.accept(answer.naming(
-          Stream.concat(others.stream(), left.stream()).limit(OTHERS_MAX).toList()));
+      caller.accept(
+          answer.naming(Stream.concat(others.stream(), url == null ? left.stream() : Stream.empty())
+              .limit(OTHERS_MAX)
+              .toList()));
     }
   }
 }

@@ -78,7 +78,7 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
   // set together with the server
   private ListenAddress listening;
   private ServerBus bus;
-  private HostResolver resolver;
+  private DialHandler dialing;
   private CommandHandler commands;
   private NodeInstanceTracker membership;
   private MessageConsumer<BusRecord> consumer;
@@ -209,6 +209,10 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
 
   /** Dials an address, where only this peer is accepted; answers once there is a LIVE connection. */
   public Future<ConnectAnswer> visit(ListenAddress address, PeerId peer) {
+    if (address.isWebSocket()) { // its host name may have several addresses
+      return Future.future(answer ->
+          context.runOnContext(turn -> dialing.connect(address, false, peer, answer::tryComplete)));
+    }
     return dialUnlessRefused(
         address, () -> server().dial(address, peer, server().dialNanos(), now()));
   }
@@ -305,8 +309,8 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
     }
     server = made;
     bus.serve(made);
-    resolver = new HostResolver(vertx, lookup, network.proxy());
-    DialHandler dialing = new DialHandler(
+    HostResolver resolver = new HostResolver(vertx, lookup, network.proxy());
+    dialing = new DialHandler(
         made, bus, resolver, network, context, nanoTime, address, new AtomicInteger());
     commands = new CommandHandler(made, bus, dialing, network, nanoTime);
     Home home = new Home(nodeBus.jvm(), identity.peerId());
@@ -421,7 +425,7 @@ public final class PeerServerVerticle extends VerticleBase implements SocketEven
         .compose(delivered -> drain())
         .andThen(drained -> stopWatchingPolicy.run())
         .compose(empty -> network.close())
-        .compose(closed -> Future.join(consumer.unregister(), membership.end(), resolver.close()));
+        .compose(closed -> Future.join(consumer.unregister(), membership.end()));
   }
 
   private Future<Void> drain() {

@@ -24,6 +24,11 @@ interface SocketProvider {
     return dial(address);
   }
 
+  /** The same for a URL, at one of the addresses of its host name. */
+  default SocketPort dialUrl(ListenAddress url, ListenAddress via) {
+    return dial(url);
+  }
+
   /**
    * Starts to open a socket from this local port to a peer that does the same; the events report the result.
    *

@@ -183,9 +183,19 @@ final class TcpSocketProvider implements SocketProvider {
 
   @Override
   public SocketPort dial(ListenAddress address, @Nullable String serverName) {
+    return dial(address, serverName, null);
+  }
+
+  @Override
+  public SocketPort dialUrl(ListenAddress url, ListenAddress via) {
+    return dial(url, null, via);
+  }
+
+  private SocketPort dial(
+      ListenAddress address, @Nullable String serverName, @Nullable ListenAddress via) {
     PeerSocket dialled = new PeerSocket(events, timers, context, tls, open::remove);
     dialled.dial(
-        serverName, () -> connect(dialled, address).onSuccess(socket -> open.add(dialled)));
+        serverName, () -> connect(dialled, address, via).onSuccess(socket -> open.add(dialled)));
     return dialled;
   }
 
@@ -202,7 +212,8 @@ final class TcpSocketProvider implements SocketProvider {
     return punched;
   }
 
-  private Future<NetSocket> connect(PeerSocket dialled, ListenAddress address) {
+  private Future<NetSocket> connect(
+      PeerSocket dialled, ListenAddress address, @Nullable ListenAddress via) {
     WebSocketUrl url = address.url();
     if (url != null) {
       dialled.markAsWebSocket();
@@ -210,7 +221,7 @@ final class TcpSocketProvider implements SocketProvider {
           + (proxy != null && proxy.covers(url.host()) ? " through the proxy " + proxy : ""));
       return tls == null
           ? Future.failedFuture("a WebSocket needs listen.transport = tls")
-          : webSockets.dial(url);
+          : webSockets.dial(url, via == null ? url.host() : via);
     }
     if (proxy != null && proxy.covers(address)) {
       dialled.setDialObstacle("the proxy " + proxy + " opened no tunnel");
@@ -235,7 +246,6 @@ final class TcpSocketProvider implements SocketProvider {
                 ? Future.succeededFuture()
                 : listener.close(bound, context),
             closeWebSocketPort.get(),
-            webSockets.close(),
             dialer.close(),
             worker.close())
         .onComplete(done -> timers.disarmAll());

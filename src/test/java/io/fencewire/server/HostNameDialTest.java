@@ -2,26 +2,44 @@ package io.fencewire.server;
 
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import io.fencewire.Fencewire;
+import io.fencewire.FencewireOptions;
+import io.fencewire.Node;
 import io.fencewire.PortAllocator;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.house.Platform;
 import io.fencewire.peer.CloseReason;
+import io.fencewire.peer.DialTarget;
 import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.Transport;
+import io.fencewire.peer.WebSocketUrl;
 import io.fencewire.protocol.identity.Ed25519Identity;
+import io.fencewire.server.net.HostResolver;
+import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
+import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Dials of host names, over real sockets on loopback, with a name server of its own. */
 class HostNameDialTest {
@@ -102,7 +120,8 @@ class HostNameDialTest {
     zone.put("nodes.example.org", new String[] {"127.0.0.1", "127.0.0.2"});
     PeerServerVerticle beside = new PeerServerVerticle(
         "beside",
-        ServerOptions.at(new ListenAddress("127.0.0.2", asker.listening().port())),
+        ServerOptions.at(new ListenAddress("127.0.0.2", asker.listening().port()))
+            .withTransport(Transport.TLS),
         identity(3));
     await(vertx.deployVerticle(beside));
 
@@ -134,10 +153,14 @@ class HostNameDialTest {
   }
 
   private ConnectAnswer dial(String name, int port) {
+    return dial(new HostAddress(name, port));
+  }
+
+  private ConnectAnswer dial(DialTarget target) {
     long deadline = System.nanoTime() + 5_000_000_000L;
     return await(bus.ask(
         bus.addresses().server(asker.serverId()),
-        new ServerCommand.Connect(new HostAddress(name, port), deadline),
+        new ServerCommand.Connect(target, deadline),
         20_000,
         ConnectAnswer.class));
   }
@@ -157,12 +180,88 @@ class HostNameDialTest {
   }
 
   private static ServerOptions options() {
-    return ServerOptions.at(new ListenAddress("127.0.0.1", 0));
+    return ServerOptions.at(new ListenAddress("127.0.0.1", 0)).withTransport(Transport.TLS);
   }
 
   private static Ed25519Identity identity(int key) {
     byte[] seed = new byte[32];
     seed[0] = (byte) key;
     return Ed25519Identity.fromSeed(seed);
+  }
+
+  /** The first address of the name accepts, and then does this. The second leads to the peer. */
+  private void assertSecondAddressIsTried(boolean isWebSocket, Handler<NetSocket> first) {
+    Platform.assumeLoopbackAliases();
+    Node hub = await(Fencewire.start(vertx, new FencewireOptions().set("webSocket.port", 0)));
+    int port = isWebSocket
+        ? WebSocketUrl.parse(hub.webSocketUrl().orElseThrow()).host().port()
+        : port();
+    await(vertx.createNetServer().connectHandler(first).listen(port, "127.0.0.2"));
+    zone.put("peer.example.org", new String[] {"127.0.0.2", "127.0.0.1"});
+
+    ConnectAnswer answer = isWebSocket
+        ? dial(ListenAddress.webSocket(WebSocketUrl.parse("ws://peer.example.org:" + port)))
+        : dial("peer.example.org");
+
+    assertThat(answer.token()).as(answer.detail()).isNotNull();
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aSilentAddressLeavesTimeForTheNext(boolean isWebSocket) {
+    assertSecondAddressIsTried(isWebSocket, socket -> {});
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theNextAddressIsTriedAfterAnHttpError(boolean isWebSocket) {
+    assertSecondAddressIsTried(
+        isWebSocket,
+        socket -> socket.handler(
+            request -> socket.end(Buffer.buffer("HTTP/1.1 502 Bad Gateway\r\n\r\n"))));
+  }
+
+  @Test
+  void theNextAddressOfAUrlIsTriedAfterAFailedHandshake() {
+    Platform.assumeLoopbackAliases();
+    Node hub = await(Fencewire.start(vertx, new FencewireOptions().set("webSocket.port", 0)));
+    int port = WebSocketUrl.parse(hub.webSocketUrl().orElseThrow()).host().port();
+    await(vertx
+        .createHttpServer()
+        .webSocketHandler(socket -> socket.handler(hello -> socket.close()))
+        .listen(port, "127.0.0.2"));
+    zone.put("peer.example.org", new String[] {"127.0.0.2", "127.0.0.1"});
+
+    ConnectAnswer answer =
+        dial(ListenAddress.webSocket(WebSocketUrl.parse("ws://peer.example.org:" + port)));
+
+    assertThat(answer.peer()).as(answer.detail()).isEqualTo(hub.identity());
+  }
+
+  @Test
+  void hangingLookupsStopNoOtherName() {
+    CountDownLatch answers = new CountDownLatch(1);
+    HostResolver resolver = new HostResolver(
+        vertx,
+        name -> {
+          if (name.startsWith("hangs")) {
+            assertThatCode(answers::await).doesNotThrowAnyException();
+          }
+          return new InetAddress[] {InetAddress.getLoopbackAddress()};
+        },
+        null);
+    List<Future<?>> hanging = new ArrayList<>();
+    try {
+      for (int port = 1; port <= 2 * HostResolver.PENDING_MAX; port++) {
+        hanging.add(resolver.resolve(new HostAddress("hangs" + port % 8 + ".example.org", port)));
+      }
+
+      assertThat(await(resolver.resolve(new HostAddress("peer.example.org", 1))))
+          .hasSize(1);
+    } finally {
+      answers.countDown();
+    }
+    await(Future.all(hanging));
   }
 }

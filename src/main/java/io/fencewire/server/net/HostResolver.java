@@ -3,12 +3,15 @@ package io.fencewire.server.net;
 import io.fencewire.peer.HostAddress;
 import io.fencewire.peer.ListenAddress;
 import io.vertx.core.Future;
+import io.vertx.core.Promise;
 import io.vertx.core.Vertx;
 import io.vertx.core.WorkerExecutor;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,20 +20,19 @@ import org.jspecify.annotations.Nullable;
  * s.
  */
 public final class HostResolver {
-  /** The maximum of concurrent lookups; a further one is refused. */
+  /** The maximum of names that are being looked up; a further one is refused. */
   public static final int PENDING_MAX = 64;
 
-  private static final String POOL = "fencewire-names";
-  private static final int THREADS = 2;
+  private static final String POOL = "fencewire-names-";
 
-  private final WorkerExecutor workers;
+  private final Vertx vertx;
   private final Lookup lookup;
   private final @Nullable ProxyRules proxy;
-  private int pending;
+  private final Map<String, Future<InetAddress[]>> running = new ConcurrentHashMap<>();
 
   public HostResolver(Vertx vertx, Lookup lookup, @Nullable ProxyRules proxy) {
+    this.vertx = vertx;
     this.proxy = proxy;
-    this.workers = vertx.createSharedWorkerExecutor(POOL, THREADS);
     this.lookup = lookup;
   }
 
@@ -39,9 +41,9 @@ public final class HostResolver {
     InetAddress[] of(String name) throws UnknownHostException;
   }
 
-  /** Whether another look-up is refused. */
-  public boolean isFull() {
-    return pending >= PENDING_MAX;
+  /** Whether a lookup of this name is refused. */
+  public boolean isFull(HostAddress host) {
+    return running.size() >= PENDING_MAX && !running.containsKey(host.name());
   }
 
   /** All addresses that a host name has now, IPv4 and IPv6, in the order of the system. */
@@ -49,24 +51,34 @@ public final class HostResolver {
     if (proxy != null && proxy.covers(host)) {
       return Future.succeededFuture(List.of(ListenAddress.proxied(host)));
     }
-    pending++;
-    return workers.executeBlocking(() -> addresses(host), false).andThen(done -> {
-      pending--;
-      if (proxy != null && done.succeeded()) {
-        proxy.exempt(done.result());
+    return lookUp(host.name()).map(ips -> {
+      List<ListenAddress> addresses = Arrays.stream(ips)
+          .map(ip -> ListenAddress.of(ip.getAddress(), host.port()))
+          .distinct()
+          .toList();
+      if (proxy != null) {
+        proxy.exempt(addresses);
       }
+      return addresses;
     });
   }
 
-  /** Closes the worker pool. */
-  public Future<Void> close() {
-    return workers.close();
-  }
-
-  private List<ListenAddress> addresses(HostAddress host) throws UnknownHostException {
-    return Arrays.stream(lookup.of(host.name()))
-        .map(ip -> ListenAddress.of(ip.getAddress(), host.port()))
-        .distinct()
-        .toList();
+  /** Each name has a thread of its own while it is looked up, so one that hangs delays no other. */
+  Future<InetAddress[]> lookUp(String name) {
+    Future<InetAddress[]> known = running.get(name);
+    if (known != null) {
+      return known;
+    }
+    WorkerExecutor thread = vertx.createSharedWorkerExecutor(POOL + name, 1);
+    Promise<InetAddress[]> found = Promise.promise();
+    running.put(name, found.future());
+    thread
+        .executeBlocking(() -> lookup.of(name), false)
+        .eventually(thread::close)
+        .onComplete(end -> {
+          running.remove(name);
+          found.handle(end);
+        });
+    return found.future();
   }
 }

@@ -31,7 +31,7 @@ public final class SocketDialer {
   /** The least wait for a proxy's answer. The server may end the dial earlier. */
   private static final Duration TUNNEL_TIMEOUT = Duration.ofSeconds(10);
 
-  private final Vertx vertx;
+  private final HostResolver resolver;
   private final Duration tunnelTimeout;
   private final NetClient client;
 
@@ -48,7 +48,7 @@ public final class SocketDialer {
         .setTcpKeepAlive(true)
         .setReconnectAttempts(0);
     this.listen = listen;
-    this.vertx = vertx;
+    this.resolver = new HostResolver(vertx, InetAddress::getAllByName, null);
     this.tunnelTimeout = Collections.max(List.of(timeout, TUNNEL_TIMEOUT));
     this.client = vertx.createNetClient(options);
     this.near = listen.inetAddress().isAnyLocalAddress()
@@ -89,7 +89,7 @@ public final class SocketDialer {
   /** Without Netty's resolver, Vert.x asks the JDK's on the event loop. This fills its cache first. */
   private Future<?> lookUp(String name) {
     return Boolean.getBoolean("vertx.disableDnsResolver")
-        ? vertx.executeBlocking(() -> InetAddress.getAllByName(name), false)
+        ? resolver.lookUp(name)
         : Future.succeededFuture();
   }
 

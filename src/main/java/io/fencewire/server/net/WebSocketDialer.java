@@ -84,20 +84,21 @@ public final class WebSocketDialer {
     return caFile.isEmpty() ? Future.succeededFuture() : outerTls();
   }
 
-  /** Opens a socket whose bytes travel in WebSocket frames. */
-  public Future<NetSocket> dial(WebSocketUrl url) {
+  /**
+   * Opens a socket whose bytes travel in WebSocket frames.
+   *
+   * @param host where to connect: one address of the URL's host, or that host for all of them
+   */
+  public Future<NetSocket> dial(WebSocketUrl url, DialTarget host) {
     Future<?> ready = url.isSecure() ? outerTls() : Future.succeededFuture();
-    return ready
-        .compose(loaded -> resolve(url.host()))
-        .compose(addresses -> connect(addresses, 0))
-        .compose(socket -> upgrade(socket, url));
+    return ready.compose(loaded -> resolve(host)).compose(addresses -> connect(url, addresses, 0));
   }
 
   private Future<List<ListenAddress>> resolve(DialTarget target) {
     if (!(target instanceof HostAddress host)) {
       return Future.succeededFuture(List.of((ListenAddress) target));
     }
-    return resolver.isFull()
+    return resolver.isFull(host)
         ? Future.failedFuture(
             "too many host names are being looked up; the limit is " + HostResolver.PENDING_MAX)
         : resolver
@@ -106,11 +107,12 @@ public final class WebSocketDialer {
                 new IOException("no address is known for the host name " + host.name(), problem)));
   }
 
-  private Future<NetSocket> connect(List<ListenAddress> addresses, int index) {
-    Future<NetSocket> socket = dialer.apply(addresses.get(index));
+  private Future<NetSocket> connect(WebSocketUrl url, List<ListenAddress> addresses, int index) {
+    Future<NetSocket> socket =
+        dialer.apply(addresses.get(index)).compose(open -> upgrade(open, url));
     return index + 1 == addresses.size()
         ? socket
-        : socket.recover(failed -> connect(addresses, index + 1));
+        : socket.recover(failed -> connect(url, addresses, index + 1));
   }
 
   private Future<NetSocket> upgrade(NetSocket socket, WebSocketUrl url) {
@@ -244,10 +246,5 @@ public final class WebSocketDialer {
               + problem,
           problem);
     }
-  }
-
-  /** Closes the resolver. */
-  public Future<Void> close() {
-    return resolver.close();
   }
 }
