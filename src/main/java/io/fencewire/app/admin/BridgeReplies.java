@@ -80,6 +80,11 @@ final class BridgeReplies {
         .forEach(this::take);
   }
 
+  /** Whether the client has been sent a message that it has yet to answer. */
+  boolean isAwaiting() {
+    return byReplyAddress.values().stream().anyMatch(pending -> pending.isWritten);
+  }
+
   int count(String address) {
     return counts.getOrDefault(address, 0);
   }

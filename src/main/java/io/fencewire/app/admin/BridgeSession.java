@@ -34,8 +34,6 @@ final class BridgeSession {
   private static final int SCOPED_INSTANCES_MAX = 16;
 
   private static final Set<String> STARTS = Set.of("continue", "consume", "handle");
-  private static final Set<String> PAGES =
-      Set.of("read", "latest", "deadLetters", "readers", "groups", "presence");
 
   private final String id = UUID.randomUUID().toString();
   private final List<BridgeConsumers> nodes;
@@ -71,8 +69,8 @@ final class BridgeSession {
     this.nodes = nodes;
     this.socket = socket;
     this.account = account;
-    this.commands = new BridgeCommandQueue(socket, memory, onFinished);
     this.replies = new BridgeReplies(memory.jobs());
+    this.commands = new BridgeCommandQueue(socket, memory, replies::isAwaiting, onFinished);
     this.onOutput = onOutput;
   }
 
@@ -189,19 +187,32 @@ final class BridgeSession {
       if (address.equals(node.bus().addresses().json())) {
         JsonObject command = body instanceof JsonObject json ? json : new JsonObject();
         String verb = String.valueOf(command.getValue("do"));
-        commands.add(
+        boolean isQueued = commands.offer(
+            verb,
             () -> (account == null
                     ? execute(node, verb, command, body)
                     : executeScoped(account, node, verb, command))
                 .onComplete(
                     reply -> replied(replyAddress, reply),
                     problem -> failed(replyAddress, problem)),
-            bytes,
-            PAGES.contains(verb));
+            bytes);
+        if (!isQueued) {
+          refuse(replyAddress);
+        }
         return;
       }
     }
     error("access_denied", null);
+  }
+
+  private void refuse(@Nullable String replyAddress) {
+    String why = "the command has not run: this client's queue is full, has waited for "
+        + BridgeCommandQueue.STALL_SECONDS + " s, and holds up its answers; retry later";
+    if (replyAddress == null) {
+      error("busy", why);
+    } else {
+      replied(replyAddress, JsonObject.of("error", why, "key", ""));
+    }
   }
 
   /** The check comes when a command starts, because the token may have ended while it was queued. */
@@ -427,8 +438,9 @@ final class BridgeSession {
     replies.handBack(address);
   }
 
-  void expireReplies(long now) {
+  void everySecond(long now) {
     replies.expire(now);
+    commands.pump();
   }
 
   boolean isInGroup() {

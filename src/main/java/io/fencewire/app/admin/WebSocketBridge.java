@@ -147,7 +147,7 @@ final class WebSocketBridge {
     sessions.forEach(session -> session.socket().everySecond());
     nodes.forEach(BridgeConsumers::moveSilentReaders);
     List.copyOf(sessions).forEach(session -> {
-      session.expireReplies(now);
+      session.everySecond(now);
       if (session.socket().isSilent() && session.isInGroup()) { // its host may be gone
         drop(
             session.socket(),

@@ -3,6 +3,7 @@ package io.fencewire.app.admin;
 import static io.fencewire.Ear.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.api.PeerRequestOptions;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
@@ -236,5 +237,41 @@ class BridgeLimitsTest {
         .isEqualTo("a"
             + JsonArray.of("{\"type\":\"rec\",\"address\":\"r\",\"body\":{\"peers\":[]}}")
                 .encode());
+  }
+
+  @Test
+  @Tag("slow")
+  void anAnswerPassesMoreSlowCommandsThanTheNodeQueues() {
+    await(node.network.handle("hangs", request -> Promise.<Buffer>promise().future()));
+    BridgeClient client = node.connect();
+    String address = client.start(JsonObject.of("do", "handle", "topic", "render"));
+    Future<Buffer> answer = node.network.request(
+        "render", Buffer.buffer("?"), new PeerRequestOptions().setTimeout(Duration.ofSeconds(15)));
+    JsonObject job = client.next(address);
+    for (int i = 0; i < 100; i++) {
+      client.send(
+          "slow", JsonObject.of("do", "request", "topic", "hangs", "text", LARGE, "seconds", 60));
+    }
+
+    client.reply(job, JsonObject.of("text", "done"));
+
+    assertThat(await(answer)).hasToString("done");
+    assertThat(client.nextBody("slow").getString("error")).contains("has not run");
+  }
+
+  @Test
+  @Tag("slow")
+  void aPublishPassesQueriesThatWaitForTheirTurn() {
+    BridgeClient client = node.connect();
+    for (int i = 0; i < 4; i++) {
+      client.send(
+          "page", JsonObject.of("do", "presence", "witnesses", JsonArray.of("ab".repeat(32))));
+    }
+
+    assertThat(client
+            .call(JsonObject.of("do", "publish", "topic", "alarms", "text", "fire"))
+            .getString("id"))
+        .isNotNull();
+    assertThat(client.at("page")).isEmpty();
   }
 }
