@@ -13,10 +13,12 @@ import io.vertx.core.buffer.Buffer;
 import io.vertx.core.json.JsonObject;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -41,6 +43,8 @@ final class JsonTableCommands {
   private final JsonPort port;
   private final Map<Name, TableHandle<Buffer>> tables =
       new LinkedHashMap<>(16, 0.75f, true); // by last use
+  // The open tables that only scoped tokens have asked for.
+  private final Set<Name> scoped = new HashSet<>();
   // A timeout ends a query on another thread.
   private final Map<Name, Integer> waitingQueries = new ConcurrentHashMap<>();
 
@@ -68,8 +72,13 @@ final class JsonTableCommands {
       String after = request.has("after") ? request.text("after") : "";
       String of = request.has("of") ? request.text("of") : null;
       boolean dismisses = request.flag("dismissMissing");
+      boolean isScoped = request.flag("isScoped");
       request.end();
-      TableHandle<Buffer> table = table(name);
+      if (!isScoped && scoped.contains(name) && !waitingQueries.containsKey(name)) {
+        // It may lack keys that the tokens' share had no room for.
+        return close(name).transform(closed -> read(body));
+      }
+      TableHandle<Buffer> table = table(name, isScoped);
       waitingQueries.merge(name, 1, Integer::sum);
       return readable(name, table)
           .compose(done -> dismisses ? table.dismissMissing() : Future.<Void>succeededFuture())
@@ -99,11 +108,11 @@ final class JsonTableCommands {
     });
   }
 
-  private void close(Name name) {
+  /** The node logs and counts a failed save. */
+  private Future<Void> close(Name name) {
+    scoped.remove(name);
     TableHandle<Buffer> table = tables.remove(name);
-    if (table != null) {
-      table.close(); // the node logs and counts a failed save
-    }
+    return table == null ? Future.succeededFuture() : table.close();
   }
 
   /** The least recently used table that no query waits for. Empty ones go first: they may be mistyped. */
@@ -116,7 +125,7 @@ final class JsonTableCommands {
             + "': the gateway is at its limit of " + TABLES_MAX + " tables, and all are loading"));
   }
 
-  private TableHandle<Buffer> table(Name name) {
+  private TableHandle<Buffer> table(Name name, boolean isScoped) {
     TableHandle<Buffer> configured = name.isByAuthor
         ? null
         : ConfiguredTableRunner.find(vertx, node, name.topic, name.table, name.key, name.removed);
@@ -140,6 +149,10 @@ final class JsonTableCommands {
           null);
       if (!name.isByAuthor) {
         table.setKeyField(name.key);
+      }
+      if (isScoped) {
+        table.setScoped();
+        scoped.add(name);
       }
       tables.put(name, table);
     }

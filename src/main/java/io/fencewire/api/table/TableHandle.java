@@ -153,4 +153,9 @@ public final class TableHandle<T> {
   public Future<Void> close() {
     return session.close();
   }
+
+  /** Only scoped tokens use it, so it gets a part of their share of the heap. */
+  public void setScoped() {
+    session.setScoped();
+  }
 }

@@ -318,6 +318,10 @@ final class TableSession<T> {
     }
   }
 
+  void setScoped() {
+    heap.setScoped(this);
+  }
+
   void serveOnlyWhole() {
     synchronized (lock) {
       server.serveOnlyWhole();

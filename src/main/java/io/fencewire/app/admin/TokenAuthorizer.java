@@ -66,6 +66,9 @@ record TokenAuthorizer(ScopedToken token) {
 
   /** The command to run in place of an allowed one, so that its reply has only what the token may see. */
   JsonObject restrict(String verb, JsonObject command) {
+    if (verb.equals("latest")) {
+      return command.copy().put("isScoped", true);
+    }
     return verb.equals("presence") && token.hasLimitedPresence()
         ? command.copy().put("members", new JsonArray(token.presenceOf().patterns()))
         : command;
