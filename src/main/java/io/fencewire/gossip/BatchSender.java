@@ -9,8 +9,8 @@ import io.fencewire.protocol.wire.WireMessage;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,6 +23,9 @@ final class BatchSender {
 
   /** Requested batches that are queued, and that are looked up in a turn. The rest waits. */
   static final int WANTED_MAX = 1_024;
+
+  /** A log's backlog is small only up to so many batches. */
+  private static final int SMALL_BATCHES_MAX = 64;
 
   private static final int OVERTAKEN_MAX = 4_096;
 
@@ -59,8 +62,7 @@ final class BatchSender {
   private long ahead;
   private final TreeSet<Long> overtaken = new TreeSet<>();
 
-  private final TreeMap<Long, CachedBatch> wanted =
-      new TreeMap<>(); // by position: the oldest first
+  private final RequestedBatchQueue wanted = new RequestedBatchQueue();
   private int looked;
 
   // By how many bytes new batches are ahead of requested ones, while both wait.
@@ -146,9 +148,38 @@ final class BatchSender {
       known.markUnsent(log.seen());
     }
     known.asks(range.from(), range.to(), follow);
-    if (log != null) {
+    if (log != null && !enqueueIfSmall(log, range, now)) {
       enqueue(log, range, now);
     }
+  }
+
+  /** Queues a request for the end of a log, if that is small. It has room beside a full queue. */
+  private boolean enqueueIfSmall(LogState log, LogRange range, long now) {
+    if (range.to() < log.seen()
+        || log.seen() - range.from() >= SMALL_BATCHES_MAX
+        || wanted.size() >= 2 * WANTED_MAX
+        || looked >= 2 * WANTED_MAX) {
+      return false;
+    }
+    List<CachedBatch> batches = Stream.iterate(
+            offeredFrom(log, range.from()),
+            next -> next != null && next.number() <= range.to(),
+            last -> offeredFrom(log, last.number() + 1))
+        .toList();
+    int bytes = batches.stream().mapToInt(entry -> entry.batch().size()).sum();
+    if (bytes > RequestedBatchQueue.SMALL_BYTES) {
+      return false;
+    }
+    looked += batches.size();
+    batches.stream()
+        .filter(entry -> isDue(entry, now))
+        .forEach(entry -> wanted.addSmall(entry, bytes));
+    return true;
+  }
+
+  private boolean isDue(CachedBatch requested, long now) {
+    return !window.isInFlight(requested.position(), now)
+        && !requested.withheldFrom().contains(link);
   }
 
   /** The first batch from this one on that it can request; or null. */
@@ -175,20 +206,20 @@ final class BatchSender {
         deferred.put(log, new LogRange(range.log(), next.number(), range.to()));
         return;
       }
-      if (!window.isInFlight(next.position(), now) && !next.withheldFrom().contains(link)) {
-        wanted.put(next.position(), next);
+      if (isDue(next, now)) {
+        wanted.add(next);
       }
       next = offeredFrom(log, next.number() + 1);
     }
   }
 
   /** Takes the next requested batch from the queue; null if there is none in this turn. */
-  private Map.@Nullable Entry<Long, CachedBatch> nextWanted(long now) {
+  private @Nullable CachedBatch nextWanted(long now) {
     while (wanted.isEmpty() && !deferred.isEmpty() && looked < WANTED_MAX) {
       LogState log = deferred.keySet().iterator().next();
       enqueue(log, Objects.requireNonNull(deferred.remove(log)), now);
     }
-    return wanted.pollFirstEntry();
+    return wanted.poll();
   }
 
   /**
@@ -205,7 +236,7 @@ final class BatchSender {
     if (entry != null) {
       entry.takeBack();
       if (!forGood) {
-        wanted.put(entry.position(), entry);
+        wanted.add(entry);
       }
     }
   }
@@ -247,14 +278,14 @@ final class BatchSender {
         && (known.hasAskedFor(entry.number())
             || (!isForwarded && mode(entry.log()) != PeerLogState.Mode.ANNOUNCE));
     if (isSent) {
-      wanted.put(entry.position(), entry);
+      wanted.add(entry);
     }
     return isSent;
   }
 
   /** Whether a batch that was withheld waits to be sent after all. */
   boolean hasReleased() {
-    return wanted.values().stream().anyMatch(entry -> entry.wasWithheldFrom(link));
+    return wanted.stream().anyMatch(entry -> entry.wasWithheldFrom(link));
   }
 
   // Sending batches.
@@ -266,7 +297,7 @@ final class BatchSender {
       if (!entry.isHandedOver()
           && entry.use().isForPlainPeers()
           && !entry.items().isEmpty()) {
-        wanted.put(entry.position(), entry);
+        wanted.add(entry);
       }
       entry = cache.from(entry.position() + 1);
     }
@@ -319,14 +350,14 @@ final class BatchSender {
     while (more && !window.isFull()) {
       long before = window.sent();
       boolean hasNew = cursor < cache.end();
-      Map.Entry<Long, CachedBatch> asked = hasNew && newLead <= 0 ? null : nextWanted(now);
+      CachedBatch asked = hasNew && newLead <= 0 ? null : nextWanted(now);
       if (asked == null) {
         more = readOn(now) || hasNew;
         newLead = Math.min(newLead, 0) + window.sent() - before;
-      } else if (cache.at(asked.getKey()) != null) {
-        send(asked.getValue(), now);
-        if (asked.getKey() >= cursor && overtaken.size() < OVERTAKEN_MAX) {
-          overtaken.add(asked.getKey());
+      } else if (cache.at(asked.position()) != null) {
+        send(asked, now);
+        if (asked.position() >= cursor && overtaken.size() < OVERTAKEN_MAX) {
+          overtaken.add(asked.position());
         }
         newLead = Math.max(0, newLead) - (window.sent() - before);
       }

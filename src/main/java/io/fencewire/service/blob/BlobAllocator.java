@@ -262,8 +262,9 @@ final class BlobAllocator {
    * The content that nothing needs.
    *
    * @param isNeeded whether the file that wants room is needed itself
+   * @param outboxBytes the other content that is needed because this node has published it
    */
-  private record Unneeded(List<BlobEntry> entries, boolean isNeeded) {}
+  private record Unneeded(List<BlobEntry> entries, boolean isNeeded, long outboxBytes) {}
 
   private Future<Unneeded> unneededContent(@Nullable BlobEntry entry) {
     List<BlobEntry> stored =
@@ -274,7 +275,11 @@ final class BlobAllocator {
             stored.stream()
                 .filter(one -> store.has(one) && one.users == 0 && !needs.keeps(one))
                 .toList(),
-            entry != null && needs.all().contains(entry.id)));
+            entry != null && needs.all().contains(entry.id),
+            stored.stream()
+                .filter(one -> one.isPublished && needs.backlog().contains(one.id))
+                .mapToLong(BlobEntry::usedBytes)
+                .sum()));
   }
 
   /** Content that is needed here may displace any that is not. Only a hub keeps for others what another node has confirmed. */
@@ -317,6 +322,10 @@ final class BlobAllocator {
         : "the disk has " + free + " free bytes, of which " + node.settings().reserveBytes()
             + " are kept for messages";
     long unneeded = found.entries.stream().mapToLong(BlobEntry::usedBytes).sum();
+    if (unneeded < shortage(bytes, free) && unneeded + found.outboxBytes >= shortage(bytes, free)) {
+      return limit + ", and this node's own files take " + found.outboxBytes
+          + " bytes. They stay in the outbox, or under a refusing rule, until they are delivered";
+    }
     if (unneeded < shortage(bytes, free)) {
       return limit
           + (usedBytes() == unneeded && reservations.size() <= 1

@@ -4,6 +4,7 @@ import io.fencewire.api.FileTransferException;
 import io.fencewire.bus.SingleTimer;
 import io.fencewire.peer.PeerId;
 import io.fencewire.service.blob.BlobRetentionPolicy.Claim;
+import io.fencewire.service.blob.CopySlots.Lane;
 import io.fencewire.storage.journal.ContentIndex.DemandCause;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -14,20 +15,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Fetches the copies that this node wants and lacks, a few at a time, and retries them with a backoff. */
 final class BlobReplicator {
-  private static final int RUNNING_MAX = 64;
-
-  private static final int RUNNING_PER_AUTHOR_MAX = 8;
-
-  /** Small files mostly wait for round trips and fsyncs. More than two large ones would only divide their author's uplink. */
-  private static final int LARGE_PER_AUTHOR_MAX = 2;
-
-  private static final long LARGE_BYTES = 1 << 20;
-
   private static final long TIMEOUT_MILLIS = 60_000;
   private static final long BACKOFF_MIN_MILLIS = 2_000;
   private static final long BACKOFF_MAX_MILLIS = 300_000;
@@ -39,10 +32,11 @@ final class BlobReplicator {
   private final SingleTimer timer;
   private final Map<BlobEntry, Job> jobs = new LinkedHashMap<>();
   private final List<Job> running = new ArrayList<>();
-  // The jobs that wait for their turn, by author.
-  private final Map<PeerId, ArrayDeque<Job>> due = new LinkedHashMap<>();
+  private final CopySlots slots = new CopySlots();
+  // The jobs that wait for their turn.
+  private final Map<Lane, ArrayDeque<Job>> due = new LinkedHashMap<>();
   // Those of them that another node has asked for since the last tick. They go first.
-  private final Map<PeerId, ArrayDeque<Job>> urgent = new LinkedHashMap<>();
+  private final Map<Lane, ArrayDeque<Job>> urgent = new LinkedHashMap<>();
   private boolean isStarting;
   private boolean isStopped;
 
@@ -91,7 +85,7 @@ final class BlobReplicator {
   }
 
   private ArrayDeque<Job> queueOf(Job job) {
-    return due.computeIfAbsent(job.entry.id.author(), author -> new ArrayDeque<>());
+    return due.computeIfAbsent(Lane.of(job.entry.id), lane -> new ArrayDeque<>());
   }
 
   /** A node has the content, and wants this one to have it too. */
@@ -129,7 +123,7 @@ final class BlobReplicator {
     if (job != null && job.demand == null && !job.isHurried) {
       job.isHurried = true;
       job.dueAt = Math.min(job.dueAt, job.failedAt + BACKOFF_MIN_MILLIS);
-      urgent.computeIfAbsent(entry.id.author(), author -> new ArrayDeque<>()).add(job);
+      urgent.computeIfAbsent(Lane.of(entry.id), lane -> new ArrayDeque<>()).add(job);
       startDue();
     }
   }
@@ -181,26 +175,36 @@ final class BlobReplicator {
     startDue(due);
   }
 
-  private void startDue(Map<PeerId, ArrayDeque<Job>> due) {
-    for (PeerId author : List.copyOf(due.keySet())) {
-      ArrayDeque<Job> queue = due.getOrDefault(author, new ArrayDeque<>());
-      while (!isStopped && !queue.isEmpty() && running.size() < RUNNING_MAX && hasRoomFor(author)) {
-        Job job = queue.remove();
-        if (job.demand == null
-            && node.now() >= job.dueAt
-            && isMissing(job.entry)
-            && !job.entry.isRevoked(node.policy())) {
-          start(job);
-        }
+  /** The lanes take turns, with one job each. */
+  private void startDue(Map<Lane, ArrayDeque<Job>> due) {
+    ArrayDeque<Lane> turns = due.keySet().stream()
+        .filter(slots::hasRoom)
+        .sorted(slots.order())
+        .collect(Collectors.toCollection(ArrayDeque::new));
+    while (!isStopped && !turns.isEmpty()) {
+      Lane lane = turns.remove();
+      Job job = slots.hasRoom(lane) ? pollReady(due.getOrDefault(lane, new ArrayDeque<>())) : null;
+      if (job != null) {
+        start(job);
+        turns.add(lane);
       }
     }
     due.values().removeIf(ArrayDeque::isEmpty);
   }
 
-  private boolean hasRoomFor(PeerId author) {
-    return ofAuthor(author).count() < RUNNING_PER_AUTHOR_MAX
-        && ofAuthor(author).filter(job -> job.entry.id.size() >= LARGE_BYTES).count()
-            < LARGE_PER_AUTHOR_MAX;
+  private @Nullable Job pollReady(ArrayDeque<Job> queue) {
+    Job job = queue.poll();
+    while (job != null && !isReady(job)) {
+      job = queue.poll();
+    }
+    return job;
+  }
+
+  private boolean isReady(Job job) {
+    return job.demand == null
+        && node.now() >= job.dueAt
+        && isMissing(job.entry)
+        && !job.entry.isRevoked(node.policy());
   }
 
   private Stream<Job> ofAuthor(PeerId author) {
@@ -212,6 +216,7 @@ final class BlobReplicator {
         job.entry, job.isDelivered ? Claim.COPY : Claim.BACKGROUND, TIMEOUT_MILLIS);
     job.demand = demand;
     running.add(job);
+    slots.take(job.entry.id);
     job.senders.forEach(demand.fetch()::addSender);
     demand
         .awaitWhole()
@@ -230,6 +235,7 @@ final class BlobReplicator {
     }
     job.demand = null;
     running.remove(job);
+    slots.release(job.entry.id);
     job.problem = problem;
     job.storedBytes = demand.fetch().storedBytes();
     job.entry.isRefused = isRefused;
@@ -249,8 +255,8 @@ final class BlobReplicator {
     if (!isMissing(job.entry)) {
       jobs.remove(job.entry);
     } else if (isRefused) { // the next ones would be refused too
-      due.remove(job.entry.id.author());
-      urgent.remove(job.entry.id.author());
+      due.remove(Lane.of(job.entry.id));
+      urgent.remove(Lane.of(job.entry.id));
     }
     startSoon();
   }

@@ -17,19 +17,24 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.LongStream;
 
 /**
  * Decides what to pull from whom. What an author waits for comes first, and then what a cursor needs. With a directory, all else above the floors
- * follows in the background. Each log has one source at a time.
+ * follows in the background. Logs that lack only a few batches get every other pull, so they pass a backlog.
+ * Each log has one source at a time.
  */
 public final class PullScheduler {
   /** Beyond these bytes in flight from all replicas, each gets one pull at a time. */
   private static final int PIPELINED_BYTES = 4 * SyncMessage.PULL_BYTES;
 
   private static final int BACKGROUND_RANGES_PER_LOG = 64;
+  /** A log that lacks no more than so many batches passes longer ones. */
+  private static final int SHORT_BATCHES = 4;
+
   private static final long DEFER_MILLIS = 500;
   private static final long BACKOFF_MAX = 30_000;
 
@@ -89,10 +94,13 @@ public final class PullScheduler {
     private final Set<LogIndex> awaited = new LinkedHashSet<>();
     private final Set<LogIndex> demanded = new LinkedHashSet<>();
     private final Set<LogIndex> background = new LinkedHashSet<>();
+    // Those of the awaited and background logs that lack only a few batches, by that number.
+    private final TreeMap<Long, Set<LogIndex>> shortLogs = new TreeMap<>();
     private final ReplicaState replica;
     private final PullPipeline pipeline;
     private final boolean isSlow;
     private final long createdTick;
+    private boolean isShortTurn = true;
 
     private SourceQueue(Lane lane, long cacheBytes, long createdTick) {
       this.createdTick = createdTick;
@@ -103,7 +111,10 @@ public final class PullScheduler {
     }
 
     private boolean hasQueuedLogs() {
-      return !awaited.isEmpty() || !demanded.isEmpty() || !background.isEmpty();
+      return !awaited.isEmpty()
+          || !demanded.isEmpty()
+          || !background.isEmpty()
+          || !shortLogs.isEmpty();
     }
   }
 
@@ -163,13 +174,17 @@ public final class PullScheduler {
     boolean lacks = false;
     for (LogIndex.Listing listing :
         store.disk() == null ? List.<LogIndex.Listing>of() : log.listings()) {
-      List<LogRange> first = lacking(log, listing, 1);
+      List<LogRange> first = lacking(log, listing, 2);
       if (!first.isEmpty()) {
         lacks |= !log.isInFlight(first.get(0).from(), clock.now());
         SourceQueue source = queue(log, listing.replica());
         boolean isAwaited =
             clock.now() - preferred.getOrDefault(log.id(), TaskScheduler.NEVER) < PREFERRED_MILLIS;
         (isAwaited ? source.awaited : source.background).add(log);
+        long count = first.get(0).to() - first.get(0).from() + 1;
+        if (first.size() == 1 && count <= SHORT_BATCHES) {
+          source.shortLogs.computeIfAbsent(count, none -> new LinkedHashSet<>()).add(log);
+        }
         task.soon();
       }
     }
@@ -298,16 +313,33 @@ public final class PullScheduler {
       ReplicaState replica = source.replica;
       if (replica.retryAt() > clock.now()) {
         task.at(replica.retryAt());
-      } else if (!replica.isDown()
-          && hasRoom(source)
-          && !pull(source, source.awaited, false)
-          && !pull(source, source.demanded, true)) {
-        pull(source, source.background, false);
+      } else if (!replica.isDown() && hasRoom(source)) {
+        pullNext(source);
       }
     }
     active.stream()
         .filter(one -> !isStalled(one))
         .forEach(one -> task.at(one.pipeline.overdueAt()));
+  }
+
+  private void pullNext(SourceQueue source) {
+    if (source.isShortTurn && pullShort(source)) {
+      source.isShortTurn = false;
+      return;
+    }
+    source.isShortTurn = true;
+    if (!pull(source, source.awaited, false)
+        && !pull(source, source.demanded, true)
+        && !pull(source, source.background, false)) {
+      source.shortLogs.clear(); // each of them was in one of those queues
+    }
+  }
+
+  /** Sends one pull for the logs that lack the fewest batches. Returns false if they need none. */
+  private boolean pullShort(SourceQueue source) {
+    boolean isSent = source.shortLogs.values().stream().anyMatch(logs -> pull(source, logs, false));
+    source.shortLogs.values().removeIf(Set::isEmpty);
+    return isSent;
   }
 
   /** Its pulls stay in flight, but keep no log from other sources. */
