@@ -58,6 +58,7 @@ final class BlobClient {
   private @Nullable Future<SourceRanker> topology;
   private long topologyAt;
   private Set<PeerId> directPeers = Set.of();
+  private Set<PeerId> relayedPeers = Set.of();
   private @Nullable Future<List<PeerId>> search;
   private long searchAt;
 
@@ -199,10 +200,27 @@ final class BlobClient {
           .map(LanMessage.Neighbours::peers));
       topology = links()
           .compose(links -> lan.map(heard -> new SourceRanker(
-              node.self(), node.isEdge(), node.settings().isGateway(), links, heard, roleHubs())))
+              node.self(),
+              node.isEdge(),
+              node.settings().isGateway(),
+              links,
+              heard,
+              relayedPeers,
+              roleHubs())))
           .andThen(listed -> topologyAt = node.now());
     }
     return topology;
+  }
+
+  /** Whether the last {@link #topology} has seen a direct connection to a node. */
+  boolean isDirect(PeerId peer) {
+    return peer.equals(node.self()) || directPeers.contains(peer);
+  }
+
+  /** A node has answered over a connection that may be new. If that is relayed, a direct one is tried. */
+  void pathChanged(PeerId peer) {
+    topology = null;
+    bus.tell(bus.addresses().reach(), new DirectMessage.BypassRelay(peer));
   }
 
   private static <T> Future<List<T>> orNone(Future<List<T>> answer) {
@@ -235,6 +253,12 @@ final class BlobClient {
           directPeers = shown.stream()
               .flatMap(BlobClient::direct)
               .map(one -> one.connection().peer())
+              .collect(Collectors.toSet());
+          relayedPeers = shown.stream()
+              .flatMap(server -> server.holdings().stream())
+              .filter(Holding::isLive)
+              .map(one -> one.connection().peer())
+              .filter(peer -> !directPeers.contains(peer))
               .collect(Collectors.toSet());
           return shown.stream()
               .filter(server -> !onDemand.result().contains(server.serverId()))

@@ -364,6 +364,7 @@ final class BlobFetch implements PieceScheduler.Port {
             source.peer,
             request,
             Math.max(BlobClient.TIMEOUT_MILLIS, source.window.timeoutMillis()))
+        .compose(reply -> rankByPath(source, reply).map(reply))
         .onComplete(end -> {
           if (end.succeeded()) {
             scheduler.replied(source, request, end.result(), node.now());
@@ -372,6 +373,18 @@ final class BlobFetch implements PieceScheduler.Port {
           }
           turn();
         });
+  }
+
+  /** Only the connection over which a neighbour has answered shows whether it is near. So the sources are ranked again before it sends anything. */
+  private Future<?> rankByPath(BlobSource source, BlobReply reply) {
+    if (source.tier != BlobSource.Tier.NEIGHBOUR
+        || !(reply instanceof BlobReply.Status)
+        || client.isDirect(source.peer)) {
+      return Future.succeededFuture();
+    }
+    client.pathChanged(source.peer);
+    listSources();
+    return listing;
   }
 
   @Override

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param links the lasting, direct connections. Those that were made for a request say nothing about the topology
  * @param lan the nodes that beacons have announced
+ * @param relayed the nodes that are connected only through a relay. They are not near, whatever their beacons say
  * @param roleHubs the hubs that a private network's members have reported
  */
 record SourceRanker(
@@ -29,6 +30,7 @@ record SourceRanker(
     boolean isGateway,
     List<Link> links,
     List<LanPeer> lan,
+    Set<PeerId> relayed,
     List<PeerId> roleHubs) {
   /** The most neighbours that a fetch asks. */
   static final int NEIGHBOURS_MAX = 32;
@@ -65,10 +67,12 @@ record SourceRanker(
       add(tiers, id, Tier.HUB, Stream.concat(fullPeers(), gatewayHubs()));
     }
     // A node that is its site's way out looks no further for the files of that site.
-    if (isGateway ? hasDownlink(id.author()) : isOnLan(id.author())) {
+    if (isGateway
+        ? hasDownlink(id.author())
+        : isOnLan(id.author()) && !relayed.contains(id.author())) {
       tiers.putIfAbsent(id.author(), Tier.NEIGHBOUR);
     }
-    add(tiers, id, Tier.NEIGHBOUR, neighbours(id));
+    add(tiers, id, Tier.NEIGHBOUR, neighbours(id).filter(node -> !relayed.contains(node)));
     // The peers of a full node share the work, so that the author sends each chunk once.
     add(tiers, id, Tier.HUB, fullPeers().filter(peer -> !peer.equals(id.author())));
     tiers.putIfAbsent(id.author(), Tier.AUTHOR);
@@ -77,6 +81,10 @@ record SourceRanker(
     Stream.concat(fullPeers(), keepers(replicas).stream())
         .forEach(peer -> tiers.putIfAbsent(peer, Tier.REPLICA));
     replicas.forEach(peer -> tiers.putIfAbsent(peer, Tier.REPLICA));
+    neighbours(id)
+        .filter(relayed::contains)
+        .limit(NEIGHBOURS_MAX)
+        .forEach(peer -> tiers.putIfAbsent(peer, Tier.REPLICA));
     tiers.remove(self);
     return tiers;
   }
