@@ -80,7 +80,7 @@ class BlobRetentionPolicyTest {
     return BlobRetentionPolicy.victims(
         all,
         bytes,
-        new SharePolicy(new StoreUsage(StorageRules.NONE), all, 0, all.get(0).id.topic(), bytes),
+        new SharePolicy(new StoreUsage(), all, 0, all.get(0).id.topic(), bytes),
         entry -> true,
         NOW);
   }
