@@ -350,7 +350,7 @@ final class HouseRules {
           "DiscoveryAdapter HeldBatchServer PeerRightsClient PendingPeersClient ReplyWatchdog SyncClient SyncServer"),
       room(
           "service.reach",
-          "CircuitRouter DirectPathFinder GatewayAnnouncer LanRouteClient LookupExchange NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),
+          "CircuitRouter DirectPathFinder GatewayAnnouncer HubLocator HubReferral LanRouteClient LookupExchange NeighbourClient ProviderDiscovery ReachRequestCodec RelayService RouteFinder"),
       room(
           "monitor",
           "CoalescingQuery DegradationProbe HealthProbe MeterSet MetricHelp MetricsCollector PartClient"),

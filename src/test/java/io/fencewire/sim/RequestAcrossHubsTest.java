@@ -46,7 +46,7 @@ class RequestAcrossHubsTest {
   @ParameterizedTest
   @ValueSource(booleans = {true, false})
   void requestsOfAnOpenNetworkTakeTurnsForTheCircuits(boolean reachesBothHubs) {
-    start(30, false);
+    start(20, false);
     fleet.net.cut(BACKEND, FAR_HUB, !reachesBothHubs);
 
     stations().forEach(station -> request(BACKEND, station));

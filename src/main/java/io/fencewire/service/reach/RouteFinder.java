@@ -162,7 +162,7 @@ final class RouteFinder {
     private List<ListenAddress> onLan = List.of();
     private List<PeerId> asked = List.of();
     private boolean wasRefused;
-    // A limit or a timeout has kept a question from its answer.
+    // A limit, a timeout or a closed connection has kept a question from its answer.
     private boolean isInconclusive;
     private boolean isInternal;
     private boolean isOfApplication;
@@ -245,6 +245,7 @@ final class RouteFinder {
     private void questionFailed(Throwable problem) {
       wasRefused = true;
       isInconclusive |= RelayService.isFull(problem)
+          || hasLeft(problem)
           || (problem instanceof PeerException failure && failure.failure() == Failure.TIMEOUT);
     }
 
@@ -288,7 +289,12 @@ final class RouteFinder {
                     questionFailed(RelayService.full("the peer has published no query"));
                   }
                 },
-                this::questionFailed);
+                problem -> {
+                  questionFailed(problem);
+                  if (hasLeft(problem)) {
+                    later(() -> dispatch(one -> one.publisherLeft(now())));
+                  }
+                });
       }
     }
 
@@ -356,6 +362,12 @@ final class RouteFinder {
       // A route may have succeeded meanwhile.
       end.tryComplete(new Reached(connected, why + hint, isAtLimit));
     }
+  }
+
+  /** Whether a question has failed because its neighbour is gone, as after a change of hub. */
+  private static boolean hasLeft(Throwable problem) {
+    return problem instanceof PeerException failure
+        && (failure.failure() == Failure.PEER_GONE || failure.failure() == Failure.NOT_CONNECTED);
   }
 
   /** Whether the handshake timed out. If it did so at the peer, this end sees a closed socket. */

@@ -153,6 +153,12 @@ final class RouteLookup {
     }
   }
 
+  /** The neighbour that was to query the network is gone, so no record will come through it. */
+  void publisherLeft(long now) {
+    awaitsRecord = false;
+    settle(now);
+  }
+
   /** A route has connected. */
   void found() {
     end(true, "");
