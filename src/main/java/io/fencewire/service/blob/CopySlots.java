@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits the running fetches of copies, and says whose turn it is. Small files have slots of their
- * own, and a quarter of each kind is for authors that have none. So slow uploads can't take all.
+ * own, and a quarter more of each kind is for authors that have none. So slow uploads can't take all.
  */
 final class CopySlots {
   private static final int RUNNING_MAX = 64;
@@ -44,7 +44,7 @@ final class CopySlots {
     int limit = lane.isSmall ? SMALL_RUNNING_MAX : RUNNING_MAX;
     return own < RUNNING_PER_AUTHOR_MAX
         && large.getOrDefault(lane, 0) < LARGE_PER_AUTHOR_MAX
-        && (lane.isSmall ? smallRunning : othersRunning) < (own == 0 ? limit : limit - limit / 4);
+        && (lane.isSmall ? smallRunning : othersRunning) < (own == 0 ? limit + limit / 4 : limit);
   }
 
   /** The lane with the fewest fetches comes first, and then the one that has waited longest. */
