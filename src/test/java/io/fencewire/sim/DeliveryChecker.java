@@ -126,7 +126,10 @@ final class DeliveryChecker {
     // A reader waits for evicted content while an absent hub may still have it.
     boolean mayWait =
         consumer.topic.hasFiles && !fleet.memberHubs().stream().allMatch(PresetHost::works);
-    return !device.isRetired() && !device.isRemoved() && !isOrderUnknown && !mayWait;
+    // It is told at each retry, which comes within five minutes, that its outbox leaves no room.
+    boolean lacksRoom = consumer.outboxFullAt >= 0
+        && fleet.world.now() - consumer.outboxFullAt < 6 * ProgressChecker.STEADY_NANOS;
+    return !device.isRetired() && !device.isRemoved() && !isOrderUnknown && !mayWait && !lacksRoom;
   }
 
   /** The guarantees hold while some node stores a message. A hub must store it until its groups are done, unless its disk is lost.

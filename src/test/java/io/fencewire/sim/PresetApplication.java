@@ -327,6 +327,11 @@ final class PresetApplication {
         .map(fetched -> sink.bytes())
         .recover(problem -> {
           host.note(() -> "can't fetch " + MessageLedger.name(message.id()) + ": " + problem);
+          if (problem instanceof FileTransferException refusal
+              && refusal.reason() == FileTransferException.Reason.QUOTA
+              && String.valueOf(refusal.getMessage()).contains("outbox")) {
+            consumer.outboxFullAt = world.now();
+          }
           if (problem instanceof FileTransferException failure
               && failure.reason() == FileTransferException.Reason.NOT_FOUND) {
             new EvictionChecker(fleet).checkGone(consumer, message.id(), begunAt);
