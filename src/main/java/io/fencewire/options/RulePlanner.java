@@ -70,7 +70,7 @@ final class RulePlanner {
     return sets;
   }
 
-  /** One author gets half of the space, so that an author whose messages keep failing stops no other. */
+  /** One author gets half of the space, and several leave a reserve. So authors whose messages keep failing stop no other. */
   private static GroupRule rule(List<GroupSpec> groups, long bytes) {
     List<String> names = groups.stream().map(GroupSpec::name).sorted().toList();
     Backpressure backpressure = new Backpressure(

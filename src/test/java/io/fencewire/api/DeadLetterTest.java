@@ -26,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -410,6 +411,45 @@ class DeadLetterTest {
     RetryPolicy usual = new Reading().retryPolicy();
     assertThat(IntStream.of(1, 2, 9, 10, Integer.MAX_VALUE).mapToLong(usual::backoffMillis))
         .containsExactly(1_000L, 2_000L, 256_000L, 300_000L, 300_000L);
+  }
+
+  @Test
+  @Tag("slow")
+  void anAuthorWhoseLateMessagesFindNoSpaceHoldsUpNoOther() {
+    Node till = start("till");
+    String[] large = Collections.nCopies(130, "x".repeat(120_000)).toArray(String[]::new);
+    List<Node> authors =
+        List.of(archiveAndForget("shop", large), archiveAndForget("kiosk", "early"));
+    read(till, TEXT, new Reading(), this::book);
+    for (Node author : authors) {
+      await(till.network().connect(author.address()));
+      awaitHandled("later");
+    }
+
+    await(start("shop-archive").network().connect(till.address()));
+    Patience.until(() -> !reported.isEmpty(), () -> "there is space");
+    int ofShop = await(billing(till).deadLetters()).size();
+    await(start("kiosk-archive").network().connect(till.address()));
+    awaitLetters(till, ofShop + 1);
+
+    await(billing(till).discardAll());
+    awaitLetters(till, large.length - ofShop);
+    assertThat(reported).singleElement().asString().contains("limit for that author");
+  }
+
+  /** Starts an author whose orders only its stopped archive has, except for a later one. */
+  private Node archiveAndForget(String name, String... orders) {
+    Node author = start(name);
+    Node archive = start(name + "-archive");
+    await(archive.network().connect(author.address()));
+    Subscription copy = read(archive, TEXT, new Reading(), this::book);
+    publish(author, orders);
+    awaitHandled(orders);
+    await(copy.cancel());
+    await(archive.close());
+    await(author.network().forget("orders"));
+    publish(author, "later");
+    return author;
   }
 
   private List<Path> files() throws IOException {

@@ -12,14 +12,17 @@ import io.fencewire.bus.message.ReaderCommand.ListGaps;
 import io.fencewire.bus.message.ReaderMessage.Done;
 import io.fencewire.bus.message.ReaderMessage.GapList;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Context;
 import io.vertx.core.Future;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +34,9 @@ final class LateMessageWatcher {
   /** Gaps come in bursts, and one new subscription covers them. */
   private static final long REFRESH_MILLIS = 1_000;
 
+  /** So many authors can each have a batch that waits for space. Beyond that, all late messages wait. */
+  private static final int PARKED_MAX = 64;
+
   private final Context context;
   private final NodeBus bus;
   private final Bookmark bookmark;
@@ -39,15 +45,22 @@ final class LateMessageWatcher {
   private final Runnable onAdded;
   private final UndeployHook hook;
   private final ArrayDeque<LateBatch> waiting = new ArrayDeque<>();
+  // The authors with a batch that waits for space. Their further batches are dropped, and read
+  // again afterwards.
+  private final Set<PeerId> parked = new HashSet<>();
   private List<LogRange> missing = List.of();
   private @Nullable SubscriptionClient feed;
-  private @Nullable LateBatch adding;
+  private boolean isAdding;
   private long revocationCount;
   private boolean isRefreshDue;
   private boolean hasReportedFull;
   private volatile boolean over;
 
-  private record LateBatch(Batch batch, long publishedAt) {}
+  private record LateBatch(Batch batch, long publishedAt) {
+    PeerId author() {
+      return batch.log().author();
+    }
+  }
 
   LateMessageWatcher(
       Context context,
@@ -136,47 +149,68 @@ final class LateMessageWatcher {
   }
 
   private void addNext() {
-    if (adding == null && feed != null && !waiting.isEmpty()) {
-      adding = waiting.remove();
-      Batch batch = adding.batch;
-      feed.took(batch.size());
+    while (!isAdding && feed != null && !waiting.isEmpty()) {
+      LateBatch late = waiting.remove();
+      isAdding = !parked.contains(late.author());
+      feed.took(late.batch.size());
       feed.grantCredit();
-      add(batch, 0);
+      if (isAdding) {
+        add(late, 0);
+      }
     }
   }
 
-  private void add(Batch batch, int from) {
+  private void add(LateBatch late, int from) {
+    Batch batch = late.batch;
     PolicyState policy = bus.policy();
     if (policy != null && policy.current().isVoid(batch)) {
-      adding = null;
       refreshSoon(); // the gap stays open
-      bus.run(context, this::addNext);
+      bus.run(context, () -> ended(late));
     } else if (!over) {
-      long age = RuntimeEnvironment.of(context.owner()).elapsedNanos()
-          - Objects.requireNonNull(adding).publishedAt;
+      long age = RuntimeEnvironment.of(context.owner()).elapsedNanos() - late.publishedAt;
       bookmark
           .call(new AddLate(
               generation,
               batch.aged(Math.max(0, age) / 1_000_000),
               from,
               handler.policy().retriesLate()))
-          .onSuccess(reply -> bus.run(context, () -> added(batch, from, ((Done) reply).count())));
+          .onSuccess(reply -> bus.run(context, () -> added(late, from, ((Done) reply).count())));
     }
   }
 
-  private void added(Batch batch, int from, int to) {
+  private void added(LateBatch late, int from, int to) {
     onAdded.run();
+    Batch batch = late.batch;
     if (to == batch.count()) {
-      adding = null;
-      hasReportedFull = false;
-      addNext();
+      ended(late);
       return;
     }
-    if (to == from && !hasReportedFull && !bookmark.isStale()) {
-      hasReportedFull = true;
-      handler.reportFailure(context, handler.full(new MessageId(batch.log(), batch.first() + to)));
+    later(ReaderHandler.FULL_RETRY_MILLIS, () -> add(late, to));
+    if (to == from && !parked.contains(late.author()) && !bookmark.isStale()) {
+      if (!hasReportedFull) {
+        hasReportedFull = true;
+        handler.reportFailure(
+            context, handler.full(new MessageId(batch.log(), batch.first() + to)));
+      }
+      if (parked.size() < PARKED_MAX) { // other authors may still have space
+        parked.add(late.author());
+        startNext();
+      }
     }
-    later(ReaderHandler.FULL_RETRY_MILLIS, () -> add(batch, to));
+  }
+
+  private void ended(LateBatch late) {
+    if (parked.remove(late.author())) {
+      refreshSoon();
+    } else {
+      startNext();
+    }
+  }
+
+  private void startNext() {
+    isAdding = false;
+    hasReportedFull = false;
+    addNext();
   }
 
   private void later(long millis, Runnable task) {

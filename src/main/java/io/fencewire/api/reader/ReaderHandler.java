@@ -210,8 +210,9 @@ public record ReaderHandler<T>(
   IllegalStateException full(MessageId id) {
     return new IllegalStateException(
         "reader '" + name + "' of '" + TopicSelector.text(topic) + "' stops at message "
-            + id + ": its dead letters are at their limit of " + Letter.COUNT_MAX + " messages or "
-            + (Letter.BYTES_MAX >> 20) + " MiB; retry or discard some");
+            + id + ": its dead letters are at their limit for that author, who shares "
+            + Letter.COUNT_MAX + " messages and "
+            + (Letter.BYTES_MAX >> 20) + " MiB with the others; retry or discard some");
   }
 
   /** The error when failed messages exceed their memory. */

@@ -7,12 +7,15 @@ import io.fencewire.bus.message.Letter.Changes;
 import io.fencewire.bus.message.Letter.KeyRange;
 import io.fencewire.bus.message.Letter.Status;
 import io.fencewire.bus.message.ReaderCommand.NextRetry;
+import io.fencewire.common.AuthorShare;
 import io.fencewire.common.RangeMap;
 import io.fencewire.peer.MessageId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.storage.journal.LetterMarker;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -33,6 +36,12 @@ final class DeadLetterQueue {
   /** Each letter splits one range, and each start that has added letters adds one. */
   private static final int REMOVED_RANGES_MAX = 3 * Letter.COUNT_MAX;
 
+  /** From this part of either limit on, an author has only its {@link AuthorShare}. */
+  private static final int OPEN_PERCENT = 90;
+
+  /** The shares end here. The rest is for authors that have no letter. */
+  private static final int SHARED_PERCENT = 95;
+
   /** Of two letters of one message, the greater one stays. */
   private static final Comparator<Letter> PRECEDENCE = Comparator.<Letter>comparingLong(
           one -> one.key().origin())
@@ -44,6 +53,7 @@ final class DeadLetterQueue {
 
   private final long origin;
   private final Map<MessageId, Entry> entries = new LinkedHashMap<>();
+  private final Map<PeerId, AuthorUsage> authors = new HashMap<>();
   private final TreeSet<Entry> retries =
       new TreeSet<>(Comparator.comparingLong(Entry::dueMillis).thenComparingLong(Entry::sequence));
   private final RangeMap<Long> removed = RangeMap.bounded(REMOVED_RANGES_MAX);
@@ -60,6 +70,19 @@ final class DeadLetterQueue {
 
   /** A letter, and when its retry is due on the caller's clock. */
   private record Entry(Letter letter, long dueMillis, long sequence, AuthorKey key) {}
+
+  /** The letters of one author. */
+  private record AuthorUsage(int count, long bytes) {
+    static final AuthorUsage NONE = new AuthorUsage(0, 0);
+
+    /** Null if no letter is left. */
+    @Nullable
+    AuthorUsage plus(AuthorUsage other) {
+      return count + other.count == 0
+          ? null
+          : new AuthorUsage(count + other.count, bytes + other.bytes);
+    }
+  }
 
   /** An empty queue. The origin is random. */
   DeadLetterQueue(long origin) {
@@ -81,22 +104,30 @@ final class DeadLetterQueue {
     return letters().stream().filter(isVoid.negate()).toList();
   }
 
-  private boolean hasSpace(Bytes body) {
-    return entries.size() < Letter.COUNT_MAX && bytes + body.size() <= Letter.BYTES_MAX;
+  private boolean hasSpace(MessageId id, Bytes body) {
+    AuthorUsage own = authors.getOrDefault(id.log().author(), AuthorUsage.NONE);
+    return fits(own.count, 1, entries.size(), Letter.COUNT_MAX)
+        && fits(own.bytes, body.size(), bytes, Letter.BYTES_MAX);
   }
 
-  /** Removes the oldest void letters until this body fits. Returns whether it has removed any. */
-  boolean evictVoid(Bytes body) {
+  private boolean fits(long own, long added, long used, long limit) {
+    return used + added <= limit * OPEN_PERCENT / 100
+        || (used + added <= limit
+            && AuthorShare.allows(own, added, authors.size(), limit * SHARED_PERCENT / 100 - used));
+  }
+
+  /** Removes the oldest void letters until this message fits. Returns whether it has removed any. */
+  boolean evictVoid(MessageId id, Bytes body) {
     int before = entries.size();
-    for (Letter letter : hasSpace(body) ? List.<Letter>of() : letters()) {
-      if (!hasSpace(body) && isVoid.test(letter)) {
+    for (Letter letter : hasSpace(id, body) ? List.<Letter>of() : letters()) {
+      if (!hasSpace(id, body) && isVoid.test(letter)) {
         delete(letter);
       }
     }
     return entries.size() < before;
   }
 
-  /** Adds a letter, or renews that of the same message. False if there is no space. */
+  /** Adds a letter, or renews that of the same message. False if there is no space for its author. */
   boolean add(
       String topic,
       MessageId id,
@@ -110,7 +141,7 @@ final class DeadLetterQueue {
       delete(known.letter);
       known = null;
     }
-    if (known == null && !hasSpace(body)) {
+    if (known == null && !hasSpace(id, body)) {
       return false;
     }
     change(
@@ -291,6 +322,8 @@ final class DeadLetterQueue {
     Entry entry = new Entry(letter, dueMillis, sequence++, letter.authorKey(true));
     uncount(entries.put(letter.id(), entry));
     bytes += letter.body().size();
+    authors.merge(
+        letter.id().log().author(), new AuthorUsage(1, letter.body().size()), AuthorUsage::plus);
     digest ^= hash(letter);
     if (letter.status().isRetrying()) {
       retries.add(entry);
@@ -309,6 +342,10 @@ final class DeadLetterQueue {
   private void uncount(@Nullable Entry entry) {
     if (entry != null) {
       bytes -= entry.letter.body().size();
+      authors.merge(
+          entry.letter.id().log().author(),
+          new AuthorUsage(-1, -entry.letter.body().size()),
+          AuthorUsage::plus);
       digest ^= hash(entry.letter);
       retries.remove(entry);
     }

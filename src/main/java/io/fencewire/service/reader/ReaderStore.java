@@ -439,7 +439,7 @@ final class ReaderStore {
       mustReopen = true;
       return false;
     }
-    if (filter.isComplete() && letters.evictVoid(letter.body())) {
+    if (filter.isComplete() && letters.evictVoid(letter.id(), letter.body())) {
       failures.report(
           "keep revoked dead letters",
           "reader '" + name + "' needs their space, so the oldest are deleted");

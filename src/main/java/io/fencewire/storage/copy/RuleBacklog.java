@@ -100,7 +100,10 @@ final class RuleBacklog {
     Backpressure backpressure = Objects.requireNonNull(rule.backpressure());
 
     this.quota = new RuleQuota(
-        rule.keepBytes(), options.segmentBytes(retentionClass), backpressure.authorBytes());
+        rule.keepBytes(),
+        options.segmentBytes(retentionClass),
+        backpressure.authorBytes(),
+        retentionClass.origin() == RetentionClass.Origin.GROUPS);
     this.sweep = node.clock().task(this::sweep);
     this.readers = backpressure.readers().stream()
         .map(reader -> new OffsetClient(self, node, this, reader, port))

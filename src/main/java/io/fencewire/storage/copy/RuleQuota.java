@@ -1,5 +1,6 @@
 package io.fencewire.storage.copy;
 
+import io.fencewire.common.AuthorShare;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.WireLimits;
 import io.fencewire.storage.journal.BacklogSize;
@@ -10,6 +11,9 @@ import java.util.Map;
 /**
  * The space of a refusing rule. New batches leave a reserve for those that a reader waits for. It is
  * larger than the two open segments, which can't be freed.
+ *
+ * <p>A group's share also keeps its last three segments for authors with a small backlog. So authors whose messages keep
+ * failing can't fill it together.
  */
 final class RuleQuota {
   /** More than the batch of the longest message takes. */
@@ -21,6 +25,7 @@ final class RuleQuota {
   private final long keepBytes;
   private final long segmentBytes;
   private final long authorBytes;
+  private final boolean keepsAuthorReserve;
   // Each author's backlog at the last measurement, plus what was added since that began.
   private Map<PeerId, Long> authors = new HashMap<>();
   private Map<PeerId, Long> added = new HashMap<>();
@@ -28,7 +33,8 @@ final class RuleQuota {
   private long letterBytes;
   private boolean isMeasured;
 
-  RuleQuota(long keepBytes, long segmentBytes, long authorBytes) {
+  RuleQuota(long keepBytes, long segmentBytes, long authorBytes, boolean keepsAuthorReserve) {
+    this.keepsAuthorReserve = keepsAuthorReserve;
     this.keepBytes = keepBytes;
     this.segmentBytes = segmentBytes;
     this.authorBytes = authorBytes;
@@ -50,7 +56,24 @@ final class RuleQuota {
   }
 
   boolean fits(long usedBytes, PeerId author, long bytes) {
-    return usedBytes + bytes <= limitBytes() && fitsShare(author, bytes);
+    return usedBytes + bytes <= limitBytes()
+        && fitsShare(author, bytes)
+        && leavesAuthorReserve(usedBytes, author, bytes);
+  }
+
+  /**
+   * The reserve begins at the size that a sweep frees down to, so only what can't be freed reaches into it. Small
+   * backlogs share one segment of it. The rest is for the handled messages in open segments.
+   */
+  private boolean leavesAuthorReserve(long usedBytes, PeerId author, long bytes) {
+    return !keepsAuthorReserve
+        || usedBytes <= targetBytes()
+        || backlogBytes <= limitBytes() / 2
+        || AuthorShare.allows(
+            authors.getOrDefault(author, 0L),
+            bytes,
+            authors.size(),
+            targetBytes() + segmentBytes - backlogBytes);
   }
 
   /** An author without a backlog may add a batch of any size, or that one would never fit. */
@@ -84,6 +107,7 @@ final class RuleQuota {
   void measured(BacklogSize size) {
     authors = new HashMap<>(size.authors());
     added.forEach((author, bytes) -> authors.merge(author, bytes, Long::sum));
+    authors.values().removeIf(bytes -> bytes == 0);
     letterBytes = size.letterBytes();
     backlogBytes =
         authors.values().stream().mapToLong(Long::longValue).sum() + letterBytes - exemptBytes();
@@ -104,9 +128,10 @@ final class RuleQuota {
     return backlogBytes;
   }
 
-  /** The backlog in percent of the limit, or that of an author in percent of the share if it is more. */
+  /** The backlog in percent of the size at which refusals begin, or that of an author in percent of the share if it is more. */
   long percent() {
     long largest = authors.values().stream().mapToLong(Long::longValue).max().orElse(0);
-    return Math.min(100, Math.max(100 * backlogBytes / limitBytes(), 100 * largest / authorBytes));
+    long fullBytes = keepsAuthorReserve ? targetBytes() : limitBytes();
+    return Math.min(100, Math.max(100 * backlogBytes / fullBytes, 100 * largest / authorBytes));
   }
 }
