@@ -6,6 +6,7 @@ import io.fencewire.Node;
 import io.fencewire.api.Codec;
 import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
+import io.fencewire.api.MessageRejectedException;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.ReaderAdmin;
 import io.fencewire.api.ReaderOptions;
@@ -63,9 +64,8 @@ public final class Shop {
     ReaderAdmin billing = node.network().reader("orders", "billing");
     if (args[1].equals("books")) {
       Path book = Path.of(args[0] + ".book");
-      ReaderOptions how = new ReaderOptions()
-          .setMaxAttempts(3)
-          .setBackoff(Duration.ofMillis(100), Duration.ofSeconds(1));
+      ReaderOptions how =
+          new ReaderOptions().setBackoff(Duration.ofMillis(100), Duration.ofSeconds(1));
       orders.read("billing", how, order -> book(book, order.body())).await();
     }
     System.out.println("open");
@@ -105,13 +105,13 @@ public final class Shop {
     System.out.println(article + " costs " + price.getInteger("cents"));
   }
 
-  /** A failure is retried. After three attempts the order is a dead letter. */
+  /** A wrong order is rejected, and becomes a dead letter. Any other failure is retried. */
   private static Future<Void> book(Path book, JsonObject order) {
     if (IS_FIXED && order.getValue("cents") instanceof String text) {
       order.put("cents", Integer.parseInt(text));
     }
     if (!(order.getValue("cents") instanceof Integer)) {
-      return Future.failedFuture("cents is no number in " + order);
+      throw new MessageRejectedException("cents is no number in " + order);
     }
     try {
       Files.writeString(

@@ -18,12 +18,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Options of a durable reader. By default it starts at the oldest message.
  *
- * <p>By default a failing message is retried forever. This reader makes it a {@link DeadLetter} after five attempts:
+ * <p>By default a failing message is retried forever, so an outage loses nothing. A handler makes a message that can never
+ * succeed a {@link DeadLetter} with a {@link MessageRejectedException}. This reader also retries a call that hangs:
  *
  * <pre>{@code
- * ReaderOptions options = new ReaderOptions()
- *     .setMaxAttempts(5)
- *     .setHandlerTimeout(Duration.ofSeconds(30));
+ * ReaderOptions options = new ReaderOptions().setHandlerTimeout(Duration.ofSeconds(30));
  * network.read("orders", "billing", options, order -> book(order));
  * }</pre>
  */
@@ -96,7 +95,8 @@ public sealed class ReaderOptions permits Reading {
   /**
    * After this many failed attempts a message becomes a {@link DeadLetter}, and the reader
    * continues. By default there is no limit. The count is saved. A crash is an attempt, and a shutdown is none.
-   * A failure with {@link FileTransferException.Reason#NOT_FOUND} makes a dead letter at once.
+   * An outage uses up the attempts of good messages too, so prefer a {@link MessageRejectedException}. That makes a dead
+   * letter at once, and so does a failure with {@link FileTransferException.Reason#NOT_FOUND}.
    */
   public ReaderOptions setMaxAttempts(int attempts) {
     if (attempts < 1) {

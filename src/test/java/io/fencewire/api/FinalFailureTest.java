@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Handlers of readers and groups that fail because a file's content is gone. No attempts are limited. */
+/** Handlers of readers and groups that reject a message, or fail because a file's content is gone. No attempts are limited. */
 class FinalFailureTest {
   private static final String TOPIC = "firmware";
   private static final String NAME = "updater";
@@ -128,6 +128,18 @@ class FinalFailureTest {
   }
 
   @ParameterizedTest
+  @EnumSource
+  void aRejectedMessageIsSetAsideAtOnce(Kind kind) {
+    failure = body -> new MessageRejectedException("no such article: " + body);
+    start(kind, List.of("1", "2", "gone 3", "4", "5"));
+    DeadLetter letter = awaitLetters(1, 4).get(0);
+    assertThat(letter.reason()).isEqualTo(DeadLetter.Reason.FAILED);
+    assertThat(letter.attempts()).isOne();
+    assertThat(letter.cause()).containsOnlyOnce("no such article: gone 3");
+    awaitReports(1);
+  }
+
+  @ParameterizedTest
   @EnumSource(names = {"READER", "GROUP"})
   void aCauseCountsAndIsNamed(Kind kind) {
     failure = failure.andThen(cause -> new IllegalStateException("can't update", cause));
@@ -152,7 +164,7 @@ class FinalFailureTest {
   @Tag("slow")
   void fullDeadLettersLoseNoMessageAndDoNotRepeatTheHandler() {
     int size = 120 * 1024;
-    int fitting = Letter.BYTES_MAX / size;
+    int fitting = Letter.BYTES_MAX / 10 * 9 / size; // the rest is for other authors
     start(
         Kind.READER,
         IntStream.rangeClosed(0, fitting + 1)

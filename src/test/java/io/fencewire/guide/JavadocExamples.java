@@ -91,8 +91,7 @@ abstract class JavadocExamples {
   }
 
   void readerOptions(PeerNetwork network) {
-    ReaderOptions options =
-        new ReaderOptions().setMaxAttempts(5).setHandlerTimeout(Duration.ofSeconds(30));
+    ReaderOptions options = new ReaderOptions().setHandlerTimeout(Duration.ofSeconds(30));
     network.read("orders", "billing", options, order -> book(order));
   }
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.Fencewire;
 import io.fencewire.api.Message;
+import io.fencewire.api.MessageRejectedException;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.ReaderAdmin;
 import io.fencewire.api.ReaderOptions;
@@ -16,6 +17,8 @@ import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -28,6 +31,8 @@ class ReadersPageTest {
   private final PeerNetwork network = await(Fencewire.start(vertx)).network();
   private final List<MessageId> inserted = new CopyOnWriteArrayList<>();
   private final List<MessageId> mailed = new CopyOnWriteArrayList<>();
+  private final Set<String> articles = ConcurrentHashMap.newKeySet();
+  private final Set<String> booked = ConcurrentHashMap.newKeySet();
   private final AtomicInteger attempts = new AtomicInteger();
 
   @AfterEach
@@ -36,9 +41,16 @@ class ReadersPageTest {
   }
 
   private Future<Void> book(Message<Buffer> order) {
-    return attempts.incrementAndGet() <= 5
-        ? Future.failedFuture("no such article: " + order.body())
-        : Future.succeededFuture();
+    attempts.incrementAndGet();
+    if (!articles.contains(order.body().toString())) {
+      throw new MessageRejectedException("no such article: " + order.body());
+    }
+    return insert(order);
+  }
+
+  private Future<Void> insert(Message<Buffer> order) {
+    booked.add(order.body().toString());
+    return Future.succeededFuture();
   }
 
   @Test
@@ -46,25 +58,27 @@ class ReadersPageTest {
     await(network.publish("orders", Buffer.buffer("tea")));
 
     ReaderOptions how = new ReaderOptions()
-        .setMaxAttempts(5)
         .setBackoff(Duration.ofMillis(100), Duration.ofSeconds(10))
         .setHandlerTimeout(Duration.ofSeconds(30));
     network.read("orders", "billing", how, order -> book(order));
 
-    Patience.until(() -> attempts.get() == 5, attempts::toString);
+    Patience.until(() -> attempts.get() == 1, attempts::toString);
     ReaderAdmin admin = network.reader("orders", "billing");
     Patience.until(() -> await(admin.deadLetters()).size() == 1, () -> "no dead letter");
+    assertThat(attempts).hasValue(1);
+    assertThat(booked).isEmpty();
+    articles.add("tea");
 
     ReaderAdmin billing = network.reader("orders", "billing");
     billing.deadLetters().onSuccess(all -> all.forEach(System.out::println));
     billing.retryAll().onSuccess(count -> System.out.println(count + " will be retried"));
 
     Patience.until(() -> await(billing.deadLetters()).isEmpty(), () -> "it is not retried");
-    assertThat(attempts).hasValue(6);
+    assertThat(attempts).hasValue(2);
 
     billing.seek(Instant.now().minus(Duration.ofHours(1)));
 
-    Patience.until(() -> attempts.get() == 7, attempts::toString);
+    Patience.until(() -> attempts.get() == 3, attempts::toString);
   }
 
   private Future<Void> insert(List<Message<Buffer>> orders) {

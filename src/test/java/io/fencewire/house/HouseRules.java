@@ -289,7 +289,7 @@ final class HouseRules {
               + " PublishedFile FilePublishOptions FilePublisher FileReference FileStatus FileTopic FileTransfer FileTransferException"
               + " EventBusBridgeOptions GroupStatus HandlerRegistration HeldBackReport HeldBatch HubDrainClient"
               + " JobCaller JsonCommands JsonGateway Key Latest LenientJsonDecoder Membership"
-              + " MessageStream NetworkAdapter OwnerOptions PathLister PeerDirectory PeerException PeerNetwork"
+              + " MessageRejectedException MessageStream NetworkAdapter OwnerOptions PathLister PeerDirectory PeerException PeerNetwork"
               + " PeerRequest PeerRequestOptions PeerStream Presence PublishClient PublishOptions"
               + " ReaderAdmin ReaderOptions Reading RequestClient RoleOptions RttCache ServerDirectory"
               + " SilentReplicaException StatusListener StreamClient Topic Topics"

@@ -215,6 +215,32 @@ class ConsumerGroupTest {
   }
 
   @Test
+  void theStatusNamesTheMessageThatFailsOrHangsUntilItIsHandled() {
+    options.setBackoff(Duration.ofSeconds(1), Duration.ofSeconds(1));
+    start();
+    Subscription broken = consume(one, 1, number -> number == 2);
+    publish(6, 2);
+    net.run(4);
+    assertThat(status().blockedAuthors()).hasValue(1);
+    GroupStatus.BlockingMessage failing = status().blocked().get(0);
+    assertThat(failing.id().number()).isEqualTo(2);
+    assertThat(List.of(failing.authorName(), failing.topic(), failing.key()))
+        .containsExactly("two", "jobs", "k1");
+    assertThat(failing.attempts()).isGreaterThan(1);
+    assertThat(failing.cause()).contains(SimContext.INJECTED);
+
+    net.get(one, peers -> broken.cancel());
+    consume(one, 8_000);
+    net.run(15);
+    assertThat(status().blocked()).singleElement().satisfies(slow -> {
+      assertThat(slow.id().number()).isEqualTo(4);
+      assertThat(slow.cause()).contains("has not finished");
+    });
+    net.run(15);
+    assertThat(status().blockedAuthors()).hasValue(0);
+  }
+
+  @Test
   void aDeadLetterIsRetriedByALaterInstance() {
     options.setMaxAttempts(1);
     start();

@@ -12,6 +12,7 @@ import io.fencewire.api.FileTransferException;
 import io.fencewire.api.Key;
 import io.fencewire.api.Latest;
 import io.fencewire.api.Message;
+import io.fencewire.api.MessageRejectedException;
 import io.fencewire.api.NotReplicatedException;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PublishOptions;
@@ -346,6 +347,9 @@ final class PresetApplication {
 
   private Future<Void> handle(ConsumerHistory consumer, MessageId id, byte[] content) {
     Publication item = identify(consumer, id, content);
+    if (item != null && item.isPoison && item.serial % 2 == 0) {
+      return Future.failedFuture(new MessageRejectedException(item + " is poison"));
+    }
     if (item == null || item.isPoison) {
       return Future.failedFuture(SimContext.INJECTED);
     }

@@ -155,6 +155,37 @@ class ReaderIsolationTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"false, 120, other", "false, 400, other", "true, 120, other", "false, 400, slow"})
+  void healthNamesASlowKeyOnlyWhileAnotherWaitsBehindIt(boolean isGroup, int count, String last) {
+    options.setMaxBatchSize(1);
+    if (isGroup) {
+      startGroup();
+    }
+    publish(count + 1, 60_000, n -> n < count ? "slow" : last);
+    callMillis = 4_000;
+    if (isGroup) {
+      consume(1);
+    } else {
+      read();
+    }
+    net.run(50);
+    assertThat(net.causes(hub)).isEmpty();
+    net.run(80); // a key beyond the buffer is seen only after a minute
+    if (last.equals("slow")) {
+      assertThat(net.causes(hub)).isEmpty();
+      return;
+    }
+    assertThat(net.causes(hub).get("reader")).contains("key 'slow'", "other keys have waited");
+    if (isGroup) {
+      assertThat(net.get(hub, PeerNetwork::groups).get(0).blocked().get(0).key())
+          .isEqualTo("slow");
+    }
+    callMillis = 1;
+    net.run(30);
+    assertThat(net.causes(hub)).isEmpty();
+  }
+
+  @ParameterizedTest
   @CsvSource({
     "false, 500, 1000",
     "false, 1, 1000",

@@ -1,14 +1,15 @@
 package io.fencewire.api.group;
 
 import io.fencewire.api.Message;
+import io.fencewire.api.MessageRejectedException;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.client.EnvelopeCodec;
 import io.fencewire.api.client.NetworkPort;
 import io.fencewire.api.group.GroupRoster.Seat;
 import io.fencewire.api.reader.BatchLimit;
 import io.fencewire.api.reader.DispatchPolicy;
-import io.fencewire.api.reader.FinalFailure;
 import io.fencewire.api.reader.HandlerCrashException;
+import io.fencewire.api.reader.ReaderBlockage;
 import io.fencewire.api.reader.ReaderClient;
 import io.fencewire.api.reader.ReaderHandler;
 import io.fencewire.api.reader.ReaderSettings;
@@ -45,6 +46,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -63,6 +65,9 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
 
   /** A reader that restarts has its name again within this time, unless another JVM has taken it. */
   private static final long REOPEN_MILLIS = 3_000;
+
+  /** The status lists so many blocked authors. That of all groups must fit into one reply. */
+  private static final int BLOCKED_LISTED_MAX = 20;
 
   private static final Chunk EMPTY = new Chunk(Bytes.EMPTY);
   private static final Rejected NO_SESSION =
@@ -87,6 +92,7 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
   private GroupRoster roster;
   private Authorizer applied = Authorizer.OPEN;
   private @Nullable Runnable wake;
+  private Supplier<List<ReaderBlockage>> blockages = List::of;
   private MessageConsumer<?>[] consumers = {};
   private @Nullable GroupStandby standby;
   private Runnable readingListener = () -> {};
@@ -208,6 +214,11 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
     stepSoon();
   }
 
+  @Override
+  public void watch(Supplier<List<ReaderBlockage>> ofReader) {
+    blockages = ofReader;
+  }
+
   private void listen() {
     stopListening();
     consumers = new MessageConsumer<?>[] {
@@ -241,6 +252,7 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
       quietAt = now() + GroupMessage.START_MILLIS;
     }
     wake = null;
+    blockages = List::of;
     roster.clear();
     List.copyOf(held.keySet()).forEach(member -> release(member, NO_SESSION));
   }
@@ -358,7 +370,9 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
     return switch (result.end()) {
       case HANDLED -> null;
       case FAILED, TIMED_OUT -> new InstanceException(member.peer, result.why());
-      case FAILED_FINALLY -> new FinalFailure(InstanceException.text(member.peer, result.why()));
+      case FAILED_FINALLY ->
+        new InstanceException(
+            member.peer, result.why(), new MessageRejectedException(result.why()));
       case UNDECODABLE ->
         new ReaderHandler.DecodeFailure(
             result.index(), new InstanceException(member.peer, result.why()));
@@ -383,11 +397,11 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
     private static final long serialVersionUID = 1;
 
     private InstanceException(PeerId instance, String why) {
-      super(text(instance, why), null, false, false);
+      this(instance, why, null);
     }
 
-    private static String text(PeerId instance, String why) {
-      return why + " (instance " + instance.brief() + ")";
+    private InstanceException(PeerId instance, String why, @Nullable Throwable cause) {
+      super(why + " (instance " + instance.brief() + ")", cause, false, false);
     }
 
     @Override
@@ -551,7 +565,26 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
         .map(one -> GroupExchange.encodeMember(
             one.peer, applied.member(one.peer, one.issuer).name(), one.inFlight(), one.handled()))
         .toList());
-    return GroupExchange.encodeGroup(
+    JsonObject group = GroupExchange.encodeGroup(
         access, members, standby == null ? new JsonArray() : standby.describe());
+    if (isActive()) {
+      List<ReaderBlockage> all = blockages.get();
+      group
+          .put("blockedAuthors", all.size())
+          .put(
+              "blocked",
+              new JsonArray(
+                  all.stream().limit(BLOCKED_LISTED_MAX).map(this::encode).toList()));
+    }
+    return group;
+  }
+
+  private JsonObject encode(ReaderBlockage blockage) {
+    PeerId author = blockage.id().log().author();
+    PolicyState state = bus.policy();
+    String name = state == null
+        ? ""
+        : state.current().member(author, state.namingIssuerOf(author)).name();
+    return GroupExchange.encodeBlockage(access, blockage, name);
   }
 }

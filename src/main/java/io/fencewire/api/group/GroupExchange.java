@@ -2,6 +2,7 @@ package io.fencewire.api.group;
 
 import io.fencewire.api.GroupStatus;
 import io.fencewire.api.client.NetworkPort;
+import io.fencewire.api.reader.ReaderBlockage;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.message.DirectMessage;
 import io.fencewire.bus.message.DirectMessage.Asked;
@@ -131,5 +132,13 @@ public final class GroupExchange {
   static JsonObject encodeMember(PeerId identity, String name, int inFlight, long handled) {
     return JsonObject.of(
         "identity", identity.toString(), "name", name, "inFlight", inFlight, "handled", handled);
+  }
+
+  static JsonObject encodeBlockage(GroupAccess group, ReaderBlockage blockage, String authorName) {
+    return JsonObject.of("id", blockage.id().toString(), "name", authorName, "key", blockage.key())
+        .put("topic", blockage.topic().isEmpty() ? group.selector() : blockage.topic())
+        .put("attempts", blockage.attempts())
+        .put("millis", blockage.waitNanos() / 1_000_000)
+        .put("cause", blockage.cause());
   }
 }

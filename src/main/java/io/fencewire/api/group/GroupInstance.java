@@ -11,6 +11,7 @@ import io.fencewire.api.client.MessageTracer;
 import io.fencewire.api.client.NetworkPort;
 import io.fencewire.api.client.VerticleHandlers;
 import io.fencewire.api.group.GroupCodec.GroupCall;
+import io.fencewire.api.reader.AttemptLogLimiter;
 import io.fencewire.api.reader.FinalFailure;
 import io.fencewire.api.reader.HandlerCrashException;
 import io.fencewire.api.reader.ReaderHandler;
@@ -81,6 +82,7 @@ public final class GroupInstance<T> implements Subscription {
   private final Set<HandlerCall> calls = new LinkedHashSet<>();
   private final List<HandlerCall> unconfirmed = new ArrayList<>();
   private final OutageTimer outage = new OutageTimer();
+  private final AttemptLogLimiter logLimiter = new AttemptLogLimiter();
   private int sessionCalls;
   private @Nullable GroupSession session;
   // A drain waits for it, and so for the leave.
@@ -421,15 +423,22 @@ public final class GroupInstance<T> implements Subscription {
   }
 
   private void reportCall(HandlerCall call, String logSuffix, Throwable problem) {
-    if (application.exceptionHandler() == null && vertx.exceptionHandler() == null) {
+    if (application.exceptionHandler() != null || vertx.exceptionHandler() != null) {
+      bus.run(application, () -> VertxInternals.reportException(application, problem));
+      return;
+    }
+    long number = logLimiter.count(now() * 1_000_000);
+    if (number <= AttemptLogLimiter.ENTRIES_MAX) {
       LOG.error(
           "an instance of group '{}' has failed a call that begins with message {}{}",
           client.join().group(),
           call.content.messages().get(0).id(),
           logSuffix,
           problem);
-    } else {
-      bus.run(application, () -> VertxInternals.reportException(application, problem));
+    } else if (number == AttemptLogLimiter.ENTRIES_MAX + 1) {
+      LOG.error(
+          "an instance of group '{}' logs no more failed calls in this minute",
+          client.join().group());
     }
   }
 

@@ -2,6 +2,7 @@ package io.fencewire.api.json;
 
 import io.fencewire.api.Envelope;
 import io.fencewire.api.Message;
+import io.fencewire.api.MessageRejectedException;
 import io.fencewire.api.client.ApiAccess;
 import io.fencewire.api.reader.ReaderTarget;
 import io.fencewire.bus.JsonBus;
@@ -168,8 +169,13 @@ final class JsonDelivery {
         || NodeBus.isDiscarded(problem);
   }
 
-  /** Fails unless this reply acknowledges a message. */
+  /** Fails unless this reply acknowledges a message. The field {@code reject}, a text or true, makes the failure final. */
   static Future<Void> acknowledgement(@Nullable Object reply) {
+    Object rejection = reply instanceof JsonObject fields ? fields.getValue("reject") : null;
+    if (rejection instanceof String || Boolean.TRUE.equals(rejection)) {
+      return Future.failedFuture(new MessageRejectedException(
+          rejection instanceof String why ? why : "the reply was " + reply));
+    }
     return reply instanceof JsonObject body && body.isEmpty()
         ? Future.succeededFuture()
         : Future.failedFuture(

@@ -203,6 +203,13 @@ final class JsonGroupCommands {
         .put("lag", group.lag())
         .put("deadLetters", group.deadLetters())
         .put("members", members);
+    group
+        .blockedAuthors()
+        .ifPresent(count -> json.put("blockedAuthors", count)
+            .put(
+                "blocked",
+                new JsonArray(
+                    group.blocked().stream().map(JsonGroupCommands::toJson).toList())));
     return group.hubs().isEmpty()
         ? json
         : json.put(
@@ -217,6 +224,17 @@ final class JsonGroupCommands {
                         one.isReplicating())
                     .put("problem", one.problem().isEmpty() ? null : one.problem()))
                 .toList()));
+  }
+
+  private static JsonObject toJson(GroupStatus.BlockingMessage message) {
+    return JsonObject.of(
+            "id", message.id().toString(), "author", message.author().toString())
+        .put("name", message.authorName().isEmpty() ? null : message.authorName())
+        .put("topic", message.topic())
+        .put("key", message.key().isEmpty() ? null : message.key())
+        .put("attempts", message.attempts())
+        .put("seconds", message.waited().toSeconds())
+        .put("cause", message.cause());
   }
 
   static String selector(GroupStatus group) {

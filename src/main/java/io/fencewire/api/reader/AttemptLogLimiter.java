@@ -1,9 +1,9 @@
 package io.fencewire.api.reader;
 
-/** Counts a reader's failed attempts for its log. In an outage, each key fails. Thread-safe. */
-final class AttemptLogLimiter {
+/** Counts the failed attempts of a reader, or of a group's instance, for its log. In an outage, each key fails. Thread-safe. */
+public final class AttemptLogLimiter {
   /** So many are logged in a minute. */
-  static final int ENTRIES_MAX = 100;
+  public static final int ENTRIES_MAX = 100;
 
   private static final long MINUTE_NANOS = 60_000_000_000L;
 
@@ -11,7 +11,7 @@ final class AttemptLogLimiter {
   private long count;
 
   /** Counts a failure. Returns its number within the current minute, from 1. */
-  synchronized long count(long now) {
+  public synchronized long count(long now) {
     if (count == 0 || now - startNanos >= MINUTE_NANOS) {
       startNanos = now;
       count = 0;

@@ -111,6 +111,7 @@ final class DurableReader<T> {
     policy.target().attach(wake);
     this.health =
         new ReaderHealthCheck(context, bus, handler, queue, breaker, retrier, () -> calls);
+    policy.target().watch(health::blockages);
   }
 
   private void enqueue(ReaderItem<BodySlice> item) {
@@ -399,6 +400,7 @@ final class DurableReader<T> {
       item.firstFailedNanos = nanoTime.getAsLong();
     }
     item.attempts = status.attempts();
+    item.lastFailure = status.cause();
     item.batchMax = 1;
     if (item.gap != null || status.isRetrying()) {
       backOff(item, backoffMillis(item));

@@ -1,16 +1,15 @@
 package io.fencewire.api.reader;
 
 import io.fencewire.api.FileTransferException;
+import io.fencewire.api.MessageRejectedException;
 import io.fencewire.bus.VertxInternals;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A handler's failure that no retry can repair. Its message becomes a dead letter at once, and says nothing about the health
- * of the handler. {@link #isIn} decides for readers and groups which exceptions are such failures.
+ * Decides for readers and groups which failures of a handler no retry can repair: a rejection, and a file that is gone.
+ * Such a failure makes a dead letter at once, and says nothing about the health of the handler.
  */
-@SuppressWarnings("OverrideThrowableToString")
-public final class FinalFailure extends Exception {
-  private static final long serialVersionUID = 1;
+public final class FinalFailure {
 
   /** Ends the log line of such a failure. */
   public static final String LOG_SUFFIX = "; the failure is final, so it becomes a dead letter";
@@ -18,10 +17,7 @@ public final class FinalFailure extends Exception {
   /** A chain of causes may be a cycle. */
   private static final int CAUSES_MAX = 64;
 
-  /** The text is that of the dead letter. */
-  public FinalFailure(String text) {
-    super(text, null, false, false);
-  }
+  private FinalFailure() {}
 
   /** Whether a handler's exception, or one of its causes, makes the failure final. */
   public static boolean isIn(Throwable problem) {
@@ -34,7 +30,7 @@ public final class FinalFailure extends Exception {
     }
     Throwable cause = problem;
     for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++) {
-      if (cause instanceof FinalFailure
+      if (cause instanceof MessageRejectedException
           || (cause instanceof FileTransferException transfer
               && transfer.reason() == FileTransferException.Reason.NOT_FOUND)) {
         return cause;
@@ -51,10 +47,5 @@ public final class FinalFailure extends Exception {
     return cause == null || text.contains(String.valueOf(cause.getMessage()))
         ? text
         : text + "; caused by " + VertxInternals.describe(cause);
-  }
-
-  @Override
-  public String toString() {
-    return String.valueOf(getMessage());
   }
 }

@@ -5,7 +5,12 @@ import io.fencewire.bus.DownloadActivity;
 import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.peer.PeerId;
 import io.vertx.core.Context;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -94,7 +99,42 @@ final class ReaderHealthCheck {
                 .map(item -> ReaderStallPolicy.overflow(item, now)))
         .filter(cause -> !cause.isEmpty())
         .findFirst()
+        .or(() -> slowKeys(now).map(ReaderStallPolicy::slowKey).findFirst())
         .orElseGet(() -> retrier.stallCause(callNanos, now, isDownloading));
+  }
+
+  /** The next item of each key that keeps its author's other keys from free slots. Without those, it is only a backlog. */
+  private Stream<ReaderItem<BodySlice>> slowKeys(long now) {
+    int slots = Math.min(policy.concurrency(), policy.target().capacity());
+    return policy.isKeyed() && calls.getAsInt() + retrier.running() < slots
+        ? queue.crowding(slots, now - ReaderStallPolicy.STUCK_NANOS)
+        : Stream.empty();
+  }
+
+  /** The oldest blocking message of each author, the longest wait first. Must be called on the reader's context. */
+  List<ReaderBlockage> blockages() {
+    long now = nanoTime.getAsLong();
+    Map<PeerId, ReaderBlockage> authors = new LinkedHashMap<>();
+    Stream.concat(
+            queue
+                .firstOfKeys()
+                .sorted(Comparator.comparingLong(item -> item.arrival))
+                .map(item -> blockage(
+                    item,
+                    ReaderStallPolicy.blockage(
+                        item, retrier.reserved().contains(item.authorKey()), now),
+                    now)),
+            slowKeys(now).map(item -> blockage(item, ReaderStallPolicy.slowKey(item), now)))
+        .filter(one -> !one.cause().isEmpty())
+        .forEach(one -> authors.putIfAbsent(one.id().log().author(), one));
+    return authors.values().stream()
+        .sorted(Comparator.comparingLong(one -> -one.waitNanos()))
+        .toList();
+  }
+
+  private static ReaderBlockage blockage(ReaderItem<?> item, String cause, long now) {
+    return new ReaderBlockage(
+        item.id(), item.author.topic(), item.key, item.attempts, now - item.queuedNanos, cause);
   }
 
   /** Removes the check. May be called on any thread. */

@@ -47,6 +47,8 @@ final class ReaderItem<B> {
 
   int attempts;
   long firstFailedNanos;
+  /** The cause of its last failed attempt. */
+  String lastFailure = "";
   /** The largest call that it may be part of. A failed call lowers it, and the end of an outage lifts it. */
   int batchMax = Integer.MAX_VALUE;
   /** Set from the last attempt until the node has taken the dead letter. */
@@ -138,5 +140,6 @@ final class ReaderItem<B> {
     message = null;
     source = null;
     proof = null;
+    lastFailure = "";
   }
 }

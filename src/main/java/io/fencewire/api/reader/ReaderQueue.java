@@ -45,6 +45,9 @@ final class ReaderQueue<B> {
 
   private static final int DROPPED_RANGES_MAX = 200_000;
 
+  /** So many keys behind each full window are timed. */
+  private static final int OUTSIDE_KEYS_MAX = 64;
+
   /** A call that takes this long no longer blocks other authors. */
   static final long SLOW_NANOS = 5_000_000_000L;
 
@@ -66,6 +69,9 @@ final class ReaderQueue<B> {
   private int failedCount;
   private boolean hasReportedBudget;
 
+  /** Since when a key has had items behind its author's window, and the last of them. */
+  private record OutsideKey(long sinceNanos, MessageId last) {}
+
   private static final class AuthorQueue<B> {
     private final ArrayDeque<ReaderItem<B>> window = new ArrayDeque<>(1);
     private final ArrayDeque<ReaderItem<B>> backlog = new ArrayDeque<>(1);
@@ -73,6 +79,7 @@ final class ReaderQueue<B> {
     private final Map<String, ArrayDeque<ReaderItem<B>>> keys = new HashMap<>(2);
     // The offsets to rewind to, if later items were dropped.
     private final Map<LogId, Position> missed = new LinkedHashMap<>(2);
+    private final Map<String, OutsideKey> outside = new HashMap<>(2);
     private long windowBytes;
     // Dropped items are read again when the window has shrunk to this size.
     private long rewindBytes;
@@ -81,6 +88,10 @@ final class ReaderQueue<B> {
 
     private ArrayDeque<ReaderItem<B>> ofKey(ReaderItem<B> item) {
       return Objects.requireNonNull(keys.get(item.key));
+    }
+
+    private boolean isOverflowing() {
+      return !(backlog.isEmpty() && missed.isEmpty());
     }
   }
 
@@ -101,6 +112,7 @@ final class ReaderQueue<B> {
     AuthorQueue<B> author = authors.computeIfAbsent(item.author, none -> new AuthorQueue<>());
     if (!author.missed.isEmpty()) {
       author.missed.putIfAbsent(item.id().log(), item.first());
+      noteOutside(item, author, now);
       return;
     }
     MessageId id = item.id();
@@ -115,11 +127,27 @@ final class ReaderQueue<B> {
     unfinished++;
     author.backlog.add(item);
     fillWindow(author);
+    if (!author.backlog.isEmpty()) {
+      noteOutside(item, author, now);
+    }
+  }
+
+  private void noteOutside(ReaderItem<B> item, AuthorQueue<B> author, long now) {
+    OutsideKey known = author.outside.get(item.key);
+    if (known != null) {
+      author.outside.put(item.key, new OutsideKey(known.sinceNanos, item.id()));
+    } else if (readAhead > 1 && item.gap == null && author.outside.size() < OUTSIDE_KEYS_MAX) {
+      author.outside.put(item.key, new OutsideKey(now, item.id()));
+    }
   }
 
   private void fillWindow(AuthorQueue<B> author) {
     while (!author.backlog.isEmpty() && (author.window.isEmpty() || hasRoom(author))) {
       ReaderItem<B> item = author.backlog.remove();
+      OutsideKey known = author.outside.get(item.key);
+      if (known != null && known.last.equals(item.id())) {
+        author.outside.remove(item.key);
+      }
       author.window.add(item);
       author.windowBytes += item.size;
       ArrayDeque<ReaderItem<B>> ofKey =
@@ -359,9 +387,31 @@ final class ReaderQueue<B> {
   /** The first item of each blocked window that has no room for its author's later items. */
   Stream<ReaderItem<B>> overflowing(long now) {
     return authors.values().stream()
-        .filter(author ->
-            !(author.backlog.isEmpty() && author.missed.isEmpty()) && isBlocked(author, now))
+        .filter(author -> author.isOverflowing() && isBlocked(author, now))
         .map(author -> author.window.element());
+  }
+
+  /**
+   * Finds the full windows that have too few keys for so many calls, and behind which another key has waited since this
+   * time. Returns the next item of the key with the most items in each.
+   */
+  Stream<ReaderItem<B>> crowding(int calls, long since) {
+    return authors.values().stream()
+        .filter(author -> author.isOverflowing()
+            && author.keys.size() < calls
+            && author.outside.entrySet().stream()
+                .anyMatch(one -> since - one.getValue().sinceNanos >= 0
+                    && !author.keys.containsKey(one.getKey())))
+        .flatMap(author ->
+            author.keys.values().stream().max(Comparator.comparingInt(ArrayDeque::size)).stream())
+        .map(ArrayDeque::element);
+  }
+
+  /** The first unfinished item of each key. */
+  Stream<ReaderItem<B>> firstOfKeys() {
+    return authors.values().stream()
+        .flatMap(author -> author.keys.values().stream())
+        .map(ArrayDeque::element);
   }
 
   /** The items in all windows. */

@@ -1,5 +1,6 @@
 package io.fencewire.api.reader;
 
+import io.fencewire.common.InvisibleCharacters;
 import io.fencewire.peer.MessageId;
 
 /** Says when a durable reader is stuck. A backlog alone never counts. */
@@ -39,8 +40,36 @@ final class ReaderStallPolicy {
         : "";
   }
 
+  /** The same for the next item of a slow key whose messages fill a window. */
+  static String slowKey(ReaderItem<?> next) {
+    return (next.key.isEmpty()
+            ? "the messages without a key"
+            : "the messages of key " + InvisibleCharacters.quoted(next.key))
+        + " are handled too slowly. So many wait behind message " + next.id()
+        + " that its author's other keys have waited for a minute";
+  }
+
   /**
-   * Whether an advancing download excuses an item's call. It does not after many failures, because a
+   * Why the first item of a key blocks the later ones; empty if it does not. That is said long before it is stuck.
+   *
+   * @param isReserved whether a dead letter of its key is being retried
+   */
+  static String blockage(ReaderItem<?> item, boolean isReserved, long now) {
+    if (item.hasWaitedForSpace && item.deadLetter != null) {
+      return "the dead letters have no space for its author: " + item.deadLetter.cause();
+    }
+    if (item.deadLetter == null && item.attempts > 0) {
+      return item.lastFailure.isEmpty() ? "its handler has failed" : item.lastFailure;
+    }
+    if (item.state == ReaderItem.State.RUNNING && now - item.takenNanos >= ReaderQueue.SLOW_NANOS) {
+      return "its handler has not finished in " + (now - item.takenNanos) / 1_000_000_000 + " s";
+    }
+    return isReserved && now - item.queuedNanos >= ReaderQueue.SLOW_NANOS
+        ? "it waits for the retry of a dead letter with its key"
+        : "";
+  }
+
+  /** Whether an advancing download excuses an item's call. It does not after many failures, because a
    * handler that always fails after its fetch would then look healthy during each attempt.
    */
   static boolean mayAwaitDownload(ReaderItem<?> item) {

@@ -1,5 +1,7 @@
 package io.fencewire.api.reader;
 
+import java.util.List;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Says when a reader's handler can take a call, and how much. It is called on the reader's context. */
@@ -26,6 +28,9 @@ public interface ReaderTarget {
 
   /** The reader runs in this JVM. It must be woken when {@link #next} may allow more. */
   default void attach(Runnable wake) {}
+
+  /** That reader says on request which messages block their authors. */
+  default void watch(Supplier<List<ReaderBlockage>> blockages) {}
 
   /** That reader has ended. Its running calls no longer count. */
   default void detach(Runnable wake) {}

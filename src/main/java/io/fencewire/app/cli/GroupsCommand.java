@@ -2,10 +2,14 @@ package io.fencewire.app.cli;
 
 import static io.fencewire.app.cli.ListFormatter.cell;
 
+import io.fencewire.peer.PeerId;
 import io.vertx.core.json.JsonArray;
 import io.vertx.core.json.JsonObject;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -17,13 +21,15 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "groups",
     description =
-        "Lists and moves consumer groups, and handles their dead letters. Without a COMMAND it lists the groups of a running hub, with their lag.",
+        "Lists and moves consumer groups, and handles their dead letters. Without a COMMAND it lists the groups of a running hub, with their lag and the messages that block them.",
     mixinStandardHelpOptions = true)
 public final class GroupsCommand implements Callable<Integer> {
   private static final List<String> HEAD =
       List.of("GROUP", "TOPIC", "MEMBERS", "LAG", "DEAD-LETTERS");
   private static final List<String> MEMBER_HEAD = List.of("NODE", "NAME", "IN-FLIGHT", "HANDLED");
 
+  private static final List<String> BLOCKED_HEAD =
+      List.of("AUTHOR", "TOPIC", "KEY", "MESSAGE", "ATTEMPTS", "WAITED", "CAUSE");
   private static final List<String> HUB_HEAD = List.of("HUB", "STATE", "PROBLEM");
 
   @Mixin
@@ -63,14 +69,41 @@ public final class GroupsCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws IOException {
-    admin.print(
-        admin.client().get("/groups"),
-        list -> ListFormatter.table(
-            list.getJsonArray("groups"),
-            "no groups on this node; only a group's hub lists it",
-            HEAD,
-            GroupsCommand::row));
+    admin.print(admin.client().get("/groups"), list -> describe(list.getJsonArray("groups")));
     return 0;
+  }
+
+  private static String describe(JsonArray groups) {
+    List<String> parts = new ArrayList<>();
+    parts.add(ListFormatter.table(
+        groups, "no groups on this node; only a group's hub lists it", HEAD, GroupsCommand::row));
+    groups.stream()
+        .map(JsonObject.class::cast)
+        .filter(group -> group.getInteger("blockedAuthors", 0) > 0)
+        .forEach(group -> parts.add(describeBlocked(group)));
+    return String.join("\n\n", parts);
+  }
+
+  private static String describeBlocked(JsonObject group) {
+    JsonArray listed = group.getJsonArray("blocked");
+    int count = group.getInteger("blockedAuthors");
+    return "group " + TerminalFormat.escaped(group.getString("group")) + " is blocked for " + count
+        + (count == 1 ? " author" : " authors")
+        + (count > listed.size() ? "; these have waited longest" : "") + ":\n"
+        + ListFormatter.table(
+            listed,
+            "",
+            BLOCKED_HEAD,
+            one -> List.of(
+                Objects.requireNonNullElseGet(
+                    one.getString("name"),
+                    () -> PeerId.parse(one.getString("author")).brief()),
+                cell(one, "topic"),
+                cell(one, "key"),
+                cell(one, "id"),
+                cell(one, "attempts"),
+                TerminalFormat.duration(Duration.ofSeconds(one.getLong("seconds"))),
+                TerminalFormat.line(one.getString("cause"))));
   }
 
   @Command(

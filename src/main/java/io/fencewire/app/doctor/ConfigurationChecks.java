@@ -100,8 +100,8 @@ final class ConfigurationChecks {
                 group.maxAttempts() == Integer.MAX_VALUE,
                 UNLIMITED_ATTEMPTS,
                 "Group '" + group.name()
-                    + "' retries a failing message for ever, which blocks the later messages of its author or key.",
-                "To move such a message to the dead letters, add \"maxAttempts\": 10 to the group. A long outage of its database can then move good messages there too."));
+                    + "' retries a failing message for ever unless its handler rejects it. That blocks the later messages of its author or key.",
+                "Let the handler reject a message that can never succeed, with MessageRejectedException or the reply {\"reject\": \"why\"}. It then becomes a dead letter. The group's \"maxAttempts\" does that too, but also to good messages in a long outage."));
     return outcome;
   }
 

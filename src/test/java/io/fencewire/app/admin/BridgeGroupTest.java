@@ -131,6 +131,45 @@ class BridgeGroupTest {
   }
 
   @Test
+  void aFailureBlocksAndIsListedAndARejectionMakesADeadLetter() {
+    Instance one = join(json("{'do':'consume','pattern':'logs.*','group':'audit'}"));
+    String id =
+        call("{'do':'publish','topic':'logs.eu','text':'bad','key':'a'}").getString("id");
+    call("{'do':'publish','topic':'logs.eu','text':'good','key':'a'}");
+    one.client.reply(one.next(), json("{'error':'no paper','reject':false}"));
+    JsonObject second = one.next();
+    JsonObject group =
+        call("{'do':'groups','group':'audit'}").getJsonArray("groups").getJsonObject(0);
+    assertThat(group.getInteger("blockedAuthors")).isOne();
+    JsonObject blocked = group.getJsonArray("blocked").getJsonObject(0);
+    assertThat(blocked.getMap())
+        .containsAllEntriesOf(
+            Map.of("id", id, "author", hub, "topic", "logs.eu", "key", "a", "attempts", 1));
+    assertThat(blocked.getString("cause")).contains("no paper");
+
+    one.client.reply(second, json("{'reject':'no such user'}"));
+    assertThat(one.acknowledge().getString("text")).isEqualTo("good");
+    JsonObject letter =
+        call("{'do':'deadLetters','group':'audit'}").getJsonArray("deadLetters").getJsonObject(0);
+    assertThat(letter.getString("reason")).isEqualTo("failed");
+    assertThat(letter.getString("cause")).contains("no such user");
+  }
+
+  @Test
+  void aReaderOnTheBusRejectsToo() {
+    var bus = node.vertx.eventBus();
+    String address = await(bus.<JsonObject>request(
+            BridgeClient.COMMANDS, json("{'do':'continue','topic':'mail','as':'post'}")))
+        .body()
+        .getString("address");
+    bus.consumer(address, message -> message.reply(json("{'error':'no street','reject':true}")));
+    node.publish("mail", "hello");
+    String list = "{'do':'deadLetters','topic':'mail','as':'post'}";
+    Patience.until(
+        () -> call(list).encode().contains("no street"), () -> call(list).encode());
+  }
+
+  @Test
   void theMessageOfASilentClientGoesToAnother() {
     JsonObject audit = json("{'do':'consume','pattern':'logs.*','group':'audit'}");
     Instance silent = join(audit);

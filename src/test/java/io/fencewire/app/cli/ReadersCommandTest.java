@@ -221,6 +221,30 @@ class ReadersCommandTest {
     assertThat(done("groups", "retry", READER, "--all")).isEqualTo("1 dead letter will be retried");
   }
 
+  @Test
+  void groupsNamesTheMessageThatBlocks() {
+    Node node = start(new FencewireOptions()
+        .set("groups", JsonArray.of(JsonObject.of("name", READER, "topic", "orders"))));
+    String id = done("publish", "orders", "tea", "--key", "anna");
+    assertThat(done("groups")).hasLineCount(2);
+    await(node.network()
+        .topic("orders")
+        .consume(
+            READER,
+            new ConsumerOptions().setHubs(node.identity()),
+            order -> Future.failedFuture("no\npaper")));
+    Patience.until(() -> done("groups").contains("blocked"), () -> done("groups"));
+    assertThat(done("groups"))
+        .hasLineCount(6)
+        .containsSubsequence(
+            "billing is blocked for 1 author:",
+            node.identity().brief(),
+            "orders",
+            "anna",
+            id,
+            "paper");
+  }
+
   private Node start() {
     return start(new FencewireOptions()
         .set(
