@@ -32,7 +32,7 @@ def serve() -> None:
             try:
                 ship(frame["body"]["messages"])
                 reply = {}
-            except Exception as problem:  # the hub retries
+            except Exception as problem:  # the hub retries; {"reject": "why"} would make a dead letter
                 reply = {"error": repr(problem)}
             bus.send(json.dumps({"type": "send", "address": frame["replyAddress"], "body": reply}))
 
