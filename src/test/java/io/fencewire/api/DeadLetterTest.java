@@ -291,13 +291,13 @@ class DeadLetterTest {
   @Tag("slow")
   void atTheLimitTheReaderStopsAndSaysSoUntilThereIsSpace(int size) {
     Node node = start("shop");
-    int limit = size == 4 ? 10_000 : 128;
+    int limit = size == 4 ? 9_000 : 115; // the last tenth is for other authors
     Buffer bad = Buffer.buffer("x".repeat(size));
     read(node, NUMBERS, new Reading(), this::book);
     await(Future.all(IntStream.range(0, limit)
         .mapToObj(i -> node.network().publish("orders", bad))
         .toList()));
-    MessageId blocked = publish(node, "one more", "7").get(0);
+    MessageId blocked = publish(node, bad.toString(), "7").get(0);
     Patience.until(() -> !reported.isEmpty(), () -> "nothing is reported");
     assertThat(reported.get(0)).hasMessageContainingAll("billing", blocked.toString(), "10000");
     assertThat(handled).isEmpty();

@@ -348,7 +348,7 @@ final class PresetApplication {
   private Future<Void> handle(ConsumerHistory consumer, MessageId id, byte[] content) {
     Publication item = identify(consumer, id, content);
     if (item != null && item.isPoison && item.serial % 2 == 0) {
-      return Future.failedFuture(new MessageRejectedException(item + " is poison"));
+      return Future.failedFuture(new MessageRejectedException(SimContext.INJECTED));
     }
     if (item == null || item.isPoison) {
       return Future.failedFuture(SimContext.INJECTED);
