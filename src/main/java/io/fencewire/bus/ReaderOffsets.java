@@ -59,7 +59,7 @@ public interface ReaderOffsets extends Shareable {
     /** Changes when messages are revoked that the reader has got. */
     long revocationCount();
 
-    /** These messages are finished, though earlier ones may not be. That is kept only in memory, for a group's other hubs. */
+    /** These messages are finished, though earlier ones may not be. That is saved if those stay unfinished, and goes to a group's other hubs. */
     default void finish(List<MessageId> ids) {}
 
     /** The numbers of such messages after the offsets, also those that other hubs have finished. */

@@ -154,11 +154,6 @@ final class GroupDispatcher implements ReaderTarget, GroupStandby.DeliveryPort {
   }
 
   @Override
-  public boolean hasStandbys() {
-    return !access.hubs().isEmpty();
-  }
-
-  @Override
   public boolean hasLocalHandler() {
     return roster.members().stream().anyMatch(member -> member.peer.equals(self));
   }

@@ -212,7 +212,8 @@ final class GroupReplicator {
         .map(reply -> {
           ((ReaderMessage.ReaderList) reply)
               .readers()
-              .forEach(changes -> hub.link.send(GroupStateCodec.encode(changes)));
+              .forEach(changes ->
+                  hub.link.send(GroupStateCodec.encode(changes, hub.connector.version())));
           return reply;
         });
   }

@@ -22,6 +22,9 @@ import java.util.function.Consumer;
 
 /** The bytes of the offsets, gaps, attempts and dead letters that one hub of a group sends to another. */
 final class GroupStateCodec {
+  /** The first extension version in which a start may have limits. */
+  static final int LIMITS_SINCE = 7;
+
   private static final int VERSION = 1;
 
   /** In the order of their codes. */
@@ -35,16 +38,18 @@ final class GroupStateCodec {
     T read(ByteReader in) throws WireException;
   }
 
-  static Bytes encode(ReaderProgress state) {
+  /** A hub of an older extension version would skip messages beyond the limits of a start, so it gets no such start. */
+  static Bytes encode(ReaderProgress state, int hubVersion) {
     ByteWriter out = new ByteWriter(256).u8(VERSION).u64(state.generation());
-    ReaderStart start = state.start();
+    ReaderStart own = state.start();
+    ReaderStart start =
+        own != null && own.limits() != null && hubVersion < LIMITS_SINCE ? null : own;
     writeFlag(out, start != null);
     if (start != null) {
       out.u64(start.id()).u64(start.age());
     }
-    for (List<Position> positions : List.of(state.starts(), state.offsets())) {
-      writeList(out, positions, one -> out.log(one.log()).u64(one.batch()).u64(one.message()));
-    }
+    writePositions(out, state.starts());
+    writePositions(out, state.offsets());
     writeList(
         out,
         state.skipped(),
@@ -70,7 +75,11 @@ final class GroupStateCodec {
               .constant(one.phase()));
     }
     writeRanges(out, state.finished());
-    RevocationMark.writeAll(state.revocations(), out);
+    List<Position> limits = start == null ? null : start.limits();
+    RevocationMark.writeAll(state.revocations(), limits != null, out);
+    if (limits != null) {
+      writePositions(out, limits);
+    }
     return Bytes.wrap(out.toArray());
   }
 
@@ -98,6 +107,10 @@ final class GroupStateCodec {
     }
   }
 
+  private static void writePositions(ByteWriter out, List<Position> positions) {
+    writeList(out, positions, one -> out.log(one.log()).u64(one.batch()).u64(one.message()));
+  }
+
   private static void writeRanges(ByteWriter out, List<LogRange> ranges) {
     writeList(out, ranges, one -> out.log(one.log()).u64(one.from()).u64(one.to()));
   }
@@ -119,7 +132,13 @@ final class GroupStateCodec {
   /** Reads the state of the group with this selector and name. */
   static ReaderProgress decode(String selector, String group, Bytes bytes) throws WireException {
     try {
-      return read(selector, group, ByteReader.of(bytes));
+      ByteReader in = ByteReader.of(bytes);
+      ReaderProgress state = read(selector, group, in);
+      ReaderStart start = state.start();
+      return start == null || in.remaining() == 0
+          ? state
+          : state.withStart(new ReaderStart(
+              start.id(), start.age(), readList(in, GroupStateCodec::readPosition)));
     } catch (IllegalArgumentException wrong) {
       throw new WireException("the group's state has a wrong value: " + wrong.getMessage());
     }

@@ -52,6 +52,11 @@ final class HubConnector {
         });
   }
 
+  /** Its extension version when it was last identified. */
+  int version() {
+    return version;
+  }
+
   /** Whether it was last identified as a release that can't be asked for an fsync. */
   boolean lacksFsync() {
     return version < GroupMessage.FSYNC_SINCE;

@@ -470,7 +470,7 @@ final class DurableReader<T> {
     }
     offsets.commit(queue.finish(call), call.size());
     List<MessageId> ids = ids(call);
-    if (first.gap == null && policy.target().hasStandbys()) {
+    if (first.gap == null && policy.isKeyed()) {
       bookmark.finish(ids);
     }
     runner.finished(first, ids);

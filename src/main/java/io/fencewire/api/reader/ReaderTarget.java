@@ -40,11 +40,6 @@ public interface ReaderTarget {
     return false;
   }
 
-  /** Whether another node may go on with this reader's messages. */
-  default boolean hasStandbys() {
-    return false;
-  }
-
   /** Whether a handler may run in this process. If not, its crash is no attempt. */
   default boolean hasLocalHandler() {
     return true;

@@ -32,8 +32,13 @@ public record CursorOptions(
    * @param isSeek whether it applies from the beginning. Otherwise it does once the cursor has caught up
    * @param isRestored whether {@code ageMax} spans a restart. Then a batch is skipped only if its author's
    *     clock confirms that age
+   * @param limits see {@link ReaderMessage.ReaderStart}
    */
-  public record StartTime(long millis, boolean isSeek, boolean isRestored) {
+  public record StartTime(
+      long millis,
+      boolean isSeek,
+      boolean isRestored,
+      @Nullable List<Position> limits) {
     /** Clocks that differ by more than this disagree. */
     public static final long TOLERANCE_MILLIS = 10_000;
   }

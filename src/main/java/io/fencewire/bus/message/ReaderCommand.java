@@ -38,7 +38,7 @@ public sealed interface ReaderCommand {
   /** Moves the reader to the oldest message. */
   record SeekToStart() implements Operation {}
 
-  /** Moves the reader past all published messages. */
+  /** Moves the reader past all published messages. Each seek counts the unhandled messages that it skips. */
   record SeekToEnd() implements Operation {}
 
   /** Moves the reader to a wall time, in milliseconds. */

@@ -19,8 +19,14 @@ public sealed interface ReaderMessage extends BusRecord {
    *
    * @param id the wall time in the JVM in which it began
    * @param age how many milliseconds ago that was; negative if unknown
+   * @param limits if not null, only the messages before these positions are skipped for their age, and none of other logs
    */
-  record ReaderStart(long id, long age) {}
+  record ReaderStart(long id, long age, @Nullable List<Position> limits) {
+    /** One that skips all older messages. */
+    public ReaderStart(long id, long age) {
+      this(id, age, null);
+    }
+  }
 
   /**
    * A reader's state in some logs. It has all gaps of the logs whose offsets it has.
@@ -29,7 +35,7 @@ public sealed interface ReaderMessage extends BusRecord {
    * @param start null if the reader began with the oldest message
    * @param missed the batches of the gaps
    * @param recovered those of them that have arrived late, and have become dead letters
-   * @param finished the numbers of messages after the offsets that need no further call. Only hubs of a group exchange them
+   * @param finished the numbers of messages after the offsets that need no further call. The JVMs of a node exchange them only with the whole state
    * @param revocations what was revoked after the reader had got it
    */
   record ReaderProgress(
@@ -106,6 +112,24 @@ public sealed interface ReaderMessage extends BusRecord {
           name,
           other,
           start,
+          starts,
+          offsets,
+          skipped,
+          missed,
+          recovered,
+          letters,
+          attempts,
+          finished,
+          revocations);
+    }
+
+    /** The same with another start. */
+    public ReaderProgress withStart(ReaderStart other) {
+      return new ReaderProgress(
+          topic,
+          name,
+          generation,
+          other,
           starts,
           offsets,
           skipped,

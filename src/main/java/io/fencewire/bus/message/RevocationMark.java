@@ -15,9 +15,9 @@ import java.util.List;
  * @param revision odd after a revocation, and even after the redelivery. Of two copies, the higher one counts
  */
 public record RevocationMark(LogRange range, boolean isBatches, long revision) {
-  /** Appends marks to a reader's state. Without marks it writes nothing. */
-  public static void writeAll(List<RevocationMark> marks, ByteWriter out) {
-    if (!marks.isEmpty()) {
+  /** Appends marks to a reader's state. Without marks it writes nothing, unless more is to follow. */
+  public static void writeAll(List<RevocationMark> marks, boolean isFollowed, ByteWriter out) {
+    if (!marks.isEmpty() || isFollowed) {
       out.u32(marks.size());
       for (RevocationMark mark : marks) {
         out.log(mark.range.log()).u64(mark.range.from()).u64(mark.range.to());

@@ -459,19 +459,31 @@ public sealed interface SyncMessage extends BusRecord {
    * @param rule the rule's topic or prefix
    * @param wantsSelectors whether the reply is to say what the reader reads
    * @param wantsLetters whether the reply is to name the messages that are dead letters
+   * @param wantsSkipped whether it is to name the messages before the reader's start among those. Only a node asks itself that
    */
   record OffsetRequest(
       String rule,
       String reader,
       List<OffsetQuery> logs,
       boolean wantsSelectors,
-      boolean wantsLetters)
+      boolean wantsLetters,
+      boolean wantsSkipped)
       implements SyncRequest {
     /** The most logs in one request. */
     public static final int LOGS_MAX = 96;
 
     /** The first extension version that may be asked for selectors or dead letters. */
     public static final int SELECTORS_SINCE = 6;
+
+    /** A request that may be sent to another node. */
+    public OffsetRequest(
+        String rule,
+        String reader,
+        List<OffsetQuery> logs,
+        boolean wantsSelectors,
+        boolean wantsLetters) {
+      this(rule, reader, logs, wantsSelectors, wantsLetters, false);
+    }
 
     /** A request for offsets alone. */
     public OffsetRequest(String rule, String reader, List<OffsetQuery> logs) {
@@ -771,8 +783,16 @@ public sealed interface SyncMessage extends BusRecord {
    */
   record AskOffsets(String topic, MessageId id) implements SyncMessage {}
 
-  /** The same for a reader that skips the stored batches from before this time and above this age. */
+  /** The same for a reader that skips the stored batches from before this time and above this age. Answered with {@link OffsetsAtTime}. */
   record AskOffsetsAtTime(String topic, long time, long ageMillis) implements SyncMessage {}
+
+  /**
+   * Where a time divides each log.
+   *
+   * @param starts the offset after the last batch that is known to be older
+   * @param firstNew the first stored batch from there on, if there is one. The batches between the two are of unknown age
+   */
+  record OffsetsAtTime(List<Position> starts, List<Position> firstNew) implements SyncMessage {}
 
   /** The offset after the last known batch of each log. */
   record LogEnds(List<Position> ends) implements SyncMessage {}

@@ -187,6 +187,13 @@ final class DeadLetterQueue {
     hasUnsent = true;
   }
 
+  /** Drops a letter that another reader has taken over. Its key is not removed, so it may come back. */
+  void handOver(Letter letter) {
+    uncount(entries.remove(letter.id()));
+    unsaved.remove(letter.id());
+    unsent.remove(letter.id());
+  }
+
   private List<Letter> select(@Nullable MessageId id) {
     Entry one = id == null ? null : entries.get(id);
     return id == null

@@ -1,13 +1,16 @@
 package io.fencewire.service.reader;
 
 import io.fencewire.bus.message.Delivery.Position;
-import io.fencewire.bus.message.ReaderMessage.ReaderProgress;
 import io.fencewire.bus.message.ReaderMessage.ReaderStart;
+import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Future;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -19,82 +22,103 @@ record GroupMigrator(
     ReaderSync sync,
     Function<String, Future<List<Position>>> ends,
     LongSupplier wallMillis) {
-  /** The start of a reader that stays only for its dead letters. It skips nothing, and marks its offsets as outdated. */
+  /** With this start, release 5 marks a reader that stays only for its dead letters. Its generation is no seek's. */
   private static final ReaderStart REPLACED = new ReaderStart(-1, -1);
 
   /** Completes with the number of readers that were taken over. */
   Future<Integer> adopt(String selector, String name) {
     readers.markGroup(selector, name);
-    if (predecessors(selector, name).isEmpty()) {
-      return Future.succeededFuture(0);
-    }
     return readers
         .loadIfUnnamed(selector, name)
-        .compose(loaded -> sync.fetch(selector, name)) // another JVM may have done it
+        .compose(loaded -> predecessors(selector, name).isEmpty()
+            ? Future.succeededFuture()
+            : sync.fetch(selector, name)) // another JVM may have done it
         .compose(fetched -> {
           List<ReaderStore> earlier = predecessors(selector, name);
           return earlier.isEmpty() ? Future.succeededFuture(0) : takeOver(selector, name, earlier);
-        });
+        })
+        .onSuccess(count -> setRoles(selector, name));
   }
 
-  /** The readers of that name that share a topic with it; none if it has current offsets of its own. */
+  private void setRoles(String selector, String name) {
+    for (ReaderStore one : named(name).toList()) {
+      if (one.topic().equals(selector)) {
+        one.setRole(ReaderRole.GROUP);
+      } else if (one.role() == ReaderRole.GROUP) {
+        one.setRole(ReaderRole.FORMER_GROUP);
+      }
+    }
+  }
+
+  private Stream<ReaderStore> named(String name) {
+    return readers.stores().stream().filter(one -> one.name().equals(name));
+  }
+
+  /** The group's other readers that share a topic with it; none if its topic or pattern has not changed. */
   private List<ReaderStore> predecessors(String selector, String name) {
     ReaderStore own = readers.find(selector, name);
-    return own != null && !isReplaced(own)
-        ? List.of()
-        : readers.stores().stream()
-            .filter(one -> one.name().equals(name) && !isReplaced(one) && !readers.isRunning(one))
-            .filter(one -> TopicSelector.of(one.topic()).overlaps(TopicSelector.of(selector)))
-            .toList();
+    boolean hasChanged = own == null
+        || isReplaced(own)
+        || own.role() == ReaderRole.FORMER_GROUP
+        || named(name).anyMatch(one -> !one.equals(own) && one.role() == ReaderRole.GROUP);
+    return named(name)
+        .filter(
+            one -> hasChanged && !one.equals(own) && !isReplaced(one) && !readers.isRunning(one))
+        .filter(ReaderStore::mayBeOfGroup)
+        .filter(one -> TopicSelector.of(one.topic()).overlaps(TopicSelector.of(selector)))
+        .toList();
   }
 
   private static boolean isReplaced(ReaderStore store) {
     return store.query(state -> state.hasStart(REPLACED));
   }
 
+  private static long generation(ReaderStore store) {
+    return store.query(ReaderState::generation);
+  }
+
+  private Future<Set<LogId>> logsOf(String selector) {
+    return ends.apply(selector)
+        .map(last -> last.stream().map(Position::log).collect(Collectors.toSet()));
+  }
+
+  /**
+   * A change raises no generation. Hubs and JVMs change one after the other, and may leave out steps, so their offsets
+   * must still merge.
+   */
   private Future<Integer> takeOver(String selector, String name, List<ReaderStore> earlier) {
-    Future<GroupSuccession> gathered = ends.apply(selector)
-        .map(last -> new GroupSuccession(selector, name, last, readers.newOrigin()));
-    for (ReaderStore one : earlier) {
-      gathered = gathered.compose(next -> ends.apply(one.topic()).map(last -> {
-        next.add(one.progress(wallMillis.getAsLong()), last);
+    ReaderStore own = readers.find(selector, name);
+    List<ReaderStore> sources = Stream.concat(earlier.stream(), Stream.ofNullable(own))
+        .sorted(Comparator.comparingLong(one -> isReplaced(one) ? 1 : -generation(one)))
+        .toList();
+    long generation = sources.stream()
+        .mapToLong(one -> generation(one) + (isReplaced(one) ? 1 : 0))
+        .max()
+        .orElseThrow();
+    Future<GroupSuccession> gathered =
+        logsOf(selector).map(logs -> new GroupSuccession(selector, name, logs));
+    for (ReaderStore one : sources) {
+      gathered = gathered.compose(next -> logsOf(one.topic()).map(logs -> {
+        next.add(one.progress(wallMillis.getAsLong()), logs);
         return next;
       }));
     }
-    ReaderStore own = readers.find(selector, name);
-    long latest = Stream.concat(earlier.stream(), Stream.ofNullable(own))
-        .mapToLong(one -> one.query(ReaderState::generation))
-        .max()
-        .orElseThrow();
-    // Hubs change one after the other. They must reach the same generation, or the idle one's
-    // offsets would replace the others.
-    long generation =
-        readers.hasStandbys(name) ? latest + 1 : Math.max(wallMillis.getAsLong(), latest + 1);
-    List<Position> former =
-        own == null ? List.of() : own.progress(wallMillis.getAsLong()).starts();
     return gathered
-        .compose(next -> readers.merge(next.toProgress(generation, former)))
-        .compose(store -> readers.flush(store).map(store))
-        .compose(
-            store -> Future.all(earlier.stream().map(one -> retire(one, store)).toList()))
+        .compose(next -> readers
+            .merge(next.toProgress(generation))
+            .compose(store -> readers.flush(store).map(store))
+            .compose(store -> Future.all(earlier.stream()
+                .map(one -> retire(one, store, next.leavesGapsIn(one.topic())))
+                .toList())))
         .map(earlier.size());
   }
 
-  private Future<Void> retire(ReaderStore old, ReaderStore successor) {
-    int lettersLeft = old.withLetters(letters -> {
-      letters.letters().stream()
-          .filter(one -> successor.reads(old.topicOf(one)))
-          .forEach(letters::delete);
-      return letters.size();
-    });
-    if (lettersLeft == 0) {
+  private Future<Void> retire(ReaderStore old, ReaderStore successor, boolean hasGapsLeft) {
+    if (!hasGapsLeft
+        && old.withLetters(DeadLetterQueue::letters).stream()
+            .allMatch(one -> successor.reads(old.topicOf(one)))) {
       return readers.delete(old.topic(), old.name());
     }
-    ReaderProgress last = old.progress(wallMillis.getAsLong());
-    old.seek(
-        REPLACED,
-        Stream.concat(last.starts().stream(), last.offsets().stream()).toList(),
-        wallMillis.getAsLong());
-    return readers.flush(old);
+    return readers.handOver(old, successor);
   }
 }

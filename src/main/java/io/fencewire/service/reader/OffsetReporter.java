@@ -60,6 +60,12 @@ public final class OffsetReporter {
           .filter(one -> one.id().number() <= LogRange.NUMBER_MAX)
           .forEach(
               one -> letters.add(one.id().log(), one.id().number(), one.id().number())));
+      if (request.wantsSkipped()) {
+        asked.forEach(store -> request
+            .logs()
+            .forEach(query ->
+                letters.addAll(query.log(), store.query(state -> state.beforeStart(query.log())))));
+      }
       offsets.replaceAll(report -> withLetters(report, letters));
       handled.replaceAll(report -> withLetters(report, letters));
     }

@@ -33,22 +33,33 @@ import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.bus.message.SyncMessage.AskOffsets;
 import io.fencewire.bus.message.SyncMessage.AskOffsetsAtTime;
 import io.fencewire.bus.message.SyncMessage.LogEnds;
+import io.fencewire.bus.message.SyncMessage.OffsetsAtTime;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
+import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
 import io.fencewire.peer.Role;
 import io.fencewire.protocol.wire.TopicSelector;
+import io.fencewire.service.reader.SeekPlanner.SeekPlan;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Instant;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Executes the commands of applications for the named readers of this JVM. */
 final class ReaderCommands {
+  private static final Logger LOG = LoggerFactory.getLogger(ReaderCommands.class);
   private static final long TIMEOUT_MILLIS = 10_000;
+  private static final String ALL_TOPICS = TopicSelector.ofPattern("*").name();
 
   /** The caller's clock may be ahead by this much. A time that is no later means now. */
   private static final long SKEW_MILLIS = 1_000;
@@ -220,7 +231,7 @@ final class ReaderCommands {
       return publish(store, store.withLetters(letters -> letters.retry(retry.id())));
     }
     if (operation instanceof Discard discard) {
-      return publish(store, store.withLetters(letters -> letters.discard(discard.id())));
+      return publish(store, store.discard(discard.id(), readers.hasStandbys(store)));
     }
     // The clocks order two seeks that don't know of each other, so a silent hub could undo this
     // one.
@@ -262,32 +273,50 @@ final class ReaderCommands {
   private Future<ReaderMessage> skipHistory(ReaderStore store, long ageMillis) {
     long time = steadyMillis.getAsLong() - ageMillis;
     return store.query(ReaderState::isUnused)
-        ? offsets(new AskOffsetsAtTime(store.topic(), time, ageMillis + 1), "the group's start")
-            .compose(starts -> seek(store, time, starts))
+        ? offsetsAt(store.topic(), time, ageMillis, "the group's start").compose(found -> {
+          long now = steadyMillis.getAsLong();
+          store.seek(new ReaderStart(time, now - time), found.starts(), now);
+          return publish(store, 1);
+        })
         : Future.succeededFuture(new Done(0));
   }
 
   private Future<ReaderMessage> seek(ReaderStore store, ReaderCommand.Operation operation) {
-    long now = steadyMillis.getAsLong();
     if (operation instanceof SeekToStart) {
-      return seek(store, null, List.of());
+      return seek(store, SeekPlanner::toStart, true);
     }
+    long begunAt = steadyMillis.getAsLong();
     if (operation instanceof SeekToEnd) {
-      return ends.apply(store.topic()).compose(last -> seek(store, now, last));
+      return seek(store, planner -> planner.toEnd(startAt(begunAt)), false);
     }
     if (operation instanceof SeekToTime to) {
+      // The operator's time is one of the wall clock. The steady one stays ahead after a
+      // correction.
+      long now = environment.wallMillis().getAsLong();
       if (to.time() > now + SKEW_MILLIS) {
         throw new IllegalArgumentException("a reader can't seek to the future: "
             + Instant.ofEpochMilli(to.time()) + " is after " + Instant.ofEpochMilli(now));
       }
       long time = Math.min(to.time(), now);
-      return offsets(
-              new AskOffsetsAtTime(store.topic(), time, now - time + 1),
-              Instant.ofEpochMilli(time).toString())
-          .compose(starts -> seek(store, time, starts));
+      return offsetsAt(
+              store.topic(), time, now - time, Instant.ofEpochMilli(time).toString())
+          .compose(found -> seek(
+              store,
+              planner -> planner.toTime(
+                  time, startAt(begunAt - (now - time)), found, readers.isGroup(store)),
+              false));
     }
-    return offsetsAt(store.topic(), ((SeekToMessage) operation).id())
-        .compose(starts -> seek(store, null, starts));
+    MessageId id = ((SeekToMessage) operation).id();
+    return offsetsAt(store.topic(), id)
+        .compose(found -> seek(store, planner -> planner.toMessage(id, found), false));
+  }
+
+  private ReaderStart startAt(long steadyTime) {
+    return new ReaderStart(steadyTime, steadyMillis.getAsLong() - steadyTime);
+  }
+
+  private Future<OffsetsAtTime> offsetsAt(String topic, long time, long ageMillis, String target) {
+    return ask(new AskOffsetsAtTime(topic, time, ageMillis + 1), OffsetsAtTime.class, target);
   }
 
   private Future<List<Position>> offsetsAt(String topic, MessageId id) {
@@ -295,31 +324,64 @@ final class ReaderCommands {
       throw new IllegalArgumentException("a reader of pattern '" + TopicSelector.text(topic)
           + "' can't seek to a message, because its topics have no common order; seek to a time");
     }
-    return offsets(new AskOffsets(topic, id), "message " + id).map(starts -> {
-      if (starts.isEmpty()) {
+    return ask(new AskOffsets(topic, id), LogEnds.class, "message " + id).map(starts -> {
+      if (starts.ends().isEmpty()) {
         throw new IllegalArgumentException("can't seek to message " + id
             + ": this node does not store it on topic '" + topic + "'");
       }
-      return starts;
+      return starts.ends();
     });
   }
 
-  private Future<List<Position>> offsets(SyncMessage request, String target) {
+  private <T extends SyncMessage> Future<T> ask(SyncMessage request, Class<T> type, String target) {
     String gossip = bus.addresses().role(Role.GOSSIP);
     return bus.askHere(gossip, request, TIMEOUT_MILLIS, SyncMessage.class).map(reply -> {
-      if (!(reply instanceof LogEnds offsets)) {
-        throw new IllegalStateException(
-            "can't seek to " + target + ": " + ((SyncFailure) reply).cause());
+      if (reply instanceof SyncFailure failure) {
+        throw new IllegalStateException("can't seek to " + target + ": " + failure.cause());
       }
-      return offsets.ends();
+      return type.cast(reply);
     });
   }
 
+  /**
+   * Counts the unhandled messages that the seek skips.
+   *
+   * @param movesUnknown whether a group also moves in the logs that its hub knows nothing of. They may be of a former topic
+   */
   private Future<ReaderMessage> seek(
-      ReaderStore store, @Nullable Long time, List<Position> starts) {
-    long now = steadyMillis.getAsLong();
-    store.seek(time == null ? null : new ReaderStart(time, Math.max(0, now - time)), starts, now);
-    return publish(store, 1);
+      ReaderStore store, Function<SeekPlanner, SeekPlan> target, boolean movesUnknown) {
+    boolean isGroup = readers.isGroup(store);
+    return (isGroup && movesUnknown
+            ? ends.apply(ALL_TOPICS)
+            : Future.succeededFuture(List.<Position>of()))
+        .compose(all -> ends.apply(store.topic()).compose(last -> {
+          Set<LogId> own = logsOf(last);
+          Set<LogId> known = logsOf(all);
+          Predicate<LogId> isOfOtherTopic =
+              log -> isGroup && !own.contains(log) && (!movesUnknown || known.contains(log));
+          SeekPlan plan = store.seek(
+              before -> target.apply(new SeekPlanner(before, last, isOfOtherTopic)),
+              steadyMillis.getAsLong());
+          logSkip(store, plan);
+          return publish(store, (int) Math.min(plan.skipped(), Integer.MAX_VALUE));
+        }));
+  }
+
+  private static Set<LogId> logsOf(List<Position> positions) {
+    return positions.stream().map(Position::log).collect(Collectors.toSet());
+  }
+
+  private void logSkip(ReaderStore store, SeekPlan plan) {
+    if (plan.skipped() > 0 || plan.skipsLate()) {
+      LOG.atLevel(plan.skipped() > 0 ? Level.WARN : Level.INFO)
+          .log(
+              "{}: a seek makes reader '{}' of '{}' skip {} unhandled messages{}",
+              bus.addresses().node(),
+              store.name(),
+              TopicSelector.text(store.topic()),
+              plan.skipped(),
+              plan.skipsLate() ? ", and all older ones that arrive later" : "");
+    }
   }
 
   /** Completes when a change is durable here, and the other JVMs have it. */

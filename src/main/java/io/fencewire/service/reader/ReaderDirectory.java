@@ -149,6 +149,9 @@ public final class ReaderDirectory {
     if (file != null && (state.generation() == file.generation() || state.generation() == 0)) {
       isUsable &= restoreOffsets(reader, file, state, letterFile, letters);
     }
+    if (!isUsable) {
+      state.forgetFinished();
+    }
     return new SavedReader(state, isCursorLost, isUsable ? file : null, letterFile, letters);
   }
 

@@ -220,7 +220,7 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource, Re
     store.revoke(ranges, remoteUntil.containsKey(new Key(store.topic(), store.name())));
   }
 
-  long newOrigin() {
+  private long newOrigin() {
     return RuntimeEnvironment.of(vertx).random().nextLong();
   }
 
@@ -245,8 +245,12 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource, Re
   private Future<@Nullable Bookmark> begin(Key key, boolean isFromNow, Lock lock) {
     return isClosed // the node has stopped meanwhile; its next start has the offsets
         ? Future.succeededFuture()
-        : findOrCreate(key.topic, key.name, isFromNow)
-            .map(store -> new ReaderLease(this, key, store, lock));
+        : findOrCreate(key.topic, key.name, isFromNow).map(store -> {
+          if (!isGroup(store)) {
+            store.setRole(ReaderRole.PLAIN);
+          }
+          return new ReaderLease(this, key, store, lock);
+        });
   }
 
   /** A reader, with all that the other JVMs know of it. */
@@ -370,6 +374,7 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource, Re
       store = ReaderStore.create(
           folder,
           first,
+          key.topic.equals(groups.get(key.name)) ? ReaderRole.GROUP : ReaderRole.PLAIN,
           newOrigin(),
           steadyMillis.getAsLong(),
           failures,
@@ -513,6 +518,14 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource, Re
     });
   }
 
+  /** See {@link ReaderStore#handOver}. */
+  Future<Void> handOver(ReaderStore old, ReaderStore successor) {
+    return diskThreads.executeBlocking(() -> {
+      old.handOver(successor::reads);
+      return null;
+    });
+  }
+
   /** Throws if a purge would delete dead letters that other hubs share. Their removal would reach those hubs too. */
   public void checkPurge(String topic) {
     for (ReaderStore store : all.values()) {
@@ -582,6 +595,7 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource, Re
       all.values().forEach(this::policyChanged);
     }
     sync.everySecond(second);
+    all.values().forEach(store -> store.checkFinished(second));
     all.values().forEach(this::save);
   }
 

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -43,7 +44,7 @@ final class ReaderState {
   private static final String HEAD = "fwcursor";
   private static final long FROM_BEGINNING = Long.MIN_VALUE;
 
-  /** Beyond this, a hub that takes over repeats some finished messages. */
+  /** Beyond this, a restart or a hub that takes over repeats some finished messages. */
   static final int FINISHED_RANGES_MAX = 100_000;
 
   /** In the order of their codes in the file. */
@@ -56,7 +57,7 @@ final class ReaderState {
   // The batches of the gaps, and those of them that have become dead letters.
   private final RangeMap<LogId> missed = RangeMap.bounded(SkippedRanges.MAX);
   private final RangeMap<LogId> recovered = RangeMap.bounded(SkippedRanges.MAX);
-  // The numbers of finished messages after the offsets. They are not saved.
+  // The numbers of finished messages after the offsets.
   private final RangeMap<LogId> finished = RangeMap.bounded(FINISHED_RANGES_MAX);
   // The messages say what is redelivered, and the batches what is fetched for that.
   private final RevokedRanges revokedMessages = new RevokedRanges(false);
@@ -70,6 +71,9 @@ final class ReaderState {
   private int offsetsMax = OffsetArchive.RUNS_MIN;
   private long startId = FROM_BEGINNING;
   private long startMillis;
+  // They are not saved, because neither is the age that they limit.
+  private @Nullable Map<LogId, Position> startLimits;
+  private ReaderRole role = ReaderRole.PLAIN;
   private StartAge startAge = StartAge.OF_THIS_RUN;
   private Attempts attempts = Attempts.NONE;
 
@@ -94,7 +98,12 @@ final class ReaderState {
     startId = id(start);
     startMillis = start == null || start.age() < 0
         ? Long.MAX_VALUE
-        : Math.min(start.id(), wallMillis - start.age());
+        : Math.min(start.limits() == null ? start.id() : Long.MAX_VALUE, wallMillis - start.age());
+    startLimits = start == null || start.limits() == null
+        ? null
+        : start.limits().stream()
+            .collect(Collectors.toMap(
+                Position::log, one -> one, (one, other) -> one, LinkedHashMap::new));
     startAge =
         generation == 0 && startMillis != Long.MAX_VALUE ? StartAge.SAVED : StartAge.OF_THIS_RUN;
     starts.clear();
@@ -180,6 +189,44 @@ final class ReaderState {
 
   List<LogRange> finished() {
     return finished.list(LogRange::new);
+  }
+
+  /** The first finished message of each log. One that stays is behind a message that fails or hangs. */
+  Set<MessageId> firstFinished() {
+    return finished.keys().stream()
+        .map(log -> new MessageId(log, finished.next(log, 0)))
+        .collect(Collectors.toSet());
+  }
+
+  int finishedRangeCount() {
+    return finished.rangeCount();
+  }
+
+  /** One of them may have been a dead letter that is lost. */
+  void forgetFinished() {
+    finished.clear();
+  }
+
+  ReaderRole role() {
+    return role;
+  }
+
+  void setRole(ReaderRole next) {
+    role = next;
+  }
+
+  /** The messages that were skipped, or whose handling a seek has made unknown. */
+  RangeSet beforeStart(LogId log) {
+    RangeSet numbers = new RangeSet();
+    Position start = starts.get(log);
+    if (start != null && start.message() != 1) {
+      numbers.add(
+          1,
+          start.message() == 0
+              ? LogRange.NUMBER_MAX
+              : Math.min(start.message() - 1, LogRange.NUMBER_MAX));
+    }
+    return numbers;
   }
 
   Attempts attempts() {
@@ -340,7 +387,12 @@ final class ReaderState {
 
   /** Whether it has nothing that the state file would hold. */
   boolean hasOnlyOffsets() {
+    return role == ReaderRole.PLAIN && starts.isEmpty() && isUnchanged();
+  }
+
+  private boolean isUnchanged() {
     return generation == 0
+        && finished.isEmpty()
         && !isFromNow()
         && skipped.all().isEmpty()
         && attempts.revision() == 0
@@ -349,7 +401,7 @@ final class ReaderState {
 
   /** Whether it has neither passed a message, nor been moved. */
   boolean isUnused() {
-    return hasOnlyOffsets() && offsets().isEmpty();
+    return isUnchanged() && starts.isEmpty() && offsets().isEmpty();
   }
 
   List<Position> offsets() {
@@ -383,7 +435,8 @@ final class ReaderState {
             List.copyOf(starts.values()),
             null,
             List.of(),
-            new CursorOptions.StartTime(startId, generation > 0, startAge == StartAge.RESTORED),
+            new CursorOptions.StartTime(
+                startId, generation > 0, startAge == StartAge.RESTORED, limits(null)),
             archive.encode()),
         List.copyOf(offsets.values()),
         attempts);
@@ -405,7 +458,8 @@ final class ReaderState {
         name,
         generation,
         isFromNow()
-            ? new ReaderStart(startId, startAge == StartAge.RESTORED ? -1 : age(wallMillis))
+            ? new ReaderStart(
+                startId, startAge == StartAge.RESTORED ? -1 : age(wallMillis), limits(logs))
             : null,
         select(starts, logs),
         logs == null
@@ -418,7 +472,12 @@ final class ReaderState {
         recovered.list(logs, LogRange::new),
         letters,
         attempts,
+        logs == null ? finished() : List.of(),
         revocations(logs));
+  }
+
+  private @Nullable List<Position> limits(@Nullable Set<LogId> logs) {
+    return startLimits == null ? null : select(startLimits, logs);
   }
 
   private static List<Position> select(Map<LogId, Position> all, @Nullable Set<LogId> logs) {
@@ -456,7 +515,8 @@ final class ReaderState {
           .forEach(range -> out.log(range.log()).u64(range.from()).u64(range.to()));
     }
     List<RevocationMark> marks = revocations(null);
-    if (attempts.revision() > 0 || !marks.isEmpty()) {
+    boolean hasTail = role != ReaderRole.PLAIN || !finished.isEmpty();
+    if (attempts.revision() > 0 || !marks.isEmpty() || hasTail) {
       out.u64(attempts.revision())
           .u8(attempts.isOpen() ? 1 : 0)
           .u32(attempts.counts().size());
@@ -465,7 +525,11 @@ final class ReaderState {
         out.u32(count.failures()).u32(count.doubts()).constant(count.phase());
       }
     }
-    RevocationMark.writeAll(marks, out);
+    RevocationMark.writeAll(marks, hasTail, out);
+    if (hasTail) {
+      out.constant(role).u32(finished.rangeCount());
+      finished().forEach(range -> out.log(range.log()).u64(range.from()).u64(range.to()));
+    }
     return StateFileCodec.finish(out);
   }
 
@@ -500,6 +564,12 @@ final class ReaderState {
       state.attempts = decodeAttempts(in);
     }
     RevocationMark.readAll(in).forEach(state::mergeRevocation);
+    if (in.remaining() > 0) {
+      state.role = in.constant(ReaderRole.values(), "role");
+      for (long left = in.u32("finished ranges"); left > 0; left--) {
+        state.finished.add(in.log(), in.u64("first message"), in.u64("last message"));
+      }
+    }
     return state;
   }
 

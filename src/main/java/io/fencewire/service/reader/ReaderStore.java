@@ -22,6 +22,7 @@ import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.EnvelopeFormat;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicSelector;
+import io.fencewire.service.reader.SeekPlanner.SeekPlan;
 import io.fencewire.storage.file.FailureLog;
 import io.fencewire.storage.file.WriteMonitor;
 import io.fencewire.storage.journal.LetterMarker;
@@ -38,6 +39,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -50,6 +52,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ReaderStore {
   static final String SAVE = "save a reader's offset";
+
+  private static final int FINISHED_RANGES_PER_SECOND = 2_000;
 
   private static final Letter.Status VALID_AGAIN =
       new Letter.Status(Letter.Reason.LATE, "it was revoked, and is valid again", 0, true);
@@ -80,6 +84,9 @@ final class ReaderStore {
   private long version;
   private long revocationCount;
   private boolean isStateUnsaved;
+  private boolean isFinishedUnsaved;
+  private Set<MessageId> firstFinished = Set.of();
+  private boolean isFromBeforeRoles;
   private boolean isAnnounced = true;
   private boolean isClosed;
 
@@ -116,12 +123,14 @@ final class ReaderStore {
   static ReaderStore create(
       @Nullable ReaderDirectory disk,
       ReaderProgress first,
+      ReaderRole role,
       long origin,
       long wallMillis,
       FailureLog failures,
       RuntimeEnvironment clocks)
       throws IOException {
     ReaderState state = new ReaderState(first.generation(), first.start(), wallMillis);
+    state.setRole(role);
     ReaderName reader = new ReaderName(first.topic(), first.name());
     ReaderStore store = new ReaderStore(
         first.topic(),
@@ -175,6 +184,7 @@ final class ReaderStore {
         clocks);
     OffsetFile offsets = saved.offsets();
     store.file = offsets;
+    store.isFromBeforeRoles = offsets != null && offsets.isFromBeforeRoles();
     store.isStateUnsaved = saved.isCursorLost();
     store.letters.merge(saved.letters().shifted(-store.wallOffsetMillis()));
     store.letters.takeUnsaved();
@@ -226,6 +236,21 @@ final class ReaderStore {
 
   String name() {
     return name;
+  }
+
+  synchronized ReaderRole role() {
+    return state.role();
+  }
+
+  synchronized void setRole(ReaderRole role) {
+    isStateUnsaved |= role != state.role();
+    isFromBeforeRoles = false;
+    state.setRole(role);
+  }
+
+  /** The files of release 5 don't say whose reader it is. */
+  synchronized boolean mayBeOfGroup() {
+    return state.role() != ReaderRole.PLAIN || isFromBeforeRoles;
   }
 
   synchronized void setFilter(DeadLetterFilter policy) {
@@ -317,8 +342,23 @@ final class ReaderStore {
     boolean isNews = state.finish(messages);
     if (isNews) {
       hubs.finished(messages);
+      isFinishedUnsaved = true;
     }
     return isNews;
+  }
+
+  /**
+   * Has the finished messages saved if an offset has not reached them since the last check. Calls overtake each other
+   * all the time, and that alone is not worth a write. Many ranges are checked less often.
+   */
+  synchronized void checkFinished(long second) {
+    if (isFinishedUnsaved
+        && second % (1 + state.finishedRangeCount() / FINISHED_RANGES_PER_SECOND) == 0) {
+      Set<MessageId> earlier = firstFinished;
+      firstFinished = state.firstFinished();
+      isFinishedUnsaved = !firstFinished.isEmpty();
+      isStateUnsaved |= firstFinished.stream().anyMatch(earlier::contains);
+    }
   }
 
   /** Notes a change of a log's start or gaps, if there is one. */
@@ -517,6 +557,27 @@ final class ReaderStore {
     merge(ReaderProgress.startingAt(topic, name, generation, start, starts), wallMillis);
   }
 
+  /** The same with a plan that depends on the present state. */
+  synchronized SeekPlan seek(Function<ReaderProgress, SeekPlan> planner, long wallMillis) {
+    SeekPlan plan =
+        planner.apply(state.progress(topic, name, null, Letter.Changes.NONE, wallMillis));
+    merge(plan.progress().inGeneration(Math.max(state.generation() + 1, wallMillis)), wallMillis);
+    return plan;
+  }
+
+  /** Removes one dead letter, or with null all, and counts them. See {@link DiscardMarks} for a shared reader. */
+  synchronized int discard(@Nullable MessageId id, boolean isShared) {
+    if (isShared) {
+      DiscardMarks.add(
+          letters,
+          letters.valid().stream()
+              .filter(one -> id == null || one.id().equals(id))
+              .toList(),
+          state.generation());
+    }
+    return letters.discard(id);
+  }
+
   // Other JVMs.
 
   /** Takes in the whole state of another JVM. Returns whether it has finished further messages. */
@@ -524,7 +585,9 @@ final class ReaderStore {
     mergeLetters(other.letters());
     if (other.generation() > state.generation()) {
       List<RevocationMark> marks = state.revocations(null);
+      ReaderRole role = state.role();
       state = new ReaderState(other.generation(), other.start(), wallMillis);
+      state.setRole(role);
       marks.forEach(state::mergeRevocation);
       deferred.clear();
       changedLogs.clear();
@@ -610,7 +673,7 @@ final class ReaderStore {
   synchronized @Nullable ReaderProgress takeChanges(PeerId hub, boolean isAll, long wallMillis) {
     HubChangeTracker.UnsentChanges unsent = hubs.take(hub);
     if (isAll || unsent == null) {
-      return progress(wallMillis).with(state.attempts(), state.finished());
+      return progress(wallMillis);
     }
     if (unsent.isEmpty()) {
       return null;
@@ -633,6 +696,9 @@ final class ReaderStore {
       return merge(changes, wallMillis);
     } finally {
       hubs.setSource(null);
+      if (!changes.letters().isEmpty()) {
+        DiscardMarks.apply(letters, state.generation());
+      }
       Stream.concat(changes.starts().stream(), changes.offsets().stream())
           .forEach(one -> changedLogs.add(one.log()));
       changes.revocations().forEach(mark -> changedLogs.add(mark.range().log()));
@@ -665,6 +731,33 @@ final class ReaderStore {
         failures.report("compact a reader's dead letters", problem);
         letterFile.delete(); // that needs no space, and the next save writes the removed keys
       }
+    }
+  }
+
+  /** Drops the dead letters that a group's next reader has taken over. Their markers go first. Blocks. */
+  void handOver(Predicate<String> isTakenTopic) throws IOException {
+    synchronized (saveLock) {
+      save();
+      Letter.Changes rest;
+      ReaderState current;
+      List<Position> offsets;
+      synchronized (this) {
+        letters.letters().stream()
+            .filter(one -> isTakenTopic.test(topicOf(one)))
+            .forEach(letters::handOver);
+        rest = letters.all();
+        current = state;
+        offsets = state.offsets();
+      }
+      if (disk != null && letterFile != null) {
+        replaceOffsetFile(disk, current.generation(), offsets);
+        letterFile.rewrite(rest.shifted(wallOffsetMillis()));
+        synchronized (this) {
+          unsavedMarkers.addAll(letters.markersBeside(unsavedMarkers));
+        }
+      }
+      setRole(ReaderRole.FORMER_GROUP);
+      save();
     }
   }
 
@@ -752,6 +845,7 @@ final class ReaderStore {
       markers = List.copyOf(unsavedMarkers);
       saved = state;
       content = isStateUnsaved ? state.encode() : null;
+      isFinishedUnsaved &= content == null;
       isStateUnsaved = false;
       changes = letters.takeUnsaved();
       all = (!changes.isEmpty() || isLetterRepairDue())
@@ -852,6 +946,9 @@ final class ReaderStore {
     synchronized (saveLock) {
       try {
         if (isKept) {
+          synchronized (this) {
+            isStateUnsaved |= isFinishedUnsaved && state.finishedRangeCount() > 0;
+          }
           save();
         }
       } finally {

@@ -198,20 +198,21 @@ final class AckDetailsReporter {
     }
     Map.Entry<String, List<OffsetQuery>> group = groups.next();
     List<OffsetQuery> logs = group.getValue();
-    node.port().readOffsets(new OffsetRequest("*", group.getKey(), logs, false, true), answer -> {
-      for (int i = 0; i < logs.size(); i++) {
-        handled.merge(
-            logs.get(i).log(),
-            answer instanceof OffsetReply reply
-                ? handled(logs.get(i).topic(), reply.logs().get(i))
-                : new RangeSet(),
-            RangeSet::intersect);
-      }
-      readNext(groups, handled, result);
-    });
+    node.port()
+        .readOffsets(new OffsetRequest("*", group.getKey(), logs, false, true, true), answer -> {
+          for (int i = 0; i < logs.size(); i++) {
+            handled.merge(
+                logs.get(i).log(),
+                answer instanceof OffsetReply reply
+                    ? handled(logs.get(i).topic(), reply.logs().get(i))
+                    : new RangeSet(),
+                RangeSet::intersect);
+          }
+          readNext(groups, handled, result);
+        });
   }
 
-  /** An offset also passes gaps, dead letters, and what is refused or revoked. None of those is handled. */
+  /** An offset also passes gaps, dead letters, what a seek has skipped, and what is refused or revoked. None of those is handled. */
   private RangeSet handled(String topic, OffsetReport report) {
     LogId id = report.offset().log();
     RangeSet handled = new RangeSet();

@@ -338,7 +338,20 @@ public final class BacklogRegistry implements BatchAdmission {
   public boolean isExpected(LogIndex log, long batch) {
     return server.isExpected(log, batch)
         || (isOfGroups(log.topic().name) && !server.isGone(log, batch))
-        || awaitedHubs.values().stream().anyMatch(group -> group.matches(log.topic().name));
+        || (awaitedHubs.values().stream().anyMatch(group -> group.matches(log.topic().name))
+            && !isHistory(log, batch));
+  }
+
+  /**
+   * Whether this hub has evicted a batch, or another of its readers has passed it. A new or rewound group does not wait
+   * for a silent hub to bring that back, because it would hold up the others. It gets the batch late if that happens.
+   */
+  private boolean isHistory(LogIndex log, long batch) {
+    RuleBacklog rule = of(log.topic().name);
+    return batch <= store.get().floor(log)
+        || (rule != null
+            && rule.readers.stream()
+                .anyMatch(one -> one.report(log.id()).offset().batch() > batch));
   }
 
   private void changed() {

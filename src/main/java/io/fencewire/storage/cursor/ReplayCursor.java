@@ -27,6 +27,7 @@ import io.fencewire.storage.replica.TaskScheduler;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** The cursor of a replay or a named reader: each author in order, and a gap for what is lost. */
@@ -42,6 +43,9 @@ final class ReplayCursor extends StoreCursor {
   /** In a log that has not begun, what was published before this time is skipped. */
   private long since = TaskScheduler.NEVER;
 
+  /** If not null, nothing is skipped for its age from these positions on, nor in other logs. */
+  private final @Nullable Map<LogId, Position> limits;
+
   private final OffsetArchive archive;
   private final boolean isNamedReader;
   private boolean isPositioned;
@@ -53,7 +57,12 @@ final class ReplayCursor extends StoreCursor {
   ReplayCursor(ReplicaContext node, Subscribe asked) {
     super(node, asked);
     CursorOptions options = Objects.requireNonNullElse(asked.cursor(), CursorOptions.NONE);
-    isNamedReader = options.startTime() != null;
+    CursorOptions.StartTime time = options.startTime();
+    isNamedReader = time != null;
+    limits = time == null || time.limits() == null
+        ? null
+        : time.limits().stream()
+            .collect(Collectors.toMap(Position::log, one -> one, (one, other) -> one));
     archive = new OffsetArchive(options.finished());
     options.starts().stream()
         .filter(start -> archive.get(start.log()) == null)
@@ -181,11 +190,12 @@ final class ReplayCursor extends StoreCursor {
     if (isBeforeStart(log.endPublishedAt(), log.endTime())
         && offset.batch <= log.highest()
         && offset.message < log.nextMessage()) {
-      moveStart(log.end());
+      skipOld(offset, log.end());
     }
-    boolean isSearched = since != TaskScheduler.NEVER
-        || (offset.batch == 1 && offset.message > 1)
-        || offset.searchEnd != RangeSet.NONE;
+    boolean isSearched =
+        (since != TaskScheduler.NEVER && offset.message < limit(log.id()).message())
+            || (offset.batch == 1 && offset.message > 1)
+            || offset.searchEnd != RangeSet.NONE;
     return !isSearched || bisect(track, offset);
   }
 
@@ -221,12 +231,34 @@ final class ReplayCursor extends StoreCursor {
     long next = batch.first() + batch.count();
     long age = stored.age()
         - node.store().sleeps().ageTolerance(batch, stored.age(), sleptAtStart) / 1_000_000;
-    boolean isOld = !offset.hasBegun
-        && (next <= offset.message || isBeforeStart(node.clock().now() - age, batch.time()));
-    if (isOld) {
-      moveStart(new Position(batch.log(), batch.number() + 1, Math.max(next, offset.message)));
+    if (offset.hasBegun) {
+      return false;
     }
-    return isOld;
+    if (next <= offset.message) {
+      moveStart(new Position(batch.log(), batch.number() + 1, offset.message));
+      return true;
+    }
+    return isBeforeStart(node.clock().now() - age, batch.time())
+        && skipOld(offset, new Position(batch.log(), batch.number() + 1, next));
+  }
+
+  /** Moves the start towards the end of some old messages. Returns false if the log's limit comes first. */
+  private boolean skipOld(LogOffset offset, Position end) {
+    Position limit = limit(end.log());
+    if (end.message() <= limit.message()) {
+      moveStart(end);
+      return true;
+    }
+    if (offset.message < limit.message()) {
+      moveStart(limit);
+    }
+    return false;
+  }
+
+  private Position limit(LogId log) {
+    return limits == null
+        ? new Position(log, Long.MAX_VALUE, Long.MAX_VALUE)
+        : limits.getOrDefault(log, new Position(log, 0, 0));
   }
 
   /** The time of a seek depends on the local clock, and the monotonic one stops while a machine sleeps. */

@@ -6,6 +6,7 @@ import io.fencewire.bus.message.SyncMessage.AskOffsets;
 import io.fencewire.bus.message.SyncMessage.AskOffsetsAtTime;
 import io.fencewire.bus.message.SyncMessage.FailureKind;
 import io.fencewire.bus.message.SyncMessage.LogEnds;
+import io.fencewire.bus.message.SyncMessage.OffsetsAtTime;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
@@ -15,9 +16,13 @@ import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import io.fencewire.storage.replica.ReplicaContext;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the offsets of a reader's seek among the stored batches, so that its lag is right at once. */
@@ -38,29 +43,73 @@ public final class SeekResolver {
 
   public void find(AskOffsets ask) {
     ReplayStart.at(
-        node, ask.topic(), ask.id(), starts -> refine(starts, stored -> false), this::failed);
+        node,
+        ask.topic(),
+        ask.id(),
+        starts -> refine(starts, stored -> false, found -> new LogEnds(found.starts())),
+        this::failed);
   }
 
   public void find(AskOffsetsAtTime ask) {
+    long since = node.clock().now() - ask.ageMillis();
     refine(
         node.store().select(ask.topic()).stream()
-            .map(log -> new Position(log.id(), 1, 1))
+            .map(log -> log.endPublishedAt() < since && log.endTime() < ask.time()
+                ? log.end()
+                : new Position(log.id(), 1, 1))
             .toList(),
-        stored -> stored.age() > ask.ageMillis() && stored.batch().time() < ask.time());
+        stored -> stored.age() > ask.ageMillis() && stored.batch().time() < ask.time(),
+        found -> found);
   }
 
-  private void refine(List<Position> starts, Predicate<StoredBatch> isOld) {
-    List<Position> inMemory = passOld(starts, isOld, node.gossip()::heldFrom);
+  private void refine(
+      List<Position> starts,
+      Predicate<StoredBatch> isOld,
+      Function<OffsetsAtTime, SyncMessage> toReply) {
+    BatchSource<RuntimeException> memory = node.gossip()::heldFrom;
+    List<Position> inMemory = passOld(starts, isOld, memory);
     BatchStore disk = node.store().disk();
+    Consumer<OffsetsAtTime> finish = found -> reply.accept(toReply.apply(new OffsetsAtTime(
+        found.starts(), earliest(found.firstNew(), firstBatches(found.starts(), memory)))));
     if (disk == null) {
-      reply.accept(new LogEnds(inMemory));
+      finish.accept(new OffsetsAtTime(inMemory, List.of()));
       return;
     }
     BatchSource<IOException> source = (log, number) ->
         disk.read(List.of(new LogRange(log, number, LogRange.NUMBER_MAX)), 1).stream()
             .findFirst()
             .orElse(null);
-    node.port().readDisk(() -> new LogEnds(passOld(inMemory, isOld, source)), reply, this::failed);
+    node.port()
+        .readDisk(
+            () -> {
+              List<Position> onDisk = passOld(inMemory, isOld, source);
+              return new OffsetsAtTime(onDisk, firstBatches(onDisk, source));
+            },
+            finish,
+            this::failed);
+  }
+
+  private static <E extends Exception> List<Position> firstBatches(
+      List<Position> starts, BatchSource<E> source) throws E {
+    List<Position> found = new ArrayList<>();
+    for (Position start : starts) {
+      StoredBatch stored = start.batch() > LogRange.NUMBER_MAX
+          ? null
+          : source.from(start.log(), Math.max(1, start.batch()));
+      if (stored != null) {
+        found.add(
+            new Position(start.log(), stored.batch().number(), stored.batch().first()));
+      }
+    }
+    return found;
+  }
+
+  private static List<Position> earliest(List<Position> some, List<Position> others) {
+    Map<LogId, Position> first = new LinkedHashMap<>();
+    Stream.concat(some.stream(), others.stream())
+        .forEach(next -> first.merge(
+            next.log(), next, (one, other) -> one.batch() <= other.batch() ? one : other));
+    return List.copyOf(first.values());
   }
 
   private static <E extends Exception> List<Position> passOld(

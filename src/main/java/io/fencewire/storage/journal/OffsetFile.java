@@ -60,6 +60,9 @@ public final class OffsetFile implements Closeable {
   /** The header's last byte, once the reader has a cursor file. No flipped bit turns it into 0. */
   private static final byte HAS_CURSOR = 'c';
 
+  /** The last byte of a slot that was written while the readers of groups had their role in the cursor file. */
+  private static final byte KNOWS_ROLES = 'r';
+
   private final StorageDirectory disk;
   private final String fileName;
 
@@ -285,6 +288,13 @@ public final class OffsetFile implements Closeable {
     return content[HEADER_SIZE - 1] == HAS_CURSOR;
   }
 
+  /** Whether it has offsets, and a release that records no roles has written all of them. */
+  public synchronized boolean isFromBeforeRoles() {
+    return !slots.isEmpty()
+        && slots.values().stream()
+            .noneMatch(slot -> content[position(slot + 1) - 1] == KNOWS_ROLES);
+  }
+
   /** Records that a cursor file is durable. If that fails, {@link #fsync} retries it. */
   public synchronized void markCursor() throws IOException {
     content[HEADER_SIZE - 1] = HAS_CURSOR;
@@ -430,7 +440,7 @@ public final class OffsetFile implements Closeable {
         .putLong(PeerId.SIZE, log.run())
         .putLong(PeerId.SIZE + Long.BYTES, next.batch())
         .putLong(PeerId.SIZE + 2 * Long.BYTES, next.message());
-    slotBuffer.putInt(CHECKSUM_AT, checksum());
+    slotBuffer.putInt(CHECKSUM_AT, checksum()).put(SLOT_SIZE - 1, KNOWS_ROLES);
     slotBuffer.get(0, content, position(slot), SLOT_SIZE);
     slots.put(log, slot);
     return position(slot);

@@ -162,7 +162,7 @@ class GroupCodecFuzzTest {
             11, true, List.of(new Attempts.Count(letter.id(), 1, 2, Attempts.Phase.SUSPECT))),
         List.of(new LogRange(log, 12, 13)),
         List.of(new RevocationMark(new LogRange(log, 5, 6), true, 3)));
-    Bytes encoded = GroupStateCodec.encode(state);
+    Bytes encoded = GroupStateCodec.encode(state, GroupStateCodec.LIMITS_SINCE);
     assertThat(GroupStateCodec.decode("orders", "g", encoded)).isEqualTo(state);
     int refused = 0;
     for (int seed = 0; seed < 10_000; seed++) {

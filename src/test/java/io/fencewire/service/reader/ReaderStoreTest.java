@@ -87,7 +87,13 @@ class ReaderStoreTest {
     ReaderProgress first = ReaderProgress.startingAt(
         "t", "billing", 0, new ReaderStart(NOW, 0), List.of(new Position(LOG, 3, 3)));
     return ReaderStore.create(
-        on == null ? null : directory(), first, ++origins, NOW, failures, clocks());
+        on == null ? null : directory(),
+        first,
+        ReaderRole.PLAIN,
+        ++origins,
+        NOW,
+        failures,
+        clocks());
   }
 
   private ReaderDirectory directory() throws IOException {
@@ -378,8 +384,9 @@ class ReaderStoreTest {
     store.writeOffsets();
     ReaderProgress sent =
         Objects.requireNonNull(store.takeChanges("a", false, NOW + 500)).changes();
-    ReaderProgress there =
-        ReaderStore.create(null, sent, 9, 1_000, failures, clocks()).progress(1_000);
+    ReaderProgress there = ReaderStore.create(
+            null, sent, ReaderRole.PLAIN, 9, 1_000, failures, clocks())
+        .progress(1_000);
     assertThat(there.skipped()).containsExactly(lost(4, 8));
     assertThat(there.starts()).containsExactly(new Position(LOG, 3, 3));
     assertThat(Objects.requireNonNull(there.start()).age()).isBetween(500L, 502L);
@@ -497,7 +504,8 @@ class ReaderStoreTest {
   private ReaderStore patternReaderWithALetter() throws IOException {
     ReaderProgress first = ReaderProgress.startingAt(
         TopicSelector.ofPattern("house.*").name(), "climate", 0, null, List.of());
-    ReaderStore store = ReaderStore.create(directory(), first, ++origins, NOW, failures, clocks());
+    ReaderStore store = ReaderStore.create(
+        directory(), first, ReaderRole.PLAIN, ++origins, NOW, failures, clocks());
     store.add(letterOn("house.1", 3));
     store.save();
     return store;
