@@ -76,6 +76,11 @@ record NetworkAdapter(PeerNetwork network) implements JsonPort {
   }
 
   @Override
+  public int skippedBySeek(ReaderAdmin reader) {
+    return reader.skippedBySeek();
+  }
+
+  @Override
   public void setVoidDelegate(ReaderOptions options, Consumer<BooleanSupplier> delegate) {
     options.setVoidDelegate(delegate);
   }

@@ -30,6 +30,7 @@ public final class ReaderAdmin {
 
   private final String topic;
   private final Function<Supplier<ReaderCommand>, Future<ReaderMessage>> node;
+  private volatile int skippedBySeek;
 
   ReaderAdmin(String topic, Function<Supplier<ReaderCommand>, Future<ReaderMessage>> node) {
     this.topic = topic;
@@ -73,36 +74,49 @@ public final class ReaderAdmin {
   }
 
   /**
-   * Moves the reader to the oldest message. Every seek keeps the dead letters, and clears the gaps.
+   * Moves the reader to the oldest message. Every seek keeps the dead letters, and clears the gaps, except those that it still awaits.
    */
   public Future<Void> seekToStart() {
-    return count(ReaderCommand.SeekToStart::new).mapEmpty();
+    return move(ReaderCommand.SeekToStart::new);
   }
 
-  /** Moves the reader past all that is published until now, as {@link ReaderOptions#setFromNow} does. */
+  /** Moves the reader past all that is published until now, as {@link ReaderOptions#setFromNow} does. That includes older messages that arrive later. */
   public Future<Void> seekToEnd() {
-    return count(ReaderCommand.SeekToEnd::new).mapEmpty();
+    return move(ReaderCommand.SeekToEnd::new);
   }
 
   /**
    * Moves the reader to what was published at this time or later. A message is skipped only if both
    * its age and its author's clock say that it is older.
    *
+   * <p>If the reader has passed a message of that time or later, the seek only goes back: older messages that are unhandled,
+   * or that arrive later, are still delivered. Otherwise it skips the older ones, and logs that.
+   *
    * @return fails with an {@link IllegalArgumentException} for a time in the future
    */
   public Future<Void> seek(Instant time) {
-    return count(() -> new ReaderCommand.SeekToTime(millis(ArgumentCheck.given(time, "time"))))
-        .mapEmpty();
+    return move(() -> new ReaderCommand.SeekToTime(millis(ArgumentCheck.given(time, "time"))));
   }
 
   /**
-   * Moves the reader to this message, and to what has come to this node after it, except its author's
-   * earlier messages.
+   * Moves the reader to this message, and to what has come to this node after it, except its author's earlier messages. If the reader has passed this message,
+   * the seek only goes back, and skips nothing that is unhandled.
    *
    * @return fails with an {@link IllegalArgumentException} if the node does not store the message
    */
   public Future<Void> seek(MessageId id) {
-    return count(() -> new ReaderCommand.SeekToMessage(given(id))).mapEmpty();
+    return move(() -> new ReaderCommand.SeekToMessage(given(id)));
+  }
+
+  private Future<Void> move(Supplier<ReaderCommand> seek) {
+    return count(seek).map(skipped -> {
+      skippedBySeek = skipped;
+      return null;
+    });
+  }
+
+  int skippedBySeek() {
+    return skippedBySeek;
   }
 
   private static long millis(Instant time) {

@@ -4,6 +4,7 @@ import io.fencewire.api.ConsumerOptions;
 import io.fencewire.api.Envelope;
 import io.fencewire.api.NodePresence;
 import io.fencewire.api.Presence;
+import io.fencewire.api.ReaderAdmin;
 import io.fencewire.api.ReaderOptions;
 import io.fencewire.api.client.NetworkPort;
 import io.fencewire.api.reader.ReaderSettings;
@@ -21,6 +22,9 @@ public interface JsonPort extends NetworkPort {
   SubscriptionFactory subscriptions();
 
   RetryPolicy retryPolicy(ReaderOptions options);
+
+  /** How many unhandled messages the last successful seek of this object has skipped. */
+  int skippedBySeek(ReaderAdmin reader);
 
   /** Sets {@link ReaderSettings#voidDelegate}. */
   void setVoidDelegate(ReaderOptions options, Consumer<BooleanSupplier> delegate);

@@ -65,7 +65,10 @@ final class JsonReaderCommands {
     return port.call(() -> find(request)).compose(reader -> switch (command) {
       case "retry" -> change(request, reader::retry, reader::retryAll);
       case "discard" -> change(request, reader::discard, reader::discardAll);
-      case "seek" -> seek(request, reader).map(done -> new JsonObject());
+      case "seek" ->
+        seek(request, reader)
+            .map(done -> port.skippedBySeek(reader))
+            .map(skipped -> skipped == 0 ? new JsonObject() : JsonObject.of("skipped", skipped));
       default -> list(request, reader);
     });
   }

@@ -54,7 +54,10 @@ final class ReaderOperations {
     String to = position(typed.strip());
     admin.print(
         admin.client().post("/readers/seek", fields.copy().put("to", to)),
-        done -> "moved " + label + " to " + TerminalFormat.escaped(to));
+        done -> "moved " + label + " to " + TerminalFormat.escaped(to)
+            + (done.containsKey("skipped")
+                ? ", and skipped " + done.getLong("skipped") + " unhandled messages"
+                : ""));
   }
 
   void retry(@Nullable String id, boolean all) throws IOException {

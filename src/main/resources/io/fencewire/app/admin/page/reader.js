@@ -94,7 +94,7 @@ export class ReaderDialog {
     const choice = find('seek-to').value;
     const to = EXAMPLES[choice] ? find('seek-value').value : choice;
     if (confirm(`Move the reader to ${visible(to)}? It may skip or repeat messages.`)) {
-      this.command('seek', { to }, () => 'The reader was moved.');
+      this.command('seek', { to }, done => `The reader was moved.${done.skipped ? ` It has skipped ${done.skipped} unhandled messages.` : ''}`);
     }
   }
 
