@@ -411,6 +411,15 @@ public final class NetworkOwner {
   /** Sets the addresses that later commands dial, and that later invitations name. In policy format 2 the members
    * learn them too, except URLs. If they can't, the warning handler is told. */
   public Future<Void> setBootstrap(String... bootstrap) {
-    return folder.setAddresses(options, () -> addresses(bootstrap));
+    return folder.setAddresses(options, () -> addresses(bootstrap), false);
+  }
+
+  /**
+   * As {@link #setBootstrap}, but it fails and changes nothing if no member can learn the addresses. That is so if none is
+   * reachable, and for a new address in policy format 1. It does not fail {@linkplain OwnerOptions#setOffline offline}, or before
+   * any member is known.
+   */
+  public Future<Void> announceBootstrap(String... bootstrap) {
+    return folder.setAddresses(options, () -> addresses(bootstrap), true);
   }
 }

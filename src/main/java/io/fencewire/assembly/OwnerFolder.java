@@ -276,11 +276,12 @@ public final class OwnerFolder {
             }))));
   }
 
-  public Future<Void> setAddresses(OwnerOptions options, Supplier<List<DialTarget>> typed) {
+  public Future<Void> setAddresses(
+      OwnerOptions options, Supplier<List<DialTarget>> typed, boolean needsMember) {
     return run(options, (store, session) -> {
           List<DialTarget> addresses = typed.get();
           return session
-              .setBootstrap(addresses)
+              .setBootstrap(addresses, needsMember)
               .compose(report -> vertx.executeBlocking(
                   () -> OwnerStore.create(
                       files, store.policy(), store.manifests(), addresses, key(newSeed())::verify),

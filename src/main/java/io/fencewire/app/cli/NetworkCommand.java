@@ -160,17 +160,19 @@ public final class NetworkCommand {
   @Command(
       name = "bootstrap",
       description =
-          "Sets the addresses that later commands dial, and that later invitations name. In policy format 2 the members learn them too, except URLs.",
+          "Sets the addresses that later commands dial, and that later invitations name. In policy format 2 the members learn them too, except URLs. It fails if no member can learn them, unless --offline is given.",
       mixinStandardHelpOptions = true)
   void bootstrap(
       @Mixin OwnerPeersMixin owner,
       @Parameters(paramLabel = "ADDRESS", arity = "1..*", split = ",", description = ADDRESSES)
-          List<DialTarget> addresses)
+          List<DialTarget> addresses,
+      @Option(names = "--offline", description = OwnerPeersMixin.OFFLINE) boolean offline)
       throws IOException {
     String[] texts = OwnerRunner.texts(addresses);
     owner.print("the bootstrap addresses are "
         + owner.run(
-            owner.options(), network -> network.setBootstrap(texts).map(String.join(", ", texts))));
+            owner.options().setOffline(offline),
+            network -> network.announceBootstrap(texts).map(String.join(", ", texts))));
   }
 
   @Command(

@@ -490,9 +490,18 @@ public final class OwnerSession {
     });
   }
 
-  /** Tells the members where to find the network. If none is reachable, the next command does. */
-  public Future<OwnerReport> setBootstrap(List<DialTarget> addresses) {
+  /**
+   * Tells the members where to find the network. If none is reachable, the next command does.
+   *
+   * @param needsMember whether it fails instead, unless no member is known yet
+   */
+  public Future<OwnerReport> setBootstrap(List<DialTarget> addresses, boolean needsMember) {
+    boolean mustDeliver = needsMember && !options.isOffline() && !store.nodes().isEmpty();
     if (store.policy().format() == 1) {
+      if (mustDeliver && !store.addresses().containsAll(addresses)) {
+        throw new IllegalStateException(
+            "nothing was changed: in policy format 1, members don't learn new addresses. Upgrade the network first, or set them offline, and give each member a new invitation");
+      }
       warn(
           "in policy format 1, members don't learn these addresses. Give each a new invitation, or upgrade the network");
       return finish();
@@ -505,8 +514,9 @@ public final class OwnerSession {
     publisher.addAddresses(addresses);
     return writer
         .connect()
-        .recover(
-            problem -> writer.isForked() ? Future.failedFuture(problem) : Future.succeededFuture())
+        .recover(problem -> writer.isForked() || mustDeliver
+            ? Future.failedFuture(problem)
+            : Future.succeededFuture())
         .compose(done -> writer.publish(writer.draft().setBootstrap(addresses), List.of()))
         .compose(done -> {
           if (!writer.isOnline()) {

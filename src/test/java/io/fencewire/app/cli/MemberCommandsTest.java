@@ -198,6 +198,10 @@ class MemberCommandsTest {
     assertThat(run("network bootstrap " + network.hub.address()).err())
         .contains("members don't learn", "network upgrade");
 
+    CommandRun unlearned = run("network bootstrap 127.0.0.1:1");
+    assertThat(unlearned.code()).isOne();
+    assertThat(unlearned.err()).contains("nothing was changed", "members don't learn");
+
     CommandRun refused = run("network upgrade");
     assertThat(refused.code()).isOne();
     assertThat(refused.err()).contains("'till' (" + till.identity() + ") is silent", "--force");
@@ -206,7 +210,10 @@ class MemberCommandsTest {
     assertThat(succeed("member list --offline")).contains("format 2");
 
     await(network.hub.close());
-    assertThat(run("network bootstrap 127.0.0.1:1").err()).contains("no member was reached");
+    assertThat(run("network bootstrap 127.0.0.1:1").code()).isOne();
+    CommandRun offline = run("network bootstrap 127.0.0.1:1 --offline");
+    assertThat(offline.code()).isZero();
+    assertThat(offline.err()).contains("no member was reached");
     Node moved = network.start(network.replica("hub"));
     succeed("network bootstrap " + moved.address());
     assertThat(network.policy(moved).current().policy().bootstrap())
