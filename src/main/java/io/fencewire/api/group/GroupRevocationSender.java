@@ -4,7 +4,9 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.message.MemberMessage;
 import io.fencewire.bus.message.ReaderCommand.ListGaps;
+import io.fencewire.bus.message.ReaderCommand.ListPurged;
 import io.fencewire.bus.message.ReaderMessage.GapList;
+import io.fencewire.bus.message.ReaderMessage.MessageList;
 import io.fencewire.bus.message.ReaderMessage.ReaderCall;
 import io.fencewire.common.RangeMap;
 import io.fencewire.peer.Role;
@@ -15,6 +17,7 @@ import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.util.List;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,7 +58,8 @@ final class GroupRevocationSender {
             new MemberMessage.AskRevoked(selector),
             TIMEOUT_MILLIS,
             MemberMessage.Invalidated.class)
-        .compose(listed -> withoutRedelivered(listed.messages()))
+        .compose(listed -> withFreed(listed.messages()))
+        .compose(this::withoutRedelivered)
         .onComplete(reply -> {
           isAsking = false;
           if (reply.succeeded()) {
@@ -68,6 +72,14 @@ final class GroupRevocationSender {
                 reply.cause());
           }
         });
+  }
+
+  /** The hub's ledger has only what was stored at the revocation. The group's offsets also cover what was freed before. */
+  private Future<List<LogRange>> withFreed(List<LogRange> stored) {
+    return ReaderOffsets.of(vertx, bus)
+        .call(new ReaderCall(selector, group, new ListPurged()))
+        .map(reply -> Stream.concat(stored.stream(), ((MessageList) reply).messages().stream())
+            .toList());
   }
 
   /** Another hub may have found them valid again, while this one no longer has their batches. */

@@ -26,6 +26,9 @@ public sealed interface ReaderCommand {
   /** The reply is {@code GapList}. */
   record ListGaps() implements ReaderCommand {}
 
+  /** Lists the messages that the reader has passed, of authors that the owner has purged. The reply is {@code MessageList}. */
+  record ListPurged() implements ReaderCommand {}
+
   /** The reply is {@code LetterList}. */
   record ListLetters() implements Operation {}
 

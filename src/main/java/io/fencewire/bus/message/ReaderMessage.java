@@ -215,6 +215,9 @@ public sealed interface ReaderMessage extends BusRecord {
   record Committed(long generation, boolean hasRetries, boolean isNodeDown, long revocationCount)
       implements ReaderMessage {}
 
+  /** The numbers of some messages. */
+  record MessageList(List<LogRange> messages) implements ReaderMessage {}
+
   /** Some dead letters. */
   record LetterList(List<Letter> letters) implements ReaderMessage {}
 

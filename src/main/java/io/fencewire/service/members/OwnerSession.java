@@ -260,7 +260,10 @@ public final class OwnerSession {
           Set<MemberState> states = states(member);
           boolean isRemoved = states.equals(Set.of(MemberState.REMOVED));
           if (options.isPurge()) {
-            return validity.purge(removal, signedBy(member, isRemoved));
+            List<PeerId> keys = keysOf(member, isRemoved);
+            return validity
+                .purge(removal, signedBy(member, isRemoved))
+                .compose(purged -> validity.setPurged(keys, true));
           }
           if (isRemoved) {
             warn(
@@ -270,13 +273,15 @@ public final class OwnerSession {
           // A suspended entry would revive what the node has signed under an earlier invitation.
           boolean skipsSuspension = isRemoved
               || (node != null && !store.policy().lists(node) && survey.hasRejoined(node));
+          // A member may have been purged, and then admitted again.
           return validity
-              .narrow(
+              .setPurged(keysOf(member, false), false)
+              .compose(unmarked -> validity.narrow(
                   removal,
                   skipsSuspension
                       ? null
                       : setState(member, MemberState.SUSPENDED).apply(writer.draft()),
-                  member)
+                  member))
               .recover(problem -> Future.failedFuture(explainRemoval(member, problem)));
         })
         .compose(done -> {
@@ -370,6 +375,12 @@ public final class OwnerSession {
         .collect(Collectors.toSet());
   }
 
+  private List<PeerId> keysOf(String member, boolean withRemoved) {
+    return select(writer.draft(), member).stream()
+        .filter(one -> withRemoved || store.policy().entry(one).state() != MemberState.REMOVED)
+        .toList();
+  }
+
   /** The batches of a member. Its name may also be that of removed predecessors. */
   private Predicate<BatchOrigin> signedBy(String member, boolean withRemoved) {
     Policy policy = store.policy();
@@ -377,9 +388,7 @@ public final class OwnerSession {
     if (node != null) {
       return batch -> batch.author().equals(node);
     }
-    Set<PeerId> keys = select(writer.draft(), member).stream()
-        .filter(one -> withRemoved || policy.entry(one).state() != MemberState.REMOVED)
-        .collect(Collectors.toCollection(HashSet::new));
+    Set<PeerId> keys = new HashSet<>(keysOf(member, withRemoved));
     return batch -> keys.contains(policy.lists(batch.author()) ? batch.author() : batch.issuer());
   }
 

@@ -12,6 +12,7 @@ import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
 import io.fencewire.policy.PolicyEntry;
 import io.fencewire.policy.PolicyState;
+import io.fencewire.policy.PurgeMark;
 import io.fencewire.policy.RightLoss;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.protocol.wire.Bytes;
@@ -311,5 +312,23 @@ final class ValidityGuard {
             return writer.publish(editor.draft(), editor.manifests());
           });
     });
+  }
+
+  /** Adds the {@link PurgeMark}s of these keys to the manifests, or takes them out. */
+  Future<Void> setPurged(List<PeerId> keys, boolean isPurged) {
+    List<Bytes> marks = keys.stream()
+        .map(PurgeMark::of)
+        .filter(mark -> owner.isKept(mark) != isPurged)
+        .toList();
+    if (marks.isEmpty()) {
+      return Future.succeededFuture();
+    }
+    ManifestEditor editor = edit(writer.draft());
+    if (isPurged) {
+      editor.add(marks, new TopicFilter(List.of(), List.of()));
+    } else {
+      editor.retain(Predicate.not(marks::contains));
+    }
+    return writer.publish(editor.draft(), editor.manifests());
   }
 }

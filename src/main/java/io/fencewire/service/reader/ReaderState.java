@@ -47,6 +47,9 @@ final class ReaderState {
   /** Beyond this, a restart or a hub that takes over repeats some finished messages. */
   static final int FINISHED_RANGES_MAX = 100_000;
 
+  /** An author chooses its numbers, and an application is told of revoked messages one by one. */
+  private static final long PASSED_MAX = 1_000_000;
+
   /** In the order of their codes in the file. */
   private static final List<Gap.Reason> REASONS =
       List.of(Gap.Reason.LOST, Gap.Reason.TOO_LATE, Gap.Reason.UNREADABLE);
@@ -409,6 +412,20 @@ final class ReaderState {
     archive.forEach(offset -> all.put(offset.log(), offset));
     all.putAll(offsets);
     return List.copyOf(all.values());
+  }
+
+  /** The messages that the handler may have got, in this generation or an earlier one; of a long log only the last. */
+  List<LogRange> passed() {
+    RangeMap<LogId> passed = RangeMap.of(finished());
+    Stream.concat(starts.values().stream(), offsets().stream())
+        .filter(at ->
+            at.message() > 1 && at.message() < Math.min(LogRange.NUMBER_MAX, RangeSet.NONE / 2))
+        .forEach(
+            at -> passed.add(at.log(), Math.max(1, at.message() - PASSED_MAX), at.message() - 1));
+    skipped.all().stream()
+        .filter(gap -> gap.reason() == Gap.Reason.LOST)
+        .forEach(gap -> passed.remove(gap.log(), gap.from(), gap.to()));
+    return passed.list(LogRange::new);
   }
 
   /** Where it continues in a log; null at its beginning. */
