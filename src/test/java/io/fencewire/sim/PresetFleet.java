@@ -97,14 +97,14 @@ final class PresetFleet {
   }
 
   /** The value of the key {@code groups}. */
-  JsonArray groupKeys(Collection<String> names) {
+  JsonArray groupKeys(Collection<String> names, boolean isWide) {
     JsonArray groups = new JsonArray();
     for (String name : names) {
       JsonObject group = JsonObject.of(
           "name",
           name,
           "topic",
-          PresetTopic.ofGroup(name).pattern(),
+          PresetTopic.ofGroup(name).pattern().replace("/*", isWide ? "*" : "/*"),
           "maxAttempts",
           3,
           "backoff",

@@ -72,6 +72,11 @@ final class PresetHost {
   private final SimMemberFolder memberFolder = new SimMemberFolder(() -> this.isDiskFull);
   private @Nullable NodeProcess process;
   private @Nullable PresetApplication application;
+  /** Whether they then read more than their usual topics. */
+  boolean hasWidePattern;
+
+  private boolean runsWidePattern;
+
   private Set<String> runningGroups = Set.of();
   private long lastStart = -1;
   private long skewMillis;
@@ -118,6 +123,11 @@ final class PresetHost {
     if (running != null) {
       running.run(() -> action.accept(running));
     }
+  }
+
+  /** Whether its next start would change its groups. */
+  boolean hasChangedGroups() {
+    return !runningGroups.equals(groups) || runsWidePattern != hasWidePattern;
   }
 
   /** The groups of its last start. */
@@ -174,9 +184,10 @@ final class PresetHost {
       return;
     }
     runningGroups = Set.copyOf(groups);
+    runsWidePattern = hasWidePattern;
     startedAt = world.now();
     if (kind == Kind.HUB) {
-      configuration.set("groups", fleet.groupKeys(groups));
+      configuration.set("groups", fleet.groupKeys(groups, hasWidePattern));
     }
     note(() -> "starts" + (groups.isEmpty() ? "" : " with the groups " + groups));
     fleet.net.reappear(address);

@@ -4,6 +4,7 @@ import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
 import io.fencewire.api.ReaderAdmin;
 import io.fencewire.api.TopicPattern;
+import io.fencewire.peer.Gap;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
@@ -37,6 +38,7 @@ final class PresetOperator {
   private enum Action {
     SEEK,
     CHANGE_GROUPS,
+    CHANGE_PATTERN,
     REPLACE_HUB,
     DRAIN_HUB,
     REPLACE_DEVICE,
@@ -51,7 +53,7 @@ final class PresetOperator {
     this.choices = world.choices();
     Stream.of(Action.values())
         .filter(kind -> choices.oneIn(kind.compareTo(Action.REPLACE_DEVICE) < 0 ? 3 : 6))
-        .filter(kind -> fleet.owner != null || kind == Action.SEEK || kind == Action.CHANGE_GROUPS)
+        .filter(kind -> fleet.owner != null || kind.compareTo(Action.REPLACE_HUB) < 0)
         .forEach(kinds::add);
     world.note(703, () -> "the operator's actions: " + kinds);
   }
@@ -64,6 +66,7 @@ final class PresetOperator {
     switch (kinds.get(choices.pick(kinds.size()))) {
       case SEEK -> seek();
       case CHANGE_GROUPS -> changeGroups();
+      case CHANGE_PATTERN -> changePatternAndBack();
       case REPLACE_HUB ->
         anyMember(PresetHost.Kind.HUB).filter(fleet::canDoWithout).ifPresent(this::replaceHub);
       case DRAIN_HUB -> anyMember(PresetHost.Kind.HUB).ifPresent(this::drain);
@@ -116,8 +119,8 @@ final class PresetOperator {
           + (backSeconds > 0
               ? " back by " + backSeconds + " s"
               : backSeconds < 0 ? " to its start" : " to its end"));
-      ReaderAdmin admin =
-          application.peers.topics(TopicPattern.of(group.topic.pattern())).reader(group.name);
+      var topics = application.peers.topics(TopicPattern.of(group.topic.pattern()));
+      ReaderAdmin admin = topics.reader(group.name);
       long target = world.now() - backSeconds * SECOND;
       Future<Void> result = backSeconds > 0
           ? admin.seek(Instant.ofEpochMilli(hub.wallMillis()).minusSeconds(backSeconds))
@@ -128,7 +131,16 @@ final class PresetOperator {
           excuseSkipped(group, backSeconds == 0 ? world.now() : target, backSeconds == 0);
         }
       };
-      result.onComplete(end -> excuse.run());
+      result.onComplete(end -> {
+        if (backSeconds <= 0 || end.failed()) {
+          excuse.run();
+        }
+        if (backSeconds > 0) {
+          topics
+              .skipped(group.name)
+              .onComplete(gaps -> excuseListed(group, target, gaps), problem -> excuse.run());
+        }
+      });
       world.after(SEEK_NANOS, () -> {
         if (!result.isComplete()) {
           excuse.run();
@@ -139,8 +151,20 @@ final class PresetOperator {
     });
   }
 
+  /** A seek to a time that succeeds lists what it has skipped. */
+  private void excuseListed(ConsumerHistory group, long target, List<Gap> gaps) {
+    ledger.accepted.stream()
+        .filter(item -> item.topic == group.topic && item.begunAt <= target + SECOND)
+        .filter(item -> gaps.stream()
+            .anyMatch(gap -> gap.reason() == Gap.Reason.TOO_LATE
+                && gap.log().equals(item.id().log())
+                && gap.from() <= item.id().number()
+                && item.id().number() <= gap.to()))
+        .forEach(group::skip);
+  }
+
   /**
-   * A seek to the end is meant to skip all that is older. A seek to a time skips only the older messages
+   * A seek to the end is meant to skip all that is older. A seek to a time with an unknown result may have skipped the older messages
    * that the operator could see as lag. A message may be published some time before it is accepted.
    */
   private void excuseSkipped(ConsumerHistory group, long target, boolean isToEnd) {
@@ -179,6 +203,23 @@ final class PresetOperator {
     }
   }
 
+  /** Widens the pattern of the groups on one hub, and takes that back before any other hub or any instance has followed. */
+  private void changePatternAndBack() {
+    List<PresetHost> hubs = hubsOfGroups();
+    PresetHost hub = hubs.get(choices.pick(hubs.size()));
+    fleet.hasMovedGroups = true;
+    setWidePattern(hub, true);
+    world.after(choices.among(5, 10) * SECOND, () -> setWidePattern(hub, false));
+  }
+
+  private void setWidePattern(PresetHost hub, boolean isWide) {
+    hub.note(() -> "its groups get their " + (isWide ? "wide" : "usual") + " pattern");
+    hub.hasWidePattern = isWide;
+    if (hub.application() != null && !hub.isRetired()) {
+      hub.stop(hub::start);
+    }
+  }
+
   private Set<String> wantedGroups() {
     return ledger.consumers.stream()
         .filter(one -> one.device == null)
@@ -193,7 +234,7 @@ final class PresetOperator {
     }
     hub.groups.clear();
     hub.groups.addAll(wantedGroups());
-    if (hub.application() != null && !hub.runningGroups().equals(hub.groups)) {
+    if (hub.application() != null && hub.hasChangedGroups()) {
       hub.stop(hub::start);
     }
   }

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 class PresetsSchedulesTest {
   /** The product breaks the other rules, as docs/internals/testing.md lists. A rule joins these with its last fix. */
   private static final List<String> HOLDING_RULES = List.of(
-      "PR1", "PR2", "PR3", "PR4", "PR5", "PR6", "PR7", "PR8", "PR14", "PR15", "PR16", "PR18",
-      "PR19", "PR20", "PR21");
+      "PR1", "PR2", "PR3", "PR4", "PR5", "PR6", "PR7", "PR8", "PR14", "PR15", "PR16", "PR17",
+      "PR18", "PR19", "PR20", "PR21");
 
   @Test
   void noScheduleBreaksARuleThatHolds() {
