@@ -11,7 +11,7 @@ public record Gap(LogId log, long from, long to, Reason reason) {
   public enum Reason {
     /** No node that was asked supplied them, or their validator timed out or kept failing. */
     LOST,
-    /** The subscriber was too slow: they were evicted before it read them. */
+    /** The subscriber was too slow: they were evicted before it read them, or a seek to a time has skipped them. */
     TOO_LATE,
     /** The message has arrived, but the topic's codec can't decode it. */
     UNREADABLE

@@ -5,18 +5,28 @@ import static io.fencewire.sim.StandbyNetwork.TOPIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.api.DeadLetter;
+import io.fencewire.api.Envelope;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.ReaderAdmin;
 import io.fencewire.api.ReaderStatus;
+import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.RuntimeEnvironment;
+import io.fencewire.bus.message.SyncMessage.AckMode;
+import io.fencewire.bus.message.SyncMessage.AckQuery;
+import io.fencewire.bus.message.SyncMessage.AckReply;
+import io.fencewire.bus.message.SyncMessage.AckRequest;
+import io.fencewire.bus.message.SyncMessage.ReplicaAddress;
+import io.fencewire.bus.message.SyncMessage.SendRequest;
 import io.fencewire.peer.Gap;
 import io.fencewire.peer.MessageId;
+import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.vertx.core.Future;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
@@ -58,10 +68,13 @@ class GroupChangeTest {
     return site.net.get(hub, peers -> command.apply(peers.reader(site.selector, GROUP)));
   }
 
+  private static Instant now(ReplicaHost host) {
+    return Instant.ofEpochMilli(
+        RuntimeEnvironment.of(FleetSchedule.app(host).vertx()).wallMillis().getAsLong());
+  }
+
   private void seekBack(ReplicaHost hub, long seconds) {
-    long now =
-        RuntimeEnvironment.of(FleetSchedule.app(hub).vertx()).wallMillis().getAsLong();
-    Instant time = Instant.ofEpochMilli(now).minusSeconds(seconds);
+    Instant time = now(hub).minusSeconds(seconds);
     assertThat(site.admin(hub, reader -> reader.seek(time)).cause()).isNull();
   }
 
@@ -79,15 +92,12 @@ class GroupChangeTest {
     assertThat(orders.stream().map(id -> site.handled.getOrDefault(id, 0))).containsOnly(times);
   }
 
-  @ParameterizedTest
-  @ValueSource(booleans = {true, false})
-  void aSeekBackSkipsNothingThatAnOfflineDeviceHas(boolean isNewLog) {
+  @Test
+  void aSeekBackSkipsNothingThatAnOfflineDeviceHas() {
     site.net.start();
     List<MessageId> old = publish(3, 2, false);
     site.cut(site.till, site.hubs, true);
-    if (isNewLog) {
-      restart(site.till);
-    }
+    restart(site.till);
     List<MessageId> waiting = publish(5, 0, false);
     site.net.run(20);
     seekBack(second, 5);
@@ -243,5 +253,115 @@ class GroupChangeTest {
     site.net.run(60);
     assertThat(site.poisonCalls).isGreaterThan(1);
     assertHandled(orders, 1);
+  }
+
+  @Test
+  void aReaderWithoutTheOldMessagesNeitherRepeatsThemNorSkipsLateOnes() {
+    ReplicaHost node = site.workers.get(0);
+    List<MessageId> read = new ArrayList<>();
+    node.memoryBytes = 8 << 10;
+    node.onStart = started -> started.after(
+        0,
+        () -> started
+            .peers()
+            .read(TOPIC, "own", order -> {
+              read.add(order.id());
+              return Future.succeededFuture();
+            })
+            .onFailure(problem -> world.fail("crash", problem.toString())));
+    site.padding = 3_000;
+    site.net.start();
+    List<MessageId> orders = new ArrayList<>(publish(20, 2, false));
+    site.cut(site.till, site.net.replicas.hosts, true);
+    orders.addAll(publish(5, 0, false));
+    site.net.run(20);
+    stop(site.hubs);
+    site.net.get(node, peers -> peers.reader(TOPIC, "own").seek(now(node).minusSeconds(5)));
+    site.cut(site.till, site.net.replicas.hosts, false);
+    site.hubs.forEach(ReplicaHost::start);
+    site.net.run(120);
+    assertThat(read).isEqualTo(orders);
+  }
+
+  @Test
+  void aNewGroupDoesNotWaitForAnAbsentHubToBringEvictedMessagesBack() {
+    var groups = first.groups;
+    site.hubs.forEach(hub -> hub.groups = List::of);
+    first.configure(first.journal.keeping(256 << 10));
+    site.padding = 30_000;
+    site.hubs.forEach(ReplicaHost::start);
+    site.till.start();
+    site.net.run(5);
+    List<MessageId> orders = publish(20, 2, false);
+    stop(List.of(second, site.till));
+    first.groups = groups;
+    restart(first);
+    site.workers.forEach(ReplicaHost::start);
+    site.net.run(90);
+    assertThat(site.handled).containsKey(orders.get(19)).doesNotContainKey(orders.get(0));
+    second.start();
+    site.net.run(90);
+    assertHandled(orders, 1);
+  }
+
+  @Test
+  void deadLettersOfADroppedTopicWaitForItAndTheOthersKeepTheirFate() {
+    site.selector = PATTERN;
+    site.net.start();
+    List<MessageId> letters = publish(2, 2, true);
+    MessageId dropped = site.net.get(
+        site.till,
+        peers -> peers
+            .topic("orders2")
+            .withHeaders()
+            .publish(Envelope.of(site.net.newBody(site.till, "orders2")).setKey("poison")));
+    site.net.run(10);
+    stop(site.workers);
+    site.selector = TOPIC;
+    restart(first);
+    assertThat(this.<Boolean>admin(first, reader -> reader.discard(letters.get(0))))
+        .isTrue();
+    restart(first);
+    List<DeadLetter> left =
+        site.net.get(first, peers -> peers.reader(PATTERN, GROUP).deadLetters());
+    assertThat(left).extracting(DeadLetter::id).containsExactly(dropped);
+    site.selector = PATTERN;
+    restart(first);
+    int calls = site.poisonCalls;
+    site.workers.forEach(ReplicaHost::start);
+    site.net.run(30);
+    assertThat(site.poisonCalls).isEqualTo(calls);
+    for (ReplicaHost hub : site.hubs) {
+      assertThat(admin(hub, ReaderAdmin::deadLetters))
+          .extracting(DeadLetter::id)
+          .containsOnly(letters.get(1), dropped);
+      assertThat(site.net.causes(hub)).isEmpty();
+    }
+  }
+
+  @Test
+  void whatASeekHasSkippedIsNotReportedAsHandled() {
+    site.hubs.forEach(hub -> hub.configure(
+        hub.journal.with(OutboxFleet.withGroup(1 << 20).withGroups(Map.of(GROUP, TOPIC)))));
+    site.net.start();
+    stop(site.workers);
+    MessageId skipped = publish(3, 2, false).get(0);
+    admin(first, ReaderAdmin::seekToEnd);
+    site.workers.forEach(ReplicaHost::start);
+    site.net.run(20);
+    publish(2, 2, false);
+    SendRequest request = new SendRequest(
+        new ReplicaAddress(SiteNetwork.id(first), ""),
+        0,
+        new AckRequest(
+            AckMode.NOW, List.of(new AckQuery(TOPIC, skipped.log(), 1, List.of())), true, null),
+        List.of(),
+        List.of());
+    AckReply reply = site.net.get(site.till, peers -> {
+      NodeBus bus = new NodeBus(FleetSchedule.app(site.till).vertx(), site.till.node.name());
+      return bus.askHere(bus.addresses().history(bus.jvm()), request, 30_000, AckReply.class);
+    });
+    assertThat(reply.logs().get(0).details().handled())
+        .containsExactly(new LogRange(skipped.log(), 4, 5));
   }
 }

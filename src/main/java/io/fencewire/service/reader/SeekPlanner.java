@@ -29,7 +29,8 @@ import org.jspecify.annotations.Nullable;
 final class SeekPlanner {
   private final ReaderProgress before;
   private final Map<LogId, Position> ends;
-  private final Predicate<LogId> isOfOtherTopic;
+  // Those that the seek may move.
+  private final Set<LogId> logs = new LinkedHashSet<>();
   private final Map<LogId, Position> oldOffsets;
   private final Map<LogId, Position> oldStarts;
   private final RangeMap<LogId> oldFinished;
@@ -60,7 +61,7 @@ final class SeekPlanner {
   SeekPlanner(ReaderProgress before, List<Position> ends, Predicate<LogId> isOfOtherTopic) {
     this.before = before;
     this.ends = byLog(ends);
-    this.isOfOtherTopic = isOfOtherTopic;
+
     this.oldOffsets = byLog(before.offsets());
     this.oldStarts = byLog(before.starts());
     this.oldFinished = RangeMap.of(before.finished());
@@ -68,6 +69,11 @@ final class SeekPlanner {
     if (start != null && start.limits() != null) { // an earlier seek has yet to search these logs
       start.limits().forEach(limit -> oldOffsets.putIfAbsent(limit.log(), limit));
     }
+    logs.addAll(this.ends.keySet());
+    logs.addAll(oldOffsets.keySet());
+    logs.addAll(oldStarts.keySet());
+    logs.stream().filter(isOfOtherTopic).forEach(log -> keep(log, last(log)));
+    logs.removeIf(isOfOtherTopic);
   }
 
   private static Map<LogId, Position> byLog(List<Position> positions) {
@@ -77,7 +83,6 @@ final class SeekPlanner {
   }
 
   SeekPlan toStart() {
-    logs();
     return plan(null, false);
   }
 
@@ -96,17 +101,17 @@ final class SeekPlanner {
     Map<LogId, Position> firstNew = byLog(found.firstNew());
     boolean isRewind = firstNew.values().stream().anyMatch(this::hasPassedFrom);
     if (!isRewind && !hasHistory && mayLackOldMessages(targets, firstNew)) {
+      targets.values().forEach(this::addGaps);
       return skipAllBefore(start, targets);
     }
-    for (LogId log : logs()) {
+    for (LogId log : logs) {
       Position old = position(log);
       Position target = targets.getOrDefault(log, first(log));
       if (!isBefore(target, old)) {
         keep(log, target);
         if (!isRewind) {
-          skipTo(target)
-              .all()
-              .forEach((from, to) -> gaps.add(new Gap(log, from, to, Gap.Reason.TOO_LATE)));
+          addGaps(target);
+          skipTo(target);
         }
       } else if (target.equals(firstNew.get(log))) {
         rewind(target);
@@ -124,7 +129,7 @@ final class SeekPlanner {
   SeekPlan toMessage(MessageId id, List<Position> found) {
     Map<LogId, Position> targets = byLog(found);
     boolean isRewind = hasPassedFrom(Objects.requireNonNull(targets.get(id.log())));
-    for (LogId log : logs()) {
+    for (LogId log : logs) {
       Position target = targets.getOrDefault(log, first(log));
       if (isBefore(target, position(log))) {
         rewind(target);
@@ -136,16 +141,6 @@ final class SeekPlanner {
       }
     }
     return plan(null, false);
-  }
-
-  /** The logs that the seek may move. It keeps the others as they are. */
-  private Set<LogId> logs() {
-    Set<LogId> logs = new LinkedHashSet<>(ends.keySet());
-    logs.addAll(oldOffsets.keySet());
-    logs.addAll(oldStarts.keySet());
-    logs.stream().filter(isOfOtherTopic).forEach(log -> keep(log, last(log)));
-    logs.removeIf(isOfOtherTopic);
-    return logs;
   }
 
   private static Position first(LogId log) {
@@ -183,7 +178,6 @@ final class SeekPlanner {
   }
 
   private SeekPlan skipAllBefore(ReaderStart time, Map<LogId, Position> targets) {
-    logs();
     targets.values().forEach(target -> skipped += unhandledBefore(target).count());
     starts.putAll(targets);
     return plan(time, true);
@@ -214,15 +208,19 @@ final class SeekPlanner {
     openUntil.put(log, target);
   }
 
-  /** Returns the numbers of the skipped messages. */
-  private RangeSet skipTo(Position target) {
-    RangeSet unhandled = unhandledBefore(target);
+  /** An operator may have meant a time as a step back, so what it skips leaves a trace. */
+  private void addGaps(Position target) {
+    unhandledBefore(target)
+        .all()
+        .forEach((from, to) -> gaps.add(new Gap(target.log(), from, to, Gap.Reason.TOO_LATE)));
+  }
+
+  private void skipTo(Position target) {
     if (isBefore(position(target.log()), target)) {
       offsets.remove(target.log());
       starts.put(target.log(), target);
-      skipped += unhandled.count();
+      skipped += unhandledBefore(target).count();
     }
-    return unhandled;
   }
 
   private RangeSet unhandledBefore(Position target) {

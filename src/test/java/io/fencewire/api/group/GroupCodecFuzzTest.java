@@ -146,7 +146,7 @@ class GroupCodecFuzzTest {
         "orders",
         "g",
         8,
-        new ReaderMessage.ReaderStart(9, -1),
+        new ReaderMessage.ReaderStart(9, -1, List.of(new Position(log, 3, 4))),
         List.of(new Position(log, 1, 0)),
         List.of(new Position(log, 2, 10)),
         List.of(new Gap(log, 2, 3, Gap.Reason.TOO_LATE)),
@@ -164,6 +164,9 @@ class GroupCodecFuzzTest {
         List.of(new RevocationMark(new LogRange(log, 5, 6), true, 3)));
     Bytes encoded = GroupStateCodec.encode(state, GroupStateCodec.LIMITS_SINCE);
     assertThat(GroupStateCodec.decode("orders", "g", encoded)).isEqualTo(state);
+    assertThat(GroupStateCodec.decode("orders", "g", GroupStateCodec.encode(state, 6))
+            .start())
+        .isNull();
     int refused = 0;
     for (int seed = 0; seed < 10_000; seed++) {
       try {

@@ -245,6 +245,19 @@ class ReadersCommandTest {
             "paper");
   }
 
+  @Test
+  @Tag("slow")
+  void aSeekSaysHowManyUnhandledMessagesItSkips() {
+    Node node = start();
+    await(await(node.network().read(TOPIC, READER, order -> Future.succeededFuture()))
+        .cancel());
+    done("publish", TOPIC, "one");
+    done("publish", TOPIC, "two");
+
+    assertThat(done("readers", "seek", TOPIC, READER, "end"))
+        .endsWith("to end, and skipped 2 unhandled messages");
+  }
+
   private Node start() {
     return start(new FencewireOptions()
         .set(
