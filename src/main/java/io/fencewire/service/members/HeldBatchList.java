@@ -60,11 +60,8 @@ final class HeldBatchList {
         claim -> isMeant.test(claim.origin()) && claim.isVoid(owner.state().current()));
     return poll.readAll(
             node -> true,
-            letters.after((node, deadline) -> awaitPolicy(node)
-                .compose(current -> kept.readHeld(
-                    node,
-                    deadline,
-                    batch -> isMeant.test(BatchOrigin.of(batch)) && add(batch, node)))))
+            letters.after((node, deadline) -> kept.readHeld(
+                node, deadline, batch -> isMeant.test(BatchOrigin.of(batch)) && add(batch, node))))
         .compose(done -> {
           holders.keySet().forEach(batch -> logs.add(batch.log()));
           return logs.isEmpty() ? Future.succeededFuture() : poll.readAgain(kept::collect);
@@ -101,11 +98,6 @@ final class HeldBatchList {
               List.copyOf(poll.silent.keySet()),
               poll.isComplete());
         });
-  }
-
-  /** A node holds nothing back for a policy that is still on its way. One that can't store it is read all the same. */
-  private Future<?> awaitPolicy(PeerId node) {
-    return owner.publisher().awaitCurrent(node).otherwiseEmpty();
   }
 
   private void warnOfEvicted(

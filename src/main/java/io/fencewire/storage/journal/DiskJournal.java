@@ -461,6 +461,9 @@ public final class DiskJournal implements BatchStore, Closeable {
 
   @Override
   public List<LogSummary> sweep(boolean mayVoid) throws IOException {
+    if (!store.index.hidden((log, one) -> true).isEmpty()) {
+      awaitFsync(); // a sweep finds hidden batches only in segments, and would forget a queued one
+    }
     return sweeper.sweep(mayVoid);
   }
 
