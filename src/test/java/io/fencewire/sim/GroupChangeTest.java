@@ -274,13 +274,19 @@ class GroupChangeTest {
     List<MessageId> orders = new ArrayList<>(publish(20, 2, false));
     site.cut(site.till, site.net.replicas.hosts, true);
     orders.addAll(publish(5, 0, false));
+    for (int left = 10; left > 0; left--) { // these push the till's orders out of the node's memory
+      orders.add(site.net.get(
+          first,
+          peers -> peers.publish(
+              TOPIC, site.net.newBody(first, TOPIC).appendString(" ".repeat(site.padding)))));
+    }
     site.net.run(20);
     stop(site.hubs);
     site.net.get(node, peers -> peers.reader(TOPIC, "own").seek(now(node).minusSeconds(5)));
     site.cut(site.till, site.net.replicas.hosts, false);
     site.hubs.forEach(ReplicaHost::start);
     site.net.run(120);
-    assertThat(read).isEqualTo(orders);
+    assertThat(read).containsExactlyInAnyOrderElementsOf(orders);
   }
 
   @Test

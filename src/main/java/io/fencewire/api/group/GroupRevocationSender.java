@@ -4,19 +4,24 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.message.MemberMessage;
 import io.fencewire.bus.message.ReaderCommand.ListGaps;
-import io.fencewire.bus.message.ReaderCommand.ListPurged;
+import io.fencewire.bus.message.ReaderCommand.ListPassed;
 import io.fencewire.bus.message.ReaderMessage.GapList;
 import io.fencewire.bus.message.ReaderMessage.MessageList;
 import io.fencewire.bus.message.ReaderMessage.ReaderCall;
 import io.fencewire.common.RangeMap;
+import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
 import io.fencewire.policy.PolicyState;
+import io.fencewire.policy.PurgeMark;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.GroupMessage;
 import io.fencewire.protocol.wire.LogRange;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,7 +63,7 @@ final class GroupRevocationSender {
             new MemberMessage.AskRevoked(selector),
             TIMEOUT_MILLIS,
             MemberMessage.Invalidated.class)
-        .compose(listed -> withFreed(listed.messages()))
+        .compose(listed -> withFreed(listed.messages(), policy))
         .compose(this::withoutRedelivered)
         .onComplete(reply -> {
           isAsking = false;
@@ -75,10 +80,17 @@ final class GroupRevocationSender {
   }
 
   /** The hub's ledger has only what was stored at the revocation. The group's offsets also cover what was freed before. */
-  private Future<List<LogRange>> withFreed(List<LogRange> stored) {
+  private Future<List<LogRange>> withFreed(List<LogRange> stored, PolicyState policy) {
+    if (policy.current().manifests().isEmpty()) {
+      return Future.succeededFuture(stored);
+    }
+    Map<PeerId, Boolean> purged = new HashMap<>();
+    Predicate<LogRange> isPurged = one ->
+        purged.computeIfAbsent(one.log().author(), author -> PurgeMark.isPurged(policy, author));
     return ReaderOffsets.of(vertx, bus)
-        .call(new ReaderCall(selector, group, new ListPurged()))
-        .map(reply -> Stream.concat(stored.stream(), ((MessageList) reply).messages().stream())
+        .call(new ReaderCall(selector, group, new ListPassed()))
+        .map(reply -> Stream.concat(
+                stored.stream(), ((MessageList) reply).messages().stream().filter(isPurged))
             .toList());
   }
 

@@ -26,8 +26,8 @@ public sealed interface ReaderCommand {
   /** The reply is {@code GapList}. */
   record ListGaps() implements ReaderCommand {}
 
-  /** Lists the messages that the reader has passed, of authors that the owner has purged. The reply is {@code MessageList}. */
-  record ListPurged() implements ReaderCommand {}
+  /** Lists the messages that the handler may have got. The reply is {@code MessageList}. */
+  record ListPassed() implements ReaderCommand {}
 
   /** The reply is {@code LetterList}. */
   record ListLetters() implements Operation {}

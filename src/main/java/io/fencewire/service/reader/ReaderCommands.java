@@ -37,19 +37,13 @@ import io.fencewire.bus.message.SyncMessage.OffsetsAtTime;
 import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.MessageId;
-import io.fencewire.peer.PeerId;
 import io.fencewire.peer.Role;
-import io.fencewire.policy.PolicyState;
-import io.fencewire.policy.PurgeMark;
-import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.service.reader.SeekPlanner.SeekPlan;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -167,8 +161,8 @@ final class ReaderCommands {
     if (command instanceof ListGaps) {
       return store.query(ReaderState::gaps);
     }
-    if (command instanceof ReaderCommand.ListPurged) {
-      return new ReaderMessage.MessageList(purged(store));
+    if (command instanceof ReaderCommand.ListPassed) {
+      return new ReaderMessage.MessageList(store.query(ReaderState::passed));
     }
     if (command instanceof ReaderCommand.TakeChanges take) {
       return new ReaderMessage.ReaderList(
@@ -212,18 +206,6 @@ final class ReaderCommands {
       readers.save(store);
     }
     return reply;
-  }
-
-  private List<LogRange> purged(ReaderStore store) {
-    PolicyState policy = bus.policy();
-    if (policy == null || policy.current().manifests().isEmpty()) {
-      return List.of();
-    }
-    Map<PeerId, Boolean> isPurged = new HashMap<>();
-    return store.query(ReaderState::passed).stream()
-        .filter(one -> isPurged.computeIfAbsent(
-            one.log().author(), author -> PurgeMark.isPurged(policy, author)))
-        .toList();
   }
 
   private @Nullable Letter nextRetry(ReaderStore store, NextRetry wanted) {
