@@ -66,6 +66,8 @@ final class EvictionChecker {
   private boolean isEviction(Publication item, DiskHistory.Copy copy) {
     PresetHost hub = copy.host();
     return copy.since() < item.acceptedAt() + DELIVERY_NANOS
+        && hub.disk.contents(item).stream()
+            .anyMatch(stay -> stay.fate() == DiskHistory.Fate.DELETED)
         && hub.disk.hasReference(item)
         && hub.disk.replacedAt() < 0
         && !hub.hasHadFullDisk
