@@ -363,7 +363,10 @@ class NetworkOwnerTest {
   private String removeAndFork() throws IOException {
     NetworkOwner laptop = await(NetworkOwner.open(net.vertx, copyOfOwnerFolder()));
     await(net.owner.with(PURGE).remove("till"));
-    await(laptop.with(new OwnerOptions().setOffline(true)).invite("one", "member"));
+    for (String name :
+        List.of("zero", "one")) { // the fork must be ahead, and a purge signs two versions
+      await(laptop.with(new OwnerOptions().setOffline(true)).invite(name, "member"));
+    }
     String invitation =
         await(laptop.with(new OwnerOptions().setOffline(true)).invite("two", "member"));
     assertThatThrownBy(() -> await(laptop.list())).hasMessageContaining("has not signed");
