@@ -151,7 +151,7 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
   void tick() {
     bus.health()
         .findings(HealthRegistry.Subject.STALL)
-        .onComplete(found -> failover.setStalled(!found.isEmpty()), bus.reporter()::handle);
+        .onComplete(found -> failover.setStalled(!found.isEmpty()), bus.reporter());
     updateHubs();
     step();
     replicator.tick();

@@ -6,7 +6,6 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.service.blob.BlobRetentionPolicy.Claim;
-import io.fencewire.storage.journal.StorageRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
