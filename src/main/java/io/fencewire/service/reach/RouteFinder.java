@@ -607,7 +607,7 @@ final class RouteFinder {
       }
       boolean reachable = AddressKind.of(address) == AddressKind.PUBLIC
           || all.stream().anyMatch(one -> AddressKind.reaches(one.connection().address(), address));
-      boolean mayDial = isOnLan || isOfHub
+      boolean mayDial = (isOnLan || isOfHub)
           ? records.mayDialOwner(address, there, now())
           : address.port() != 0 && reachable && records.mayDial(address, there, now());
       if (!mayDial) {
