@@ -157,7 +157,7 @@ final class SeekPlanner {
 
   /** A position may not know its message. */
   private static boolean isBefore(Position one, Position other) {
-    return one.message() > 0 && other.message() > 0
+    return (one.message() > 0 && other.message() > 0)
         ? one.message() < other.message()
         : one.batch() < other.batch();
   }
