@@ -20,7 +20,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -163,11 +162,9 @@ class BatchReaderTest {
     options.setMaxBatchSize(50);
     read(all -> failIf(false));
     net.run(10);
-    assertThat(booked).containsExactlyInAnyOrderElementsOf(range(13, 2_000));
-    assertThat(booked.stream()
-            .collect(Collectors.groupingBy(number -> number % 10))
-            .values())
-        .allSatisfy(ofKey -> assertThat(ofKey).isSorted());
+    assertThat(booked)
+        .as("only the hung key, because the others are saved as finished")
+        .isEqualTo(range(13, 2_000).stream().filter(number -> number % 10 == 3).toList());
   }
 
   @Test

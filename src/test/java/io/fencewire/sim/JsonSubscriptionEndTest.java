@@ -12,6 +12,7 @@ import io.vertx.core.Vertx;
 import io.vertx.core.eventbus.DeliveryOptions;
 import io.vertx.core.json.JsonObject;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -37,15 +38,22 @@ class JsonSubscriptionEndTest {
     List<Object> received = new ArrayList<>();
 
     call(() -> gateway.deploy(vertx.getOrCreateContext()));
-    call(() -> vertx
-        .eventBus()
-        .<JsonObject>request(
-            "fencewire." + host.node.name() + ".json",
-            isNamed ? command.put("as", "board") : command,
-            new DeliveryOptions())
-        .onSuccess(reply -> vertx
-            .eventBus()
-            .consumer(reply.body().getString("address"), message -> received.add(message.body()))));
+    // The node has a gateway of its own at that address, and each command goes to either.
+    Set<String> addresses = new HashSet<>();
+    for (int left = 20; left > 0; left--) {
+      call(() -> vertx
+          .eventBus()
+          .<JsonObject>request(
+              "fencewire." + host.node.name() + ".json",
+              isNamed ? command.put("as", "board") : command,
+              new DeliveryOptions())
+          .map(reply -> reply.body().getString("address"))
+          .onSuccess(address -> {
+            if (addresses.add(address)) {
+              vertx.eventBus().consumer(address, message -> received.add(message.body()));
+            }
+          }));
+    }
     call(() -> gateway.undeploy(vertx.getOrCreateContext()));
 
     assertThat(received)
