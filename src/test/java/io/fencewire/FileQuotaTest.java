@@ -82,10 +82,14 @@ class FileQuotaTest {
   }
 
   private static void assertRefuses(Node node) {
+    assertRefuses(node, "needed by");
+  }
+
+  private static void assertRefuses(Node node, String cause) {
     FileTransferException refusal =
         failure(publishing(node, "more", SIZE, new FilePublishOptions()));
     assertThat(refusal.reason()).isEqualTo(Reason.QUOTA);
-    assertThat(refusal).hasMessageContainingAll("files.maxBytes is 1048576 bytes", "needed by");
+    assertThat(refusal).hasMessageContainingAll("files.maxBytes is 1048576 bytes", cause);
   }
 
   private static void awaitRoom(Node node) {
@@ -200,7 +204,7 @@ class FileQuotaTest {
         small("device").set("gossip.edge", true).set("gossip.retention", refusing());
     Node offline = net.start(options);
     List.of("a", "b", "c").forEach(name -> publish(offline, name, SIZE));
-    assertRefuses(offline);
+    assertRefuses(offline, "until they are delivered");
     await(offline.close());
 
     Node hub = net.start(net.stored("hub").set("gossip.retention", retaining()));

@@ -92,7 +92,8 @@ class PublicMethodsTest {
 
   private final Vertx vertx = Vertx.vertx();
   private final Node node = start();
-  private final Map<Class<?>, Object> samples = new HashMap<>();
+  private final Map<Class<?>, Object> samples =
+      new HashMap<>(Map.of(Throwable.class, new IllegalStateException("a sample cause")));
 
   @TempDir
   Path folder;
