@@ -99,8 +99,8 @@ final class OutboxChecker {
         .filter(copy -> copy.since() <= leftAt && fleet.counts(copy.groups(), item.topic))
         .toList();
     if (copies.isEmpty()) {
-      // A hub that has freed a handled file's reference has no use for its content.
-      if (!part.isContent || !fleet.ledger.isDone(item)) {
+      // What its group has handled needs no copy. A hub may have delivered it from memory.
+      if (!fleet.ledger.isDone(item)) {
         unreported.put(part, leftAt);
       }
       return;
