@@ -121,7 +121,7 @@ final class LanPeerTable {
     Entry entry = entries.get(address);
     if (entry != null) {
       entry.isVerified = entry.peer.identity().equals(authenticated);
-      boolean mayBeBusy = refusal != null && RedialPolicy.mayBeBusy(refusal);
+      boolean mayBeBusy = refusal != null && RedialPolicy.mayBeBusy(refusal, answer.detail());
       entry.failures = entry.isVerified ? 0 : entry.failures + (mayBeBusy ? 0 : 1);
       lastFailure =
           refusal == null ? "" : address + ": " + NoPeerReporter.cause(refusal, answer.detail());

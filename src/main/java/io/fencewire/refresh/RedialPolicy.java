@@ -76,8 +76,11 @@ enum RedialPolicy {
    * Whether a dial may end like this although the peer runs. An overloaded node gives no reason before a
    * handshake. A timeout may be due to its accept queue, to a proxy, or to this JVM's own queue of dials.
    */
-  static boolean mayBeBusy(CloseReason refusal) {
+  static boolean mayBeBusy(CloseReason refusal, String detail) {
     return switch (refusal) {
+      case DIAL_FAILED ->
+        detail.contains("timed out"); // the system may give up before this node does
+
       case SOCKET_CLOSED, SOCKET_FAILED, TLS_FAILED, HANDSHAKE_TIMEOUT, DIAL_TIMEOUT -> true;
       default -> after(refusal) == SOON;
     };

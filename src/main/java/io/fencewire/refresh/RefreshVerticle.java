@@ -596,7 +596,7 @@ public final class RefreshVerticle extends VerticleBase {
       if (selector.peerCount() == 0 && answer.refusal() != null) {
         bus.publish(
             bus.addresses().role(Role.GOSSIP),
-            new DialFailed(RedialPolicy.mayBeBusy(answer.refusal())));
+            new DialFailed(RedialPolicy.mayBeBusy(answer.refusal(), answer.detail())));
       }
       tickSoon();
     });
