@@ -17,8 +17,7 @@ final class GatewayDistanceMeter {
   /** The body of a request. */
   static final int SAMPLE_BYTES = 120_000;
 
-  // A gateway gets the most while it may still prove to be near.
-  private static final int SAMPLES_MIN = 3;
+  /** The devices of a site may measure at the same time, so a near gateway may need several. */
   private static final int SAMPLES_MAX = 8;
 
   /** A gateway that takes less is near, and needs no further sample. */
@@ -32,6 +31,10 @@ final class GatewayDistanceMeter {
 
   private record Samples(int count, long bestNanos) {
     private static final Samples NONE = new Samples(0, Long.MAX_VALUE);
+
+    private boolean isComplete() {
+      return bestNanos < NEAR_NANOS || count >= SAMPLES_MAX;
+    }
   }
 
   /** Sets the gateways to compare. A single one is not measured. */
@@ -48,7 +51,8 @@ final class GatewayDistanceMeter {
     Optional<Peer> next = isSampling
         ? Optional.empty()
         : gateways.stream()
-            .filter(one -> byConnection.containsKey(one.token()) && !isComplete(samples(one)))
+            .filter(
+                one -> byConnection.containsKey(one.token()) && !samples(one).isComplete())
             .min(Comparator.comparingInt(one -> samples(one).count));
     isSampling |= next.isPresent();
     return next;
@@ -67,23 +71,15 @@ final class GatewayDistanceMeter {
   }
 
   boolean isComplete() {
-    return byConnection.values().stream().allMatch(this::isComplete);
+    return byConnection.values().stream().allMatch(Samples::isComplete);
   }
 
-  private boolean isComplete(Samples samples) {
-    return samples.bestNanos < NEAR_NANOS
-        || samples.count >= (isSlow(samples.bestNanos) ? SAMPLES_MIN : SAMPLES_MAX);
-  }
-
-  /** Whether another gateway is clearly nearer, or this one has yet to be measured beside a measured one. */
+  /** Whether it has had all its samples, and another gateway is clearly nearer. */
   boolean isFar(Peer gateway) {
-    return isSlow(samples(gateway).bestNanos);
-  }
-
-  private boolean isSlow(long own) {
+    Samples own = samples(gateway);
     long nearest =
         byConnection.values().stream().mapToLong(Samples::bestNanos).min().orElse(Long.MAX_VALUE);
 
-    return own >= NEAR_NANOS && own / FAR_FACTOR > nearest;
+    return own.isComplete() && own.bestNanos >= NEAR_NANOS && own.bestNanos / FAR_FACTOR > nearest;
   }
 }

@@ -255,16 +255,17 @@ final class UplinkSelector {
   }
 
   /**
-   * The hubs that a gateway pings when they are idle, because its devices rely on its list of hubs. An idle uplink carries the pings of the first hub only. The
-   * others are pinged while circuits pass them, or while the first does not answer. The first ping must be answered by {@link #pingedFirstHub}.
+   * The hubs to ping when they are silent, because the heartbeat is too slow for a failover. Any hub is pinged while requests or circuits pass it. A gateway
+   * always pings its first hub, because its devices rely on its list of hubs, and the others while that does not answer. The first ping must be answered by {@link #pingedFirstHub}.
    */
   List<ConnectionToken> watchedHubs() {
     List<Peer> hubs = peers.fullNodes().stream()
-        .filter(hub -> peers.servesFailover() && hub.isDialled() && hub.isResponsive())
+        .filter(hub -> peers.failsOver() && hub.isDialled() && hub.isResponsive())
         .sorted(Comparator.comparingInt(hub -> choice.hubs().indexOf(hub.id())))
         .toList();
     return hubs.stream()
-        .filter(hub -> hub.equals(hubs.get(0)) || !hub.isIdle() || unansweredPings > 1)
+        .filter(hub -> !hub.isIdle()
+            || (peers.servesFailover() && (hub.equals(hubs.get(0)) || unansweredPings > 1)))
         .map(Peer::token)
         .toList();
   }
@@ -422,7 +423,7 @@ final class UplinkSelector {
         .filter(one -> usableSince.containsKey(one.id()))
         .filter(one -> (works && one.equals(current))
             || (now - usableSince.getOrDefault(one.id(), now) >= hold
-                && (!hasUplink || auditor.isProven(one.id()))))
+                && (!hasUplink || (auditor.isProven(one.id()) && distances.isComplete()))))
         .min(order);
     if (best.isPresent()) {
       usedSince = works && best.get().equals(current) ? usedSince : now;
