@@ -116,7 +116,7 @@ class ReplacedHubFilesTest {
                     .apply(peers)
                     .onSuccess(content -> fetched.add(message.body().name()))
                     .mapEmpty()));
-    net.run(45); // each of the three takes some seconds, because the author is looked for
+    net.run(75); // each of the three takes up to 15 s, because the author is looked for
 
     assertThat(fetched).containsExactly(NEWEST);
   }

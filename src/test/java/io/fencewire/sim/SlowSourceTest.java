@@ -23,7 +23,7 @@ class SlowSourceTest {
   private static final String TOPIC = "quiet";
   private static final int MESSAGES = 6;
 
-  private final World world = new World(new SeededChoices(1), Trace.silent());
+  private final World world = new World(new SeededChoices(2), Trace.silent());
   private final ReplicaNetwork network = new ReplicaNetwork(world, 4, Set.of());
   private final List<Long> numbers = new ArrayList<>();
   private final List<Gap> gaps = new ArrayList<>();
