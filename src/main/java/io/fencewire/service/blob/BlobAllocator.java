@@ -122,7 +122,11 @@ final class BlobAllocator {
     SharePolicy shares = shares(claimant, free);
     // A hub that catches up displaces nothing newer, so a busy topic must not fill the shares of
     // the others first.
-    long forOthers = claimant.claim == Claim.BACKGROUND ? shares.promisedToOthers() : 0;
+    // In a full store, a file that only replaces older ones of its topic takes nothing from them.
+    boolean replacesOlder =
+        shortage(entry.id.size(), free) > 0 && olderBytesOfTopic(entry) >= entry.id.size();
+    long forOthers =
+        claimant.claim == Claim.BACKGROUND && !replacesOlder ? shares.promisedToOthers() : 0;
     List<BlobEntry> earlier =
         claimant.claim == Claim.APPLICATION ? List.of() : earlierMissing(entry);
     return (earlier.isEmpty()
@@ -154,20 +158,15 @@ final class BlobAllocator {
     return unneededContent(entry).map(found -> {
       long rest = entry.id.size() - entry.usedBytes();
       long shortage = shortage(rest + forOthers, free);
-      // Older files of its topic may be in use for the moment.
-      long older = store.all().stream()
-          .filter(one -> !one.isPinned
-              && one.id.topic().equals(claimant.topic)
-              && one.arrivalMillis() < entry.arrivalMillis())
-          .mapToLong(one -> isAdmitted(one) ? one.id.size() : one.usedBytes())
-          .sum();
+      long older = olderBytesOfTopic(entry);
       if (!found.isNeeded && shortage > older && choose(found, claimant, shortage, free) == null) {
         long newer = sizeOf(found.entries.stream()
             .filter(one -> one.isWanted
                 && one.id.topic().equals(claimant.topic)
                 && one.arrivalMillis() > entry.arrivalMillis()));
         entry.lacksRoom = sizeOf(found.entries.stream()) >= shortage(rest, free);
-        if (newer > 0 && shares(claimant, free).exceedsOwnShare(newer)) {
+        // A full volume may soon have space again, so only a share of the quota makes it give up.
+        if (newer > 0 && shares(claimant, Long.MAX_VALUE / 2).exceedsOwnShare(newer)) {
           entry.isWanted = false;
           entry.lacksRoom = true;
           store.saveInBackground(entry);
@@ -417,5 +416,15 @@ final class BlobAllocator {
 
   private static FileTransferException refusal(String text) {
     return new FileTransferException(FileTransferException.Reason.QUOTA, text);
+  }
+
+  /** The older files of an entry's topic, also those that are in use for the moment. */
+  private long olderBytesOfTopic(BlobEntry entry) {
+    return store.all().stream()
+        .filter(one -> !one.isPinned
+            && one.id.topic().equals(entry.id.topic())
+            && one.arrivalMillis() < entry.arrivalMillis())
+        .mapToLong(one -> isAdmitted(one) ? one.id.size() : one.usedBytes())
+        .sum();
   }
 }
