@@ -409,7 +409,7 @@ public final class NetworkOwner {
   }
 
   /** Sets the addresses that later commands dial, and that later invitations name. In policy format 2 the members
-   * learn them too, except URLs. If they can't, the warning handler is told. */
+   * learn them too. If they can't, the warning handler is told. */
   public Future<Void> setBootstrap(String... bootstrap) {
     return folder.setAddresses(options, () -> addresses(bootstrap), false);
   }

@@ -145,13 +145,6 @@ public record Invitation(
     return addresses.stream().anyMatch(DialTarget::isWebSocket);
   }
 
-  /** The addresses of a policy, and the URLs of an invitation or a folder, which no policy has. */
-  public static List<DialTarget> withUrlsOf(List<DialTarget> inPolicy, List<DialTarget> own) {
-    return Stream.concat(inPolicy.stream(), own.stream().filter(DialTarget::isWebSocket))
-        .distinct()
-        .toList();
-  }
-
   private static ByteReader fields(String text, Kind kind) throws WireException {
     if (text.length() < LENGTH_CHARS) {
       throw wrong(kind, "is cut off; copy all of it");

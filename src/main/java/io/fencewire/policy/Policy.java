@@ -16,9 +16,11 @@ import io.fencewire.protocol.wire.PolicyMessage;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** One signed version of a network's roles, members and manifests. Immutable. */
@@ -63,19 +65,42 @@ public final class Policy {
         List<Manifest.Name> manifests) {
       this(owner, number, roles, entries, manifests, null);
     }
+
+    Content with(List<RoleRights> otherRoles, Extension otherExtension) {
+      return new Content(
+          owner, number, List.copyOf(otherRoles), entries, manifests, otherExtension);
+    }
   }
 
   /**
    * What format 2 adds.
    *
    * @param reads the patterns that each role may read
+   * @param listsUrls whether the bootstrap addresses include the network's URLs, if it has any
    * @param ancestors the short hashes of the earlier versions in this epoch, the latest first
    */
   public record Extension(
       Map<String, List<String>> reads,
       List<DialTarget> bootstrap,
+      boolean listsUrls,
       List<Bytes> ancestors,
-      @Nullable Notice notice) {}
+      @Nullable Notice notice) {
+    Extension withReads(Map<String, List<String>> other) {
+      return new Extension(Map.copyOf(other), bootstrap, listsUrls, ancestors, notice);
+    }
+
+    /** The URLs come last, as they do when the policy is read. */
+    Extension withBootstrap(List<DialTarget> addresses, boolean withUrls) {
+      return new Extension(
+          reads,
+          addresses.stream()
+              .sorted(Comparator.comparing(DialTarget::isWebSocket))
+              .toList(),
+          withUrls,
+          ancestors,
+          notice);
+    }
+  }
 
   /**
    * Announces that the next version leaves some nodes only these patterns to publish on. They stop publishing on others, while their batches are still valid.
@@ -162,6 +187,22 @@ public final class Policy {
   /** Where the members find the network. Empty in format 1. */
   public List<DialTarget> bootstrap() {
     return content.extension == null ? List.of() : content.extension.bootstrap;
+  }
+
+  /**
+   * Where a node finds the network.
+   *
+   * @param own the addresses of its invitation or its folder. They fill in what this policy does not say
+   */
+  public List<DialTarget> bootstrap(List<DialTarget> own) {
+    if (content.extension == null || content.extension.bootstrap.isEmpty()) {
+      return own;
+    }
+    return content.extension.listsUrls
+        ? bootstrap()
+        : Stream.concat(bootstrap().stream(), own.stream().filter(DialTarget::isWebSocket))
+            .distinct()
+            .toList();
   }
 
   boolean hasRole(String name) {

@@ -43,7 +43,8 @@ final class PolicyCodec {
 
   private PolicyCodec() {}
 
-  static byte[] encode(Policy.Content content) {
+  static byte[] encode(Policy.Content plain) {
+    Policy.Content content = UrlRole.embed(plain);
     OwnerCertificate owner = content.owner();
     Policy.Extension extension = content.extension();
     ByteWriter out = new ByteWriter(1_024)
@@ -118,7 +119,7 @@ final class PolicyCodec {
         manifests(in),
         format == 1 ? null : extension(in, roles));
     require(in.remaining() == 0, "has trailing bytes");
-    return content;
+    return UrlRole.extract(content);
   }
 
   private static Policy.Extension extension(ByteReader in, List<RoleRights> roles)
@@ -139,6 +140,7 @@ final class PolicyCodec {
     return new Policy.Extension(
         Map.copyOf(reads),
         List.copyOf(bootstrap),
+        false,
         List.copyOf(ancestors),
         in.flag("notice")
             ? new Policy.Notice(in.flag("role"), name(in), List.copyOf(patterns(in)))

@@ -157,8 +157,8 @@ public final class PolicyEditor {
         }
         reads.put(role.name(), Policy.EVERYTHING);
       }
-      extension =
-          new Policy.Extension(Map.copyOf(reads), withoutUrls(bootstrap), ancestors, notice);
+      extension = new Policy.Extension(Map.copyOf(reads), List.of(), false, ancestors, notice)
+          .withBootstrap(bootstrap, Invitation.hasUrl(bootstrap));
     }
     return this;
   }
@@ -177,14 +177,8 @@ public final class PolicyEditor {
 
   /** Tells the members where to find the network. */
   public PolicyEditor setBootstrap(List<DialTarget> bootstrap) {
-    extension = new Policy.Extension(
-        extension("an address for the members").reads(), withoutUrls(bootstrap), ancestors, notice);
+    extension = extension("an address for the members").withBootstrap(bootstrap, true);
     return this;
-  }
-
-  /** Release 4 rejects a whole policy that has a URL. The owner's folder and the invitations keep them. */
-  private static List<DialTarget> withoutUrls(List<DialTarget> bootstrap) {
-    return bootstrap.stream().filter(address -> !address.isWebSocket()).toList();
   }
 
   /** Replaces the patterns that a role may read. */
@@ -220,7 +214,7 @@ public final class PolicyEditor {
     if (extension != null) {
       Map<String, List<String>> reads = new HashMap<>(extension.reads());
       change.accept(reads);
-      extension = new Policy.Extension(Map.copyOf(reads), extension.bootstrap(), ancestors, notice);
+      extension = extension.withReads(reads);
     }
   }
 
@@ -561,7 +555,19 @@ public final class PolicyEditor {
         List.copyOf(manifests),
         extension == null
             ? null
-            : new Policy.Extension(extension.reads(), extension.bootstrap(), named, notice));
+            : new Policy.Extension(
+                extension.reads(), extension.bootstrap(), listsUrls(extension), named, notice));
+  }
+
+  /** The URLs take the place of one role. A network that has none may use that place for a role. */
+  private boolean listsUrls(Policy.Extension drafted) {
+    boolean fits = UrlRole.fitsBeside(List.copyOf(roles.values()));
+    if (!fits && Invitation.hasUrl(drafted.bootstrap())) {
+      throw new IllegalStateException(
+          "a network with a URL among its addresses has at most " + (PolicyCodec.ROLES_MAX - 1)
+              + " roles, and none with the name '" + UrlRole.NAME + "'; remove a role");
+    }
+    return fits && drafted.listsUrls();
   }
 
   /** The size without manifests. */

@@ -160,7 +160,7 @@ public final class NetworkCommand {
   @Command(
       name = "bootstrap",
       description =
-          "Sets the addresses that later commands dial, and that later invitations name. In policy format 2 the members learn them too, except URLs. It fails if no member can learn them, unless --offline is given.",
+          "Sets the addresses that later commands dial, and that later invitations name. In policy format 2 the members learn them too. It fails if no member can learn them, unless --offline is given.",
       mixinStandardHelpOptions = true)
   void bootstrap(
       @Mixin OwnerPeersMixin owner,

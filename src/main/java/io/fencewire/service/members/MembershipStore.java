@@ -155,15 +155,14 @@ public final class MembershipStore {
   }
 
   /**
-   * Where a member dials now: the policy's addresses, unless the invitation is newer, the invitation's URLs, and the addresses of the
+   * Where a member dials now: the policy's addresses, unless the invitation is newer, and the addresses of the
    * known hubs. It does not block.
    */
   public List<DialTarget> bootstrap() {
     Policy policy = state.current().policy();
-    List<DialTarget> given =
-        policy == null || policy.bootstrap().isEmpty() || invitedUnder.isAfter(policy.version())
-            ? file.addresses()
-            : Invitation.withUrlsOf(policy.bootstrap(), file.addresses());
+    List<DialTarget> given = policy == null || invitedUnder.isAfter(policy.version())
+        ? file.addresses()
+        : policy.bootstrap(file.addresses());
     return Stream.concat(given.stream(), state.hubs().addresses().stream())
         .distinct()
         .toList();

@@ -5,7 +5,6 @@ import io.fencewire.api.OwnerOptions;
 import io.fencewire.api.OwnerReport;
 import io.fencewire.common.EnumNames;
 import io.fencewire.peer.DialTarget;
-import io.fencewire.policy.Invitation;
 import io.fencewire.policy.Manifest;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
@@ -83,13 +82,7 @@ public final class NetworkRecovery {
               .executeBlocking(() -> {
                 saveKey.call();
                 return OwnerStore.create(
-                    folder,
-                    next,
-                    manifests,
-                    next.bootstrap().isEmpty()
-                        ? bootstrap
-                        : Invitation.withUrlsOf(next.bootstrap(), bootstrap),
-                    owner::verify);
+                    folder, next, manifests, next.bootstrap(bootstrap), owner::verify);
               })
               .compose(saved -> {
                 state.adopt(next, manifests);

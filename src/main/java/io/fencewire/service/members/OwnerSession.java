@@ -518,7 +518,7 @@ public final class OwnerSession {
     if (addresses.stream()
         .anyMatch(one -> one.isWebSocket() && !store.addresses().contains(one))) {
       warn(
-          "members don't learn a URL from the policy. A hub of a role announces its webSocket.url; add any other to peers.bootstrap. Later invitations have it");
+          "members of 0.5.0 and earlier don't learn a URL from the policy. Upgrade them before you retire their old address, or add the URL to their peers.bootstrap");
     }
     publisher.addAddresses(addresses);
     return writer

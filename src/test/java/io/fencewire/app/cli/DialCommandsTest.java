@@ -16,7 +16,6 @@ import io.fencewire.app.launcher.LaunchCheck.Surroundings;
 import io.fencewire.bus.PolicyRegistry;
 import io.fencewire.house.TestCertificate;
 import io.fencewire.peer.DialTarget;
-import io.fencewire.policy.Policy;
 import io.fencewire.service.members.MembershipFolder;
 import io.fencewire.storage.file.DirectoryGuard;
 import io.fencewire.storage.file.DirectoryVersion;
@@ -238,14 +237,14 @@ class DialCommandsTest {
 
   @Test
   @Tag("slow")
-  void aUrlOutlastsARestartAndARecoveryButIsInNoPolicy() throws Exception {
+  void aUrlOutlastsARestartAndARecovery() throws Exception {
     String url = url(false);
     String closed = "127.0.0.1:" + PortAllocator.reserve();
     Node hub =
         startHub(succeed("network create shops --format 2 --bootstrap " + closed), withWebSocket());
 
     assertThat(run("network bootstrap " + closed + "," + url).err())
-        .contains("members don't learn a URL")
+        .contains("members of 0.5.0 and earlier don't learn a URL")
         .doesNotContain("no member was reached");
     succeed("network recover --root shops/root.key");
     String invitation = succeed("member invite anna");
@@ -254,8 +253,8 @@ class DialCommandsTest {
     assertThat(Objects.requireNonNull(PolicyRegistry.ofNode(vertx, hub.name()))
             .current()
             .policy())
-        .extracting(Policy::bootstrap)
-        .isEqualTo(List.of(DialTarget.parse(closed)));
+        .extracting(policy -> policy.bootstrap())
+        .isEqualTo(List.of(DialTarget.parse(closed), DialTarget.parse(url)));
     FencewireOptions anna =
         new FencewireOptions().setKeyFile(folder.resolve("anna.key").toString());
     for (FencewireOptions start :

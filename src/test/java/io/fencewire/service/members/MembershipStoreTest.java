@@ -17,11 +17,13 @@ import static io.fencewire.policy.PolicySamples.seed;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.fencewire.peer.DialTarget;
 import io.fencewire.policy.Authorizer;
 import io.fencewire.policy.Invitation;
 import io.fencewire.policy.Manifest;
 import io.fencewire.policy.Policy;
 import io.fencewire.policy.PolicyEditor;
+import io.fencewire.policy.PolicySamples;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.identity.Ed25519Identity;
 import io.fencewire.protocol.wire.Bytes;
@@ -34,6 +36,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MembershipStoreTest {
   private static final Invitation INVITATION = invitation(FIRST.version(), Bytes.EMPTY);
@@ -268,5 +272,37 @@ class MembershipStoreTest {
 
   private static String fileOf(Manifest manifest) {
     return manifest.name().hash() + ".manifest";
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "127.0.0.1:4130, wss://new.example.org/peers",
+    "wss://old.example.org/peers, wss://new.example.org/peers",
+    "wss://old.example.org/peers, 127.0.0.1:4130"
+  })
+  void aMemberDialsOnlyTheOwnersLatestAddresses(String invited, String latest) throws IOException {
+    List<DialTarget> before = List.of(DialTarget.parse(invited));
+    List<DialTarget> after = List.of(DialTarget.parse(latest));
+    Policy upgraded = PolicyEditor.after(FIRST).upgrade(before).sign(OWNER);
+    MembershipStore store = open(new Invitation(
+        PolicySamples.NETWORK, seed(3), upgraded.version(), before, upgraded.bytes()));
+
+    store.state().adopt(PolicyEditor.after(upgraded).setBootstrap(after).sign(OWNER), List.of());
+    store.savePolicy();
+
+    assertThat(store.bootstrap()).isEqualTo(after);
+    assertThat(open(null).bootstrap()).as("after a restart").isEqualTo(after);
+  }
+
+  /** An owner of 0.5.0 signs such a policy, also if the network has a URL. */
+  @Test
+  void aPolicyThatDoesNotListUrlsLeavesThoseOfTheInvitation() throws IOException {
+    DialTarget url = DialTarget.parse("wss://hub.example.org/peers");
+    Policy upgraded = PolicyEditor.after(FIRST).upgrade(ADDRESSES).sign(OWNER);
+
+    MembershipStore store = open(new Invitation(
+        PolicySamples.NETWORK, seed(3), upgraded.version(), List.of(url), upgraded.bytes()));
+
+    assertThat(store.bootstrap()).containsExactly(ADDRESSES.get(0), ADDRESSES.get(1), url);
   }
 }
