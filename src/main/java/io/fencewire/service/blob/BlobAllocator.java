@@ -1,6 +1,7 @@
 package io.fencewire.service.blob;
 
 import io.fencewire.api.FileTransferException;
+import io.fencewire.common.AuthorShare;
 import io.fencewire.service.blob.BlobRetentionPolicy.Claim;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.RetentionClass;
@@ -24,6 +25,9 @@ final class BlobAllocator {
 
   /** Two readings of the free space that differ by less are taken to be of one volume. */
   private static final long SAME_VOLUME_BYTES = 16 << 20;
+
+  /** The last of so many parts of a group's share is for authors with a small backlog. So failing authors can't fill it together. */
+  private static final int RESERVE_PARTS = 8;
 
   private final BlobContext node;
   private final BlobStore store;
@@ -369,8 +373,13 @@ final class BlobAllocator {
       long ofAll = sizeOf(backlog.stream());
       long ofAuthor =
           sizeOf(backlog.stream().filter(one -> one.id.author().equals(entry.id.author())));
+      int authors =
+          (int) backlog.stream().map(one -> one.id.author()).distinct().count();
+      boolean leavesReserve = ofAll + entry.id.size() <= share - share / RESERVE_PARTS
+          || AuthorShare.allows(ofAuthor, entry.id.size(), authors, share - ofAll);
       return (ofAll > 0 && ofAll + entry.id.size() > share)
               || (ofAuthor > 0 && ofAuthor + entry.id.size() > share / 2)
+              || !leavesReserve
           ? Future.failedFuture(
               refusal("no room for " + entry.id.size() + " bytes: the unhandled files of '" + rule
                   + "' have used their share of files.maxBytes"))

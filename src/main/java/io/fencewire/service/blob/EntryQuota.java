@@ -1,5 +1,6 @@
 package io.fencewire.service.blob;
 
+import io.fencewire.common.AuthorShare;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.BlobId;
 import io.fencewire.storage.journal.JournalOptions;
@@ -74,7 +75,7 @@ final class EntryQuota {
   @Nullable
   String refusal(BlobId file) {
     String ofTopic = refusal(file.topic());
-    return ofTopic == null && exceedsGroupShare(file, 1)
+    return ofTopic == null && (exceedsGroupShare(file, 1) || !leavesAuthorReserve(file))
         ? "the files of '" + groupParts(file).get(0).rule
             + "' have used their share of files.maxCount"
         : ofTopic;
@@ -85,10 +86,32 @@ final class EntryQuota {
         && groupParts(file).stream().anyMatch(part -> exceedsShare(part, fraction));
   }
 
-  /** The groups have the part of the limit that their messages have of the directory, and one author has half of that. */
+  /** Trimming keeps the end of a group's share free. That is for authors with few entries, so that failing ones can't fill it together. */
+  private boolean leavesAuthorReserve(BlobId file) {
+    List<GroupPart> parts = groupParts(file);
+    if (parts.isEmpty()
+        || total < storage.fileCount() / 2
+        || !exceedsShare(parts.get(0), KNOWN_PART)) {
+      return true;
+    }
+    RetentionClass rule = parts.get(0).rule;
+    return AuthorShare.allows(
+        ofGroups.getOrDefault(parts.get(1), 0),
+        1,
+        (int) ofGroups.keySet().stream()
+            .filter(part -> part.author != null && part.rule.equals(rule))
+            .count(),
+        (long) share(rule) - ofGroups.getOrDefault(parts.get(0), 0));
+  }
+
+  /** The groups have the part of the limit that their messages have of the directory. */
+  private double share(RetentionClass rule) {
+    return (double) storage.fileCount() * storage.keepBytes(rule) / storage.keepBytes();
+  }
+
+  /** One author has half of the groups' share. */
   private boolean exceedsShare(GroupPart part, double fraction) {
-    double share =
-        fraction * storage.fileCount() * storage.keepBytes(part.rule) / storage.keepBytes();
+    double share = fraction * share(part.rule);
     return ofGroups.getOrDefault(part, 0) >= (part.author == null ? share : share / 2);
   }
 

@@ -122,4 +122,16 @@ class EntryQuotaTest {
 
     assertThat(quota.surplus(all, logs, entry -> true)).isEqualTo(logs.subList(0, 10));
   }
+
+  @Test
+  void failingAuthorsTogetherLeaveEntriesOfAGroupForOthers() {
+    keep("logs", 50);
+    for (int failing = 2; failing <= 3; failing++) {
+      while (quota.refusal(nextId("orders", peer(failing))) == null) {
+        add("orders", peer(failing), 1, BlobEntry.Content.COMPLETE);
+      }
+    }
+
+    assertThat(quota.refusal(nextId("orders", AUTHOR))).isNull();
+  }
 }
