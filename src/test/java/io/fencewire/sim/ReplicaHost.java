@@ -412,4 +412,9 @@ final class ReplicaHost {
   public String toString() {
     return name;
   }
+
+  void hangDisk() {
+    note(() -> "its disk hangs");
+    Objects.requireNonNull(process).jvm.hangDisk(true);
+  }
 }

@@ -23,7 +23,7 @@ class SlowSourceTest {
   private static final String TOPIC = "quiet";
   private static final int MESSAGES = 6;
 
-  private final World world = new World(new SeededChoices(2), Trace.silent());
+  private final World world = new World(new SeededChoices(1), Trace.silent());
   private final ReplicaNetwork network = new ReplicaNetwork(world, 4, Set.of());
   private final List<Long> numbers = new ArrayList<>();
   private final List<Gap> gaps = new ArrayList<>();
@@ -53,7 +53,17 @@ class SlowSourceTest {
     publish(author, 120_000);
     mirror.stop(() -> {});
     run(20);
-    replayBehind(author, 400);
+    ReplicaHost reader = start(JournalOptions.NONE);
+    // "Caught up" covers the replicas that are known, and a search would not hear the slow one in
+    // time.
+    onApp(
+        reader,
+        () -> app(reader)
+            .peers()
+            .connect(SimNet.address(author.address).toString())
+            .onFailure(problem -> world.fail("crash", problem.toString())));
+    run(5);
+    replayBehind(author, 400, reader);
     run(20);
     assertThat(numbers).isEmpty();
 
@@ -61,6 +71,19 @@ class SlowSourceTest {
     run(100);
 
     assertIsComplete();
+  }
+
+  @Test
+  void aSourceWhoseDiskHangsIsAwaitedNoLongerThanALostOne() {
+    ReplicaHost author = start(network.journalOptions(true));
+    publish(author, 120_000);
+    author.hangDisk();
+    replayBehind(author, 1_000_000);
+
+    run(20);
+    assertThat(caughtUpWith).isEqualTo(-1);
+    run(30);
+    assertThat(caughtUpWith).isZero();
   }
 
   @ParameterizedTest
@@ -106,7 +129,10 @@ class SlowSourceTest {
   }
 
   private ReplicaHost replayBehind(ReplicaHost source, int bytesPerSecond) {
-    ReplicaHost reader = start(JournalOptions.NONE);
+    return replayBehind(source, bytesPerSecond, start(JournalOptions.NONE));
+  }
+
+  private ReplicaHost replayBehind(ReplicaHost source, int bytesPerSecond, ReplicaHost reader) {
     network.net.shape(source.address, new SimNet.Uplink(bytesPerSecond, 20 * MILLI));
     onApp(
         reader,

@@ -16,6 +16,7 @@ import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.file.WriteMonitor;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
 import java.util.ArrayDeque;
@@ -36,6 +37,9 @@ public final class PullServer {
   private static final int READS_MAX = 2;
   private static final long MILLI = 1_000_000;
 
+  /** A read that takes longer hangs. Its pull is then refused, so that the asker turns to another store. */
+  private static final long HUNG_MILLIS = WriteMonitor.STALLED_NANOS / MILLI;
+
   private final TaskScheduler clock;
   private final LocalStore store;
   private final ReplicationPort port;
@@ -43,9 +47,21 @@ public final class PullServer {
   private final Budget rate;
   private final TaskScheduler.Task task;
   private final ArrayDeque<QueuedPull> queue = new ArrayDeque<>();
-  private int reads;
+  private final List<Read> reads = new ArrayList<>();
 
   private record QueuedPull(ReplicaAddress from, PullRequest request, Consumer<SyncReply> reply) {}
+
+  /** A pull that is being served. */
+  private static final class Read {
+    private final QueuedPull pull;
+    private final long hungAt;
+    private boolean isRefused;
+
+    private Read(QueuedPull pull, long hungAt) {
+      this.pull = pull;
+      this.hungAt = hungAt;
+    }
+  }
 
   public PullServer(
       TaskScheduler clock, LocalStore store, ReplicationPort port, long bytesPerSecond) {
@@ -68,7 +84,29 @@ public final class PullServer {
   }
 
   private void run() {
-    while (!queue.isEmpty() && reads < READS_MAX) {
+    beginReads();
+    refuseHungReads();
+  }
+
+  private void refuseHungReads() {
+    SyncFailure hangs = new SyncFailure(FailureKind.READ_ERROR, "its disk hangs");
+    for (Read read : List.copyOf(reads)) {
+      if (clock.now() < read.hungAt) {
+        task.at(read.hungAt);
+      } else if (!read.isRefused) {
+        read.isRefused = true;
+        read.pull.reply.accept(hangs);
+      }
+    }
+    while (!queue.isEmpty()
+        && reads.size() == READS_MAX
+        && reads.stream().allMatch(read -> read.isRefused)) {
+      queue.remove().reply.accept(hangs);
+    }
+  }
+
+  private void beginReads() {
+    while (!queue.isEmpty() && reads.size() < READS_MAX) {
       if (rate.isOver(clock.now() * MILLI)) {
         task.at(rate.freeAt() / MILLI + 1);
         return;
@@ -82,25 +120,30 @@ public final class PullServer {
           (int) Math.max(1, Math.min(share, asked.bytesMax())),
           asked.ageMax(),
           asked.table());
-      reads++;
+      Read read = new Read(pull, clock.now() + HUNG_MILLIS);
+      reads.add(read);
       if (request.table() == null) {
-        readLogs(request, reply -> finish(pull, reply));
+        readLogs(request, reply -> finish(read, reply));
       } else if (request.table().name().equals(LogEndFetcher.TABLE)) {
-        finish(pull, readEnds(request));
+        finish(read, readEnds(request));
       } else {
-        port.readTable(request, reply -> finish(pull, reply));
+        port.readTable(request, reply -> finish(read, reply));
       }
     }
   }
 
-  private void finish(QueuedPull pull, SyncReply reply) {
+  private void finish(Read read, SyncReply reply) {
+    QueuedPull pull = read.pull;
+    reads.remove(read);
+    task.soon();
+    if (read.isRefused) {
+      return;
+    }
     if (reply instanceof PullReply given && !pull.from.isOwnJvm()) {
       rate.take(
           given.batches().stream().mapToLong(one -> one.batch().size()).sum(), clock.now() * MILLI);
     }
-    reads--;
     pull.reply.accept(reply instanceof PullReply all ? withVerdicts(all, pull) : reply);
-    task.soon();
   }
 
   /** Another JVM gets a mixed batch with its verdicts. For another node it is absent, also from a table. */

@@ -28,6 +28,10 @@ public final class ReplicaState {
   private static final long BACKOFF_CONNECTED_MAX = 5_000;
   private static final long BACKOFF_MAX = 600_000;
 
+  /** With this weight, a store that can't read its disk is awaited about as long as one that is out of reach. */
+  private static final long READ_ERROR_WEIGHT =
+      ReplicaReputation.WASTE_MAX / CompletenessPolicy.GRACE_MILLIS;
+
   /** Whether the store is in use. */
   enum Lifecycle {
     /** It may be asked. */
@@ -207,7 +211,10 @@ public final class ReplicaState {
     } else if (!isConnected() && (why == FailureKind.UNREACHABLE || failures > 2)) {
       lost();
     } else if (!isDown) {
-      score.requestFailed(sentAt, backoff, clock.now());
+      score.requestFailed(
+          sentAt,
+          why == FailureKind.READ_ERROR ? READ_ERROR_WEIGHT * backoff : backoff,
+          clock.now());
     }
   }
 
