@@ -170,13 +170,15 @@ final class CopyLedger {
     return log;
   }
 
-  /** The messages that this node can still deliver. Of a file, it needs the content, and the message unless another node has that. */
+  /** The messages that this node can still deliver. Of a file, it needs the content, and the message unless a node that keeps the topic has that. */
   RangeSet held(OwnLogCopies log) {
     RangeSet held = store.messages(log.id).minus(contents.removed(log.id));
     RangeSet onlyContent =
         log.files.isEmpty() ? log.files : contents.whole(log.id).minus(held);
     if (!onlyContent.isEmpty()) {
-      log.copies.values().forEach(copy -> held.addAll(onlyContent.intersect(copy.fsynced)));
+      log.copies.values().stream()
+          .filter(copy -> CopyPolicy.counts(log, copy))
+          .forEach(copy -> held.addAll(onlyContent.intersect(copy.fsynced)));
     }
     return held;
   }

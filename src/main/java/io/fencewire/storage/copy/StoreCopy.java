@@ -3,10 +3,10 @@ package io.fencewire.storage.copy;
 import io.fencewire.bus.message.SyncMessage.AckDetails;
 import io.fencewire.bus.message.SyncMessage.ContentProgress;
 import io.fencewire.bus.message.SyncMessage.LogAck;
+import io.fencewire.common.BoundedMap;
 import io.fencewire.common.RangeSet;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.replica.TaskScheduler;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
@@ -17,6 +17,8 @@ import java.util.Map;
 final class StoreCopy {
   /** The acknowledgements are exact for this many holes. Beyond them the oldest are merged. */
   private static final int RANGES_MAX = 8_192;
+
+  private static final int PARTS_MAX = 1_024;
 
   /** How a node was related to this one when it last answered. The order gives the codes in {@link CopyFile}. */
   enum Route {
@@ -74,6 +76,9 @@ final class StoreCopy {
 
   ContentProgress progress = ContentProgress.NONE;
 
+  /** The most bytes that it has had of each file that it lacks. */
+  private final Map<Long, Long> mostBytes = new BoundedMap<>(PARTS_MAX, true);
+
   long answeredAt = TaskScheduler.NEVER;
 
   /** When it last had more messages, or more bytes of content. */
@@ -107,7 +112,10 @@ final class StoreCopy {
     AckDetails details = ack.details();
     if (details != null) {
       RangeSet confirmed = MessageRanges.toSet(details.content()).intersect(log.files);
-      if (!confirmed.minus(content.minus(unconfirmedContent)).isEmpty()) {
+      // A store whose check keeps failing confirms the same files after each attempt.
+      if (!confirmed
+          .minus(isSuspended() ? content : content.minus(unconfirmedContent))
+          .isEmpty()) {
         contentGrewAt = now;
       }
       content.addAll(confirmed);
@@ -132,17 +140,19 @@ final class StoreCopy {
 
   /** Notes how its fetches advance. The attempts of a node that fails again and again are no progress. */
   void noteProgress(ContentProgress next, long now) {
-    Map<Long, Long> parts = new HashMap<>(next.partBytes());
-    parts.replaceAll(
-        (message, bytes) -> Math.max(bytes, progress.partBytes().getOrDefault(message, 0L)));
-    if ((next.problem().isEmpty() && next.counter() != progress.counter())
-        || parts.entrySet().stream()
-            .anyMatch(
-                part -> part.getValue() > progress.partBytes().getOrDefault(part.getKey(), 0L))) {
+    boolean hasGrown = next.problem().isEmpty() && next.counter() != progress.counter();
+    mostBytes.keySet().removeIf(content::has);
+    for (Map.Entry<Long, Long> part : next.partBytes().entrySet()) {
+      if (part.getValue() > mostBytes.getOrDefault(part.getKey(), 0L)) {
+        mostBytes.put(part.getKey(), part.getValue());
+        hasGrown = true;
+      }
+    }
+    if (hasGrown) {
       grewAt = now;
       contentGrewAt = now;
     }
-    progress = new ContentProgress(next.counter(), parts, next.problem());
+    progress = next;
   }
 
   private void add(OwnLogCopies log, RangeSet known, List<LogRange> ranges) {
