@@ -66,6 +66,7 @@ final class GroupFailover {
   private static final class OtherHub {
     private @Nullable HubStatus status;
     private long heardAt;
+    private long refusedAt = NEVER;
     private long returnedAt;
     // The last own status that it has answered as a standby with nothing left to send.
     private long yieldedTo = -1;
@@ -164,6 +165,20 @@ final class GroupFailover {
       term = Math.max(term, status.term());
     }
     return true;
+  }
+
+  /** A hub has answered that it does not share the group. It is silent for a takeover, but its messages can be fetched. */
+  void refused(PeerId hub, long now) {
+    OtherHub other = others.get(hub);
+    if (other != null) {
+      other.returnedAt = isAbsent(other, now) ? now : other.returnedAt;
+      other.refusedAt = now;
+    }
+  }
+
+  /** A hub that refuses is asked less often than one that shares the group. */
+  private boolean isAbsent(OtherHub other, long now) {
+    return isSilent(other, now) && now - other.refusedAt >= 2 * SILENCE_MILLIS;
   }
 
   /** A hub has answered an own status, and has nothing left to send. */
@@ -303,13 +318,13 @@ final class GroupFailover {
   }
 
   /**
-   * Whether a hub may hold messages that this node has not been told of: it has been silent for less than this time, or has
+   * Whether a hub may hold messages that this node has not been told of: it has been absent for less than this time, or has
    * only just returned. One that was never heard counts from when it became known.
    */
   boolean awaitsHub(long millis, long now) {
     return others.values().stream()
-        .anyMatch(other -> isSilent(other, now)
-            ? now - other.heardAt < millis
+        .anyMatch(other -> isAbsent(other, now)
+            ? now - Math.max(other.heardAt, other.refusedAt) < millis
             : now - other.returnedAt < RETURN_MILLIS);
   }
 

@@ -160,6 +160,9 @@ final class GroupReplicator {
         .onComplete(sent -> {
           hub.isAsking = false;
           if (sent.failed()) {
+            if (sent.cause() instanceof HubConnector.RefusalException) {
+              failover.refused(hub.identity, millis.getAsLong());
+            }
             hub.problem = String.valueOf(sent.cause().getMessage());
             hub.dueAt = millis.getAsLong()
                 + Math.min(

@@ -48,7 +48,7 @@ final class HubConnector {
               policy == null || access.isReadable(policy.current().readScope(hub, issuer));
           return isIdentified
               ? Future.succeededFuture()
-              : Future.failedFuture("it may not read all topics of the group");
+              : refusal("it may not read all topics of the group");
         });
   }
 
@@ -72,7 +72,7 @@ final class HubConnector {
         })
         .compose(known -> known >= GroupMessage.STANDBY_SINCE
             ? GroupExchange.issuerOf(network, hub)
-            : Future.failedFuture("it runs a release without standby hubs"));
+            : refusal("it runs a release without standby hubs"));
   }
 
   /** After a failure the hub is identified again, because it may have restarted as another release or member. */
@@ -84,12 +84,25 @@ final class HubConnector {
             reply -> GroupExchange.decode(Bytes.wrap(VertxInternals.takeBytes(reply))),
             problem ->
                 problem instanceof PeerException failed && failed.failure() == Failure.NO_HANDLER
-                    ? Future.failedFuture("it has no key 'groups'")
+                    ? refusal("it has no key 'groups'")
                     : Future.failedFuture(problem))
         .<Updated>compose(reply -> reply instanceof Updated updated
             ? Future.succeededFuture(updated)
-            : Future.failedFuture(
+            : refusal(
                 reply instanceof Rejected rejected ? rejected.why() : "its reply is malformed"))
         .onFailure(problem -> isIdentified = false);
+  }
+
+  private static <T> Future<T> refusal(String why) {
+    return Future.failedFuture(new RefusalException(why));
+  }
+
+  /** The hub is there, but it does not share the group. */
+  static final class RefusalException extends Exception {
+    private static final long serialVersionUID = 1L;
+
+    private RefusalException(String why) {
+      super(why, null, false, false);
+    }
   }
 }

@@ -206,11 +206,11 @@ final class RuleWaitResolver {
   /** The batches that were freed or refused here, or that their author no longer has. */
   RangeSet gone(LogIndex log) {
     PeerId author = log.id().author();
-    long last =
-        store.isOwn(log) || node.gossip().isExpelled(author) ? log.highest() : store.floor(log);
+    boolean isRemoved = node.gossip().isExpelled(author);
+    long last = store.isOwn(log) || isRemoved ? log.highest() : store.floor(log);
     RangeSet expected = log.stored().copy();
     for (LogIndex.Listing listing : log.listings()) {
-      if (listing.table() == null && listing.replica().peer().equals(author)) {
+      if (!isRemoved && listing.table() == null && listing.replica().peer().equals(author)) {
         last = Math.max(last, listing.ranges().last());
         expected.addAll(listing.ranges());
       }

@@ -16,8 +16,10 @@ import io.fencewire.peer.MessageId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.LogRunNumber;
+import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.BatchStore.RefusedBatch;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import io.fencewire.storage.journal.LogFloor;
 import io.fencewire.storage.replica.CompletenessPolicy;
 import io.fencewire.storage.replica.CursorWait;
 import io.fencewire.storage.replica.LogIndex;
@@ -298,6 +300,7 @@ final class ReplayCursor extends StoreCursor {
       if (offset.message >= log.nextMessage()) { // a reader's offset names the batch that it was in
         offset.pass(log.highest(), log.nextMessage());
       }
+      passEvicted(log, offset);
       long number = nextAvailable(log, offset.batch);
       boolean isTried = number != offset.batch && trySuspects(track, offset.batch);
       if (number == RangeSet.NONE && awaitsEnd(track, offset)) {
@@ -326,6 +329,19 @@ final class ReplayCursor extends StoreCursor {
         offset.pass(number, refused.nextMessage());
       } else {
         return obtainWithLaterRuns(track, number);
+      }
+    }
+  }
+
+  /** An evicted batch is not fetched again only to see that the subscriber has had all its messages. */
+  private void passEvicted(LogIndex log, LogOffset offset) {
+    BatchStore disk = node.store().disk();
+    if (disk != null && offset.hasBegun && !log.stored().has(offset.batch)) {
+      LogFloor floor = disk.floorOf(log.id());
+      if (floor.batch() == offset.batch
+          && floor.message() > 0
+          && offset.message > floor.message()) {
+        offset.pass(floor.batch(), offset.message);
       }
     }
   }

@@ -162,7 +162,7 @@ public final class RoundScheduler {
           .values()
           .removeIf(round -> round.purpose != SyncRound.Purpose.HOLE && tryBegin(round));
     }
-    running.removeIf(round -> round.tryFinish(task, replicas.links(), clock.now()));
+    running.removeIf(round -> round.tryFinish(task, replicas, clock.now()));
     if (replicas.isActive() && (!running.isEmpty() || !waiting.isEmpty() || !full.isEmpty())) {
       task.after(POLL_MILLIS);
     }

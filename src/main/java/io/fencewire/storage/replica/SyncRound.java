@@ -101,11 +101,7 @@ public final class SyncRound {
         replicas.all().stream().filter(replicas.topology()::isOfFleet).count()
             > ReplicaSet.PARTNERS_MAX;
     for (ReplicaState replica : replicas.all()) {
-      if (hasFleet
-          && replicas.topology().isOfFleet(replica)
-          && replica.catalog().isListed()
-          && !replica.catalog().isStale()
-          && !authors.contains(replica.peer())) {
+      if (hasFleet && isDeviceWithoutNews(replica, replicas)) {
         continue; // else each round would cost every device a catalog read
       }
       if (purpose == Purpose.START && replica.catalog().isStale() && !replica.isDown()) {
@@ -126,8 +122,15 @@ public final class SyncRound {
     members.forEach(member -> member.joinedRound(topics));
   }
 
+  private boolean isDeviceWithoutNews(ReplicaState replica, ReplicaSet replicas) {
+    return replicas.topology().isOfFleet(replica)
+        && replica.catalog().isListed()
+        && !replica.catalog().isStale()
+        && !authors.contains(replica.peer());
+  }
+
   /** Finishes it if no member holds it any more. Else the task runs when its search for holders has ended. */
-  boolean tryFinish(TaskScheduler.Task task, CompletenessPolicy.Links links, long now) {
+  boolean tryFinish(TaskScheduler.Task task, ReplicaSet replicas, long now) {
     HolderSearch holders = Objects.requireNonNull(search);
     members.addAll(holders.replicas());
     members.addAll(members.stream()
@@ -137,7 +140,9 @@ public final class SyncRound {
     members.stream().filter(holders.isAsked).forEach(hub -> holders.add(hub, listingTick));
     List<ReplicaState> unanswered = holders.await(task);
     members.removeIf(member -> member.catalog().wasListedAfter(listingTick));
-    wait = CompletenessPolicy.forRound(purpose, links, members, unanswered, now);
+    // The connection of a device that has lost its link stays open for a minute.
+    members.removeIf(member -> member.isUnresponsive() && isDeviceWithoutNews(member, replicas));
+    wait = CompletenessPolicy.forRound(purpose, replicas.links(), members, unanswered, now);
     if (!wait.isReady()) {
       return false;
     }
