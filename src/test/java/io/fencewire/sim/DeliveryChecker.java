@@ -126,9 +126,10 @@ final class DeliveryChecker {
     // A reader waits for evicted content while an absent hub may still have it.
     boolean mayWait =
         consumer.topic.hasFiles && !fleet.memberHubs().stream().allMatch(PresetHost::works);
-    // It is told at each retry, which comes within five minutes, that its outbox leaves no room.
-    boolean lacksRoom = consumer.outboxFullAt >= 0
-        && fleet.world.now() - consumer.outboxFullAt < 6 * ProgressChecker.STEADY_NANOS;
+    // It is told at each retry, which comes within five minutes, that its outbox or its full disk
+    // leaves no room.
+    boolean lacksRoom = consumer.lackedRoomAt >= 0
+        && fleet.world.now() - consumer.lackedRoomAt < 6 * ProgressChecker.STEADY_NANOS;
     return !device.isRetired() && !device.isRemoved() && !isOrderUnknown && !mayWait && !lacksRoom;
   }
 

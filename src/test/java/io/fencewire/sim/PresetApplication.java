@@ -330,8 +330,8 @@ final class PresetApplication {
           host.note(() -> "can't fetch " + MessageLedger.name(message.id()) + ": " + problem);
           if (problem instanceof FileTransferException refusal
               && refusal.reason() == FileTransferException.Reason.QUOTA
-              && String.valueOf(refusal.getMessage()).contains("outbox")) {
-            consumer.outboxFullAt = world.now();
+              && (host.isDiskFull() || String.valueOf(refusal.getMessage()).contains("outbox"))) {
+            consumer.lackedRoomAt = world.now();
           }
           if (problem instanceof FileTransferException failure
               && failure.reason() == FileTransferException.Reason.NOT_FOUND) {

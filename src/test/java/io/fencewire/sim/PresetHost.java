@@ -169,6 +169,10 @@ final class PresetHost {
     return isRemoved;
   }
 
+  boolean isDiskFull() {
+    return isDiskFull;
+  }
+
   boolean hasHadWrongClock() {
     return hasHadWrongClock;
   }

@@ -81,6 +81,8 @@ final class PresetLoad {
         case PUBLISH_FILE -> {
           if (isDevice && topics.contains(PresetTopic.SCANS)) {
             publish(host, application, PresetTopic.SCANS, 1_000, 1);
+          } else if (!isDevice && fleet.hasFirmware) {
+            publish(host, application, PresetTopic.FIRMWARE, 1_000, 1);
           }
         }
         case FLUSH -> application.flush();

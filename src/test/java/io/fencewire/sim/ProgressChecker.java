@@ -58,7 +58,7 @@ final class ProgressChecker {
         .filter(hub -> serves(hub, consumer))
         .toList();
     List<Publication> open = hubs.isEmpty() ? List.of() : open(consumer, author);
-    if (open.isEmpty() || open.get(0).acceptedAt() > since || isHeldBack(open, hubs)) {
+    if (open.isEmpty() || open.get(0).acceptedAt() > since || isHeldBack(consumer, author, hubs)) {
       return;
     }
     // A consumer that has gone on to later messages has lost this one, which is another rule's
@@ -100,10 +100,23 @@ final class ProgressChecker {
                 .anyMatch(instance -> fleet.reaches(instance, hub));
   }
 
-  /** A consumer waits ten minutes for a message that only an absent machine has, in case that returns. */
-  private boolean isHeldBack(List<Publication> open, List<PresetHost> hubs) {
+  /** A consumer waits ten minutes for a message that only an absent machine has, in case that returns. A hub also waits for one that an absent hub has delivered alone, because it can't know that. */
+  private boolean isHeldBack(ConsumerHistory consumer, PresetHost author, List<PresetHost> hubs) {
     return world.now() < fleet.changedAt() + HOLD_NANOS
-        && open.stream().anyMatch(item -> !isAvailable(item, hubs));
+        && fleet.ledger.accepted.stream()
+            .filter(item -> item.author.equals(author) && item.topic == consumer.topic)
+            .anyMatch(item -> deliveries.isOpen(consumer, item)
+                ? !isAvailable(item, hubs)
+                : consumer.device == null && isOnlyAtAbsentHubs(item, hubs));
+  }
+
+  /** Whether an absent hub has had it, and neither its author nor one of these hubs can supply it. */
+  private boolean isOnlyAtAbsentHubs(Publication item, List<PresetHost> hubs) {
+    return !item.author.disk.has(item)
+        && hubs.stream()
+            .allMatch(hub -> hub.disk.copies(item).stream().allMatch(DiskHistory.Copy::isLost))
+        && fleet.memberHubs().stream()
+            .anyMatch(hub -> !hubs.contains(hub) && !hub.disk.copies(item).isEmpty());
   }
 
   private boolean isAvailable(Publication item, List<PresetHost> hubs) {
@@ -124,7 +137,7 @@ final class ProgressChecker {
     for (ConsumerHistory group : fleet.ledger.consumers) {
       if (group.device == null && group.topic == topic) {
         List<PresetHost> held = fleet.hosts.stream()
-            .filter(author -> isHeldBack(open(group, author), hubs))
+            .filter(author -> isHeldBack(group, author, hubs))
             .toList();
         bytes += fleet.ledger.accepted.stream()
             .filter(item -> item.topic == topic
@@ -138,7 +151,7 @@ final class ProgressChecker {
     return bytes >= (topic.hasFiles ? 1 : FULL_SHARE_BYTES);
   }
 
-  /** The hubs through which a call can succeed; none while backpressure may refuse it. */
+  /** The hubs through which a call can succeed; none while backpressure may refuse it, or while a flush needs the word of an absent hub. */
   List<PresetHost> hubsFor(PublicationLedger.Call call) {
     boolean isRequest = call.action() == PublicationLedger.Action.REQUEST;
     List<PresetHost> hubs = fleet.all(PresetHost.Kind.HUB).stream()
@@ -149,7 +162,12 @@ final class ProgressChecker {
       case REQUEST -> false;
       case PUBLISH_MESSAGE -> mayBeFull(hubs, PresetTopic.ORDERS);
       case PUBLISH_FILE -> mayBeFull(hubs, PresetTopic.SCANS);
-      case FLUSH -> mayBeFull(hubs, PresetTopic.ORDERS) || mayBeFull(hubs, PresetTopic.SCANS);
+      case FLUSH ->
+        mayBeFull(hubs, PresetTopic.ORDERS)
+            || mayBeFull(hubs, PresetTopic.SCANS)
+            || fleet.ledger.accepted.stream()
+                .anyMatch(
+                    item -> item.author.equals(call.host()) && isOnlyAtAbsentHubs(item, hubs));
     };
     return mayBeRefused ? List.of() : hubs;
   }
