@@ -779,6 +779,7 @@ public final class AckClient implements StoreWatcher {
     if (log.named.lists(peer.id) || (mode == AckMode.FSYNCED_NAMED && log.named.role() == null)) {
       ledger.markNamed(log, copy);
     }
+    copy.confirmEvicted(answer.query, answer.ack);
     long declinedBefore = copy.declined.count();
     noteDeclined(peer, mode, answer, copy, reply.kind());
     if (copy.declined.count() > declinedBefore && CopyPolicy.awaitsOtherHub(log)) {

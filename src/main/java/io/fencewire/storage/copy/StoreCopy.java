@@ -1,6 +1,7 @@
 package io.fencewire.storage.copy;
 
 import io.fencewire.bus.message.SyncMessage.AckDetails;
+import io.fencewire.bus.message.SyncMessage.AckQuery;
 import io.fencewire.bus.message.SyncMessage.ContentProgress;
 import io.fencewire.bus.message.SyncMessage.LogAck;
 import io.fencewire.common.BoundedMap;
@@ -202,6 +203,16 @@ final class StoreCopy {
     List.of(fsynced, received, kept, content, relied).forEach(known -> known.removeAll(gone));
     unconfirmedFrom = end >= unconfirmedFrom && end < fsynced.last() ? fsynced.next(end + 1) : 0;
     return !gone.isEmpty();
+  }
+
+  /** A file that the node has evicted since its confirmation can't be verified any more, and still counts. */
+  void confirmEvicted(AckQuery query, LogAck ack) {
+    if (!unconfirmedContent.isEmpty() && !isSuspended() && ack.isFinal()) {
+      RangeSet evicted = unconfirmedContent.minus(MessageRanges.toSet(ack.fsynced()));
+      evicted.remove(0, query.messages().isEmpty() ? 0 : query.messages().get(0).from() - 1);
+      evicted.remove(MessageRanges.lastCovered(ack.fsynced()) + 1, LogRange.NUMBER_MAX + 1);
+      unconfirmedContent.removeAll(evicted);
+    }
   }
 
   /** The third release does not say. If it knows the log, a missing start is taken as evicted. */

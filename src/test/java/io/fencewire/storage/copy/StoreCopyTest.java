@@ -2,7 +2,13 @@ package io.fencewire.storage.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.bus.message.SyncMessage.AckQuery;
 import io.fencewire.bus.message.SyncMessage.ContentProgress;
+import io.fencewire.bus.message.SyncMessage.LogAck;
+import io.fencewire.peer.LogId;
+import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.storage.replica.Fakes;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
@@ -20,5 +26,18 @@ class StoreCopyTest {
 
     copy.noteProgress(new ContentProgress(5, Map.of(7L, 54_241L), "no source has the rest"), 4_000);
     assertThat(copy.contentGrewAt).isEqualTo(4_000);
+  }
+
+  @Test
+  void aFileThatIsEvictedBeforeItWasVerifiedAgainStillCounts() {
+    LogId log = new LogId(Fakes.peer(1), 1);
+    List<LogRange> second = List.of(new LogRange(log, 2, 2));
+    AckQuery query =
+        new AckQuery("videos", log, 2, List.of(), List.of(new LogRange(log, 1, 2)), true, false);
+    copy.unconfirmedContent.add(1, 2);
+
+    copy.confirmEvicted(query, new LogAck(true, true, second, second));
+
+    assertThat(copy.unconfirmedContent.all()).isEqualTo(Map.of(2L, 2L));
   }
 }
