@@ -217,24 +217,29 @@ final class RuleWaitResolver {
     }
     expected.removeAll(upTo(store.floor(log)).minus(log.stored()));
     RangeSet gone = upTo(last).minus(expected);
-    if (log.lastKnown() > last && hasEnded(log)) { // a crash has cut off what the author had sent
-      gone.addAll(upTo(log.lastKnown()).minus(expected).minus(log.listed()));
+    RangeSet unlisted = log.lastKnown() > last
+        ? upTo(log.lastKnown()).minus(upTo(last)).minus(expected).minus(log.listed())
+        : new RangeSet();
+    if (!unlisted.isEmpty() && hasEnded(log)) { // a crash has cut off what the author had sent
+      gone.addAll(unlisted);
     }
     log.refused().keySet().forEach(gone::add);
     gone.addAll(log.stored().minus(log.served(false)));
     return gone;
   }
 
-  /** Whether its end was evicted somewhere, and its author lists a later run. */
+  /** Whether its author lists a later run, and either has listed all that it has, or the log's end was evicted somewhere. */
   private static boolean hasEnded(LogIndex log) {
     PeerId author = log.id().author();
-    return (log.endPublishedAt() != Long.MAX_VALUE
-            || log.listings().stream().anyMatch(one -> LogEndFetcher.TABLE.equals(one.table())))
-        && log.topic().logs.values().stream()
-            .filter(other ->
-                other.id().author().equals(author) && LogRunNumber.isEarlier(log.id(), other.id()))
-            .flatMap(other -> other.listings().stream())
-            .anyMatch(one -> one.replica().peer().equals(author));
+    boolean isEndKnown = log.endPublishedAt() != Long.MAX_VALUE
+        || log.listings().stream().anyMatch(one -> LogEndFetcher.TABLE.equals(one.table()));
+    return log.topic().logs.values().stream()
+        .filter(other ->
+            other.id().author().equals(author) && LogRunNumber.isEarlier(log.id(), other.id()))
+        .flatMap(other -> other.listings().stream())
+        .map(LogIndex.Listing::replica)
+        .anyMatch(one -> one.peer().equals(author)
+            && (isEndKnown || (one.catalog().isListed() && !one.catalog().isTruncated())));
   }
 
   private static RangeSet upTo(long last) {
