@@ -58,7 +58,7 @@ final class ProgressChecker {
         .filter(hub -> serves(hub, consumer))
         .toList();
     List<Publication> open = hubs.isEmpty() ? List.of() : open(consumer, author);
-    if (open.isEmpty() || open.get(0).acceptedAt() > since || isHeldBack(consumer, author, hubs)) {
+    if (open.isEmpty() || open.get(0).acceptedAt() > since) {
       return;
     }
     // A consumer that has gone on to later messages has lost this one, which is another rule's
@@ -69,8 +69,10 @@ final class ProgressChecker {
         .findFirst()
         .orElse(null);
     if (waiting != null
-        && isAvailable(waiting, hubs)
-        && !isRefused(waiting, hubs)
+        && sides(consumer, hubs).stream()
+            .allMatch(side -> isAvailable(waiting, side)
+                && !isRefused(waiting, side)
+                && !isHeldBack(consumer, author, side))
         && failed.add(List.of(consumer, author, fleet.changedAt()))) {
       world.fail(
           consumer.device == null ? "PR9" : "PR10",
@@ -84,6 +86,15 @@ final class ProgressChecker {
                   fleet.describeFaults(),
                   fleet.describeCopies(waiting)));
     }
+  }
+
+  /** While the hubs of a group can't reach each other, its instances may all work for any one of them. */
+  private List<List<PresetHost>> sides(ConsumerHistory consumer, List<PresetHost> hubs) {
+    boolean isSplit = consumer.device == null
+        && hubs.stream()
+            .anyMatch(one ->
+                hubs.stream().anyMatch(other -> fleet.net.isCut(one.address, other.address)));
+    return isSplit ? hubs.stream().map(List::of).toList() : List.of(hubs);
   }
 
   private List<Publication> open(ConsumerHistory consumer, PresetHost author) {
@@ -183,9 +194,13 @@ final class ProgressChecker {
     }
   }
 
-  /** Backpressure: only a hub that has every hub's groups, and an instance for them, empties an outbox for long. */
+  /** Backpressure: only a hub that has every hub's groups, and an instance for them, empties an outbox for long. A hub with a new directory does not know the groups of an absent one. */
   private boolean emptiesOutboxes(PresetHost hub) {
-    return fleet.memberHubs().stream()
+    boolean isNew = hub.addedAt > 0 || hub.disk.replacedAt() >= 0;
+    return (!isNew
+            || fleet.memberHubs().stream()
+                .allMatch(other -> other.equals(hub) || fleet.reaches(hub, other)))
+        && fleet.memberHubs().stream()
             .allMatch(other -> hub.runningGroups().containsAll(other.runningGroups()))
         && fleet.all(PresetHost.Kind.INSTANCE).stream()
             .anyMatch(instance -> fleet.reaches(instance, hub))
