@@ -110,6 +110,28 @@ class NeedlessWaitTest {
   }
 
   @Test
+  void aFlushReportsAFileWhoseMessageHasReturnedToARestoredAuthorWithoutItsContent() {
+    SimLan site = new SimLan(scenario.fleet.net);
+    scenario.add(PresetHost.Kind.GATEWAY, site);
+    PresetHost author = scenario.add(PresetHost.Kind.DEVICE, site);
+    scenario.start();
+    publish(author, PresetTopic.VIDEOS, 1_000);
+    author.backUp();
+    scenario.fleet.net.shape(author.address, new SimNet.Uplink(100_000, 10 * ReplicaNetwork.MILLI));
+    publish(author, PresetTopic.VIDEOS, 600_000);
+    scenario.run(3);
+
+    author.restore();
+    author.start();
+    scenario.run(30);
+
+    assertThat(flush(author).cause())
+        .isInstanceOfSatisfying(
+            NotReplicatedException.class,
+            failure -> assertThat(failure.abandoned()).isOne());
+  }
+
+  @Test
   void unhandledFilesOfSomeDevicesLeaveAGroupRoomForThoseOfAnother() {
     List<PresetHost> busy = Stream.generate(() -> scenario.add(PresetHost.Kind.DEVICE, null))
         .limit(3)

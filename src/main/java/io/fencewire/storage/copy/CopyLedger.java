@@ -183,6 +183,11 @@ final class CopyLedger {
     return held;
   }
 
+  /** The files whose content no JVM of this node has. After a restore, their messages may return from other nodes. */
+  RangeSet withoutContent(OwnLogCopies log) {
+    return replicas.hasSiblings() ? new RangeSet() : log.files.minus(contents.whole(log.id));
+  }
+
   /** Records a store's answer about one log. */
   void acknowledge(OwnLogCopies log, PeerId peer, StoreCopy copy, LogAck ack) {
     RangeSet before = copy.content.copy();

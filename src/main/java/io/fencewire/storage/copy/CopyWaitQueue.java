@@ -409,8 +409,9 @@ final class CopyWaitQueue {
         quorum.replicas().isNone() ? declined.size() : quorum.replicas().nodes().size();
     RangeSet lacking =
         waiter.awaited(log).minus(CopyPolicy.satisfied(log, quorum, quorum.minimum(), true));
-    RangeSet hopeless =
-        lacking.minus(ledger.held(log)).minus(CopyPolicy.inTransit(log, isReachable));
+    RangeSet hopeless = lacking
+        .minus(ledger.held(log).minus(ledger.withoutContent(log)))
+        .minus(CopyPolicy.inTransit(log, isReachable));
     hopeless.addAll(lacking.intersect(log.undeliverable));
     if (replicas >= quorum.minimum()) {
       hopeless.addAll(

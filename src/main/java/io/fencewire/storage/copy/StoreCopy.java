@@ -144,7 +144,8 @@ final class StoreCopy {
     boolean hasGrown = next.problem().isEmpty() && next.counter() != progress.counter();
     mostBytes.keySet().removeIf(content::has);
     for (Map.Entry<Long, Long> part : next.partBytes().entrySet()) {
-      if (part.getValue() > mostBytes.getOrDefault(part.getKey(), 0L)) {
+      if (!content.has(part.getKey())
+          && part.getValue() > mostBytes.getOrDefault(part.getKey(), 0L)) {
         mostBytes.put(part.getKey(), part.getValue());
         hasGrown = true;
       }

@@ -29,6 +29,15 @@ class StoreCopyTest {
   }
 
   @Test
+  void thePartOfAFileThatHasArrivedSinceIsNoProgress() {
+    copy.content.add(7);
+
+    copy.noteProgress(new ContentProgress(0, Map.of(7L, 54_240L), ""), 1_000);
+
+    assertThat(copy.contentGrewAt).isNegative();
+  }
+
+  @Test
   void aFileThatIsEvictedBeforeItWasVerifiedAgainStillCounts() {
     LogId log = new LogId(Fakes.peer(1), 1);
     List<LogRange> second = List.of(new LogRange(log, 2, 2));
