@@ -111,23 +111,29 @@ final class ProgressChecker {
                 .anyMatch(instance -> fleet.reaches(instance, hub));
   }
 
-  /** A consumer waits ten minutes for a message that only an absent machine has, in case that returns. A hub also waits for one that an absent hub has delivered alone, because it can't know that. */
+  /** A consumer waits ten minutes for a message that only an absent machine has, in case that returns. While a hub is absent, a group also waits for one that is handled, if its own hub can't know that. */
   private boolean isHeldBack(ConsumerHistory consumer, PresetHost author, List<PresetHost> hubs) {
     return world.now() < fleet.changedAt() + HOLD_NANOS
         && fleet.ledger.accepted.stream()
             .filter(item -> item.author.equals(author) && item.topic == consumer.topic)
             .anyMatch(item -> deliveries.isOpen(consumer, item)
                 ? !isAvailable(item, hubs)
-                : consumer.device == null && isOnlyAtAbsentHubs(item, hubs));
+                : consumer.device == null
+                    && isOutOfReach(item, hubs)
+                    && !hubs.containsAll(fleet.memberHubs()));
   }
 
-  /** Whether an absent hub has had it, and neither its author nor one of these hubs can supply it. */
-  private boolean isOnlyAtAbsentHubs(Publication item, List<PresetHost> hubs) {
+  /** Whether its author has it no more, and these hubs have never had it or have lost it. */
+  private static boolean isOutOfReach(Publication item, List<PresetHost> hubs) {
     return !item.author.disk.has(item)
         && hubs.stream()
-            .allMatch(hub -> hub.disk.copies(item).stream().allMatch(DiskHistory.Copy::isLost))
-        && fleet.memberHubs().stream()
-            .anyMatch(hub -> !hubs.contains(hub) && !hub.disk.copies(item).isEmpty());
+            .allMatch(hub -> hub.disk.copies(item).stream().allMatch(DiskHistory.Copy::isLost));
+  }
+
+  private boolean lacksOnlyConfirmation(PublicationLedger.Call flush) {
+    PublicationLedger.Failures failures = fleet.ledger.failing.get(flush);
+    return failures != null
+        && String.valueOf(failures.cause()).contains("each message was acknowledged earlier");
   }
 
   private boolean isAvailable(Publication item, List<PresetHost> hubs) {
@@ -176,9 +182,7 @@ final class ProgressChecker {
       case FLUSH ->
         mayBeFull(hubs, PresetTopic.ORDERS)
             || mayBeFull(hubs, PresetTopic.SCANS)
-            || fleet.ledger.accepted.stream()
-                .anyMatch(
-                    item -> item.author.equals(call.host()) && isOnlyAtAbsentHubs(item, hubs));
+            || (!hubs.containsAll(fleet.memberHubs()) && lacksOnlyConfirmation(call));
     };
     return mayBeRefused ? List.of() : hubs;
   }
