@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -330,9 +331,9 @@ public final class SimNet {
     if (!sharedUp.isEmpty()) { // its schedule draws the delays itself
       return MILLI + uplink(from).delayNanos + uplink(to).delayNanos;
     }
-    return (1 + (from + to) % 3) * choices.among(MILLI, 2 * MILLI, 10 * MILLI, 40 * MILLI)
-        + uplink(from).delayNanos
-        + uplink(to).delayNanos;
+    long drawn = (1 + (from + to) % 3) * choices.among(MILLI, 2 * MILLI, 10 * MILLI, 40 * MILLI);
+    boolean isOnOneLan = lans.containsKey(from) && Objects.equals(lans.get(from), lans.get(to));
+    return (isOnOneLan ? drawn / 20 : drawn) + uplink(from).delayNanos + uplink(to).delayNanos;
   }
 
   private void arrive(SimEnd dialler, ListenAddress to, int there) {
