@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * Measures which of a device's gateways are near. Beacons also cross a layer-2 VPN, so they prove nothing. The meter times a padded request, which shows both
- * a long and a narrow link. The best of a few samples counts, because a busy machine only adds to the time.
+ * a long and a narrow link.
  */
 final class GatewayDistanceMeter {
 
@@ -26,15 +26,10 @@ final class GatewayDistanceMeter {
   /** A far gateway takes so many times as long as the nearest. Smaller differences would divide a site among its gateways. */
   private static final int FAR_FACTOR = 2;
 
-  private final Map<ConnectionToken, Samples> byConnection = new HashMap<>();
-  private boolean isSampling;
+  private final Map<ConnectionToken, DistanceSamples> byConnection = new HashMap<>();
 
-  private record Samples(int count, long bestNanos) {
-    private static final Samples NONE = new Samples(0, Long.MAX_VALUE);
-
-    private boolean isComplete() {
-      return bestNanos < NEAR_NANOS || count >= SAMPLES_MAX;
-    }
+  private static boolean isComplete(DistanceSamples samples) {
+    return samples.bestNanos() < NEAR_NANOS || samples.count() >= SAMPLES_MAX;
   }
 
   /** Sets the gateways to compare. A single one is not measured. */
@@ -42,44 +37,41 @@ final class GatewayDistanceMeter {
     List<ConnectionToken> tokens = gateways.stream().map(Peer::token).toList();
     byConnection.keySet().retainAll(tokens);
     if (tokens.size() > 1) {
-      tokens.forEach(token -> byConnection.putIfAbsent(token, Samples.NONE));
+      tokens.forEach(token -> byConnection.putIfAbsent(token, DistanceSamples.NONE));
     }
   }
 
-  /** The gateway to measure now. One sample runs at a time, and must be answered by {@link #measured}. */
+  /** The gateway to measure next. */
   Optional<Peer> next(List<Peer> gateways) {
-    Optional<Peer> next = isSampling
-        ? Optional.empty()
-        : gateways.stream()
-            .filter(
-                one -> byConnection.containsKey(one.token()) && !samples(one).isComplete())
-            .min(Comparator.comparingInt(one -> samples(one).count));
-    isSampling |= next.isPresent();
-    return next;
+    return gateways.stream()
+        .filter(one -> byConnection.containsKey(one.token()) && !isComplete(samples(one)))
+        .min(Comparator.comparingInt(one -> samples(one).count()));
   }
 
   /** A sample has ended. One that has failed has taken {@code Long.MAX_VALUE}. */
   void measured(ConnectionToken gateway, long nanos) {
-    isSampling = false;
-    byConnection.computeIfPresent(
-        gateway,
-        (same, before) -> new Samples(before.count + 1, Math.min(before.bestNanos, nanos)));
+
+    byConnection.computeIfPresent(gateway, (same, before) -> before.with(nanos));
   }
 
-  private Samples samples(Peer gateway) {
-    return byConnection.getOrDefault(gateway.token(), Samples.NONE);
+  private DistanceSamples samples(Peer gateway) {
+    return byConnection.getOrDefault(gateway.token(), DistanceSamples.NONE);
   }
 
   boolean isComplete() {
-    return byConnection.values().stream().allMatch(Samples::isComplete);
+    return byConnection.values().stream().allMatch(GatewayDistanceMeter::isComplete);
   }
 
   /** Whether it has had all its samples, and another gateway is clearly nearer. */
   boolean isFar(Peer gateway) {
-    Samples own = samples(gateway);
-    long nearest =
-        byConnection.values().stream().mapToLong(Samples::bestNanos).min().orElse(Long.MAX_VALUE);
+    DistanceSamples own = samples(gateway);
+    long nearest = byConnection.values().stream()
+        .mapToLong(DistanceSamples::bestNanos)
+        .min()
+        .orElse(Long.MAX_VALUE);
 
-    return own.isComplete() && own.bestNanos >= NEAR_NANOS && own.bestNanos / FAR_FACTOR > nearest;
+    return isComplete(own)
+        && own.bestNanos() >= NEAR_NANOS
+        && own.bestNanos() / FAR_FACTOR > nearest;
   }
 }

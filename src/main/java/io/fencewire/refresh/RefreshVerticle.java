@@ -498,21 +498,22 @@ public final class RefreshVerticle extends VerticleBase {
     UplinkSelector uplinks = selector.uplinks();
     uplinks.hubProbes(now).forEach(this::probe);
     uplinks.audits(now).forEach(this::audit);
-    uplinks.nextSample().ifPresent(this::measure);
+    uplinks.nextSample(now).ifPresent(this::measure);
     uplinks.watchedGateways().forEach(token -> ping(token, GATEWAY_IDLE_NANOS));
     uplinks.deadCircuits().forEach(dead -> bus.publish(bus.addresses().reach(), dead));
   }
 
-  private void measure(ConnectedPeers.Peer gateway) {
+  private void measure(UplinkSelector.Sample sample) {
+    ConnectedPeers.Peer peer = sample.peer();
     long begunAt = nanoTime.getAsLong();
-    Bytes padding = Bytes.wrap(new byte[GatewayDistanceMeter.SAMPLE_BYTES]);
+    Bytes padding = Bytes.wrap(new byte[sample.bytes()]);
     client
-        .ask(gateway.token().serverId(), gateway.id(), DISTANCE_TOPIC, 0, padding, SAMPLE_NANOS)
+        .ask(peer.token().serverId(), peer.id(), DISTANCE_TOPIC, 0, padding, SAMPLE_NANOS)
         .onComplete(reply -> {
           boolean hasArrived = reply.succeeded() && reply.result().failure() == Failure.NO_HANDLER;
           selector
               .uplinks()
-              .measured(gateway, hasArrived ? nanoTime.getAsLong() - begunAt : Long.MAX_VALUE);
+              .measured(sample, hasArrived ? nanoTime.getAsLong() - begunAt : Long.MAX_VALUE);
           tickSoon();
         });
   }

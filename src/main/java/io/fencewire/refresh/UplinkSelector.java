@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -71,6 +72,7 @@ final class UplinkSelector {
   private final UplinkDialPlanner planner;
   private final Port port;
   private final GatewayDistanceMeter distances = new GatewayDistanceMeter();
+  private final GatewayDetourDetector detours = new GatewayDetourDetector();
   private final Comparator<Peer> order;
   private final Map<PeerId, String> faults = new BoundedMap<>(GATEWAYS_MAX, true);
   private final Set<PeerId> namedHubs =
@@ -81,6 +83,7 @@ final class UplinkSelector {
   private byte[] self = new byte[0];
   private UplinkChoice choice = UplinkChoice.NONE;
   private int unansweredPings;
+  private boolean isSampling;
   private @Nullable Peer used;
   private State state = State.STARTING;
   private @Nullable Long stateSince;
@@ -144,7 +147,9 @@ final class UplinkSelector {
       updateGateways(now);
     }
     closeSilent();
-    if (usesGateway()) { // a server refuses this while a request or a stream is open
+    if (usesGateway() && used != null && detours.needsHub(used)) {
+      planner.dialNextHub(now);
+    } else if (usesGateway()) { // a server refuses this while a request or a stream is open
       peers.fullNodes().stream()
           .filter(this::isRemovable)
           .forEach(hub -> port.close(hub, CloseReason.ROTATION));
@@ -342,19 +347,32 @@ final class UplinkSelector {
 
   /** Why a gateway without a fault has not replaced the hubs yet. */
   String describeWait(Peer gateway) {
+    if (detours.isDetour(gateway)) {
+      return "it is farther away than a hub";
+    }
     return usableSince.containsKey(gateway.id()) && auditor.isProven(gateway.id())
         ? "the device returns to it once it has worked for " + holdNanos / SECOND + " s"
         : "the device is still checking it";
   }
 
+  /** The gateways that work, except those that the device passes over because a hub is nearer. */
   int usableCount() {
-    return usableSince.size();
+    return (int) gateways().stream()
+        .filter(
+            one -> usableSince.containsKey(one.id()) && (usesGateway() || !detours.isDetour(one)))
+        .map(Peer::id)
+        .distinct()
+        .count();
   }
 
-  /** How many have been usable for a while. A stranger may seem so for a moment. */
+  /** How many near ones have been usable for a while. A stranger may seem so for a moment. */
   int lastingCount(long now) {
-    return (int)
-        usableSince.values().stream().filter(since -> now - since >= HOLD_NANOS).count();
+    return (int) gateways().stream()
+        .filter(one ->
+            detours.isNear(one) && now - usableSince.getOrDefault(one.id(), now) >= HOLD_NANOS)
+        .map(Peer::id)
+        .distinct()
+        .count();
   }
 
   private void updateGateways(long now) {
@@ -367,6 +385,7 @@ final class UplinkSelector {
         .forEach(one -> usable.put(one.id(), usableSince.getOrDefault(one.id(), now)));
     usableSince = usable;
     distances.update(measuredGateways());
+    detours.update(measuredGateways());
     stateSince = Objects.requireNonNullElse(stateSince, now);
     if (state != State.STARTING
         || (usable.size() >= planner.expectedGateways() && distances.isComplete())
@@ -381,14 +400,33 @@ final class UplinkSelector {
         .toList();
   }
 
-  /** The gateway whose distance to measure now. It must be answered by {@link #measured}. */
-  Optional<Peer> nextSample() {
-    return distances.next(measuredGateways().stream().filter(Peer::isResponsive).toList());
+  /** A request with a body of so many bytes, whose time goes to {@code result}. */
+  record Sample(Peer peer, int bytes, LongConsumer result) {}
+
+  /** The request to time now. One runs at a time, and must be answered by {@link #measured}. */
+  Optional<Sample> nextSample(long now) {
+    if (isSampling) {
+      return Optional.empty();
+    }
+    List<Peer> gateways = measuredGateways().stream().filter(Peer::isResponsive).toList();
+    Optional<Sample> next = distances
+        .next(gateways)
+        .map(one -> new Sample(
+            one,
+            GatewayDistanceMeter.SAMPLE_BYTES,
+            nanos -> distances.measured(one.token(), nanos)))
+        .or(() -> detours
+            .next(gateways, workingHubs(), now)
+            .map(one -> new Sample(
+                one, GatewayDetourDetector.SAMPLE_BYTES, nanos -> detours.measured(one, nanos))));
+    isSampling = next.isPresent();
+    return next;
   }
 
-  /** See {@link GatewayDistanceMeter#measured}. */
-  void measured(Peer gateway, long nanos) {
-    distances.measured(gateway.token(), nanos);
+  /** A sample has ended. One that has failed has taken {@code Long.MAX_VALUE}. */
+  void measured(Sample sample, long nanos) {
+    isSampling = false;
+    sample.result.accept(nanos);
   }
 
   private void choose(List<Peer> all, long stateNanos, long now) {
@@ -423,7 +461,11 @@ final class UplinkSelector {
         .filter(one -> usableSince.containsKey(one.id()))
         .filter(one -> (works && one.equals(current))
             || (now - usableSince.getOrDefault(one.id(), now) >= hold
-                && (!hasUplink || (auditor.isProven(one.id()) && distances.isComplete()))))
+                && (!hasUplink
+                    || (auditor.isProven(one.id())
+                        && distances.isComplete()
+                        && (!hasHub() || detours.isNear(one))))))
+        .filter(one -> !hasHub() || !detours.isDetour(one))
         .min(order);
     if (best.isPresent()) {
       usedSince = works && best.get().equals(current) ? usedSince : now;
@@ -449,7 +491,13 @@ final class UplinkSelector {
   }
 
   private boolean hasHub() {
-    return peers.fullNodes().stream().anyMatch(one -> one.isDialled() && one.isResponsive());
+    return !workingHubs().isEmpty();
+  }
+
+  private List<Peer> workingHubs() {
+    return peers.fullNodes().stream()
+        .filter(one -> one.isDialled() && one.isResponsive())
+        .toList();
   }
 
   /** Whether hubs are to be dialled. */

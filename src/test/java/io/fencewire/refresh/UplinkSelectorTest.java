@@ -339,6 +339,11 @@ class UplinkSelectorTest {
       actions.dials().forEach(this::dial);
       actions.closes().forEach(close -> end(close.token(), close.reason()));
       stage.refresh.uplinks().judged(Map.of(id(FIRST), "", id(SECOND), ""), Set.of());
+      stage
+          .refresh
+          .uplinks()
+          .nextSample(stage.now)
+          .ifPresent(sample -> stage.refresh.uplinks().measured(sample, 1_000_000));
       for (GatewayAuditor.Probe probe : stage.refresh.uplinks().audits(stage.now)) {
         boolean forwards =
             forwardsNothing.stream().noneMatch(number -> id(number).equals(probe.gateway()));

@@ -2,7 +2,6 @@ package io.fencewire.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.peer.PeerId;
 import io.vertx.core.buffer.Buffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -57,16 +56,6 @@ class HalfWorkingUplinkTest {
                     scenario.fleet.ledger.of(device, PresetTopic.COMMANDS).isDoneWith(command)));
   }
 
-  /** The hubs to which a node has a direct connection. */
-  private List<PresetHost> hubsOf(PresetHost node) {
-    List<PeerId> peers =
-        scenario.call(node, application -> application.peers.peers()).result().stream()
-            .filter(peer -> !peer.connection().address().isThrough())
-            .map(peer -> peer.connection().peer())
-            .toList();
-    return scenario.hubs.stream().filter(hub -> peers.contains(hub.id())).toList();
-  }
-
   private PresetHost gateway() {
     return scenario.fleet.all(PresetHost.Kind.GATEWAY).get(0);
   }
@@ -99,8 +88,8 @@ class HalfWorkingUplinkTest {
 
     scenario.run(40);
     assertThat(devices.subList(0, 3))
-        .allSatisfy(
-            device -> assertThat(hubsOf(device)).containsExactly(scenario.hubs.get(1 - number)));
+        .allSatisfy(device ->
+            assertThat(scenario.hubsOf(device)).containsExactly(scenario.hubs.get(1 - number)));
     expectWorkWithin(5);
   }
 
@@ -119,7 +108,7 @@ class HalfWorkingUplinkTest {
     expectWorkWithin(20);
     scenario.run(30);
     assertThat(devices.subList(0, 3))
-        .allSatisfy(device -> assertThat(hubsOf(device)).hasSize(1));
+        .allSatisfy(device -> assertThat(scenario.hubsOf(device)).hasSize(1));
   }
 
   @ParameterizedTest(name = "private network: {0}")
@@ -132,12 +121,12 @@ class HalfWorkingUplinkTest {
     scenario.run(120);
     expectWorkWithin(5);
     assertThat(devices.subList(0, 3))
-        .allSatisfy(device -> assertThat(hubsOf(device)).hasSize(2));
+        .allSatisfy(device -> assertThat(scenario.hubsOf(device)).hasSize(2));
 
     scenario.cut(scenario.hubs.get(0), scenario.hubs.get(1), false);
     scenario.run(120);
     assertThat(devices.subList(0, 3))
-        .allSatisfy(device -> assertThat(hubsOf(device)).hasSize(1));
+        .allSatisfy(device -> assertThat(scenario.hubsOf(device)).hasSize(1));
     expectWorkWithin(5);
   }
 
@@ -148,11 +137,12 @@ class HalfWorkingUplinkTest {
 
     gateway().hangDisk(true);
     expectWorkWithin(20);
-    scenario.expectWithin(30, "the device uses a hub", () -> hubsOf(device).size() == 1);
+    scenario.expectWithin(
+        30, "the device uses a hub", () -> scenario.hubsOf(device).size() == 1);
 
     gateway().hangDisk(false);
     scenario.expectWithin(
-        60, "the device has left the hub", () -> hubsOf(device).isEmpty());
+        60, "the device has left the hub", () -> scenario.hubsOf(device).isEmpty());
     expectWorkWithin(5);
   }
 

@@ -3,6 +3,7 @@ package io.fencewire.sim;
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.fencewire.peer.PeerId;
 import io.vertx.core.Future;
 import io.vertx.core.Promise;
 import java.util.ArrayList;
@@ -86,5 +87,14 @@ final class PresetScenario implements AutoCloseable {
   public void close() {
     silence.close();
     assertThat(world.violation()).isNull();
+  }
+
+  /** The hubs to which a node has a direct connection. */
+  List<PresetHost> hubsOf(PresetHost node) {
+    List<PeerId> peers = call(node, application -> application.peers.peers()).result().stream()
+        .filter(peer -> !peer.connection().address().isThrough())
+        .map(peer -> peer.connection().peer())
+        .toList();
+    return hubs.stream().filter(hub -> peers.contains(hub.id())).toList();
   }
 }
