@@ -196,12 +196,7 @@ class DuplicateDialTest {
 
   @Test
   void twoMachinesBehindTwoGatewaysAreReported() {
-    a.ip =
-        ListenAddress.through(new ToyServer(network, 4).identity().peerId(), 1).ip();
-    a.dial(b);
-    ToyServer again = new ToyServer(network, 3, 1, options(3));
-    again.ip =
-        ListenAddress.through(new ToyServer(network, 5).identity().peerId(), 1).ip();
+    ToyServer again = dialThroughOneRelayAndPrepareAnother();
     for (int i = 0; i < 3 * DuplicateKeyDetector.COLLISIONS; i++) {
       redial(again);
     }
@@ -210,17 +205,23 @@ class DuplicateDialTest {
 
   @Test
   void aPeerThatTriesTwoRelaysAtOnceIsNoTwin() {
+    ToyServer again = dialThroughOneRelayAndPrepareAnother();
+    for (int i = 0; i < DuplicateKeyDetector.COLLISIONS + 1; i++) {
+      again.dial(b);
+      network.advance(Duration.ofMillis(100));
+    }
+    assertThat(b.said).noneMatch(said -> said.startsWith("twins"));
+  }
+
+  /** Returns a second server with the same key. */
+  private ToyServer dialThroughOneRelayAndPrepareAnother() {
     a.ip =
         ListenAddress.through(new ToyServer(network, 4).identity().peerId(), 1).ip();
     a.dial(b);
     ToyServer again = new ToyServer(network, 3, 1, options(3));
     again.ip =
         ListenAddress.through(new ToyServer(network, 5).identity().peerId(), 1).ip();
-    for (int i = 0; i < DuplicateKeyDetector.COLLISIONS + 1; i++) {
-      again.dial(b);
-      network.advance(Duration.ofMillis(100));
-    }
-    assertThat(b.said).noneMatch(said -> said.startsWith("twins"));
+    return again;
   }
 
   private void redial(ToyServer peer) {

@@ -107,47 +107,29 @@ public sealed interface ReaderMessage extends BusRecord {
 
     /** The same in another generation. */
     public ReaderProgress inGeneration(long other) {
-      return new ReaderProgress(
-          topic,
-          name,
-          other,
-          start,
-          starts,
-          offsets,
-          skipped,
-          missed,
-          recovered,
-          letters,
-          attempts,
-          finished,
-          revocations);
+      return with(other, start, attempts, finished);
     }
 
     /** The same with another start. */
     public ReaderProgress withStart(ReaderStart other) {
-      return new ReaderProgress(
-          topic,
-          name,
-          generation,
-          other,
-          starts,
-          offsets,
-          skipped,
-          missed,
-          recovered,
-          letters,
-          attempts,
-          finished,
-          revocations);
+      return with(generation, other, attempts, finished);
     }
 
     /** The same with these attempts and finished messages. */
     public ReaderProgress with(@Nullable Attempts otherAttempts, List<LogRange> otherFinished) {
+      return with(generation, start, otherAttempts, otherFinished);
+    }
+
+    private ReaderProgress with(
+        long otherGeneration,
+        ReaderStart otherStart,
+        @Nullable Attempts otherAttempts,
+        List<LogRange> otherFinished) {
       return new ReaderProgress(
           topic,
           name,
-          generation,
-          start,
+          otherGeneration,
+          otherStart,
           starts,
           offsets,
           skipped,
