@@ -122,7 +122,7 @@ public sealed interface ReaderMessage extends BusRecord {
 
     private ReaderProgress with(
         long otherGeneration,
-        ReaderStart otherStart,
+        @Nullable ReaderStart otherStart,
         @Nullable Attempts otherAttempts,
         List<LogRange> otherFinished) {
       return new ReaderProgress(
