@@ -40,6 +40,11 @@ final class ContentAdapter implements ContentIndex.ContentPort {
   }
 
   @Override
+  public boolean isClustered() {
+    return node.bus().isClustered();
+  }
+
+  @Override
   public void fetch(ContentDemand demand) {
     node.bus().run(node.context(), () -> {
       if (!store.isClosed()) {

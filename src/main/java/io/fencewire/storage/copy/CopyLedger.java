@@ -185,7 +185,7 @@ final class CopyLedger {
 
   /** The files whose content no JVM of this node has. After a restore, their messages may return from other nodes. */
   RangeSet withoutContent(OwnLogCopies log) {
-    return replicas.hasSiblings() ? new RangeSet() : log.files.minus(contents.whole(log.id));
+    return contents.port().isClustered() ? new RangeSet() : log.files.minus(contents.whole(log.id));
   }
 
   /** Records a store's answer about one log. */

@@ -96,6 +96,11 @@ public final class ContentIndex {
       return new RangeSet();
     }
 
+    /** Whether another JVM of this node may have content that this one lacks. */
+    default boolean isClustered() {
+      return false;
+    }
+
     /** Fetches content, or notes that it is declined. */
     default void fetch(ContentDemand demand) {}
 
