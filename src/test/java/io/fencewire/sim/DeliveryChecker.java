@@ -139,7 +139,8 @@ final class DeliveryChecker {
     // A table reports no gaps, and a new group may begin in the middle of a log.
     if (consumer.topic != PresetTopic.PRICES
         && !consumer.equals(fleet.ledger.audit)
-        && consumer.hasPassed(item)) {
+        && consumer.hasPassed(item)
+        && !mayBeLostLetter(consumer, item)) {
       return false;
     }
     List<DiskHistory.Copy> copies = Stream.concat(Stream.of(item.author), fleet.everyHub())
@@ -154,5 +155,12 @@ final class DeliveryChecker {
         || (copies.stream().anyMatch(DiskHistory.Copy::isLost)
             && copies.stream()
                 .noneMatch(copy -> !copy.isLost() && copy.groups().contains(consumer.name)));
+  }
+
+  /** A dead letter that monitoring has not listed yet is lost with the directory of its hub. */
+  private boolean mayBeLostLetter(ConsumerHistory consumer, Publication item) {
+    return consumer.device == null
+        && consumer.hasAttempted(item)
+        && fleet.hubCopies(item).stream().allMatch(DiskHistory.Copy::isLost);
   }
 }

@@ -123,11 +123,12 @@ final class ProgressChecker {
                     && !hubs.containsAll(fleet.memberHubs()));
   }
 
-  /** Whether its author has it no more, and these hubs have never had it or have lost it. */
+  /** Whether its author has it no more, and these hubs have not had it since their directories were last replaced. */
   private static boolean isOutOfReach(Publication item, List<PresetHost> hubs) {
     return !item.author.disk.has(item)
         && hubs.stream()
-            .allMatch(hub -> hub.disk.copies(item).stream().allMatch(DiskHistory.Copy::isLost));
+            .allMatch(hub -> hub.disk.copies(item).stream()
+                .allMatch(copy -> copy.until() <= hub.disk.replacedAt()));
   }
 
   private boolean lacksOnlyConfirmation(PublicationLedger.Call flush) {

@@ -73,7 +73,7 @@ final class RecoveryChecker {
         && !isFullOfDeadLetters(hubs);
   }
 
-  /** The files of dead letters stay until an operator discards them. They may leave no room, and a warning about content is then right. */
+  /** The files of dead letters stay until an operator discards them, also the parts that a lost author has left. They may leave no room, and a warning about content is then right. */
   private boolean isFullOfDeadLetters(List<PresetHost> hubs) {
     ConsumerHistory group = fleet.ledger.firstGroup(PresetTopic.SCANS);
     List<Publication> letters = fleet.ledger.accepted.stream()
@@ -81,7 +81,8 @@ final class RecoveryChecker {
             && item.topic == group.topic
             && group.isDoneWith(item)
             && !group.needsNoData(item))
-        .filter(item -> hubs.stream().anyMatch(hub -> hub.disk.has(item)))
+        .filter(
+            item -> item.author.isRetired() || hubs.stream().anyMatch(hub -> hub.disk.has(item)))
         .toList();
     long bytes = letters.stream().mapToLong(item -> item.size).sum();
     return monitor.lastWarning().contains("fetch the content of")
