@@ -256,6 +256,53 @@ class RuleWaitTest {
     assertThat(net.await(() -> handled.size() == 3 * MANY)).isTrue();
   }
 
+  @Test
+  void aFullRuleTakesTheBatchesThatItsReaderWaitsFor() {
+    ReplicaHost mirror = net.add("mirror", Kind.DEFAULT, "none", "*", hub);
+    ReplicaHost absent = net.add("absent", Kind.EDGE, "cmd/*", "none", mirror, hub);
+    mirror.configure(net.replicas.journalOptions(true).keeping(2 * KEEP));
+    // The reader can get the commands only from the hub's disk.
+    List.of(mirror, absent).forEach(host -> net.replicas.net.cut(bolt.address, host.address, true));
+    net.replicas.hasRelays = false;
+    hub.memoryBytes = 8 << 10;
+    start("inbox@bolt");
+    hub.stop(() -> {});
+    IntStream.range(0, 2 * MANY).forEach(n -> net.publish(absent, "cmd/bolt"));
+    net.run(5);
+    absent.crash(true);
+    restart(mirror);
+    hub.start();
+    net.run(60);
+    assertThat(hub.storedIds("cmd/bolt").stream().map(MessageId::number))
+        .isNotEmpty()
+        .doesNotContain(1L);
+    assertThat(send(office, MANY, n -> "cmd/unread")).isLessThan(MANY);
+
+    absent.start();
+    net.run(30);
+    read(bolt, "cmd/bolt", "inbox");
+
+    net.await(() -> handled.size() == 2 * MANY);
+    assertThat(handled).hasSize(2 * MANY);
+  }
+
+  @Test
+  void ownMessagesThatTheReaderHasHandledStayUntilTheyHaveACopy() {
+    start("audit");
+    read(hub, ALL, "audit");
+    List.of(office, acme, bolt).forEach(host -> host.crash(true));
+    List<MessageId> accepted = new ArrayList<>();
+
+    for (int n = 0; n < MANY; n++) {
+      net.call(hub, peers -> peers.publish("cmd/own", net.newBody(hub, "cmd/own")))
+          .onSuccess(accepted::add);
+      net.run(1);
+    }
+
+    assertThat(handled).hasSameSizeAs(accepted).hasSizeBetween(1, MANY - 1);
+    assertThat(hub.storedIds("cmd/own")).containsAll(accepted);
+  }
+
   private void changeGroup(String selector) {
     hub.groups = () -> List.of(GroupSpecs.of("audit", selector, List.of(), group));
     hub.onStart = app -> app.after(
