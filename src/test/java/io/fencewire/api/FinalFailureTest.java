@@ -7,6 +7,7 @@ import io.fencewire.Fencewire;
 import io.fencewire.FencewireOptions;
 import io.fencewire.Node;
 import io.fencewire.api.FileTransferException.Reason;
+import io.fencewire.api.reader.FinalFailure;
 import io.fencewire.bus.message.Letter;
 import io.fencewire.storm.Patience;
 import io.vertx.core.Future;
@@ -125,6 +126,16 @@ class FinalFailureTest {
     isRestored = true;
     await(admin().retryAll());
     awaitLetters(0, 5);
+  }
+
+  @Test
+  void aRejectionAndContentThatIsGoneAreFinalButACancelledFetchIsNot() {
+    assertThat(FinalFailure.isIn(new MessageRejectedException("no such article")))
+        .isTrue();
+    assertThat(FinalFailure.isIn(new FileTransferException(Reason.NOT_FOUND, "gone")))
+        .isTrue();
+    assertThat(FinalFailure.isIn(new FileTransferException(Reason.CANCELLED, "ended")))
+        .isFalse();
   }
 
   @ParameterizedTest

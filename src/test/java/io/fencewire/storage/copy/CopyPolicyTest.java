@@ -123,6 +123,19 @@ class CopyPolicyTest {
   }
 
   @Test
+  void whatOneHubHasDeclinedStaysUntilTheOtherHasDeclinedItToo() {
+    StoreCopy first = stores(FIRST, 2, 0);
+    StoreCopy second = stores(SECOND, 2, 0);
+    first.declined.add(3, 5);
+    assertThat(kept(hub -> false)).isEqualTo(Map.of(3L, 10L));
+    assertThat(CopyPolicy.awaitsOtherHub(log)).isTrue();
+
+    second.declined.add(3, 5);
+    assertThat(kept(hub -> false)).isEqualTo(Map.of(6L, 10L));
+    assertThat(CopyPolicy.awaitsOtherHub(log)).isFalse();
+  }
+
+  @Test
   void whatIsHandledNeedsOneCopyButNoSecond() {
     stores(FIRST, 4, 0);
     log.handled.add(1, 7);
