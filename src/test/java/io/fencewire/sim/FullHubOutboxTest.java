@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -89,5 +90,33 @@ class FullHubOutboxTest {
     Set<MessageId> stored = new HashSet<>(hub.storedIds(ORDERS));
     stored.addAll(device.storedIds(ORDERS));
     assertThat(stored).containsAll(orders);
+  }
+
+  @Test
+  void theOutboxKeepsWhatAFailingValidatorHasNotJudged() {
+    net.permitInstancesOnHubs();
+    ReplicaHost hub = fleet.startHub(0, withGroup(64 << 20));
+    AtomicBoolean isDown = new AtomicBoolean(true);
+    assertThat(net.call(
+                hub,
+                peers -> peers.validate(
+                    ORDERS,
+                    order -> isDown.get()
+                        ? Future.failedFuture(SimContext.INJECTED)
+                        : Future.succeededFuture(Judgement.ACCEPT)))
+            .cause())
+        .isNull();
+    device.start();
+    net.run(10);
+    List<MessageId> orders = new ArrayList<>(fleet.order(device, 12));
+    net.run(120);
+    orders.addAll(fleet.order(device, 100));
+    net.run(30);
+    orders.addAll(fleet.order(device, 100));
+
+    isDown.set(false);
+    net.run(900);
+
+    assertThat(hub.storedIds(ORDERS)).containsAll(orders);
   }
 }

@@ -389,7 +389,7 @@ public final class AckServer {
     return open.next(0) <= query.lastBatch();
   }
 
-  /** Whether each batch is stored, refused, or too old for this store. */
+  /** Whether each batch is stored, refused, or too old for this store. One that the validator has failed to judge is none of those. */
   private boolean isFinal(PeerId source, AckQuery query) {
     BatchStore disk = store.disk();
     LogIndex log = find(query);
@@ -406,6 +406,7 @@ public final class AckServer {
       }
     }
     return log.nextAwaited(expired + 1) > query.lastBatch()
+        && log.unjudged().next(expired + 1) > query.lastBatch()
         && (disk == null || log.stored().minus(log.onDisk()).last() <= expired);
   }
 }
