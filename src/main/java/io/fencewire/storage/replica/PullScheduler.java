@@ -525,7 +525,8 @@ public final class PullScheduler {
     Deferral deferral = defer(log);
     long before = deferral.leftToGateway;
     deferral.leftToGateway = Math.max(before, first);
-    return gateway.defersPull(before > 0 && first > before);
+    // What the hub has evicted meanwhile is no progress of the gateway.
+    return gateway.defersPull(first > before && listing.ranges().has(before));
   }
 
   /** The hub in use may be dead. A request shows that in time, and gossip then moves to the reserve. */
