@@ -84,6 +84,10 @@ final class ConsumerHistory {
     return attempted.contains(item.id());
   }
 
+  boolean isDeadLetter(Publication item) {
+    return deadLetters.contains(item.id());
+  }
+
   /** Whether it has handled a later message of the same log, which proves that this one has existed. */
   boolean hasPassed(Publication item) {
     MessageId id = item.id();

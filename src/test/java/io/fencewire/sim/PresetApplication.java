@@ -297,7 +297,8 @@ final class PresetApplication {
 
   private Future<Void> work(String name, Message<Buffer> message) {
     ConsumerHistory group = ledger.group(name);
-    if (group == null) { // the operator is removing it
+    if (group == null) { // the operator is removing it; it keeps its offsets if it is added again
+      ledger.audit.handled(message.id());
       return Future.succeededFuture();
     }
     group.called(message.id(), world.now());

@@ -183,7 +183,12 @@ final class PresetFleet {
     if (isNeededAt(hub, item)) {
       return true;
     }
-    if (hub.disk.hasEvicted(item)) {
+    // A hub dates the files that it catches up on by its clock, so a step of that changes which are
+    // the oldest.
+    if (hub.disk.hasEvicted(item)
+        || (item.topic.hasFiles
+            && hub.hasHadWrongClock()
+            && hub.disk.isFilled(PresetLayout.HUB_BYTES_MIN / 2))) {
       return false;
     }
     long olderBytes = 0;

@@ -73,16 +73,12 @@ final class RecoveryChecker {
         && !isFullOfDeadLetters(hubs);
   }
 
-  /** The files of dead letters stay until an operator discards them, also the parts that a lost author has left. They may leave no room, and a warning about content is then right. */
+  /** The files of dead letters stay until an operator discards them, also if another hub has handled their messages. They may leave no room, and a warning about content is then right. */
   private boolean isFullOfDeadLetters(List<PresetHost> hubs) {
     ConsumerHistory group = fleet.ledger.firstGroup(PresetTopic.SCANS);
     List<Publication> letters = fleet.ledger.accepted.stream()
-        .filter(item -> group != null
-            && item.topic == group.topic
-            && group.isDoneWith(item)
-            && !group.needsNoData(item))
-        .filter(
-            item -> item.author.isRetired() || hubs.stream().anyMatch(hub -> hub.disk.has(item)))
+        .filter(item -> group != null && group.isDeadLetter(item))
+        .filter(item -> hubs.stream().anyMatch(hub -> hub.disk.has(item)))
         .toList();
     long bytes = letters.stream().mapToLong(item -> item.size).sum();
     return monitor.lastWarning().contains("fetch the content of")
