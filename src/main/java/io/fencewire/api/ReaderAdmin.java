@@ -100,7 +100,7 @@ public final class ReaderAdmin {
 
   /**
    * Moves the reader to this message, and to what has come to this node after it, except its author's earlier messages. If the reader has passed this message,
-   * the seek only goes back, and skips nothing that is unhandled.
+   * the seek only goes back, and skips nothing that is unhandled. The reader of a pattern moves only on the topic of this message.
    *
    * @return fails with an {@link IllegalArgumentException} if the node does not store the message
    */

@@ -167,7 +167,10 @@ class PatternsPageTest {
     await(admin.seek(Instant.EPOCH));
     assertThat(lags()).containsExactly("orders.* 2", "literal 0");
 
-    assertThatThrownBy(() -> await(admin.seek(id))).hasMessageContaining("seek to a time");
+    await(admin.seekToEnd());
+    await(admin.seek(id));
+    assertThat(lags()).containsExactly("orders.* 1", "literal 0");
+
     assertThatThrownBy(() -> orders().replay(From.after(id)))
         .hasMessageContaining("no common order");
     assertThatThrownBy(() -> orders().replay(From.last(1))).hasMessageContaining("no common order");

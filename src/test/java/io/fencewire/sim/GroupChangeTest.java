@@ -370,4 +370,21 @@ class GroupChangeTest {
     assertThat(reply.logs().get(0).details().handled())
         .containsExactly(new LogRange(skipped.log(), 4, 5));
   }
+
+  @Test
+  void aDeviceWhoseClockIsAheadDoesNotTurnASkipIntoARewind() {
+    site.net.start();
+    site.till.skewClock(3_600_000);
+    List<MessageId> old = publish(3, 2, false);
+    stop(site.workers);
+    List<MessageId> waiting = publish(5, 2, false);
+
+    seekBack(second, 1);
+    site.workers.forEach(ReplicaHost::start);
+    site.net.run(30);
+
+    assertHandled(publish(1, 2, false), 1);
+    assertHandled(old, 1);
+    assertHandled(waiting, 0);
+  }
 }

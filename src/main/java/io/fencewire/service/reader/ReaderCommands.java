@@ -311,7 +311,10 @@ final class ReaderCommands {
     }
     MessageId id = ((SeekToMessage) operation).id();
     return offsetsAt(store.topic(), id)
-        .compose(found -> seek(store, planner -> planner.toMessage(id, found), false));
+        .compose(found -> seek(
+            store,
+            planner -> planner.toMessage(id, found, TopicSelector.isPattern(store.topic())),
+            false));
   }
 
   private ReaderStart startAt(long steadyTime) {
@@ -323,14 +326,11 @@ final class ReaderCommands {
   }
 
   private Future<List<Position>> offsetsAt(String topic, MessageId id) {
-    if (TopicSelector.isPattern(topic)) {
-      throw new IllegalArgumentException("a reader of pattern '" + TopicSelector.text(topic)
-          + "' can't seek to a message, because its topics have no common order; seek to a time");
-    }
+
     return ask(new AskOffsets(topic, id), LogEnds.class, "message " + id).map(starts -> {
       if (starts.ends().isEmpty()) {
         throw new IllegalArgumentException("can't seek to message " + id
-            + ": this node does not store it on topic '" + topic + "'");
+            + ": this node does not store it on topic '" + TopicSelector.text(topic) + "'");
       }
       return starts.ends();
     });
@@ -384,6 +384,13 @@ final class ReaderCommands {
               TopicSelector.text(store.topic()),
               plan.skipped(),
               plan.skipsLate() ? ", and all older ones that arrive later" : "");
+    } else if (plan.spared() > 0) {
+      LOG.warn(
+          "{}: reader '{}' of '{}' has passed the target of a seek, so that only goes back. It still gets {} unhandled messages before the target; to skip one, seek to the id of the next",
+          bus.addresses().node(),
+          store.name(),
+          TopicSelector.text(store.topic()),
+          plan.spared());
     }
   }
 

@@ -42,15 +42,17 @@ final class SeekPlanner {
   // The logs whose gaps stay open, and the position from which each is read again anyway.
   private final Map<LogId, Position> openUntil = new HashMap<>();
   private long skipped;
+  private long spared;
 
   /**
    * The result of a seek.
    *
    * @param progress the new state, without its generation
    * @param skipped how many known messages it passes unhandled
+   * @param spared how many unhandled messages before the target a rewind leaves
    * @param skipsLate whether it also passes older messages that arrive later
    */
-  record SeekPlan(ReaderProgress progress, long skipped, boolean skipsLate) {}
+  record SeekPlan(ReaderProgress progress, long skipped, long spared, boolean skipsLate) {}
 
   /**
    * Prepares one seek.
@@ -109,7 +111,9 @@ final class SeekPlanner {
       Position target = targets.getOrDefault(log, first(log));
       if (!isBefore(target, old)) {
         keep(log, target);
-        if (!isRewind) {
+        if (isRewind) {
+          spared += unhandledBefore(target).count();
+        } else {
           addGaps(target);
           skipTo(target);
         }
@@ -125,22 +129,32 @@ final class SeekPlanner {
         limits.isEmpty() ? null : new ReaderStart(time, start.age(), List.copyOf(limits)), false);
   }
 
-  /** Moves the reader to a message. A log without a target begins with its first message. */
-  SeekPlan toMessage(MessageId id, List<Position> found) {
+  /**
+   * Moves the reader to a message. It is a rewind only if the reader has passed that very message, because later ones of other keys may have overtaken it.
+   *
+   * @param isPattern whether a log without a target may be of another topic, and stays where it is. Otherwise it begins with its first message
+   */
+  SeekPlan toMessage(MessageId id, List<Position> found, boolean isPattern) {
     Map<LogId, Position> targets = byLog(found);
-    boolean isRewind = hasPassedFrom(Objects.requireNonNull(targets.get(id.log())));
+    boolean isRewind = isBefore(Objects.requireNonNull(targets.get(id.log())), position(id.log()))
+        || oldFinished.get(id.log()).has(id.number());
     for (LogId log : logs) {
       Position target = targets.getOrDefault(log, first(log));
-      if (isBefore(target, position(log))) {
+      if (isPattern && !targets.containsKey(log)) {
+        keep(log, last(log));
+      } else if (isBefore(target, position(log))) {
         rewind(target);
       } else {
         keep(log, target);
-        if (!isRewind) {
+        if (isRewind) {
+          spared += unhandledBefore(target).count();
+        } else {
           skipTo(target);
         }
       }
     }
-    return plan(null, false);
+    ReaderStart start = before.start();
+    return plan(isPattern && start != null && start.limits() == null ? start : null, false);
   }
 
   private static Position first(LogId log) {
@@ -259,6 +273,7 @@ final class SeekPlanner {
             finished,
             List.of()),
         skipped,
+        spared,
         skipsLate);
   }
 }

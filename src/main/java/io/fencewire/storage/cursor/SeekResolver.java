@@ -11,8 +11,10 @@ import io.fencewire.bus.message.SyncMessage.SyncFailure;
 import io.fencewire.peer.LogId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.BatchStore.StoredBatch;
+import io.fencewire.storage.replica.LogIndex;
 import io.fencewire.storage.replica.ReplicaContext;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -41,10 +43,13 @@ public final class SeekResolver {
     this.reply = reply;
   }
 
+  /** For a pattern, only the topic of the message has offsets. */
   public void find(AskOffsets ask) {
+    LogIndex log = node.store().signedLog(ask.id().log());
+    boolean isSelected = log != null && TopicSelector.of(ask.topic()).matches(log.topic().name);
     ReplayStart.at(
         node,
-        ask.topic(),
+        log != null && isSelected ? log.topic().name : ask.topic(),
         ask.id(),
         starts -> refine(starts, stored -> false, found -> new LogEnds(found.starts())),
         this::failed);
@@ -58,8 +63,15 @@ public final class SeekResolver {
                 ? log.end()
                 : new Position(log.id(), 1, 1))
             .toList(),
-        stored -> stored.age() > ask.ageMillis() && stored.batch().time() < ask.time(),
+        stored -> isOld(stored, ask),
         found -> found);
+  }
+
+  /** Its age and its author's clock must agree, unless that clock has dated it in the future. */
+  private static boolean isOld(StoredBatch stored, AskOffsetsAtTime ask) {
+    long time = stored.batch().time();
+    return stored.age() > ask.ageMillis()
+        && (time < ask.time() || time > ask.time() + ask.ageMillis());
   }
 
   private void refine(

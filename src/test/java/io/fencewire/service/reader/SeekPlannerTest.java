@@ -64,7 +64,8 @@ class SeekPlannerTest {
 
   @Test
   void aRewindToAMessageMovesNoLogForward() {
-    SeekPlan plan = planner.toMessage(new MessageId(DONE, 8), List.of(at(DONE, 8), at(BEHIND, 11)));
+    SeekPlan plan =
+        planner.toMessage(new MessageId(DONE, 8), List.of(at(DONE, 8), at(BEHIND, 11)), false);
 
     assertThat(plan.skipped()).isZero();
     assertThat(plan.progress().offsets()).containsOnly(at(DONE, 8), at(BEHIND, 3), at(FORMER, 7));
@@ -105,5 +106,23 @@ class SeekPlannerTest {
 
     assertThat(progress.offsets()).containsExactly(at(FORMER, 7));
     assertThat(progress.missed()).isEmpty();
+  }
+
+  @Test
+  void aSeekToAnUnhandledMessageSkipsAlthoughALaterOneHasOvertakenIt() {
+    SeekPlan plan = planner.toMessage(new MessageId(BEHIND, 4), List.of(at(BEHIND, 4)), true);
+
+    assertThat(plan.skipped()).isOne();
+    assertThat(plan.progress().starts()).containsExactly(at(BEHIND, 4));
+    assertThat(plan.progress().offsets())
+        .as("those of other topics")
+        .containsExactlyInAnyOrder(at(DONE, 11), at(FORMER, 7));
+  }
+
+  @Test
+  void aRewindCountsTheUnhandledMessagesThatItLeavesBeforeItsTarget() {
+    assertThat(toTime(List.of(at(DONE, 8), at(BEHIND, 8)), List.of(at(DONE, 8)), true)
+            .spared())
+        .isEqualTo(4);
   }
 }
