@@ -9,6 +9,9 @@ import java.util.function.Supplier;
 
 /** The health checks that the parts and readers of a node add in this JVM. Thread-safe. */
 public final class HealthRegistry {
+  /** The finding of {@link Subject#STALL} for a disk that does not answer, so that a group makes no progress at all. */
+  public static final String DISK_HANGS = "the disk hangs";
+
   private static final int NAMED_MAX = 10;
 
   private final LocalMap<Check, String> checks;
@@ -43,6 +46,11 @@ public final class HealthRegistry {
   public HealthRegistry(Vertx vertx, String node) {
     this.checks = vertx.sharedData().getLocalMap("fencewire.health");
     this.node = node;
+  }
+
+  /** The finding of {@link Subject#STALL} for a disk; empty if it works. */
+  public static String stall(boolean isStalled, boolean isHanging) {
+    return isHanging ? DISK_HANGS : isStalled ? "the disk fails" : "";
   }
 
   /** Adds a check, and returns what removes it. */

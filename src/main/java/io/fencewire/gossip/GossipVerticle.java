@@ -345,7 +345,11 @@ public final class GossipVerticle extends VerticleBase {
         .add(
             HealthRegistry.Subject.STALL,
             () -> Future.succeededFuture(
-                journal != null && journal.isStalled() ? "the disk fails or hangs" : ""));
+                journal == null
+                    ? ""
+                    : HealthRegistry.stall(
+                        journal.isStalled(),
+                        journal.isHanging() || (journal.isStalled() && !journal.isFailing()))));
     startPeriodicTasks();
     if (vertx.isClustered()) {
       others = bus.listen(bus.addresses().servers(), message -> {

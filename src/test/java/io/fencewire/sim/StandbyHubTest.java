@@ -617,4 +617,18 @@ class StandbyHubTest {
     assertThat(site.net.causes(site.hubs.get(0)).get("redundancy"))
         .contains("it may not read all topics of the group");
   }
+
+  @Test
+  void aStandbyTakesOverFromAHubThatGetsNoMessageAndCannotWriteItsOffsets() {
+    site.callMillis = 15_000;
+    site.net.start();
+    site.publish(2, false);
+    site.net.run(13);
+    ReplicaHost hub = active();
+
+    hub.hangDisk();
+    site.net.run(20);
+
+    assertThat(active()).isEqualTo(other(hub));
+  }
 }

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *   <li>A hub <em>wants</em> to deliver while instances ask it. If they ask nobody, and no hub is silent, the active or
  *       else the first hub wants to, so that messages expire and health reports the missing instances.
  *   <li>A hub whose disk fails or hangs does not want to deliver, if it hears another one whose disk works.
+ *       One that hangs delivers nothing anyway, so it also leaves its instances to a hub that it does not hear.
  *   <li>It <em>claims</em> the group if no other hub is active, and withdraws if an earlier one claims it too.
  *   <li>It becomes <em>active</em> when each other hub is silent, or has answered the claim as a standby with nothing left
  *       to send. So two hubs that reach each other never begin together.
@@ -54,6 +55,7 @@ final class GroupFailover {
   private boolean isNew;
   private boolean isAsked;
   private boolean isStalled;
+  private boolean isHanging;
   private long sequence;
   private long claimSequence;
   private long term;
@@ -121,9 +123,10 @@ final class GroupFailover {
         run, ++sequence, phase, term, rank, isAsked, isNew ? now - createdAt : -1, isStalled);
   }
 
-  /** Says whether this hub's disk fails or hangs. */
-  void setStalled(boolean value) {
+  /** Says whether this hub's disk fails or hangs, and whether it is the latter. */
+  void setStalled(boolean value, boolean hangs) {
     isStalled = value;
+    isHanging = hangs;
   }
 
   /** Whether this hub, or another one that is not silent, has said that its disk fails or hangs. */
@@ -249,7 +252,8 @@ final class GroupFailover {
   private boolean wants(List<LiveHub> live) {
     if (!isEligible
         || isLeaving
-        || (isStalled && live.stream().anyMatch(one -> !one.status.isStalled()))) {
+        || (isStalled && live.stream().anyMatch(one -> !one.status.isStalled()))
+        || (isHanging && live.size() < others.size())) {
       return false;
     }
     return isAsked

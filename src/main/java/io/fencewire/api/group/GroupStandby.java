@@ -151,7 +151,10 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
   void tick() {
     bus.health()
         .findings(HealthRegistry.Subject.STALL)
-        .onComplete(found -> failover.setStalled(!found.isEmpty()), bus.reporter());
+        .onComplete(
+            found ->
+                failover.setStalled(!found.isEmpty(), found.contains(HealthRegistry.DISK_HANGS)),
+            bus.reporter());
     updateHubs();
     step();
     replicator.tick();

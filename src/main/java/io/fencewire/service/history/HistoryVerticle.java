@@ -3,6 +3,7 @@ package io.fencewire.service.history;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.FileService;
+import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.RevocationRecorder.RevokedRange;
@@ -123,6 +124,7 @@ public final class HistoryVerticle extends VerticleBase {
   private TableRegistry tables;
 
   private @Nullable ReaderRegistry readers;
+  private Runnable removeStallCheck = () -> {};
 
   /**
    * For the node with this name and identity.
@@ -192,6 +194,8 @@ public final class HistoryVerticle extends VerticleBase {
             .withProofsFrom(journal))
         .compose(known -> {
           readers = known;
+          removeStallCheck = bus.health()
+              .add(HealthRegistry.Subject.STALL, () -> Future.succeededFuture(known.stall()));
           ReaderOffsets.all(vertx).put(node, known);
           TableService.all(vertx).put(node, tables);
           TableService.holders(vertx, node).keySet().forEach(TableService.Holder::nodeHasStarted);
@@ -227,6 +231,7 @@ public final class HistoryVerticle extends VerticleBase {
 
   @Override
   public Future<?> stop() {
+    removeStallCheck.run();
     bus.services().setReplicaOffer(null);
     ReaderOffsets.all(vertx).remove(node);
     TableService.all(vertx).remove(node);

@@ -4,6 +4,7 @@ import io.fencewire.bus.DeadLetterFilter;
 import io.fencewire.bus.DeadLetterSource;
 import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.EventLoopRegistry;
+import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets;
@@ -28,6 +29,7 @@ import io.fencewire.peer.Gap;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.TopicSelector;
 import io.fencewire.storage.file.FailureLog;
+import io.fencewire.storage.file.WriteMonitor;
 import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.ReaderName;
 import io.vertx.core.Context;
@@ -85,7 +87,9 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource, Re
   private final LongSupplier steadyMillis;
   private final Map<Key, ReaderStore> all =
       new ConcurrentSkipListMap<>(Comparator.comparing(Key::topic).thenComparing(Key::name));
-  private final Set<ReaderStore> saving = ConcurrentHashMap.newKeySet();
+  // The readers that are being saved, and since when.
+  private final Map<ReaderStore, Long> saving = new ConcurrentHashMap<>();
+  private final LongSupplier nanoTime;
   // For each deleted reader, its successor's generation. That beats the offsets of an absent JVM.
   private final Map<Key, Long> nextGenerations =
       Collections.synchronizedMap(new BoundedMap<>(DELETED_MAX));
@@ -131,6 +135,7 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource, Re
     this.failures = failures;
     this.filter = new DeadLetterFilter(bus.policy());
     RuntimeEnvironment environment = RuntimeEnvironment.of(vertx);
+    this.nanoTime = environment.nanoTime();
     SteadyClock clock = new SteadyClock();
     this.steadyMillis = () -> clock.millis(
         environment.wallMillis().getAsLong(), environment.nanoTime().getAsLong());
@@ -575,6 +580,14 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource, Re
     return all.values().stream().anyMatch(ReaderStore::isFailing);
   }
 
+  /** Whether offsets can't be saved, as {@link HealthRegistry#stall} says it. A hub that gets no message writes nothing else. */
+  public String stall() {
+    long now = nanoTime.getAsLong();
+    return HealthRegistry.stall(
+        all.values().stream().anyMatch(ReaderStore::isStalled),
+        saving.values().stream().anyMatch(since -> now - since >= WriteMonitor.STALLED_NANOS));
+  }
+
   /** Sends the changes to the other JVMs, and fsyncs them. */
   public void everySecond() {
     long second = seconds;
@@ -647,7 +660,8 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource, Re
 
   /** After a failure, the next second retries. */
   void save(ReaderStore store) {
-    if ((store.isDirty() || store.isFailing()) && saving.add(store)) {
+    if ((store.isDirty() || store.isFailing())
+        && saving.putIfAbsent(store, nanoTime.getAsLong()) == null) {
       bus.run(
           context,
           () -> diskThreads

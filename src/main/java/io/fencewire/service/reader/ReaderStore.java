@@ -815,6 +815,10 @@ final class ReaderStore {
     return monitor.isFailing();
   }
 
+  boolean isStalled() {
+    return monitor.isStalled();
+  }
+
   private void saveAndFsync(ReaderDirectory folder) throws IOException {
     try {
       saveState(folder);
