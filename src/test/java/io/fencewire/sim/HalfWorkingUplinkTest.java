@@ -173,4 +173,39 @@ class HalfWorkingUplinkTest {
                 Duration.ofSeconds(2)))
         .succeeded();
   }
+
+  @ParameterizedTest(name = "hub {0}")
+  @ValueSource(ints = {0, 1})
+  void theInstanceLeavesAHubWhoseDiskHangsAlthoughTheHubsHaveNoLink(int number) {
+    start(true);
+    scenario.cut(scenario.hubs.get(0), scenario.hubs.get(1), true);
+    scenario.hubs.get(number).hangDisk(true);
+
+    expectWorkWithin(35);
+  }
+
+  @ParameterizedTest(name = "hub {0}")
+  @ValueSource(ints = {0, 1})
+  void aDeviceStaysWithAHubThatLacksRoomOnlyForItsFiles(int small) {
+    scenario = new PresetScenario(true);
+    PresetHost device = scenario.add(PresetHost.Kind.DEVICE, null);
+    scenario.hubs.forEach(hub -> hub.groups.add(PresetTopic.ARCHIVE));
+    scenario.layout.configureAll();
+    scenario.hubs.get(small).configuration.set("files.maxBytes", "1MiB");
+    scenario.hubs.get(1 - small).configuration.set("files.maxBytes", "64MiB");
+    scenario.fleet.hosts.forEach(PresetHost::start);
+    scenario.run(60);
+    List<PresetHost> before = scenario.hubsOf(device);
+
+    for (int round = 0; round < 30; round++) {
+      Publication scan = scenario.fleet.ledger.create(
+          device, PresetTopic.SCANS, 50_000, false, scenario.world.now());
+      scenario.call(device, application -> application.publish(scan, false));
+      scenario.send(device, PresetTopic.ORDERS);
+      scenario.run(3);
+    }
+    scenario.send(device, PresetTopic.ORDERS);
+
+    assertThat(scenario.hubsOf(device)).containsAll(before);
+  }
 }

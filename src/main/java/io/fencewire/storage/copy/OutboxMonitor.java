@@ -1,5 +1,6 @@
 package io.fencewire.storage.copy;
 
+import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerId;
 import io.fencewire.storage.replica.ReplicaContext;
 import io.fencewire.storage.replica.TaskScheduler;
@@ -26,6 +27,8 @@ final class OutboxMonitor {
   /** Health names a hub for so long after the last release without it, so that monitoring sees a short outage too. */
   private static final long REPORT_MILLIS = 10_000;
 
+  private static final int NODES_MAX = 64;
+
   private final ReplicaContext node;
   private final CopyPolicy policy;
   private final CopyLedger ledger;
@@ -39,6 +42,8 @@ final class OutboxMonitor {
   // For each hub that is out, the last log that was released without it.
   private final Map<PeerId, OwnLogCopies> bypassed = new LinkedHashMap<>();
   private final Map<PeerId, Long> bypassedAt = new LinkedHashMap<>();
+  // When each node last took something of any log.
+  private final Map<PeerId, Long> tookAt = new BoundedMap<>(NODES_MAX, true);
   private long probeAt;
   private long hubsChangedAt;
 
@@ -57,6 +62,9 @@ final class OutboxMonitor {
 
   /** A node has answered about a log. With {@code isComplete}, it expects nothing more of it. */
   void answered(PeerId peer, OwnLogCopies log, StoreCopy copy, boolean isComplete) {
+    if (copy.grewAt == node.clock().now()) {
+      tookAt.put(peer, copy.grewAt);
+    }
     boolean isBypassed = log.equals(bypassed.get(peer));
     boolean isFull =
         copy.fullSince != TaskScheduler.NEVER && copy.fullSince < node.clock().now();
@@ -137,8 +145,12 @@ final class OutboxMonitor {
     }
   }
 
+  /** The hubs that are out, and take nothing at all. One whose share of a single topic is full still works. */
   List<PeerId> bypassedHubs() {
-    return List.copyOf(bypassed.keySet());
+    return bypassed.keySet().stream()
+        .filter(
+            hub -> node.clock().now() - tookAt.getOrDefault(hub, TaskScheduler.NEVER) >= OUT_MILLIS)
+        .toList();
   }
 
   /** For health: a sentence for each hub that is out. */
