@@ -386,7 +386,7 @@ final class ReplayCursor extends StoreCursor {
     }
     SyncRound round = track.round;
     if (round == null || round.wasDoneBefore(now - CompletenessPolicy.ROUND_VALID_MILLIS)) {
-      round = node.rounds().forHole(log);
+      round = node.rounds().forHole(log, offset.batch);
       track.round = round;
       track.roundHoles = log.holes();
     }

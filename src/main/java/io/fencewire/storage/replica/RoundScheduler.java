@@ -60,7 +60,7 @@ public final class RoundScheduler {
   private int failures;
 
   private record RoundKey(
-      SyncRound.Purpose purpose, String topic, @Nullable PeerId author) {}
+      SyncRound.Purpose purpose, String topic, @Nullable PeerId author, boolean isEvicted) {}
 
   public RoundScheduler(
       TaskScheduler clock,
@@ -89,14 +89,21 @@ public final class RoundScheduler {
 
   /** A round that begins after this tick. It may be finished already. */
   public SyncRound after(long tick, SyncRound.Purpose purpose, String topic) {
-    return after(tick, new RoundKey(purpose, topic, null));
+    return after(tick, new RoundKey(purpose, topic, null, false));
   }
 
-  /** A round that begins after the last change of this log's holes, and asks its author. */
-  public SyncRound forHole(LogIndex log) {
+  /** A round that begins after the last change of this log's holes, and asks its author.
+   *
+   * @param batch the first of the hole
+   */
+  public SyncRound forHole(LogIndex log, long batch) {
     return after(
         log.holeTick(),
-        new RoundKey(SyncRound.Purpose.HOLE, log.topic().name, log.id().author()));
+        new RoundKey(
+            SyncRound.Purpose.HOLE,
+            log.topic().name,
+            log.id().author(),
+            batch <= store.floor(log)));
   }
 
   private SyncRound after(long tick, RoundKey key) {
@@ -108,6 +115,9 @@ public final class RoundScheduler {
       round.topics.add(key.topic);
       if (key.author != null) {
         round.authors.add(key.author);
+        if (!key.isEvicted) {
+          round.awaitedAuthors.add(key.author);
+        }
       }
       if (round.authors.size() == AUTHORS_MAX && replicas.hasLinks()) {
         full.add(round);

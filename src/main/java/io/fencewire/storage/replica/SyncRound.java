@@ -39,6 +39,9 @@ public final class SyncRound {
   /** The authors of the logs with holes. */
   final Set<PeerId> authors = new HashSet<>();
 
+  /** Those of them that are awaited although they don't respond, because this store has not had their batches. */
+  final Set<PeerId> awaitedAuthors = new HashSet<>();
+
   final Set<ReplicaState> members = new LinkedHashSet<>();
 
   private final Set<TaskScheduler.Task> waiters = new LinkedHashSet<>();
@@ -101,7 +104,7 @@ public final class SyncRound {
         replicas.all().stream().filter(replicas.topology()::isOfFleet).count()
             > ReplicaSet.PARTNERS_MAX;
     for (ReplicaState replica : replicas.all()) {
-      if (hasFleet && isDeviceWithoutNews(replica, replicas)) {
+      if (hasFleet && isDeviceWithoutNews(replica, replicas) && !authors.contains(replica.peer())) {
         continue; // else each round would cost every device a catalog read
       }
       if (purpose == Purpose.START && replica.catalog().isStale() && !replica.isDown()) {
@@ -122,11 +125,10 @@ public final class SyncRound {
     members.forEach(member -> member.joinedRound(topics));
   }
 
-  private boolean isDeviceWithoutNews(ReplicaState replica, ReplicaSet replicas) {
+  private static boolean isDeviceWithoutNews(ReplicaState replica, ReplicaSet replicas) {
     return replicas.topology().isOfFleet(replica)
         && replica.catalog().isListed()
-        && !replica.catalog().isStale()
-        && !authors.contains(replica.peer());
+        && !replica.catalog().isStale();
   }
 
   /** Finishes it if no member holds it any more. Else the task runs when its search for holders has ended. */
@@ -141,7 +143,9 @@ public final class SyncRound {
     List<ReplicaState> unanswered = holders.await(task);
     members.removeIf(member -> member.catalog().wasListedAfter(listingTick));
     // The connection of a device that has lost its link stays open for a minute.
-    members.removeIf(member -> member.isUnresponsive() && isDeviceWithoutNews(member, replicas));
+    members.removeIf(member -> member.isUnresponsive()
+        && isDeviceWithoutNews(member, replicas)
+        && !awaitedAuthors.contains(member.peer()));
     wait = CompletenessPolicy.forRound(purpose, replicas.links(), members, unanswered, now);
     if (!wait.isReady()) {
       return false;
