@@ -19,6 +19,7 @@ import io.fencewire.protocol.wire.StreamCredit;
 import io.fencewire.protocol.wire.StreamData;
 import io.fencewire.protocol.wire.StreamReset;
 import io.fencewire.protocol.wire.StreamWindow;
+import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireMessage;
 import io.netty.buffer.Unpooled;
 import io.vertx.core.Context;
@@ -312,7 +313,7 @@ public final class PeerStream implements ReadStream<Buffer>, WriteStream<Buffer>
   }
 
   private String label() {
-    return "stream '" + topic + "' with peer " + peer.brief();
+    return "stream '" + TopicMessage.printable(topic) + "' with peer " + peer.brief();
   }
 
   private String why(Failure failure) {
