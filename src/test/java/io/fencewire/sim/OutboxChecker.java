@@ -127,7 +127,12 @@ final class OutboxChecker {
     // An author that has found a hub to be down needs some time to see it return. Its own health
     // warns meanwhile.
     boolean isJustBack = lacking.stream().allMatch(hub -> hub.startedAt > leftAt - RETURN_NANOS);
+    // Retention has evicted the only copy meanwhile, so there is no redundancy to lose.
+    boolean isRetired = copies.stream()
+            .allMatch(copy -> copy.fate() == DiskHistory.Fate.DELETED && copy.until() <= leftAt)
+        && lacking.stream().noneMatch(hub -> fleet.mustKeep(hub, item));
     if (!isJustBack
+        && !isRetired
         && !monitor.hasWarned(
             canBeCopied ? leftAt - SAMPLE_NANOS : firstAt, leftAt + SAMPLE_NANOS)) {
       monitor.unlessAuthorWarns(
