@@ -19,8 +19,8 @@ final class ConsumerHistory {
   /** The device that has this reader or table; null for a group. */
   final @Nullable PresetHost device;
 
-  /** When a fetch has last failed because the device's outbox fills its file store, or its disk is full; -1 if never. */
-  long lackedRoomAt = -1;
+  /** When a fetch has last failed because the device had no room for the file, or reached no hub; -1 if never. */
+  long excusedFetchAt = -1;
 
   private final Set<MessageId> handled = new HashSet<>();
   private final Set<MessageId> attempted = new HashSet<>();

@@ -126,11 +126,10 @@ final class DeliveryChecker {
     // A reader waits for evicted content while an absent hub may still have it.
     boolean mayWait =
         consumer.topic.hasFiles && !fleet.memberHubs().stream().allMatch(PresetHost::works);
-    // It is told at each retry, which comes within five minutes, that its outbox or its full disk
-    // leaves no room.
-    boolean lacksRoom = consumer.lackedRoomAt >= 0
-        && fleet.world.now() - consumer.lackedRoomAt < 6 * ProgressChecker.STEADY_NANOS;
-    return !device.isRetired() && !device.isRemoved() && !isOrderUnknown && !mayWait && !lacksRoom;
+    // It retries a fetch that had to fail within five minutes.
+    boolean backsOff = consumer.excusedFetchAt >= 0
+        && fleet.world.now() - consumer.excusedFetchAt < 6 * ProgressChecker.STEADY_NANOS;
+    return !device.isRetired() && !device.isRemoved() && !isOrderUnknown && !mayWait && !backsOff;
   }
 
   /** The guarantees hold while some node stores a message. A hub must store it until its groups are done, unless its disk is lost.

@@ -329,10 +329,11 @@ final class PresetApplication {
         .map(fetched -> sink.bytes())
         .recover(problem -> {
           host.note(() -> "can't fetch " + MessageLedger.name(message.id()) + ": " + problem);
-          if (problem instanceof FileTransferException refusal
+          boolean lacksRoom = problem instanceof FileTransferException refusal
               && refusal.reason() == FileTransferException.Reason.QUOTA
-              && (host.isDiskFull() || String.valueOf(refusal.getMessage()).contains("outbox"))) {
-            consumer.lackedRoomAt = world.now();
+              && (host.isDiskFull() || String.valueOf(refusal.getMessage()).contains("outbox"));
+          if (lacksRoom || fleet.everyHub().noneMatch(hub -> fleet.reaches(host, hub))) {
+            consumer.excusedFetchAt = world.now();
           }
           if (problem instanceof FileTransferException failure
               && failure.reason() == FileTransferException.Reason.NOT_FOUND) {

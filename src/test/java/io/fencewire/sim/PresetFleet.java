@@ -206,7 +206,8 @@ final class PresetFleet {
         boolean makesRoom = other.serial < item.serial
             && (other.topic == PresetTopic.ORDERS) == (item.topic == PresetTopic.ORDERS)
             && hub.disk.has(other)
-            && hub.disk.copies(other).get(0).since() < item.acceptedAt()
+            && hub.disk.copies(other).stream()
+                .anyMatch(copy -> copy.isPresent() && copy.since() < item.acceptedAt())
             && (!item.topic.hasFiles
                 || (other.topic == item.topic
                     && other.author.equals(item.author)

@@ -2,8 +2,10 @@ package io.fencewire.sim;
 
 import static io.fencewire.sim.ReplicaNetwork.SECOND;
 
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -17,6 +19,9 @@ final class ProgressChecker {
   /** The ten minutes for which a group holds messages back, and the time to go on. */
   static final long HOLD_NANOS = 600 * SECOND + STEADY_NANOS;
 
+  /** On a slow route, a rare request may time out each time while it makes its connection. So it is repeated for this long. */
+  private static final long REPEAT_NANOS = 20 * SECOND;
+
   /** One author may fill half of a share of 1 MiB, less a message that does not fit. */
   private static final long FULL_SHARE_BYTES = 300_000;
 
@@ -24,6 +29,7 @@ final class ProgressChecker {
   private final DeliveryChecker deliveries;
   private final World world;
   private final Set<List<Object>> failed = new HashSet<>();
+  private final Map<List<Object>, Long> repeatedSince = new HashMap<>();
 
   ProgressChecker(PresetFleet fleet, DeliveryChecker deliveries) {
     this.fleet = fleet;
@@ -123,12 +129,13 @@ final class ProgressChecker {
                     && !hubs.containsAll(fleet.memberHubs()));
   }
 
-  /** Whether its author has it no more, and these hubs have not had it since their directories were last replaced. */
+  /** Whether its author has it no more, and these hubs have not had it since their directories were last replaced. A full disk may also have kept a hub from saving what it has freed. */
   private static boolean isOutOfReach(Publication item, List<PresetHost> hubs) {
     return !item.author.disk.has(item)
         && hubs.stream()
             .allMatch(hub -> hub.disk.copies(item).stream()
-                .allMatch(copy -> copy.until() <= hub.disk.replacedAt()));
+                .allMatch(copy -> copy.until() <= hub.disk.replacedAt()
+                    || (hub.hasHadFullDisk && !copy.isPresent())));
   }
 
   private boolean lacksOnlyConfirmation(PublicationLedger.Call flush) {
@@ -190,7 +197,13 @@ final class ProgressChecker {
 
   private void checkCalls(PublicationLedger.Call call, PublicationLedger.Failures failures) {
     List<PresetHost> hubs = hubsFor(call);
-    if (!hubs.isEmpty() && failed.add(List.of(call, fleet.changedAt()))) {
+    if (!hubs.isEmpty()
+        && call.action() == PublicationLedger.Action.REQUEST
+        && world.now()
+            < repeatedSince.computeIfAbsent(List.of(call, failures.firstAt()), none -> world.now())
+                + REPEAT_NANOS) {
+      call.host().onApplication(PresetApplication::request);
+    } else if (!hubs.isEmpty() && failed.add(List.of(call, fleet.changedAt()))) {
       world.fail(
           call.action() == PublicationLedger.Action.REQUEST ? "PR11" : "PR12",
           "each %s has failed for %d s, although %s work and can be reached; %s: %s"
