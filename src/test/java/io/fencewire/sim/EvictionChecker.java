@@ -103,7 +103,7 @@ final class EvictionChecker {
   /** PR20: an upload that sends no byte deletes no file. Call it when nothing else is published or fetched. */
   void checkEmptyUploads() {
     List<Publication> stored = fleet.ledger.accepted.stream()
-        .filter(item -> item.topic.hasFiles && item.author.disk.has(item))
+        .filter(item -> item.topic.hasFiles && item.author.disk.has(item) && !mayFetch(item.author))
         .toList();
     List<PresetHost> authors =
         stored.stream().map(item -> item.author).distinct().toList();
@@ -144,5 +144,13 @@ final class EvictionChecker {
                   + problem)));
     }
     world.runUntil(world.now() + 5 * SECOND);
+  }
+
+  /** A fetch of firmware may evict files too. */
+  private boolean mayFetch(PresetHost host) {
+    return fleet.ledger.consumers.stream()
+        .filter(reader -> host.equals(reader.device) && reader.topic == PresetTopic.FIRMWARE)
+        .anyMatch(reader -> fleet.ledger.accepted.stream()
+            .anyMatch(item -> item.topic == reader.topic && !reader.accountsFor(item)));
   }
 }

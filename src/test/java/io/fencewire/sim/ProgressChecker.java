@@ -117,7 +117,7 @@ final class ProgressChecker {
                 .anyMatch(instance -> fleet.reaches(instance, hub));
   }
 
-  /** A consumer waits ten minutes for a message that only an absent machine has, in case that returns. While a hub is absent, a group also waits for one that is handled, if its own hub can't know that. */
+  /** A consumer waits ten minutes for a message that only an absent machine has, in case that returns. While a hub or the author is absent, a group also waits for one that is handled, if its own hub can't know that. */
   private boolean isHeldBack(ConsumerHistory consumer, PresetHost author, List<PresetHost> hubs) {
     return world.now() < fleet.changedAt() + HOLD_NANOS
         && fleet.ledger.accepted.stream()
@@ -126,7 +126,8 @@ final class ProgressChecker {
                 ? !isAvailable(item, hubs)
                 : consumer.device == null
                     && isOutOfReach(item, hubs)
-                    && !hubs.containsAll(fleet.memberHubs()));
+                    && (!hubs.containsAll(fleet.memberHubs())
+                        || hubs.stream().noneMatch(hub -> fleet.reaches(author, hub))));
   }
 
   /** Whether its author has it no more, and these hubs have not had it since their directories were last replaced. A full disk may also have kept a hub from saving what it has freed. */
