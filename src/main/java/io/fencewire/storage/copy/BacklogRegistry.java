@@ -337,14 +337,13 @@ public final class BacklogRegistry implements BatchAdmission {
   @Override
   public boolean isExpected(LogIndex log, long batch) {
     return server.isExpected(log, batch)
-        || (isOfGroups(log.topic().name) && !server.isGone(log, batch))
-        || (awaitedHubs.values().stream().anyMatch(group -> group.matches(log.topic().name))
+        || (((isOfGroups(log.topic().name) && !server.isGone(log, batch))
+                || awaitedHubs.values().stream().anyMatch(group -> group.matches(log.topic().name)))
             && !isHistory(log, batch));
   }
 
   /**
-   * Whether this hub has evicted a batch, or another of its readers has passed it. A new or rewound group does not wait
-   * for a silent hub to bring that back, because it would hold up the others. It gets the batch late if that happens.
+   * Whether this hub has evicted a batch, or another of its readers has passed it. A new or rewound group does not wait for a silent hub or author to bring that back, because it would hold up the others. It gets the batch late if that happens.
    */
   private boolean isHistory(LogIndex log, long batch) {
     RuleBacklog rule = of(log.topic().name);
