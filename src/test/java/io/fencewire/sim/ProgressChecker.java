@@ -130,9 +130,10 @@ final class ProgressChecker {
                         || hubs.stream().noneMatch(hub -> fleet.reaches(author, hub))));
   }
 
-  /** Whether its author has it no more, and these hubs have not had it since their directories were last replaced. A full disk may also have kept a hub from saving what it has freed. */
-  private static boolean isOutOfReach(Publication item, List<PresetHost> hubs) {
-    return !item.author.disk.has(item)
+  /** Whether its author can't supply it, and these hubs have not had it since their directories were last replaced. A full disk may also have kept a hub from saving what it has freed. */
+  private boolean isOutOfReach(Publication item, List<PresetHost> hubs) {
+    return !(item.author.disk.has(item)
+            && hubs.stream().anyMatch(hub -> fleet.reaches(item.author, hub)))
         && hubs.stream()
             .allMatch(hub -> hub.disk.copies(item).stream()
                 .allMatch(copy -> copy.until() <= hub.disk.replacedAt()
