@@ -21,6 +21,7 @@ import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
+import io.fencewire.bus.message.DirectMessage.BypassRelay;
 import io.fencewire.common.OutageTimer;
 import io.fencewire.peer.Failure;
 import io.fencewire.policy.PolicyState;
@@ -284,6 +285,9 @@ public final class GroupInstance<T> implements Subscription {
     } else if (!isLeave && reply.result() instanceof Chunk chunk) {
       try {
         open.accepted(poll, sentAt, chunk.bytes(), now());
+        if (!open.isLocal && open.hasReceivedMuch()) { // a relay's rate limit would cap the group
+          bus.tell(bus.addresses().reach(), new BypassRelay(open.hub));
+        }
         List<GroupCall> arrived = new ArrayList<>();
         open.partial = GroupCodec.decodeCalls(
             open.partial,

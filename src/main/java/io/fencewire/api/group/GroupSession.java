@@ -33,6 +33,7 @@ final class GroupSession {
   private final ArrayDeque<CallResult> results = new ArrayDeque<>();
 
   private long received;
+  private long receivedAtLastCheck;
   private long sentAt;
   private long answeredAt;
   private long fetchAt;
@@ -127,6 +128,13 @@ final class GroupSession {
     } else {
       isReporting = false;
     }
+  }
+
+  /** Whether a full chunk's worth of calls has arrived since this was last true. */
+  boolean hasReceivedMuch() {
+    boolean isMuch = received - receivedAtLastCheck >= GroupMessage.CHUNK_BYTES;
+    receivedAtLastCheck = isMuch ? received : receivedAtLastCheck;
+    return isMuch;
   }
 
   /** A poll has got no answer. Its results are sent again. */

@@ -58,6 +58,9 @@ final class RouteFinder {
   private static final Set<CloseReason> LATE =
       Set.of(CloseReason.HANDSHAKE_TIMEOUT, CloseReason.SOCKET_CLOSED, CloseReason.SOCKET_FAILED);
 
+  /** A busy relayed connection may last for days, so a dial that has failed is repeated. */
+  private static final long BYPASS_RETRY_NANOS = 60_000_000_000L;
+
   private final DialLimiter dials = new DialLimiter();
   private final Context context;
   private final PeerNetwork network;
@@ -74,7 +77,8 @@ final class RouteFinder {
   // All lookups through a relay share its dial.
   private final Map<PeerRoute, Future<Void>> relayDials = new HashMap<>();
   private final Map<PeerId, Integer> relayFailures = new BoundedMap<>(LOOKUPS_MAX);
-  private final Set<PeerId> relayed = Collections.newSetFromMap(new BoundedMap<>(4 * LOOKUPS_MAX));
+  // The relayed peers, each with the time from which a direct connection may be tried.
+  private final Map<PeerId, Long> bypassDueAt = new BoundedMap<>(4 * LOOKUPS_MAX);
   private final Set<PeerId> reachedForSync =
       Collections.newSetFromMap(new BoundedMap<>(LOOKUPS_MAX));
   private long failed;
@@ -125,9 +129,9 @@ final class RouteFinder {
   void connected(PeerConnection connection) {
     PeerId peer = connection.peer();
     if (connection.address().isThrough()) {
-      relayed.add(peer);
+      bypassDueAt.put(peer, now());
     } else {
-      relayed.remove(peer);
+      bypassDueAt.remove(peer);
       if (connection.direction() == Direction.OUTBOUND) {
         records.authenticated(connection.address(), peer, now());
       }
@@ -625,14 +629,15 @@ final class RouteFinder {
   }
 
   /**
-   * Replaces a relayed connection with a direct one, if either end is dialable. It is tried once
-   * per relayed connection. The polls of an idle node don't trigger it, or it would dial every
-   * replica.
+   * Replaces a relayed connection with a direct one, if either end is dialable. It is tried at
+   * most once a minute. The polls of an idle node don't trigger it, or it would dial every replica.
    */
   void bypassRelay(PeerId peer) {
-    if (ask == Ask.OFF || !relayed.remove(peer)) {
+    Long dueAt = bypassDueAt.get(peer);
+    if (ask == Ask.OFF || dueAt == null || now() - dueAt < 0) {
       return;
     }
+    bypassDueAt.put(peer, now() + BYPASS_RETRY_NANOS);
     neighbours
         .ask(peer, ReachRequestCodec.WHERE_ARE_YOU.alone())
         .compose(answer -> dial(ReachRequestCodec.address(answer), peer))
