@@ -4,17 +4,17 @@ import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.shareddata.LocalMap;
 import io.vertx.core.shareddata.Shareable;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Supplier;
 
 /** The health checks that the parts and readers of a node add in this JVM. Thread-safe. */
 public final class HealthRegistry {
-  /** The finding of {@link Subject#STALL} for a disk that does not answer, so that a group makes no progress at all. */
-  public static final String DISK_HANGS = "the disk hangs";
 
   private static final int NAMED_MAX = 10;
 
   private final LocalMap<Check, String> checks;
+  private final LocalMap<DiskCheck, String> diskChecks;
   private final String node;
 
   /** What a check looks for. */
@@ -31,8 +31,7 @@ public final class HealthRegistry {
     CERTIFICATE,
     /** A machine that stands in for this one is missing, which degrades the node. */
     REDUNDANCY,
-    /** The storage directory has failed or hung for some seconds. Groups then move to another hub, and report that themselves. */
-    STALL,
+
     /** Another node's clock is ahead. That may be its own fault, so it does not degrade this node. */
     CLOCK,
     /** Strangers can join. The operator may want that, so it does not degrade the node. */
@@ -42,15 +41,29 @@ public final class HealthRegistry {
   /** A check. Its finding is empty if all is well. */
   public record Check(Subject subject, Supplier<Future<String>> finding) implements Shareable {}
 
+  private record DiskCheck(Supplier<DiskCondition> condition) implements Shareable {}
+
   /** The checks of this node. */
   public HealthRegistry(Vertx vertx, String node) {
     this.checks = vertx.sharedData().getLocalMap("fencewire.health");
+    this.diskChecks = vertx.sharedData().getLocalMap("fencewire.health.disk");
     this.node = node;
   }
 
-  /** The finding of {@link Subject#STALL} for a disk; empty if it works. */
-  public static String stall(boolean isStalled, boolean isHanging) {
-    return isHanging ? DISK_HANGS : isStalled ? "the disk fails" : "";
+  /** Adds a check of the storage directory, and returns what removes it. It may be called on any thread. */
+  public Runnable addDiskCheck(Supplier<DiskCondition> condition) {
+    DiskCheck check = new DiskCheck(condition);
+    diskChecks.put(check, node);
+    return () -> diskChecks.remove(check);
+  }
+
+  /** The worst condition that a check of the storage directory finds. Groups leave a hub whose disk does not work. */
+  public DiskCondition diskCondition() {
+    return diskChecks.entrySet().stream()
+        .filter(one -> one.getValue().equals(node))
+        .map(one -> one.getKey().condition.get())
+        .max(Comparator.naturalOrder())
+        .orElse(DiskCondition.WORKING);
   }
 
   /** Adds a check, and returns what removes it. */

@@ -1,5 +1,6 @@
 package io.fencewire.gossip;
 
+import io.fencewire.bus.DiskCondition;
 import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.LoneComponentException;
@@ -342,14 +343,11 @@ public final class GossipVerticle extends VerticleBase {
     removeHealthCheck =
         bus.health().add(HealthRegistry.Subject.REDUNDANCY, this::findLostRedundancy);
     removeStallCheck = bus.health()
-        .add(
-            HealthRegistry.Subject.STALL,
-            () -> Future.succeededFuture(
-                journal == null
-                    ? ""
-                    : HealthRegistry.stall(
-                        journal.isStalled(),
-                        journal.isHanging() || (journal.isStalled() && !journal.isFailing()))));
+        .addDiskCheck(() -> journal == null
+            ? DiskCondition.WORKING
+            : DiskCondition.of(
+                journal.isStalled(),
+                journal.isHanging() || (journal.isStalled() && !journal.isFailing())));
     startPeriodicTasks();
     if (vertx.isClustered()) {
       others = bus.listen(bus.addresses().servers(), message -> {

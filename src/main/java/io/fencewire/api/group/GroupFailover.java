@@ -1,5 +1,6 @@
 package io.fencewire.api.group;
 
+import io.fencewire.bus.DiskCondition;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.GroupMessage.HubPhase;
 import io.fencewire.protocol.wire.GroupMessage.HubStatus;
@@ -54,8 +55,7 @@ final class GroupFailover {
   private boolean isLeaving;
   private boolean isNew;
   private boolean isAsked;
-  private boolean isStalled;
-  private boolean isHanging;
+  private DiskCondition disk = DiskCondition.WORKING;
   private long sequence;
   private long claimSequence;
   private long term;
@@ -120,19 +120,21 @@ final class GroupFailover {
   /** The next status to send. */
   HubStatus status(long now) {
     return new HubStatus(
-        run, ++sequence, phase, term, rank, isAsked, isNew ? now - createdAt : -1, isStalled);
+        run, ++sequence, phase, term, rank, isAsked, isNew ? now - createdAt : -1, isStalled());
   }
 
-  /** Says whether this hub's disk fails or hangs, and whether it is the latter. */
-  void setStalled(boolean value, boolean hangs) {
-    isStalled = value;
-    isHanging = hangs;
+  void setDisk(DiskCondition condition) {
+    disk = condition;
+  }
+
+  private boolean isStalled() {
+    return disk != DiskCondition.WORKING;
   }
 
   /** Whether this hub, or another one that is not silent, has said that its disk fails or hangs. */
   boolean isStalled(PeerId hub, long now) {
     return hub.equals(self)
-        ? isStalled
+        ? isStalled()
         : live(now).stream().anyMatch(one -> one.identity.equals(hub) && one.status.isStalled());
   }
 
@@ -252,8 +254,8 @@ final class GroupFailover {
   private boolean wants(List<LiveHub> live) {
     if (!isEligible
         || isLeaving
-        || (isStalled && live.stream().anyMatch(one -> !one.status.isStalled()))
-        || (isHanging && live.size() < others.size())) {
+        || (isStalled() && live.stream().anyMatch(one -> !one.status.isStalled()))
+        || (disk == DiskCondition.HANGING && live.size() < others.size())) {
       return false;
     }
     return isAsked
@@ -262,7 +264,7 @@ final class GroupFailover {
             && live.stream().noneMatch(one -> one.status.isAsked())
             && (phase == HubPhase.ACTIVE
                 || live.stream()
-                    .filter(one -> isStalled || !one.status.isStalled())
+                    .filter(one -> isStalled() || !one.status.isStalled())
                     .noneMatch(this::isEarlier)));
   }
 

@@ -149,12 +149,7 @@ final class GroupStandby implements GroupReplicator.ReplicationListener {
   }
 
   void tick() {
-    bus.health()
-        .findings(HealthRegistry.Subject.STALL)
-        .onComplete(
-            found ->
-                failover.setStalled(!found.isEmpty(), found.contains(HealthRegistry.DISK_HANGS)),
-            bus.reporter());
+    failover.setDisk(bus.health().diskCondition());
     updateHubs();
     step();
     replicator.tick();

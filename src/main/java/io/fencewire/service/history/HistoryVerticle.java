@@ -3,7 +3,6 @@ package io.fencewire.service.history;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.FileService;
-import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.RevocationRecorder.RevokedRange;
@@ -194,8 +193,7 @@ public final class HistoryVerticle extends VerticleBase {
             .withProofsFrom(journal))
         .compose(known -> {
           readers = known;
-          removeStallCheck = bus.health()
-              .add(HealthRegistry.Subject.STALL, () -> Future.succeededFuture(known.stall()));
+          removeStallCheck = bus.health().addDiskCheck(known::diskCondition);
           ReaderOffsets.all(vertx).put(node, known);
           TableService.all(vertx).put(node, tables);
           TableService.holders(vertx, node).keySet().forEach(TableService.Holder::nodeHasStarted);

@@ -2,9 +2,9 @@ package io.fencewire.service.reader;
 
 import io.fencewire.bus.DeadLetterFilter;
 import io.fencewire.bus.DeadLetterSource;
+import io.fencewire.bus.DiskCondition;
 import io.fencewire.bus.DiskExecutor;
 import io.fencewire.bus.EventLoopRegistry;
-import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.JobRegistry;
 import io.fencewire.bus.NodeBus;
 import io.fencewire.bus.ReaderOffsets;
@@ -580,10 +580,10 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource, Re
     return all.values().stream().anyMatch(ReaderStore::isFailing);
   }
 
-  /** Whether offsets can't be saved, as {@link HealthRegistry#stall} says it. A hub that gets no message writes nothing else. */
-  public String stall() {
+  /** Whether offsets can be saved. A hub that gets no message writes nothing else. */
+  public DiskCondition diskCondition() {
     long now = nanoTime.getAsLong();
-    return HealthRegistry.stall(
+    return DiskCondition.of(
         all.values().stream().anyMatch(ReaderStore::isStalled),
         saving.values().stream().anyMatch(since -> now - since >= WriteMonitor.STALLED_NANOS));
   }
