@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Measures which of a device's gateways are near. Beacons also cross a layer-2 VPN, so they prove nothing. The meter times a padded request, which shows both
+ * Compares a device's gateways with each other; {@link GatewayDetourDetector} compares them with a hub.
+ * Beacons also cross a layer-2 VPN, so they prove nothing. The meter times a padded request, which shows both
  * a long and a narrow link.
  */
 final class GatewayDistanceMeter {

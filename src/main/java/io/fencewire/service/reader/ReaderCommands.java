@@ -386,7 +386,7 @@ final class ReaderCommands {
               plan.skipsLate() ? ", and all older ones that arrive later" : "");
     } else if (plan.spared() > 0) {
       LOG.warn(
-          "{}: reader '{}' of '{}' has passed the target of a seek, so that only goes back. It still gets {} unhandled messages before the target; to skip one, seek to the id of the next",
+          "{}: reader '{}' of '{}' is already past the target of this seek, so the seek skips nothing. The reader still gets {} unhandled messages that are older than the target. To skip a message, seek to the id of the next one",
           bus.addresses().node(),
           store.name(),
           TopicSelector.text(store.topic()),
