@@ -78,11 +78,19 @@ final class LiveSubscription {
       offset.hasBegun = true;
     }
     Map<LogId, Long> first = new HashMap<>();
+    Map<LogId, Arrival> firstNew = new HashMap<>();
     present.forEach(log -> first.put(log.id(), log.settled() + 1));
     CachedBatch since = cache.from(cache.since(this.since));
     while (since != null) {
       long number = since.number();
       first.computeIfPresent(since.log().id(), (log, next) -> Math.min(next, number));
+      Batch batch = since.batch();
+      Arrival arrival =
+          new Arrival(number, batch.first(), batch.first() + batch.count(), since.publishedAt());
+      if (isNew(arrival)) {
+        firstNew.merge(
+            batch.log(), arrival, (one, other) -> one.batch() < other.batch() ? one : other);
+      }
       since = cache.from(since.position() + 1);
     }
     for (LogState log : present) {
@@ -90,7 +98,9 @@ final class LiveSubscription {
       Offset offset = new Offset(next, 0);
       offset.skipped = next > log.settled() ? log.nextMessage() : 0;
       offset.hasBegun = true;
-      offsets.putIfAbsent(log.id(), offset);
+      if (offsets.putIfAbsent(log.id(), offset) == null) {
+        expect(log.id(), firstNew.get(log.id())); // it has arrived before this attempt
+      }
       expectUncached(log, offset);
     }
   }

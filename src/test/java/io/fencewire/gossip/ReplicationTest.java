@@ -569,6 +569,35 @@ class ReplicationTest {
   }
 
   @Test
+  void aResumeHasWhatWaitedBehindAHoleWhenTheSubscriberAttachedAgain() {
+    Node small = world.node(64 * MIB).storing(MIB);
+    connect(author, small);
+    publish(author, TOPIC, 1, "");
+    world.run(40_000);
+    small.losesInput = true;
+    author.publish(TOPIC, "missing");
+    world.run(100);
+    small.losesInput = false;
+    small.losesOutput = true; // so it can't ask for the missing one
+    publish(author, TOPIC, 200, PADDING); // the store forgets the hole, and gossip does not
+    world.run(1_500);
+    Reader live = small.subscribe(TOPIC);
+    world.run(100);
+    author.publish(TOPIC, "waiting");
+    world.run(100);
+    live.attach();
+    MessageId own = publish(small, TOPIC, 1, "").get(0);
+    world.run(100);
+    assertThat(live.texts).as("what the subscriber has had").hasSize(1).doesNotContain("waiting");
+
+    Reader resumed = small.replay(one -> one.after = own);
+    small.losesOutput = false;
+    world.run(60_000);
+
+    assertThat(resumed.texts).contains("waiting");
+  }
+
+  @Test
   void aSlowReaderWithoutAFolderPullsManyLogsOnce() {
     for (int i = 0; i < 100; i++) {
       Node writer = world.node(MIB);
