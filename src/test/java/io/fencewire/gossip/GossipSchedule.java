@@ -146,7 +146,11 @@ final class GossipSchedule {
         + plain.stream().map(this::name).toList() + ", versions "
         + nodes.stream().map(node -> node.extensions).toList());
     for (int i = 1; i < count; i++) {
-      connect(nodes.get(i), nodes.get(random.nextInt(i)));
+      Node other = nodes.get(random.nextInt(i));
+      // Two plain nodes don't connect, and a plain node gets no item that was sent before it came.
+      connect(
+          nodes.get(i),
+          plain.contains(nodes.get(i)) && plain.contains(other) ? nodes.get(0) : other);
     }
     for (int i = 0; i < count / 2; i++) {
       connect(any(nodes), any(nodes));
