@@ -154,6 +154,9 @@ public final class OutboxSchedule implements Schedule {
       net.hubBytes = 8 * OUTBOX_BYTES;
       net.hubRules = StorageRules.NONE.retainingAll(List.of());
       ReplicaHost hub = net.startHub(0);
+      // While the lost hub is a member, a flush rightly waits for it, because only it has the
+      // group.
+      net.hubs.stream().filter(lost -> !lost.equals(hub)).forEach(net::remove);
       publishNews(hub, 10 * OUTBOX_BYTES);
       if (choices.oneIn(2)) {
         visitBriefly(hub, absent);
