@@ -162,7 +162,10 @@ public final class LanSchedule implements Schedule {
 
     private void regainHub() {
       site.start(List.of(site.hub));
-      site.run(160); // a neighbour may first relay to the hub for a minute
+      // A node dials the hub within a minute. A circuit to the hub through a neighbour then closes
+      // after
+      // an idle minute, and the link that has carried it after another.
+      site.run(190);
       site.require(
           "LAN2",
           site.connectedPairs() == 0,
