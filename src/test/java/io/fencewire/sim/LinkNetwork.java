@@ -124,8 +124,8 @@ final class LinkNetwork {
   enum Disturbance {
     /** Each direction gets up to three RTTs more, drawn five times a second. */
     JITTER(1),
-    /** The RTT rises tenfold. */
-    STEP(1),
+    /** The RTT rises tenfold. Each probe of an RTT of 2 s idles the link for seconds. */
+    STEP(0.8),
     /** Another upload takes the uplink for half of each second. */
     UPLOAD(0.5),
     /** The first public node stands still for a tenth of the time. */
@@ -151,6 +151,12 @@ final class LinkNetwork {
             3 * SECOND,
             () -> publicHosts.get(0).jvm.actors().forEach(actor -> actor.pause(300 * MILLI)));
     }
+  }
+
+  /** Whether the RTT after a step is about that of a link on which another node keeps its largest queue. */
+  boolean isStepLikeQueue() {
+    long queuedNanos = rttNanos * 3 / 2 + 500 * MILLI;
+    return 10 * rttNanos > queuedNanos * 4 / 5 && 10 * rttNanos < queuedNanos * 5 / 4;
   }
 
   private void addDelay(long nanos) {

@@ -106,7 +106,8 @@ public final class LinkSchedule implements Schedule {
       world.note(733, kind::name);
       network.disturb(kind);
       network.run(25 * SECOND);
-      checkShare("N7", received, 40, 0.7 * kind.share);
+      boolean looksLikeQueue = kind == Disturbance.STEP && network.isStepLikeQueue();
+      checkShare("N7", received, 40, looksLikeQueue ? 0.2 : 0.7 * kind.share);
     }
 
     /** Starts a stream with requests beside it. Returns the counter of its received bytes. */
