@@ -118,6 +118,8 @@ final class BlobAllocator {
     long running = reservations.stream()
         .map(one -> one.admitted)
         .filter(one -> one != null && !one.equals(entry))
+        // Else the retries for a lost file would take the room of those that can be fetched.
+        .filter(one -> !one.hadNoSource)
         .mapToLong(one -> one.id.size() - one.usedBytes())
         .sum();
     if (shortage(entry.id.size() + running + store.usage().total().missingBytes(), free) <= 0) {
@@ -194,6 +196,7 @@ final class BlobAllocator {
   /** The same for a fetch. */
   Future<Void> grow(Reservation reservation, BlobEntry entry, long total, Claim claim) {
     reservation.admitted = entry; // a resumed fetch was admitted in an earlier run
+    entry.hadNoSource = false;
     return take(
             new Claimant(entry.id.topic(), total, entry, claim),
             total - entry.partBytes,

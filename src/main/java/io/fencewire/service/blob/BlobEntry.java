@@ -139,6 +139,9 @@ final class BlobEntry {
   /** Whether the last fetch has found it gone from the network, and no source has turned up since. */
   boolean isNotFound;
 
+  /** Whether the last attempt to copy it has found no source, and no byte has arrived since. An absent node may still have it. */
+  boolean hadNoSource;
+
   /** Whether the last fetch in the background has found the store full of newer files. */
   boolean lacksRoom;
 

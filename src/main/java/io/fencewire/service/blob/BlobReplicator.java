@@ -239,6 +239,7 @@ final class BlobReplicator {
     job.problem = problem;
     job.storedBytes = demand.fetch().storedBytes();
     job.entry.isRefused = isRefused;
+    job.entry.hadNoSource = demand.fetch().lacksSource();
 
     job.entry.isNotFound =
         demand.fetch().isHopeless() || (job.entry.isNotFound && demand.fetch().lacksSource());
