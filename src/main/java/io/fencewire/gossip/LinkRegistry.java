@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -47,6 +48,7 @@ final class LinkRegistry {
   private final Map<ConnectionToken, GossipLink> peers = new LinkedHashMap<>();
   private final Map<PeerId, List<GossipLink>> byPeer = new HashMap<>();
   private final Map<RoleInstance, GossipLink> instances = new LinkedHashMap<>();
+  private final Map<RoleInstance, Long> metAt = new HashMap<>();
   private final Map<ServerId, Long> listedAt = new BoundedMap<>(SERVERS_MAX, true);
   private final LinkScheduler links;
   private final GossipPort port;
@@ -265,12 +267,16 @@ final class LinkRegistry {
     List.copyOf(peers.keySet()).stream()
         .filter(token -> token.serverId().equals(server) && !listed.contains(token))
         .forEach(token -> ended(token, now));
-    logs.held()
-        .filter(log -> isAnnouncedAgain(before - log.activeAt(), now - log.activeAt()))
+    dueForRepeat(before, now)
         .forEach(log -> links
             .wanting(log.topic())
             .filter(link -> listed.contains(link.token()))
             .forEach(link -> link.announceAgain(log, now)));
+  }
+
+  private Stream<LogState> dueForRepeat(long before, long now) {
+    return logs.held()
+        .filter(log -> isAnnouncedAgain(before - log.activeAt(), now - log.activeAt()));
   }
 
   /** The last batch of a log, or its announcement, may be lost: no later batch reveals that. */
@@ -279,12 +285,16 @@ final class LinkRegistry {
         != Long.numberOfLeadingZeros(rest / ANNOUNCE_AGAIN_NANOS);
   }
 
-  /** Another gossip instance of this node has joined. */
+  /** Another gossip instance of this node has joined, or is still there. The bus may have lost what it was sent. */
   void met(RoleInstance instance, long now) {
-    if (!instances.containsKey(instance)) {
+    long before = Objects.requireNonNullElse(metAt.put(instance, now), now);
+    GossipLink known = instances.get(instance);
+    if (known == null) {
       GossipLink link = new GossipLink(instance, port, cache, counters);
       instances.put(instance, link);
       begin(link, now);
+    } else {
+      dueForRepeat(before, now).forEach(log -> known.announceAgain(log, now));
     }
   }
 
@@ -298,6 +308,7 @@ final class LinkRegistry {
 
   /** Another gossip instance of this node is gone. */
   void lost(RoleInstance instance, long now) {
+    metAt.remove(instance);
     GossipLink link = instances.remove(instance);
     if (link != null) {
       end(link, now);

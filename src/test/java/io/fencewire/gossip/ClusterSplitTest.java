@@ -58,6 +58,27 @@ class ClusterSplitTest {
   }
 
   @Test
+  void anotherJvmGetsTheLastMessageOfALogAlthoughTheBusHasLostIt() {
+    GossipWorld world = new GossipWorld(1);
+    Node first = world.node();
+    Node second = world.sibling(first);
+    Reader reader = second.subscribe("news");
+    world.run(1_000);
+    second.losesInput = true;
+    first.publish("news", "last");
+    world.run(3_000);
+    second.losesInput = false;
+
+    for (int seconds = 0; seconds < RECOVERY_SECONDS; seconds++) {
+      first.meet(second);
+      second.meet(first);
+      world.run(1_000);
+    }
+
+    assertThat(reader.texts).containsExactly("last");
+  }
+
+  @Test
   void requestsForMoreThanTheQueueHoldsAreServedWithoutARetry() {
     Scenario scenario = new Scenario(1, 0);
     scenario.join(400);
