@@ -189,10 +189,13 @@ public final class DirectSchedule implements Schedule {
     }
 
     private void pause(int end) {
-      hosts.get(end).jvm.actors().stream()
-          .filter(
-              actor -> actor.toString().endsWith("visits") || actor.toString().endsWith("reach"))
-          .forEach(actor -> actor.pause(choices.among(50 * MILLI, 400 * MILLI)));
+      List<Actor> actors = hosts.get(end).jvm.actors().stream()
+          .filter(actor -> actor.toString().matches(".*(OnDemandServers|Reach)"))
+          .toList();
+      if (actors.size() != 2) {
+        world.fail("crash", "two verticles were to pause, but these have matched: " + actors);
+      }
+      actors.forEach(actor -> actor.pause(choices.among(50 * MILLI, 400 * MILLI)));
     }
 
     /** Only when its streams have ended. */

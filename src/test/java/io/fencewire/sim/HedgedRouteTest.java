@@ -76,11 +76,10 @@ class HedgedRouteTest {
     net.shape(1, new SimNet.Uplink(Long.MAX_VALUE, 20 * MILLI));
     openWithoutStall(CALLER, TARGET);
     run(220 * MILLI); // the handshake has begun
-    for (Actor actor : hosts.get(TARGET).jvm.actors()) {
-      if (actor.toString().endsWith("gossip") || actor.toString().endsWith("heartbeat")) {
-        actor.pause(1_200 * MILLI);
-      }
-    }
+    assertThat(hosts.get(TARGET).jvm.actors())
+        .filteredOn(actor -> actor.toString().matches(".*(Gossip|Heartbeat)"))
+        .hasSize(2)
+        .allSatisfy(actor -> actor.pause(1_200 * MILLI));
     run(SECOND);
     openWithoutStall(TARGET, CALLER);
 
