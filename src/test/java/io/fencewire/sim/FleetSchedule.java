@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 public final class FleetSchedule implements Schedule {
   private static final int EDGES_MAX = 26;
   private static final int OFFICES = 3;
-  private static final int PARTNERS_MAX = 4;
+  private static final int PARTNERS_MAX = 6;
   private static final String TOPIC = "busy";
   private static final long FLEET_START = 60 * SECOND;
   private static final long SYNC_NANOS = 25 * SECOND;
