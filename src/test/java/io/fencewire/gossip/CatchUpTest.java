@@ -84,6 +84,36 @@ class CatchUpTest {
     assertThat(chain.reader.texts.size()).isEqualTo(chain.published);
   }
 
+  @ParameterizedTest(name = "after {0} ms")
+  @ValueSource(ints = {100, 150, 200, 250, 300})
+  void alsoWhenTheHubsSubscribersMoveOnWhileItsRequestIsOpen(int millis) {
+    Chain chain = new Chain(1, CURRENT);
+    chain.world.measuresLinks = true;
+    chain.world.delayMinNanos = 50_000_000;
+    chain.world.delayMaxNanos = 50_000_000;
+    Reader behind = chain.hub.subscribe(TOPIC);
+    Reader ahead = chain.hub.subscribe(TOPIC);
+    chain.world.connect(chain.author, chain.hub);
+    chain.publish(2_148);
+    chain.world.run(1_000);
+    behind.attach(chain.world.node(1 << 20));
+    chain.publish(100);
+    chain.world.run(1_000);
+    chain.hub.restart();
+    chain.publish(4_000);
+    behind.attach(chain.hub);
+    ahead.attach();
+    chain.connect();
+
+    chain.world.run(millis);
+    behind.attach(chain.world.node(1 << 20));
+    chain.publish(4_000);
+    chain.world.run(60_000);
+
+    assertThat(chain.reader.gaps).isEmpty();
+    assertThat(chain.reader.texts.size()).isEqualTo(chain.published);
+  }
+
   private static void assertNothingSkipped(Chain chain) {
     BitSet sent = new BitSet();
     for (WireMessage message : chain.hub.sent) {

@@ -145,12 +145,14 @@ class ResumeOrderTest {
     node.isDiskStalled = true;
     overflowCache(second);
     MessageId last = publish(author, " ".repeat(CACHE / 10));
-    node.isDiskStalled = false;
-    world.run(2_000);
-    publish(second, "next");
+    // Only its own topic can push it out of memory, from where its write would be retried.
     for (int i = 0; i < 12; i++) {
+      if (i == 5) {
+        publish(second, "next");
+      }
       publish(author, " ".repeat(CACHE / 10));
     }
+    node.isDiskStalled = false;
     node.subscribe("other", true); // its round finds what the disk lacks
     world.run(60_000);
     if (restarts) {

@@ -24,6 +24,7 @@ import io.vertx.core.Future;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
+import io.vertx.core.net.NetClient;
 import io.vertx.core.net.NetSocket;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -232,6 +233,35 @@ class HostNameDialTest {
         .webSocketHandler(socket -> socket.handler(hello -> socket.close()))
         .listen(port, "127.0.0.2"));
     zone.put("peer.example.org", new String[] {"127.0.0.2", "127.0.0.1"});
+
+    ConnectAnswer answer =
+        dial(ListenAddress.webSocket(WebSocketUrl.parse("ws://peer.example.org:" + port)));
+
+    assertThat(answer.peer()).as(answer.detail()).isEqualTo(hub.identity());
+  }
+
+  @Tag("slow")
+  @Test
+  void aSlowAddressHasItsTimeAfterHandshakesHaveHung() {
+    Platform.assumeLoopbackAliases();
+    Node hub = await(Fencewire.start(vertx, new FencewireOptions().set("webSocket.port", 0)));
+    int port = WebSocketUrl.parse(hub.webSocketUrl().orElseThrow()).host().port();
+    for (String silent : List.of("127.0.0.2", "127.0.0.3", "127.0.0.4")) {
+      await(vertx.createHttpServer().webSocketHandler(socket -> {}).listen(port, silent));
+    }
+    NetClient client = vertx.createNetClient();
+    await(vertx
+        .createNetServer()
+        .connectHandler(near -> {
+          near.pause();
+          vertx
+              .timer(700)
+              .compose(late -> client.connect(port, "127.0.0.1"))
+              .compose(far -> Future.join(near.pipeTo(far), far.pipeTo(near)))
+              .onFailure(problem -> near.close());
+        })
+        .listen(port, "127.0.0.5"));
+    zone.put("peer.example.org", new String[] {"127.0.0.2", "127.0.0.3", "127.0.0.4", "127.0.0.5"});
 
     ConnectAnswer answer =
         dial(ListenAddress.webSocket(WebSocketUrl.parse("ws://peer.example.org:" + port)));

@@ -63,7 +63,7 @@ class SlowSourceTest {
             .connect(SimNet.address(author.address).toString())
             .onFailure(problem -> world.fail("crash", problem.toString())));
     run(5);
-    replayBehind(author, 400, reader);
+    replayBehind(author, 1_000, reader); // its pings are still answered in time
     run(20);
     assertThat(numbers).isEmpty();
 

@@ -104,7 +104,8 @@ class SlowValidatorTest {
     read(millis, PeerNetwork::replay);
     hub.start();
     assertThat(net.await(() -> shop.isConnectedTo(hub.node))).isTrue();
-    net.run(15);
+    net.run(
+        millis == NEVER ? 15 : 7); // it takes one verdict, or its timeout, to know a slow validator
     assertThat(orders).isEqualTo(COUNT);
 
     validatorMillis = 600; // quick enough to recover, while some photos are still to be pulled

@@ -105,4 +105,20 @@ class TwoCopyOutboxTest {
     assertThat(second.storedIds(ORDERS)).containsAll(orders);
     assertThat(redundancy()).isEmpty();
   }
+
+  @Test
+  void aFullNodeWithoutTheRoleEmptiesNoOutbox() {
+    net.startFullNode(3);
+    start();
+    net.hubs.forEach(hub -> hub.crash(false));
+    assertThat(net.call(device, peers -> peers.connect(SimNet.address(3).toString()))
+            .cause())
+        .isNull();
+    List<MessageId> orders = fleet.order(device, MANY);
+
+    net.run(120);
+
+    assertThat(net.replicas.hosts.get(5).storedIds(ORDERS)).containsAll(orders);
+    assertThat(fleet.order(device, 100).size()).isLessThan(5);
+  }
 }
