@@ -64,7 +64,7 @@ record SourceRanker(
     tiers.put(self, Tier.NEIGHBOUR); // so that no tier takes it
     add(tiers, id, Tier.GATEWAY, gateways().map(Link::peer));
     if (isEdge) {
-      add(tiers, id, Tier.HUB, Stream.concat(fullPeers(), gatewayHubs()));
+      add(tiers, id, Tier.HUB, Stream.concat(forwardingPeers(), gatewayHubs()));
     }
     // A node that is its site's way out looks no further for the files of that site.
     if (isGateway
@@ -74,7 +74,7 @@ record SourceRanker(
     }
     add(tiers, id, Tier.NEIGHBOUR, neighbours(id).filter(node -> !relayed.contains(node)));
     // The peers of a full node share the work, so that the author sends each chunk once.
-    add(tiers, id, Tier.HUB, fullPeers().filter(peer -> !peer.equals(id.author())));
+    add(tiers, id, Tier.HUB, forwardingPeers().filter(peer -> !peer.equals(id.author())));
     tiers.putIfAbsent(id.author(), Tier.AUTHOR);
     add(tiers, id, Tier.SENDER, senders.stream());
     add(tiers, id, Tier.REPLICA, roleHubs.stream());
@@ -140,6 +140,17 @@ record SourceRanker(
     return links.stream()
         .filter(link -> link.topics == null && (link.isOutbound || !isGateway))
         .map(Link::peer);
+  }
+
+  /**
+   * The full peers on which a fetch relies. An edge node with an uplink of its own relies on none that has dialled it. That
+   * one may have no other link, and would promise for ever to fetch what is gone.
+   */
+  private Stream<PeerId> forwardingPeers() {
+    boolean hasUplink = isEdge
+        && links.stream()
+            .anyMatch(link -> link.isToGateway() || (link.isOutbound && link.topics == null));
+    return fullPeers().filter(peer -> !hasUplink || !hasDownlink(peer));
   }
 
   /** The nodes that this one passes its content to, the nearest first. */
