@@ -286,7 +286,7 @@ public sealed interface SyncMessage extends BusRecord {
   /**
    * The question about one log.
    *
-   * @param lastBatch the log's last batch
+   * @param lastBatch the log's last batch, or the last one that the asker still has
    * @param messages ranges of message numbers, ascending
    * @param files the messages whose content the store is to fetch and confirm
    * @param isNamed whether it is to fetch that content even if it does not retain the topic

@@ -467,14 +467,10 @@ public final class AckClient implements StoreWatcher {
 
   /** What a store lacks or has yet to confirm. A request has few ranges, so declined messages wait for all others. */
   private static RangeSet toAskFor(OwnLogCopies log, StoreCopy copy, RangeSet wanted) {
-    RangeSet lacking = wanted.minus(acknowledged(log, copy).minus(copy.unconfirmedContent));
+    RangeSet lacking =
+        wanted.minus(CopyPolicy.acknowledged(log, copy).minus(copy.unconfirmedContent));
     RangeSet open = lacking.minus(copy.declined);
     return open.isEmpty() ? lacking : open;
-  }
-
-  /** What a store need not be asked about. A hub that has got its group since an answer may have evicted that message. */
-  private static RangeSet acknowledged(OwnLogCopies log, StoreCopy copy) {
-    return copy.stored(log).minus(CopyPolicy.outdated(log, copy));
   }
 
   private void askForReceipts() {
@@ -550,7 +546,7 @@ public final class AckClient implements StoreWatcher {
               log,
               copy == null || CopyPolicy.isGateway(copy)
                   ? some
-                  : some.minus(acknowledged(log, copy)));
+                  : some.minus(CopyPolicy.acknowledged(log, copy)));
         }
       }
       askToFetch(peer, wanted);
@@ -680,11 +676,22 @@ public final class AckClient implements StoreWatcher {
     return new AckQuery(
         log.topic,
         log.id,
-        log.lastBatch,
+        lastBatchFor(log, numbers),
         MessageRanges.toList(log.id, messages, 1),
         MessageRanges.toList(log.id, delivered.isEmpty() ? files : delivered, 1),
         isNamed,
         !delivered.isEmpty());
+  }
+
+  /** A store's answer is final when it has all batches up to this one. It must not wait for later ones that this node has lost. */
+  private long lastBatchFor(OwnLogCopies log, RangeSet numbers) {
+    LogIndex index = store.signedLog(log.id);
+    return index != null
+            && !index.stored().isEmpty()
+            && index.stored().last() < log.lastBatch
+            && numbers.minus(store.messages(log.id)).isEmpty()
+        ? index.stored().last()
+        : log.lastBatch;
   }
 
   /** A question about content starts a transfer. In the background, none goes to a neighbour. */

@@ -170,6 +170,11 @@ final class CopyPolicy {
         : new RangeSet();
   }
 
+  /** What a node has stored, and need not list again. A hub that has got its group since an answer may have evicted that message. */
+  static RangeSet acknowledged(OwnLogCopies log, StoreCopy copy) {
+    return copy.stored(log).minus(outdated(log, copy));
+  }
+
   /** Whether a node can know what the groups of a topic have handled. */
   static boolean knowsGroups(OwnLogCopies log, PeerId peer, StoreCopy copy) {
     return standing(copy) == Standing.HUB || (!log.isInOutbox() && log.isNamed(peer, copy));

@@ -403,7 +403,7 @@ final class CopyWaitQueue {
     Quorum quorum = waiter.quorum;
     List<RangeSet> declined = log.copies.entrySet().stream()
         .filter(one -> CopyPolicy.counts(log, quorum, one.getKey(), one.getValue()))
-        .map(one -> one.getValue().declined.minus(one.getValue().stored(log)))
+        .map(one -> one.getValue().declined.minus(CopyPolicy.acknowledged(log, one.getValue())))
         .toList();
     int replicas =
         quorum.replicas().isNone() ? declined.size() : quorum.replicas().nodes().size();
