@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  */
 final class DeliveryChecker {
   /** Monitoring lists the dead letters within this time. */
-  private static final long LISTING_NANOS = 10 * SECOND;
+  static final long LISTING_NANOS = 10 * SECOND;
 
   private final PresetFleet fleet;
   private final Set<Publication> evicted = new HashSet<>();

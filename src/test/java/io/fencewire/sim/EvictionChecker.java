@@ -29,17 +29,26 @@ final class EvictionChecker {
   }
 
   /** PR18: no hub has had the content from the start of a fetch until that reports it as gone. */
-  void checkGone(ConsumerHistory consumer, MessageId id, long begunAt) {
+  void checkGone(PresetHost fetcher, ConsumerHistory consumer, MessageId id, long begunAt) {
     for (Publication item : fleet.ledger.accepted) {
       if (item.id().equals(id)
           && !item.author.isRemoved()
           && fleet.hubCopies(item).stream()
-              .anyMatch(copy ->
-                  copy.isPresent() && copy.since() < begunAt && !copy.host().isRemoved())) {
+              .anyMatch(copy -> copy.isPresent()
+                  && copy.since() < begunAt
+                  && !copy.host().isRemoved()
+                  && !isUnknown(copy.host(), fetcher))) {
         world.fail(
             "PR18", consumer + " is told that " + item + " is gone; " + fleet.describeCopies(item));
       }
     }
+  }
+
+  /** Without a role, a node knows of an absent hub only if it has met that since its start. */
+  private boolean isUnknown(PresetHost hub, PresetHost fetcher) {
+    return fleet.owner == null
+        && !fleet.reaches(fetcher, hub)
+        && !fleet.net.hasReached(fetcher.address, hub.address, fetcher.startedAt);
   }
 
   /** PR19: a hub evicts a file for another topic only while the file's topic is above its share. Call it every few seconds. */

@@ -337,7 +337,7 @@ final class PresetApplication {
           }
           if (problem instanceof FileTransferException failure
               && failure.reason() == FileTransferException.Reason.NOT_FOUND) {
-            new EvictionChecker(fleet).checkGone(consumer, message.id(), begunAt);
+            new EvictionChecker(fleet).checkGone(host, consumer, message.id(), begunAt);
             if (consumer.device != null) { // the monitor lists only the dead letters of groups
               consumer.deadLetter(message.id(), world.now());
             }

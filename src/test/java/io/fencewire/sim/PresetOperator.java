@@ -132,6 +132,10 @@ final class PresetOperator {
         }
       };
       result.onComplete(end -> {
+        if (end.succeeded()) {
+          fleet.changed(); // the group begins again, perhaps at another hub and behind evicted
+          // messages
+        }
         if (backSeconds <= 0 || end.failed()) {
           excuse.run();
         }

@@ -25,6 +25,9 @@ final class ProgressChecker {
   /** One author may fill half of a share of 1 MiB, less a message that does not fit. */
   private static final long FULL_SHARE_BYTES = 300_000;
 
+  /** The rate of the slowest link that a fault leaves. */
+  private static final long CRAWL_BYTES = 20_000;
+
   private final PresetFleet fleet;
   private final DeliveryChecker deliveries;
   private final World world;
@@ -78,6 +81,7 @@ final class ProgressChecker {
         && sides(consumer, hubs).stream()
             .allMatch(side -> isAvailable(waiting, side)
                 && !isRefused(waiting, side)
+                && !isCatchingUpSlowly(waiting, side)
                 && !isHeldBack(consumer, author, side))
         && failed.add(List.of(consumer, author, fleet.changedAt()))) {
       world.fail(
@@ -150,6 +154,19 @@ final class ProgressChecker {
     return hubs.stream()
         .anyMatch(hub -> hub.disk.hasReference(item)
             || (item.author.disk.hasReference(item) && fleet.reaches(item.author, hub)));
+  }
+
+  /** A new hub may get the group while it still fetches the author's earlier messages over a very slow link. */
+  private boolean isCatchingUpSlowly(Publication waiting, List<PresetHost> hubs) {
+    return hubs.stream()
+        .filter(hub -> fleet.net.bytesPerSecond(hub.address) <= CRAWL_BYTES
+            && hub.startedAt > world.now() - 3 * STEADY_NANOS)
+        .anyMatch(hub -> fleet.ledger.accepted.stream()
+            .anyMatch(item -> item.serial < waiting.serial
+                && item.author.equals(waiting.author)
+                && item.topic == waiting.topic
+                && hub.disk.copies(item).isEmpty()
+                && isAvailable(item, hubs)));
   }
 
   /** Backpressure: a hub takes no more of a topic while its share is full. */

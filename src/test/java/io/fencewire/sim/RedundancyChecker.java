@@ -54,6 +54,25 @@ final class RedundancyChecker {
   private boolean isAtRisk(Publication item, PresetHost holder, List<PresetHost> hubs) {
     return holder.disk.copies(item).stream()
             .anyMatch(copy -> copy.isPresent() && copy.since() <= fleet.world.now() - STORED_NANOS)
-        && hubs.stream().anyMatch(other -> !other.equals(holder) && fleet.mustKeep(other, item));
+        && hubs.stream()
+            .anyMatch(other -> !other.equals(holder)
+                && fleet.mustKeep(other, item)
+                && !mayBeNewDeadLetter(other, item)
+                && !isNewAndAlone(other, holder));
+  }
+
+  /** The others don't know such a hub, and it gives them some seconds to appear before it warns. */
+  private boolean isNewAndAlone(PresetHost hub, PresetHost holder) {
+    return hub.startedAt > fleet.world.now() - 2 * WELL_NANOS && !fleet.reaches(hub, holder);
+  }
+
+  /** A hub frees a message that has become a dead letter before monitoring lists that. */
+  private boolean mayBeNewDeadLetter(PresetHost hub, Publication item) {
+    ConsumerHistory group = fleet.ledger.firstGroup(item.topic);
+    return group != null
+        && group.hasAttempted(item)
+        && hub.disk.copies(item).stream()
+            .anyMatch(copy -> copy.fate() == DiskHistory.Fate.DELETED
+                && copy.until() > fleet.world.now() - DeliveryChecker.LISTING_NANOS);
   }
 }

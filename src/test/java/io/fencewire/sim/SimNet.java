@@ -39,6 +39,7 @@ public final class SimNet {
   private final List<Actor> aims = new ArrayList<>();
   private final Map<Integer, SimLan> lans = new HashMap<>();
   private final Map<List<Integer>, Integer> dials = new HashMap<>();
+  private final Map<List<Integer>, Long> openedAt = new HashMap<>();
   private final SimRouters routers = new SimRouters();
   private final int kernelBytes;
   private Consumer<SimEnd> witness = end -> {};
@@ -186,6 +187,10 @@ public final class SimNet {
 
   void shape(int host, Uplink uplink) {
     uplinks.put(host, uplink);
+  }
+
+  long bytesPerSecond(int host) {
+    return uplink(host).bytesPerSecond;
   }
 
   private Uplink uplink(int host) {
@@ -365,9 +370,15 @@ public final class SimNet {
     world.after(back, () -> opened(dialler, accepted));
   }
 
+  /** Whether a dial of one host has reached another since a time. */
+  boolean hasReached(int from, int to, long since) {
+    return openedAt.getOrDefault(List.of(from, to), -1L) >= since;
+  }
+
   private void opened(SimEnd dialler, SimEnd accepted) {
     if (dialler.isWaiting()) {
       dialler.connect(accepted);
+      openedAt.put(List.of(dialler.host(), accepted.host()), world.now());
       world.at(world.now(), dialler.actor(), dialler::opened);
     } else {
       accepted.resetArrives();
