@@ -75,15 +75,34 @@ class RelayedInstanceTest {
     scenario.run(30);
     scenario.cut(scenario.instance, active, false);
 
-    for (int round = 0; round < 12; round++) {
-      handleOrders(10, 20_000);
-      scenario.run(10);
-    }
+    keepBusy();
 
     assertThat(scenario.hubsOf(scenario.instance)).contains(active);
   }
 
   private int dials() {
     return scenario.fleet.net.dials(scenario.instance.address, active.address);
+  }
+
+  @Test
+  void aBusyInstanceDialsAgainAfterItsDirectConnectionHasBroken() {
+    handleOrders(40, 5_000);
+    scenario.run(2);
+    scenario.cut(scenario.instance, active, true);
+    keepBusy();
+    assertThat(scenario.hubsOf(scenario.instance)).containsExactly(relay);
+    scenario.cut(scenario.instance, active, false);
+
+    keepBusy();
+
+    assertThat(scenario.hubsOf(scenario.instance)).contains(active);
+  }
+
+  /** For two minutes. */
+  private void keepBusy() {
+    for (int round = 0; round < 12; round++) {
+      handleOrders(10, 20_000);
+      scenario.run(10);
+    }
   }
 }

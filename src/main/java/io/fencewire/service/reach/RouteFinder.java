@@ -77,7 +77,8 @@ final class RouteFinder {
   // All lookups through a relay share its dial.
   private final Map<PeerRoute, Future<Void>> relayDials = new HashMap<>();
   private final Map<PeerId, Integer> relayFailures = new BoundedMap<>(LOOKUPS_MAX);
-  // The relayed peers, each with the time from which a direct connection may be tried.
+  // The peers that have been relayed, each with the time from which a direct connection may be
+  // tried.
   private final Map<PeerId, Long> bypassDueAt = new BoundedMap<>(4 * LOOKUPS_MAX);
   private final Set<PeerId> reachedForSync =
       Collections.newSetFromMap(new BoundedMap<>(LOOKUPS_MAX));
@@ -130,11 +131,8 @@ final class RouteFinder {
     PeerId peer = connection.peer();
     if (connection.address().isThrough()) {
       bypassDueAt.put(peer, now());
-    } else {
-      bypassDueAt.remove(peer);
-      if (connection.direction() == Direction.OUTBOUND) {
-        records.authenticated(connection.address(), peer, now());
-      }
+    } else if (connection.direction() == Direction.OUTBOUND) {
+      records.authenticated(connection.address(), peer, now());
     }
     RunningLookup running = lookups.get(peer);
     if (running != null) {
@@ -629,8 +627,8 @@ final class RouteFinder {
   }
 
   /**
-   * Replaces a relayed connection with a direct one, if either end is dialable. It is tried at
-   * most once a minute. The polls of an idle node don't trigger it, or it would dial every replica.
+   * Replaces a relayed connection with a direct one, if either end is dialable. A relayed
+   * connection that stays in use is tried again each minute. The polls of an idle node don't trigger it, or it would dial every replica.
    */
   void bypassRelay(PeerId peer) {
     Long dueAt = bypassDueAt.get(peer);
@@ -639,6 +637,16 @@ final class RouteFinder {
     }
     bypassDueAt.put(peer, now() + BYPASS_RETRY_NANOS);
     neighbours
+        .connectionsOf(peer)
+        .compose(
+            all -> !all.isEmpty() && all.stream().allMatch(one -> one.address().isThrough())
+                ? connectDirectly(peer)
+                : Future.succeededFuture());
+  }
+
+  /** If it fails, the relayed connection goes on. */
+  private Future<Void> connectDirectly(PeerId peer) {
+    return neighbours
         .ask(peer, ReachRequestCodec.WHERE_ARE_YOU.alone())
         .compose(answer -> dial(ReachRequestCodec.address(answer), peer))
         .recover(
