@@ -132,7 +132,7 @@ final class SimContext {
     try {
       return Future.succeededFuture(work.call());
     } catch (RuntimeException bug) {
-      if (!"the node has stopped".equals(bug.getMessage())
+      if (!String.valueOf(bug.getMessage()).matches("(the node|node '.*') has stopped")
           && !(bug instanceof ConfigurationException)) {
         throw bug;
       }

@@ -20,6 +20,7 @@ import io.fencewire.storage.journal.ContentIndex;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.journal.JournalRecord;
 import io.vertx.core.Future;
+import io.vertx.core.Handler;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.eventbus.Message;
 import java.io.Closeable;
@@ -124,9 +125,9 @@ public final class BlobVerticle extends VerticleBase {
     vertx.setPeriodic(SWEEP_MILLIS, due -> {
       if (sweeping.isComplete()) {
         sweeping = (node.isHub() ? references.discover() : Future.<Void>succeededFuture())
-            .onFailure(problem -> node.failures().report("look for new files", problem))
+            .onFailure(reportUnlessClosed(node, store, "look for new files"))
             .transform(discovered -> store.size() > 0 ? sweeper.sweep() : Future.succeededFuture())
-            .onFailure(problem -> node.failures().report("look for ended files", problem));
+            .onFailure(reportUnlessClosed(node, store, "look for ended files"));
       }
     });
     Runnable removeHealthCheck =
@@ -216,5 +217,15 @@ public final class BlobVerticle extends VerticleBase {
         .onFailure(problem -> LoggerFactory.getLogger(BlobVerticle.class)
             .warn("{}: failed to close the file service", settings.node(), problem));
     return FutureLoops.awaitAtMost(vertx, stopped, STOP_MILLIS);
+  }
+
+  /** Work that a stop interrupts has not failed. The next start repeats it. */
+  private static Handler<Throwable> reportUnlessClosed(
+      BlobContext node, BlobStore store, String action) {
+    return problem -> {
+      if (!store.isClosed()) {
+        node.failures().report(action, problem);
+      }
+    };
   }
 }
