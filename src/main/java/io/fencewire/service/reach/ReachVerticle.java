@@ -294,7 +294,13 @@ public final class ReachVerticle extends VerticleBase {
 
   private void dialIfDialable(PeerId relayed) {
     if (!options.isGateway()) {
-      routes.bypassRelay(relayed);
+      routes
+          .bypassRelay(relayed)
+          .onFailure(problem -> LOG.debug(
+              "{}: the connection to {} stays relayed: {}",
+              node,
+              relayed.brief(),
+              problem.toString()));
     }
   }
 

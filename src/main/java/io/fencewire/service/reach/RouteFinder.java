@@ -628,15 +628,16 @@ final class RouteFinder {
 
   /**
    * Replaces a relayed connection with a direct one, if either end is dialable. A relayed
-   * connection that stays in use is tried again each minute. The polls of an idle node don't trigger it, or it would dial every replica.
+   * connection that stays in use is tried again each minute.
+   * The polls of an idle node don't trigger it, or it would dial every replica.
    */
-  void bypassRelay(PeerId peer) {
+  Future<Void> bypassRelay(PeerId peer) {
     Long dueAt = bypassDueAt.get(peer);
     if (ask == Ask.OFF || dueAt == null || now() - dueAt < 0) {
-      return;
+      return Future.succeededFuture();
     }
     bypassDueAt.put(peer, now() + BYPASS_RETRY_NANOS);
-    neighbours
+    return neighbours
         .connectionsOf(peer)
         .compose(
             all -> !all.isEmpty() && all.stream().allMatch(one -> one.address().isThrough())
@@ -644,7 +645,6 @@ final class RouteFinder {
                 : Future.succeededFuture());
   }
 
-  /** If it fails, the relayed connection goes on. */
   private Future<Void> connectDirectly(PeerId peer) {
     return neighbours
         .ask(peer, ReachRequestCodec.WHERE_ARE_YOU.alone())
