@@ -11,7 +11,6 @@ import io.fencewire.api.Latest;
 import io.fencewire.api.PeerNetwork;
 import io.fencewire.api.PublishOptions;
 import io.fencewire.api.Reading;
-import io.fencewire.peer.PeerEvent;
 import io.fencewire.peer.PeerId;
 import io.fencewire.peer.RoleRights;
 import io.vertx.core.Context;
@@ -24,15 +23,11 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Queue;
-import java.util.TreeMap;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -44,8 +39,7 @@ public final class FleetAgent {
   private final Vertx vertx = Vertx.vertx(
       new VertxOptions().setEventLoopPoolSize(4).setBlockedThreadCheckInterval(3_600_000));
   private final List<Node> nodes = new CopyOnWriteArrayList<>();
-  private final Map<String, Long> counts = new ConcurrentHashMap<>();
-  private final Queue<Long> millis = new ConcurrentLinkedQueue<>();
+  private final EventCounter events = new EventCounter();
   private final List<Long> timers = new ArrayList<>();
 
   /** The authors that have no message in flight. */
@@ -58,7 +52,7 @@ public final class FleetAgent {
   /** Takes its commands from standard input. */
   public static void main(String[] args) {
     FleetAgent agent = new FleetAgent();
-    agent.vertx.exceptionHandler(problem -> agent.fail("reported", problem));
+    agent.vertx.exceptionHandler(problem -> agent.events.fail("reported", problem));
     new CommandServer(agent::answer).serve();
   }
 
@@ -74,8 +68,8 @@ public final class FleetAgent {
         yield owner.invite(words[1], "device").await();
       }
       case "ids" -> nodes.stream().map(node -> node.identity().toString()).toList();
-      case "counts" -> new TreeMap<>(counts);
-      case "millis" -> Stream.generate(millis::remove).limit(millis.size()).toList();
+      case "counts" -> events.counts();
+      case "millis" -> events.takeMillis();
       default -> {
         execute(words);
         yield true;
@@ -86,19 +80,19 @@ public final class FleetAgent {
   private void execute(String[] words) {
     switch (words[0]) {
       case "remove" ->
-        track(
+        events.track(
             "remove",
             () -> NetworkOwner.open(vertx, "owner").compose(owner -> owner.remove(words[1])));
       case "node" -> start(words[1]).await();
       case "edge" ->
         vertx
             .deployVerticle(context -> device(words[1], words[2]))
-            .onComplete(id -> count("started"), problem -> fail("started", problem));
+            .onComplete(id -> events.count("started"), problem -> events.fail("started", problem));
       case "author" ->
         vertx
             .deployVerticle(context -> start(words[1])
                 .compose(node -> order(node).map(copied -> idle.add(new Author(context, node)))))
-            .onComplete(id -> count("started"), problem -> fail("started", problem));
+            .onComplete(id -> events.count("started"), problem -> events.fail("started", problem));
       case "rate" -> setRate(Long.parseLong(words[1]));
       case "read" -> read(words[1], words.length > 2);
       case "seek" ->
@@ -115,7 +109,7 @@ public final class FleetAgent {
                 JsonObject.of("sku", "k" + key, "cents", System.nanoTime()).toBuffer()));
       case "command" -> publish("cmd." + words[1], BODY);
       case "request" ->
-        track("requests", () -> first().request(PeerId.parse(words[1]), "ping", BODY));
+        events.track("requests", () -> first().request(PeerId.parse(words[1]), "ping", BODY));
       case "publish" -> nodes.forEach(this::order);
       case "load" ->
         nodes.forEach(node -> timers.add(vertx.setPeriodic(
@@ -141,42 +135,12 @@ public final class FleetAgent {
     return nodes.get(0).network();
   }
 
-  private Future<Void> count(String name) {
-    counts.merge(name, 1L, Long::sum);
-    return Future.succeededFuture();
-  }
-
-  private void fail(String name, Throwable problem) {
-    if (counts.merge(name + "_failed", 1L, Long::sum) <= 10) {
-      System.out.println("FAILED " + name + ": " + problem);
-    }
-  }
-
-  /** Counts a call and its result, and records the time of a success. */
-  private Future<?> track(String name, Supplier<Future<?>> call) {
-    long begun = System.nanoTime();
-    count(name + "_sent");
-    return call.get().onFailure(problem -> fail(name, problem)).onSuccess(done -> {
-      millis.add((System.nanoTime() - begun) / 1_000_000);
-      count(name);
-    });
-  }
-
   private Future<Node> start(String json) {
     return Fencewire.start(vertx, new FencewireOptions(new JsonObject(json))).map(node -> {
       nodes.add(node);
-      node.network().onEvent(this::countEvent);
+      node.network().onEvent(events::countEvent);
       return node;
     });
-  }
-
-  private void countEvent(PeerEvent event) {
-    if (event instanceof PeerEvent.Connected up) {
-      count(up.connection().address().isThrough() ? "relayed" : "connects");
-    } else if (event instanceof PeerEvent.Disconnected down
-        && !down.connection().address().isThrough()) {
-      count("closed_" + down.reason());
-    }
   }
 
   /** Each device is a verticle of its own. */
@@ -184,13 +148,13 @@ public final class FleetAgent {
     return start(json).map(Node::network).compose(network -> {
       Latest<JsonObject> table =
           network.topic("prices", Codec.json()).latest(price -> Key.of(price.getString("sku")));
-      table.onChange(change -> count("prices"));
+      table.onChange(change -> events.count("prices"));
       table
           .complete()
-          .onSuccess(done -> count(table.size() > 0 ? "tables" : "tables_empty"))
-          .onFailure(problem -> fail("tables", problem));
+          .onSuccess(done -> events.count(table.size() > 0 ? "tables" : "tables_empty"))
+          .onFailure(problem -> events.fail("tables", problem));
       return Future.all(
-          network.read("cmd." + number, "device", command -> count("commands")),
+          network.read("cmd." + number, "device", command -> events.count("commands")),
           network.handle("ping", request -> Future.succeededFuture(request.body())));
     });
   }
@@ -198,22 +162,22 @@ public final class FleetAgent {
   private void read(String name, boolean isFromNow) {
     Reading options = new Reading()
         .setFromNow(isFromNow)
-        .setGapHandler(gap -> counts.merge("gaps", gap.to() - gap.from() + 1, Long::sum))
-        .setStatusHandler(status -> count("reader_" + status.state()));
-    first().read("orders", name, options, order -> count("read")).await();
+        .setGapHandler(gap -> events.add("gaps", gap.to() - gap.from() + 1))
+        .setStatusHandler(status -> events.count("reader_" + status.state()));
+    first().read("orders", name, options, order -> events.count("read")).await();
   }
 
   private void replay(From from) {
     first()
         .replay("orders", from)
-        .gapHandler(gap -> count("replay_gaps"))
-        .exceptionHandler(problem -> fail("replay", problem))
-        .caughtUpHandler(all -> count("caught_up"))
-        .handler(order -> count("replayed"));
+        .gapHandler(gap -> events.count("replay_gaps"))
+        .exceptionHandler(problem -> events.fail("replay", problem))
+        .caughtUpHandler(all -> events.count("caught_up"))
+        .handler(order -> events.count("replayed"));
   }
 
   private void publish(String topic, Buffer body) {
-    first().publish(topic, body).onFailure(problem -> fail("publish", problem));
+    first().publish(topic, body).onFailure(problem -> events.fail("publish", problem));
   }
 
   private void rest() {
@@ -241,7 +205,7 @@ public final class FleetAgent {
   }
 
   private Future<?> order(Node node, String counter, PublishOptions options) {
-    return track(counter, () -> node.network().publish("orders", BODY, options));
+    return events.track(counter, () -> node.network().publish("orders", BODY, options));
   }
 
   private void close() {

@@ -1,5 +1,6 @@
 package io.fencewire.bench.fleet;
 
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -21,14 +22,18 @@ public final class FleetBenchmark {
     driver.setDaemon(true);
     driver.start();
     try {
-      task.get(FleetSettings.number("LIMIT", settings.isCapacity() ? 400 : 225), TimeUnit.SECONDS);
+      task.get(FleetSettings.number("LIMIT", settings.limitSeconds()), TimeUnit.SECONDS);
     } catch (TimeoutException late) {
       driver.interrupt(); // it still prints the open measure
       driver.join(GRACE_MILLIS);
       System.err.println(
           "mode=" + settings.mode() + " size=" + settings.size() + " measure=limit done=False");
       System.exit(1);
+    } catch (ExecutionException failed) {
+      failed.getCause().printStackTrace();
+      System.exit(1);
     }
+    System.exit(0); // nodes in this JVM would keep it running
   }
 
   private static void run(FleetSettings settings) throws Exception {
@@ -37,6 +42,8 @@ public final class FleetBenchmark {
     switch (settings.mode()) {
       case "age" -> new HistoryModes(settings, launcher, meter).age();
       case "runs" -> new HistoryModes(settings, launcher, meter).runs();
+      case "presets" -> new PresetMode(settings, launcher, meter).run();
+      case "finished" -> new FinishedLogBenchmark(settings, meter).run();
       case "store" -> new HistoryModes(settings, launcher, meter).store();
       case "capacity", "nats-capacity" -> new CapacityMode(settings, launcher, meter).run();
       default -> new FleetPhases(settings, launcher, meter).run();

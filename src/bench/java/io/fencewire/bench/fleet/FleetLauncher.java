@@ -118,6 +118,35 @@ final class FleetLauncher {
                 : java(flags + " -Xmx" + heap, CLASS_PATH, FleetAgent.class)));
   }
 
+  FleetProcess startDeviceAgent(String name, String heap) throws IOException {
+    String flags = name.equals("edges") ? EDGE_FLAGS : QUICK_FLAGS;
+    return start(name, nice(java(flags + " -Xmx" + heap, CLASS_PATH, DeviceAgent.class)));
+  }
+
+  FleetProcess startThinDevices() throws IOException {
+    return start("edges", nice(List.of("env", "GOGC=400", settings.tools() + "/thin")));
+  }
+
+  /** A hub as the manual sets it up. Beyond the preset's slots it gets more, as the sizing guide says. */
+  FleetProcess startPresetHub(int index, String invitation, boolean hasGroup)
+      throws IOException, InterruptedException {
+    String name = index == 0 ? "hub" : "hub" + (index + 1);
+    JsonObject keys = JsonObject.of("preset", "hub", "data", name)
+        .put("listen", JsonObject.of("port", PORT + index))
+        .put("network", JsonObject.of("invitation", invitation))
+        .put("storage", JsonObject.of("maxBytes", "8GiB"))
+        .put("admin", JsonObject.of("enabled", true, "port", ADMIN_PORT + index));
+    if (settings.size() > 1_000) {
+      keys.put("peers", JsonObject.of("inbound", settings.size() * 6 / 5));
+    }
+    if (hasGroup) {
+      keys.put(
+          "groups",
+          JsonArray.of(JsonObject.of("name", "billing", "topic", "orders", "hubRole", "hub")));
+    }
+    return startHub(name, keys, index);
+  }
+
   FleetProcess startAgentAsHub(String name) throws IOException {
     return start(name, hubJava(FleetAgent.class));
   }
@@ -203,7 +232,12 @@ final class FleetLauncher {
     if (HAS_INGRESS) {
       keys.put("webSocket", JsonObject.of("port", 4140, "proxies", "127.0.0.1"));
     }
-    Path file = Files.writeString(Path.of(name, "hub.json"), keys.encode());
+    return startHub(name, keys, index);
+  }
+
+  private FleetProcess startHub(String name, JsonObject keys, int index)
+      throws IOException, InterruptedException {
+    Path file = Files.writeString(Path.of(name + ".json"), keys.encode());
     return listening(
         start(
             name,
@@ -253,6 +287,9 @@ final class FleetLauncher {
   }
 
   static String edgeHost(int number) {
+    if (FleetSettings.isSet("ONE_ADDRESS")) {
+      return "127.1.0.1";
+    }
     return "127." + (1 + number % 250) + "." + number / 250 + ".1";
   }
 

@@ -36,7 +36,7 @@ final class FleetMeter {
   }
 
   /** All bytes on loopback, with TCP/IP headers. Each packet is to or from a hub. */
-  private static long wireBytes() throws IOException {
+  static long wireBytes() throws IOException {
     return sum("lo:\\s*(\\d+)", Files.readString(Path.of("/proc/net/dev")));
   }
 
@@ -65,7 +65,7 @@ final class FleetMeter {
       return flag ? "True" : "False";
     }
     return value instanceof Double number
-        ? String.format(Locale.ROOT, "%.2f", number).replaceFirst("0$", "")
+        ? String.format(Locale.ROOT, number < 1 ? "%.3f" : "%.2f", number).replaceFirst("0$", "")
         : value.toString();
   }
 
@@ -80,9 +80,10 @@ final class FleetMeter {
   /** Prints what has changed between its start and its close. */
   final class Measure implements AutoCloseable {
     private final String name;
-    private final List<FleetProcess> profiled;
+    private final List<FleetProcess> profiled = new ArrayList<>();
     private final Map<FleetProcess, JsonObject> counts = new HashMap<>();
     private final Map<FleetProcess, Double> cpuMillis = new HashMap<>();
+    private final Map<FleetProcess, Double> loopMillis = new HashMap<>();
     private final JsonObject extra = new JsonObject();
     private final long bytes;
     private final long begun;
@@ -91,12 +92,8 @@ final class FleetMeter {
 
     private Measure(String name) throws IOException {
       this.name = name;
-      List<String> wanted = List.of(FleetSettings.text("PROFILE", "").split(","));
-      profiled = launcher.running().stream()
-          .filter(one -> wanted.contains(one.name + ":" + name))
-          .toList();
-      for (FleetProcess one : profiled) {
-        one.ask("record");
+      for (FleetProcess one : launcher.running()) {
+        profile(one);
       }
       takeLatencies();
       for (FleetProcess one : agents()) {
@@ -104,6 +101,7 @@ final class FleetMeter {
       }
       for (FleetProcess one : launcher.running()) {
         cpuMillis.put(one, one.cpuMillis());
+        loopMillis.put(one, one.loopMillis());
       }
       bytes = wireBytes();
       begun = System.nanoTime();
@@ -121,6 +119,14 @@ final class FleetMeter {
       units = events -> events.getLong(counter, 1L);
     }
 
+    /** Profiles a process from now on, if that is wanted. */
+    void profile(FleetProcess process) throws IOException {
+      if (JvmProfiler.isWanted(process.name, name)) {
+        process.ask("record");
+        profiled.add(process);
+      }
+    }
+
     Measure put(String key, Object value) {
       extra.put(key, value);
       return this;
@@ -136,6 +142,11 @@ final class FleetMeter {
       for (FleetProcess one : launcher.running()) {
         figures.put(
             one.name + "_cpu_ms", Math.round(one.cpuMillis() - cpuMillis.getOrDefault(one, 0.0)));
+        if (one.isHub() && !settings.isNats()) {
+          figures.put(
+              one.name + "_loop_ms",
+              Math.round(one.loopMillis() - loopMillis.getOrDefault(one, 0.0)));
+        }
       }
       JsonObject events = events();
       for (String key : List.copyOf(figures.fieldNames())) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -20,6 +21,7 @@ final class FleetProcess {
   final String name;
   private final Process process;
   private final Map<Path, Long> threadNanos = new HashMap<>();
+  private final Map<Path, Long> loopNanos = new HashMap<>();
 
   FleetProcess(String name, List<String> command) throws IOException {
     this.name = name;
@@ -89,13 +91,20 @@ final class FleetProcess {
 
   /** Without the JIT compiler and the profiler. */
   double cpuMillis() throws IOException {
+    return cpuMillis(threadNanos, name -> !COMPILER_OR_PROFILER.matcher(name).lookingAt());
+  }
+
+  /** That of the event loops alone. */
+  double loopMillis() throws IOException {
+    return cpuMillis(loopNanos, name -> name.startsWith("vert.x-eventloo"));
+  }
+
+  private double cpuMillis(Map<Path, Long> nanos, Predicate<String> isCounted) throws IOException {
     try (Stream<Path> threads = Files.list(Path.of("/proc/" + process.pid() + "/task"))) {
       for (Path thread : threads.toList()) {
         try {
-          if (!COMPILER_OR_PROFILER
-              .matcher(Files.readString(thread.resolve("comm")))
-              .lookingAt()) {
-            threadNanos.put(
+          if (isCounted.test(Files.readString(thread.resolve("comm")))) {
+            nanos.put(
                 thread,
                 Long.parseLong(Files.readString(thread.resolve("schedstat")).split(" ")[0]));
           }
@@ -104,7 +113,7 @@ final class FleetProcess {
         }
       }
     }
-    return threadNanos.values().stream().mapToLong(Long::longValue).sum() / 1e6;
+    return nanos.values().stream().mapToLong(Long::longValue).sum() / 1e6;
   }
 
   long rssKib() throws IOException {

@@ -22,7 +22,11 @@ record FleetSettings(String tools, String mode, int size) {
     return mode.startsWith("nats");
   }
 
-  boolean isCapacity() {
-    return mode.endsWith("capacity");
+  int limitSeconds() {
+    return switch (mode) {
+      case "presets", "finished" -> 900;
+      case "capacity", "nats-capacity" -> 400;
+      default -> 225;
+    };
   }
 }
