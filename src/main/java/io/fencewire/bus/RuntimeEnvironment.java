@@ -42,6 +42,9 @@ public record RuntimeEnvironment(
     /** The bytes that its stream windows may grow by. Real nodes share one such budget in their JVM. */
     AtomicLong streamBudget();
 
+    /** The size that its heap may reach. */
+    long heapBytes();
+
     /** Runs file I/O, which the product runs on threads of its own. The result has the caller's context. */
     <T extends @Nullable Object> Future<T> executeOnDisk(Callable<T> task, boolean isOrdered);
   }
@@ -49,6 +52,13 @@ public record RuntimeEnvironment(
   /** The environment of this Vert.x. It may be used on any thread. */
   public static RuntimeEnvironment of(Vertx vertx) {
     return vertx instanceof Provider provider ? provider.environment() : SYSTEM;
+  }
+
+  /** The size that the heap of this Vert.x may reach. Budgets and caches follow it. */
+  public static long heapBytes(Vertx vertx) {
+    return vertx instanceof Provider provider
+        ? provider.heapBytes()
+        : Runtime.getRuntime().maxMemory();
   }
 
   /** The monotonic clock plus the machine's sleep. A time to live is measured on it. */

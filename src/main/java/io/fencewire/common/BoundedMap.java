@@ -7,7 +7,7 @@ import java.util.Map;
 public final class BoundedMap<K, V> extends LinkedHashMap<K, V> {
   private static final long serialVersionUID = 1;
 
-  private final int max;
+  private int max;
   private long forgotten;
 
   /** The eldest entry is the one that came first. */
@@ -30,6 +30,11 @@ public final class BoundedMap<K, V> extends LinkedHashMap<K, V> {
     boolean isOver = size() > max;
     forgotten += isOver ? 1 : 0;
     return isOver;
+  }
+
+  /** Raises its limit, unless that is higher. */
+  public void growTo(int limit) {
+    max = Math.max(max, limit);
   }
 
   /** How many entries were evicted. */

@@ -3,6 +3,7 @@ package io.fencewire.gossip;
 import io.fencewire.bus.CompletionQueue;
 import io.fencewire.bus.HealthRegistry;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.message.ApplicationQuestion.Judge;
 import io.fencewire.bus.message.Delivery;
@@ -114,6 +115,7 @@ final class GossipAdapter implements GossipPort {
     this.wallMillis = wallMillis;
     this.turns = turns;
     this.onSigningFailure = onSigningFailure;
+    Ed25519Identity.fitHeap(RuntimeEnvironment.heapBytes(context.owner()));
     this.revocations = new RevocationNotifier(context, bus);
     this.node = bus.addresses().node();
     this.workers = context.owner().createSharedWorkerExecutor("fencewire-signatures", THREADS);

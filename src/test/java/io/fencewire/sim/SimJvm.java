@@ -37,6 +37,9 @@ import org.jspecify.annotations.Nullable;
  * simulated throws, so that a new use is noticed.
  */
 final class SimJvm {
+  static final long HEAP_BYTES = 1L << 30;
+
+  long heapBytes = HEAP_BYTES;
   /** What the windows of its streams may grow by, as with a heap of 1 GiB. */
   static final long STREAM_BYTES = 64 << 20;
 
@@ -178,6 +181,7 @@ final class SimJvm {
     return switch (method.getName()) {
       case "environment" -> environment;
       case "streamBudget" -> streamBudget;
+      case "heapBytes" -> heapBytes;
       case "eventBus" -> bus;
       case "isClustered" -> cluster.isClustered();
       case "clusterManager" -> cluster.managerOf(this);

@@ -51,6 +51,7 @@ final class SimVertx {
     this.vertx = proxy(Simulated.class, (proxy, method, args) -> switch (method.getName()) {
       case "environment" -> environment;
       case "streamBudget" -> streamBudget;
+      case "heapBytes" -> SimJvm.HEAP_BYTES;
       case "eventBus" -> port;
       case "isClustered" -> false;
       case "sharedData" -> sharedData;

@@ -4,7 +4,6 @@ import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.identity.ed25519.SignatureVerifierCache;
 import io.fencewire.protocol.wire.Bytes;
-import java.util.Map;
 import org.bouncycastle.math.ec.rfc8032.Ed25519;
 import org.bouncycastle.math.ec.rfc8032.Ed25519.PublicPoint;
 import org.jspecify.annotations.Nullable;
@@ -17,8 +16,8 @@ public final class Ed25519Identity implements SigningIdentity {
   /** Length of the seed that the whole key pair follows from, in bytes. */
   public static final int SEED_SIZE = Ed25519.SECRET_KEY_SIZE;
 
-  /** Keys of others that are remembered. */
-  private static final int POINTS_MAX = 1_024;
+  /** The checked keys of signers, for all nodes of the JVM. Each takes about 300 bytes. */
+  private static final BoundedMap<PeerId, PublicPoint> POINTS = new BoundedMap<>(4_096, true);
 
   /** For all nodes of the JVM: most of their messages are by the same authors. */
   private static final SignatureVerifierCache FREQUENT_SIGNERS = new SignatureVerifierCache();
@@ -28,7 +27,6 @@ public final class Ed25519Identity implements SigningIdentity {
   private final byte[] seed;
   private final byte[] publicKey = new byte[Ed25519.PUBLIC_KEY_SIZE];
   private final PeerId peerId;
-  private final Map<PeerId, PublicPoint> points = new BoundedMap<>(POINTS_MAX, true);
   private volatile Ed25519Accelerator.@Nullable Signer fastSigner;
 
   private Ed25519Identity(byte[] seed) {
@@ -48,6 +46,14 @@ public final class Ed25519Identity implements SigningIdentity {
           "an Ed25519 seed must have " + SEED_SIZE + " bytes, not " + seed.length);
     }
     return new Ed25519Identity(seed.clone());
+  }
+
+  /** Lets the caches of keys grow with the number of signers, as far as a heap of this size allows. */
+  public static void fitHeap(long heapBytes) {
+    int tables = FREQUENT_SIGNERS.fitHeap(heapBytes);
+    synchronized (POINTS) {
+      POINTS.growTo(2 * tables);
+    }
   }
 
   /** Sets the accelerator for all identities of the JVM. */
@@ -121,17 +127,17 @@ public final class Ed25519Identity implements SigningIdentity {
    * The key of a signer, which is checked once and remembered: the check costs as much as a
    * signature.
    */
-  private @Nullable PublicPoint point(PeerId signer) {
-    synchronized (points) {
-      PublicPoint known = points.get(signer);
+  private static @Nullable PublicPoint point(PeerId signer) {
+    synchronized (POINTS) {
+      PublicPoint known = POINTS.get(signer);
       if (known != null) {
         return known;
       }
     }
     PublicPoint point = Ed25519.validatePublicKeyFullExport(signer.toBytes(), 0);
     if (point != null) {
-      synchronized (points) {
-        points.put(signer, point);
+      synchronized (POINTS) {
+        POINTS.put(signer, point);
       }
     }
     return point;

@@ -9,17 +9,17 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Confirms signatures of those that sign often, in a quarter of the time that Bouncy Castle takes.
- * For that it keeps a table of 8 KB for each of them, and a wider one for the busiest: 17 MB at the most.
+ * For that it keeps a table of 8 KB for each of them, and a wider one for the busiest.
  * Several threads may use it at once: none waits while another one makes a table.
  */
 public final class SignatureVerifierCache {
-  private static final int TABLES_MAX = 2_048;
+  private static final int TABLES_MIN = 2_048;
+
+  /** The heap for each table. So the tables take a twelfth of it. */
+  private static final long HEAP_BYTES_PER_TABLE = 96 * 1024;
 
   /** A table pays off after a few checks, so a peer that only shakes hands gets none. */
   static final int GENUINE_MIN = 8;
-
-  /** Signers without a table whose signatures are counted. */
-  private static final int NEWCOMERS_MAX = 2 * TABLES_MAX;
 
   /** A signer gets a wide table if so many of its checks in a row were a quarter of all, or more. */
   static final int BUSY_CHECKS = 2_048;
@@ -27,9 +27,10 @@ public final class SignatureVerifierCache {
   static final int WIDE_TABLES_MAX = 4;
 
   private final Map<PeerId, PrecomputedVerifier> wide = new BoundedMap<>(WIDE_TABLES_MAX, true);
-  private final int tablesMax;
+  private int tablesMax;
   private final Map<PeerId, Known> known = new LinkedHashMap<>(16, 0.75f, true);
-  private final Map<PeerId, Newcomer> newcomers = new BoundedMap<>(NEWCOMERS_MAX, true);
+  // Signers without a table, whose signatures are counted.
+  private final BoundedMap<PeerId, Newcomer> newcomers = new BoundedMap<>(2 * TABLES_MIN, true);
 
   /** Counts the signatures that were asked about: the clock in here. */
   private long turn;
@@ -38,11 +39,18 @@ public final class SignatureVerifierCache {
 
   /** One for a whole JVM is best: its nodes hear the same signers. */
   public SignatureVerifierCache() {
-    this(TABLES_MAX);
+    this(TABLES_MIN);
   }
 
   SignatureVerifierCache(int tablesMax) {
     this.tablesMax = tablesMax;
+  }
+
+  /** Allows as many tables as a heap of this size has space for. Returns their number. */
+  public synchronized int fitHeap(long heapBytes) {
+    tablesMax = (int) Math.max(tablesMax, Math.min(1 << 20, heapBytes / HEAP_BYTES_PER_TABLE));
+    newcomers.growTo(2 * tablesMax);
+    return tablesMax;
   }
 
   /**
