@@ -102,6 +102,24 @@ final class DialBackoff {
     delay(wait, Math.min(ceilingNanos(wait.refusals), BROKEN_NANOS), now);
   }
 
+  /** A busy peer has named the time of the next dial. Its address works, and a node without any peer waits too. */
+  void busy(DialTarget address, long waitNanos, long now) {
+    Wait wait = touch(address, now);
+    wait.failures = 0;
+    wait.until = now + waitNanos;
+    wait.untilWithoutPeers = now + waitNanos;
+    wait.busyUntil = now + waitNanos;
+  }
+
+  /** Ends the wait of {@link #busy}, unless something else has lengthened it. */
+  void endBusyWait(DialTarget address, long now) {
+    Wait wait = waits.get(address);
+    if (wait != null && wait.until == wait.busyUntil && !wait.isOver(now)) {
+      wait.until = now;
+      wait.untilWithoutPeers = now;
+    }
+  }
+
   /** It is not known how the dial ended. */
   void unanswered(DialTarget address, long now) {
     delay(touch(address, now), SHORT_NANOS, now);
@@ -197,6 +215,7 @@ final class DialBackoff {
     private long until;
     private long untilWithoutPeers;
     private long cooldownUntil;
+    private long busyUntil;
 
     private Wait(long now) {
       until = now;

@@ -54,6 +54,9 @@ final class PeerSelector {
   /** For this long after its start, a node expects that an operator is about to list it. */
   private static final long NEW_NODE_NANOS = 600_000_000_000L;
 
+  /** An instance that has no hub tries to join more often than this. */
+  private static final long INSTANCE_NANOS = 60_000_000_000L;
+
   private final RefreshOptions options;
   private final long cooldownNanos;
 
@@ -87,6 +90,7 @@ final class PeerSelector {
   private final long startedAt;
   private boolean isPrivate;
 
+  private long instanceUntil;
   private long dialFailures;
   private long failuresBefore; // when no peer was missing
 
@@ -136,6 +140,7 @@ final class PeerSelector {
     this.statusSender = new UplinkStatusSender(peers);
     this.missing = options.dialled();
     this.startedAt = now;
+    this.instanceUntil = now;
   }
 
   /** Adds addresses to those of the configuration, instead of what was found before. */
@@ -616,7 +621,23 @@ final class PeerSelector {
     bootstrapTracker.ended(address, answer.refusal(), now);
     noPeerReporter.failed(address, answer.refusal(), answer.detail(), isRequired(address));
     uplinkReporter.failed(address, answer.refusal(), answer.detail());
-    refused(address, answer.refusal(), now);
+    if (answer.waitMillis() > 0) {
+      backoff.busy(address, isUrgent(address, now) ? 0 : answer.waitMillis() * 1_000_000, now);
+    } else {
+      refused(address, answer.refusal(), now);
+    }
+  }
+
+  /** Hubs and instances are few, and a whole fleet waits for them. So they dial a busy hub again at once. */
+  private boolean isUrgent(DialTarget address, long now) {
+    return configured.contains(address)
+        && (isOpenHub || !otherRoleHubs.isEmpty() || now - instanceUntil < 0);
+  }
+
+  /** An instance of a consumer group on this node is looking for its hub. */
+  void instanceJoins(long now) {
+    instanceUntil = now + INSTANCE_NANOS;
+    configured.forEach(address -> backoff.endBusyWait(address, now));
   }
 
   /** Every invitation has an address. On a LAN without hubs that is any peer's, which may be switched off. */

@@ -25,6 +25,7 @@ import io.fencewire.bus.message.ServerAnswer;
 import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.bus.message.SyncMessage.ConfiguredPeers;
 import io.fencewire.bus.message.SyncMessage.DialFailed;
+import io.fencewire.bus.message.SyncMessage.InstanceJoins;
 import io.fencewire.bus.message.SyncMessage.ServesFailover;
 import io.fencewire.bus.message.SyncMessage.UplinkFaults;
 import io.fencewire.peer.CloseReason;
@@ -342,6 +343,9 @@ public final class RefreshVerticle extends VerticleBase {
           || isNewStall) {
         tickSoon();
       }
+    } else if (record instanceof InstanceJoins) {
+      selector.instanceJoins(now);
+      tickSoon();
     } else if (record instanceof ServesFailover) {
       if (selector.serveFailover()) {
         tickSoon();

@@ -106,6 +106,8 @@ record DialHandler(
     private final List<String> failures = new ArrayList<>();
     private final Set<ListenAddress> others = new LinkedHashSet<>();
     private long leastNanos;
+    // The shortest wait that an address has asked for; 0 if one has failed in another way.
+    private long waitMillis;
     private @Nullable PeerId met;
     private CloseReason refusal = CloseReason.SELF_CONNECTION;
 
@@ -168,7 +170,7 @@ record DialHandler(
       } else if (against == CloseReason.ALREADY_CONNECTED && present != null) {
         connected(address, present);
       } else if (against != null) {
-        addressFailed(address, null, against, address + " was not dialled");
+        addressFailed(address, null, against, address + " was not dialled", 0);
       } else {
         dial(address, now);
       }
@@ -180,7 +182,7 @@ record DialHandler(
         answer(ConnectAnswer.live(present, nanoTime.getAsLong()));
       } else {
         String why = "connected to a different peer: " + peer;
-        addressFailed(address, peer, CloseReason.NOT_ADMITTED, why);
+        addressFailed(address, peer, CloseReason.NOT_ADMITTED, why, 0);
       }
     }
 
@@ -212,7 +214,7 @@ record DialHandler(
       } else {
         answer.others().forEach(other -> named(url == null ? address : url, other));
         String detail = answer.detail().isEmpty() ? why.name() : answer.detail();
-        addressFailed(address, answer.peer(), why, detail);
+        addressFailed(address, answer.peer(), why, detail, answer.waitMillis());
       }
     }
 
@@ -227,7 +229,12 @@ record DialHandler(
 
     /** Tries the next address. If one of several is our own, the name may still lead to a peer. */
     private void addressFailed(
-        ListenAddress address, @Nullable PeerId peer, CloseReason against, String why) {
+        ListenAddress address,
+        @Nullable PeerId peer,
+        CloseReason against,
+        String why,
+        long askedMillis) {
+      waitMillis = failures.isEmpty() ? askedMillis : Math.min(waitMillis, askedMillis);
       boolean isOnly = target instanceof ListenAddress && left.isEmpty() && failures.isEmpty();
       failures.add(isOnly ? why : address + ": " + why);
       if (against != CloseReason.SELF_CONNECTION) {
@@ -252,7 +259,7 @@ record DialHandler(
     }
 
     private void refused(CloseReason against, String detail) {
-      answer(ConnectAnswer.refused(met, against, detail, nanoTime.getAsLong()));
+      answer(ConnectAnswer.refused(met, against, detail, nanoTime.getAsLong()).waiting(waitMillis));
     }
 
     private void answer(ConnectAnswer answer) {

@@ -111,6 +111,11 @@ final class PeerSocket implements SocketPort {
   }
 
   @Override
+  public int askedWaitMillis() {
+    return tls == null || failure == null ? 0 : tls.waitMillisAfter(failure);
+  }
+
+  @Override
   public String dialObstacle() {
     return dialObstacle;
   }
@@ -273,6 +278,9 @@ final class PeerSocket implements SocketPort {
   @Override
   public void close() {
     ended = true;
+    if (gate != null) {
+      gate.refuseIfWaiting();
+    }
     if (socket != null) {
       resume(); // a paused socket would keep its end to itself
       TlsLayer.cut(socket);

@@ -370,7 +370,8 @@ final class ServerBus implements ServerPort {
                 ending.reason(),
                 ending.why(),
                 reading())
-            .naming(met ? connection.handshake().others() : List.of()));
+            .naming(met ? connection.handshake().others() : List.of())
+            .waiting(connection.socket().askedWaitMillis()));
   }
 
   private void answerDial(ServerConnection connection, ConnectAnswer answer) {

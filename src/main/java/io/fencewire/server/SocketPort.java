@@ -59,6 +59,11 @@ interface SocketPort {
     return "";
   }
 
+  /** How long a busy peer, which has refused its dial, has asked to wait; else 0. */
+  default int askedWaitMillis() {
+    return 0;
+  }
+
   /** How its bytes reach the peer. */
   default PathKind path() {
     return PathKind.DIRECT;

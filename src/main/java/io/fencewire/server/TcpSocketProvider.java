@@ -3,6 +3,7 @@ package io.fencewire.server;
 import io.fencewire.bus.TimerSet;
 import io.fencewire.bus.message.SocketEnds;
 import io.fencewire.peer.ListenAddress;
+import io.fencewire.peer.Transport;
 import io.fencewire.peer.WebSocketUrl;
 import io.fencewire.protocol.identity.SigningIdentity;
 import io.fencewire.server.net.HandshakeSlots;
@@ -11,6 +12,7 @@ import io.fencewire.server.net.ProxyRules;
 import io.fencewire.server.net.PunchDialer;
 import io.fencewire.server.net.SocketDialer;
 import io.fencewire.server.net.TlsLayer;
+import io.fencewire.server.net.TransportDetector;
 import io.fencewire.server.net.TrustedProxies;
 import io.fencewire.server.net.WebSocketDialer;
 import io.fencewire.server.net.WebSocketListener;
@@ -171,6 +173,11 @@ final class TcpSocketProvider implements SocketProvider, HandshakeSlots.Server {
   }
 
   @Override
+  public boolean hasTls() {
+    return options.transport() != Transport.PLAIN;
+  }
+
+  @Override
   public void hasRefusals() {
     context.runOnContext(turn -> {
       HandshakeSlots.Refusals refused = Objects.requireNonNull(listener).slots().takeRefusals();
@@ -187,7 +194,11 @@ final class TcpSocketProvider implements SocketProvider, HandshakeSlots.Server {
   private void accept(NetSocket socket, ListenAddress remote, boolean isWebSocket) {
     HandshakeSlots.Slot slot = Objects.requireNonNull(listener).slotOf(socket, remote);
     if (slot == null) {
-      socket.close();
+      if (hasTls()) {
+        TransportDetector.refuseAsBusy(socket, listener.slots().nextWaitMillis());
+      } else {
+        socket.close();
+      }
       return;
     }
     PeerSocket accepted = new PeerSocket(events, timers, context, tls, open::remove);

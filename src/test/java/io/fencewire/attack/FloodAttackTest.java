@@ -12,16 +12,22 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.SocketException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.Tag;
@@ -186,6 +192,67 @@ class FloodAttackTest {
         }
       }
     });
+  }
+
+  @Test
+  void aDeviceJoinsDuringAFloodOfHandshakesFromOtherSubnets() {
+    Row row = Row.of("F15", "a device joins while 8 other subnets flood with TLS hellos");
+    row.attack(node -> {
+      byte[] hello = clientHello();
+      AtomicBoolean isOver = new AtomicBoolean();
+      AtomicLong longest = new AtomicLong();
+      Crowd.run("flood", THREADS + 1, THREADS + 1, (thread, number) -> {
+        if (number < THREADS) {
+          floodWithHellos(row, node, "127." + (10 + number) + ".0.1", hello, isOver);
+          return;
+        }
+        try {
+          Patience.until(
+              () -> node.metric("fencewire_server_closes_total", "pending_full") > 1_000,
+              () -> "the flood does not fill the node");
+          for (int join = 0; join < 20; join++) {
+            long start = System.nanoTime();
+            // A device would obey the wait of a refusal, so its first dial must succeed.
+            Stranger.join(node, Key.draw(), "127.78.0.1").close();
+            longest.accumulateAndGet((System.nanoTime() - start) / 1_000_000, Math::max);
+          }
+        } finally {
+          isOver.set(true);
+        }
+      });
+      row.note("20 joins at the first dial, the slowest in %d ms", longest.get());
+    });
+  }
+
+  /** Keeps 100 sockets open, each of which has sent only its hello, and replaces 200 a second. */
+  private static void floodWithHellos(
+      Row row, Node node, String from, byte[] hello, AtomicBoolean isOver) throws IOException {
+    Queue<Socket> open = new ArrayDeque<>();
+    while (!isOver.get()) {
+      try {
+        Socket socket = Stranger.open(node, from, 0);
+        open.add(socket);
+        socket.getOutputStream().write(hello);
+      } catch (SocketException refused) {
+        // as it should be
+      }
+      if (open.size() > 100) {
+        open.remove().close();
+      }
+      row.tried(1);
+      Row.pause(5);
+    }
+    for (Socket socket : open) {
+      socket.close();
+    }
+  }
+
+  private static byte[] clientHello() throws IOException {
+    SSLEngine engine = Key.draw().tls().createSSLEngine();
+    engine.setUseClientMode(true);
+    ByteBuffer hello = ByteBuffer.allocate(engine.getSession().getPacketBufferSize());
+    engine.wrap(ByteBuffer.allocate(0), hello);
+    return Arrays.copyOf(hello.array(), hello.position());
   }
 
   @Test

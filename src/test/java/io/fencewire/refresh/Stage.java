@@ -183,7 +183,7 @@ final class Stage {
   void refused(DialTarget address, @Nullable CloseReason refusal, ListenAddress... others) {
     refresh.dialed(
         address,
-        new ConnectAnswer(Outcome.WRITTEN, null, null, refusal, "", List.of(others), now),
+        new ConnectAnswer(Outcome.WRITTEN, null, null, refusal, "", List.of(others), 0, now),
         now);
   }
 }

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.fencewire.RawPeer;
 import io.fencewire.bus.NodeBus;
+import io.fencewire.bus.ServerClient;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.BusRecord;
+import io.fencewire.bus.message.ServerAnswer.ConnectAnswer;
 import io.fencewire.bus.message.ServerAnswer.ServerStats;
 import io.fencewire.bus.message.ServerCommand;
 import io.fencewire.peer.CloseReason;
@@ -87,7 +89,37 @@ class HandshakeQueueTest {
       answers.add(socket.getInputStream().read());
     }
     assertThat(answers.subList(0, slots)).containsOnly(HANDSHAKE);
-    assertThat(answers.get(slots)).as("the surplus").isEqualTo(-1);
+    assertThat(answers.get(slots)).as("the surplus").isEqualTo(0x15);
+    assertThat(surplus.getInputStream().readAllBytes())
+        .as("the rest of the alert, and the wait")
+        .containsExactly(3, 3, 0, 2, 2, 49, 4, 0);
+  }
+
+  @Test
+  void aDiallerLearnsHowLongABusyNodeAsksItToWait() throws Exception {
+    int slots = HandshakeWorkers.BUSY_STEPS + 1;
+    byte[] hello = clientHello();
+    start(options(Transport.TLS)
+        .withAdmission(new ServerOptions.AdmissionLimits(slots, 1_000, Duration.ofSeconds(10))));
+    for (int i = 1; i <= slots; i++) {
+      say(hello);
+      awaitFigure(stats -> stats.gauges().getOrDefault("pending", 0L), i);
+    }
+    Vertx other = Vertx.vertx(); // it needs handshake threads of its own
+    try {
+      PeerServerVerticle dialler = new PeerServerVerticle("device", options(Transport.TLS), PEER);
+      await(other.deployVerticle(dialler));
+
+      ServerClient client = new ServerClient(new NodeBus(other, "device"), System::nanoTime);
+      await(client.inspect(dialler.serverId()));
+
+      ConnectAnswer answer = await(client.connect(dialler.serverId(), server.listening()));
+
+      assertThat(answer.refusal()).as("%s", answer).isEqualTo(CloseReason.PENDING_FULL);
+      assertThat(answer.waitMillis()).isPositive();
+    } finally {
+      await(other.close());
+    }
   }
 
   @Test

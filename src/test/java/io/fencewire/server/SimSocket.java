@@ -26,6 +26,7 @@ final class SimSocket implements SocketPort, SimEnd.User {
   private PathKind path = PathKind.DIRECT;
   private boolean open;
   private boolean ended;
+  private int askedWaitMillis;
 
   SimSocket(
       SocketEvents events,
@@ -139,6 +140,20 @@ final class SimSocket implements SocketPort, SimEnd.User {
       ended = true;
       events.closed(owner(), CloseReason.DIAL_FAILED, why);
     }
+  }
+
+  @Override
+  public void refusedAsBusy(int waitMillis) {
+    if (!ended) {
+      ended = true;
+      askedWaitMillis = waitMillis;
+      events.closed(owner(), CloseReason.PENDING_FULL, "the peer is busy with other handshakes");
+    }
+  }
+
+  @Override
+  public int askedWaitMillis() {
+    return askedWaitMillis;
   }
 
   @Override

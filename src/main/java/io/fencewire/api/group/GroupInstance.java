@@ -22,8 +22,10 @@ import io.fencewire.bus.ReaderOffsets;
 import io.fencewire.bus.RuntimeEnvironment;
 import io.fencewire.bus.VertxInternals;
 import io.fencewire.bus.message.DirectMessage.BypassRelay;
+import io.fencewire.bus.message.SyncMessage;
 import io.fencewire.common.OutageTimer;
 import io.fencewire.peer.Failure;
+import io.fencewire.peer.Role;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.protocol.wire.GroupMessage;
 import io.fencewire.protocol.wire.GroupMessage.CallEnd;
@@ -222,6 +224,7 @@ public final class GroupInstance<T> implements Subscription {
 
   private void join() {
     joinAt = Long.MAX_VALUE;
+    bus.publish(bus.addresses().role(Role.REFRESH), new SyncMessage.InstanceJoins());
     boolean knowsNoHub = client.knowsNoHub();
     client
         .open(hasStandbys)

@@ -38,6 +38,7 @@ public sealed interface ServerAnswer extends BusRecord {
    * @param refusal null if there is a connection, or if nothing was carried out
    * @param detail a sentence for people; empty when connected
    * @param others where to try next: what a full node has named, and what else a name leads to
+   * @param waitMillis how long a busy peer has asked to wait before the next dial; else 0
    */
   record ConnectAnswer(
       Outcome outcome,
@@ -46,12 +47,13 @@ public sealed interface ServerAnswer extends BusRecord {
       @Nullable CloseReason refusal,
       String detail,
       List<ListenAddress> others,
+      long waitMillis,
       long reading)
       implements ServerAnswer {
     /** There is a LIVE connection. */
     public static ConnectAnswer live(PeerConnection connection, long reading) {
       return new ConnectAnswer(
-          Outcome.WRITTEN, connection, connection.peer(), null, "", List.of(), reading);
+          Outcome.WRITTEN, connection, connection.peer(), null, "", List.of(), 0, reading);
     }
 
     /** The token of the connection, if there is one. */
@@ -62,18 +64,24 @@ public sealed interface ServerAnswer extends BusRecord {
     /** The dial failed, or was refused. */
     public static ConnectAnswer refused(
         @Nullable PeerId peer, CloseReason refusal, String detail, long reading) {
-      return new ConnectAnswer(Outcome.WRITTEN, null, peer, refusal, detail, List.of(), reading);
+      return new ConnectAnswer(Outcome.WRITTEN, null, peer, refusal, detail, List.of(), 0, reading);
     }
 
     /** Nothing was dialled. */
     public static ConnectAnswer undone(Outcome outcome, long reading) {
       return new ConnectAnswer(
-          outcome, null, null, null, "the command was not executed", List.of(), reading);
+          outcome, null, null, null, "the command was not executed", List.of(), 0, reading);
     }
 
     /** The same, with these addresses to try next. */
     public ConnectAnswer naming(List<ListenAddress> addresses) {
-      return new ConnectAnswer(outcome, connection, peer, refusal, detail, addresses, reading);
+      return new ConnectAnswer(
+          outcome, connection, peer, refusal, detail, addresses, waitMillis, reading);
+    }
+
+    /** The same with the wait that a busy peer has asked for. */
+    public ConnectAnswer waiting(long millis) {
+      return new ConnectAnswer(outcome, connection, peer, refusal, detail, others, millis, reading);
     }
   }
 

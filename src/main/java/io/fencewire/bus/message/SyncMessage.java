@@ -633,6 +633,9 @@ public sealed interface SyncMessage extends BusRecord {
   /** To the refresher, repeatedly: this node is a gateway of devices that fail over. Not answered. */
   record ServesFailover() implements SyncMessage {}
 
+  /** To the refresher, at each attempt: an instance of a consumer group joins it. Not answered. */
+  record InstanceJoins() implements SyncMessage {}
+
   /**
    * A dial has failed, and the node has no peer. Not answered.
    *

@@ -38,7 +38,7 @@ final class AcceptLimiter extends ChannelInboundHandlerAdapter {
       HandshakeSlots.Slot slot =
           slots.tryTake(ListenAddress.of(remote.getAddress().getAddress(), remote.getPort()));
       if (slot == null) {
-        child.unsafe().closeForcibly(); // it has no event loop yet
+        refuse(context, child, slots);
         return;
       }
       child.attr(SLOT).set(slot);
@@ -54,5 +54,20 @@ final class AcceptLimiter extends ChannelInboundHandlerAdapter {
         // No event loop has taken the socket, so none is behind.
       }
     }
+  }
+
+  /** The socket has no event loop yet. The accepting one writes the refusal. */
+  private static void refuse(ChannelHandlerContext context, Channel child, HandshakeSlots slots) {
+    if (!slots.hasTls()) {
+      child.unsafe().closeForcibly();
+      return;
+    }
+    child.config().setAutoRead(false);
+    context.channel().eventLoop().register(child).addListener(registered -> {
+      if (registered.isSuccess()) {
+        var unusedWrite = child.writeAndFlush(TransportDetector.busy(slots.nextWaitMillis()));
+        var unusedClose = child.close();
+      }
+    });
   }
 }

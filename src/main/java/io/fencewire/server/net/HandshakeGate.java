@@ -15,6 +15,7 @@ public final class HandshakeGate extends ChannelInboundHandlerAdapter {
   private final BooleanSupplier mayStart;
   private final HandshakeSlots.@Nullable Slot slot;
   private final Queue<Object> held = new ArrayDeque<>();
+  private @Nullable ChannelHandlerContext waitingAt;
   private @Nullable Runnable start;
   private boolean hasInput;
 
@@ -67,8 +68,17 @@ public final class HandshakeGate extends ChannelInboundHandlerAdapter {
           open(context);
         }
       };
+      waitingAt = context;
       setQueued(true);
       workers.whenFree(start);
+    }
+  }
+
+  /** The socket is about to close. If its handshake has not begun, the dialler is told how long to wait. */
+  public void refuseIfWaiting() {
+    if (isWaiting() && waitingAt != null && slot != null) {
+      var unused = waitingAt.writeAndFlush(TransportDetector.busy(slot.nextWaitMillis()));
+      waitingAt = null;
     }
   }
 

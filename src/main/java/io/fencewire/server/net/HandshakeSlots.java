@@ -2,11 +2,13 @@ package io.fencewire.server.net;
 
 import io.fencewire.peer.ListenAddress;
 import io.fencewire.peer.PeerOrigin;
+import io.fencewire.peer.RetrySchedule;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +24,11 @@ public final class HandshakeSlots {
     /** How many concurrent handshakes it allows. */
     int capacity();
 
+    /** Whether its sockets begin with TLS, which has an alert for a refusal. */
+    default boolean hasTls() {
+      return false;
+    }
+
     /** Sockets were refused. It is not told again before it has called {@link #takeRefusals}. */
     void hasRefusals();
   }
@@ -32,10 +39,17 @@ public final class HandshakeSlots {
   private final Set<Server> servers = new LinkedHashSet<>();
   private final Map<String, Integer> byNetwork = new HashMap<>();
   private final Map<PeerOrigin, Integer> byMachine = new HashMap<>();
+  private final LongSupplier nanoTime;
+  private final RetrySchedule retries;
   private int capacity;
   private int taken;
   private int queued;
   private @Nullable Refusals refusals;
+
+  public HandshakeSlots(LongSupplier nanoTime) {
+    this.nanoTime = nanoTime;
+    this.retries = new RetrySchedule(nanoTime.getAsLong());
+  }
 
   /** Adds a server's capacity. */
   public synchronized void add(Server server) {
@@ -63,6 +77,16 @@ public final class HandshakeSlots {
     }
     count(origin, 1);
     return new Slot(origin);
+  }
+
+  /** Whether a refused socket can be told when to dial again. */
+  synchronized boolean hasTls() {
+    return servers.stream().anyMatch(Server::hasTls);
+  }
+
+  /** How long the dialler of a refused socket is to wait. */
+  public synchronized int nextWaitMillis() {
+    return retries.nextWaitMillis(nanoTime.getAsLong());
   }
 
   private void tellServer() {
@@ -101,6 +125,7 @@ public final class HandshakeSlots {
   public final class Slot {
     private final PeerOrigin origin;
     private boolean isQueued;
+    private boolean hasWaited;
     private boolean isReleased;
 
     private Slot(PeerOrigin origin) {
@@ -112,15 +137,24 @@ public final class HandshakeSlots {
       synchronized (HandshakeSlots.this) {
         if (!isReleased && isQueued != waits) {
           isQueued = waits;
+          hasWaited = true;
           queued += waits ? 1 : -1;
         }
       }
+    }
+
+    /** See {@link HandshakeSlots#nextWaitMillis}. */
+    public int nextWaitMillis() {
+      return HandshakeSlots.this.nextWaitMillis();
     }
 
     /** Frees it. A further call does nothing. */
     public void release() {
       synchronized (HandshakeSlots.this) {
         if (!isReleased) {
+          if (hasWaited && !isQueued) {
+            retries.handshakeEnded(nanoTime.getAsLong());
+          }
           setQueued(false);
           isReleased = true;
           count(origin, -1);

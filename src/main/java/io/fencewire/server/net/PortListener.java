@@ -30,7 +30,7 @@ public final class PortListener {
   // Vert.x shows the listening channel only as the parent of a socket.
   private final AtomicReference<@Nullable Channel> channel = new AtomicReference<>();
   private final @Nullable HandshakeSlots slotsAtAccept;
-  private final HandshakeSlots slots = new HandshakeSlots();
+  private final HandshakeSlots slots = new HandshakeSlots(System::nanoTime);
   private @Nullable PortListener webSocket;
 
   /**

@@ -275,10 +275,18 @@ public final class TlsLayer {
         : CloseReason.DIAL_FAILED;
   }
 
+  /** How long a busy peer has asked this dialler to wait; 0 after any other failure. */
+  public int waitMillisAfter(Throwable problem) {
+    return unwrap(problem) instanceof TransportDetector.Busy busy
+            && handler.engine().getUseClientMode()
+        ? busy.waitMillis
+        : 0;
+  }
+
   /** The close reason for a failed socket. */
   public CloseReason reasonOf(Throwable problem) {
     Throwable cause = unwrap(problem);
-    if (cause instanceof RejectedExecutionException) {
+    if (cause instanceof RejectedExecutionException || waitMillisAfter(problem) > 0) {
       return CloseReason.PENDING_FULL;
     }
     if (cause instanceof TransportDetector.Refused && handler.engine().getUseClientMode()) {

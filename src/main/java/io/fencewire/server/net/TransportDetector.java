@@ -1,10 +1,12 @@
 package io.fencewire.server.net;
 
+import io.fencewire.peer.RetrySchedule;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.NotSslRecordException;
+import io.vertx.core.net.NetSocket;
 import java.util.Locale;
 import java.util.function.Consumer;
 import javax.net.ssl.SSLException;
@@ -34,6 +36,31 @@ public final class TransportDetector extends ChannelInboundHandlerAdapter {
     refuses = true;
   }
 
+  /** The refusal of a busy node. The wait in milliseconds follows the alert, where an older release ignores it. */
+  static ByteBuf busy(int waitMillis) {
+    return Unpooled.buffer(REFUSAL.length + Short.BYTES)
+        .writeBytes(REFUSAL)
+        .writeShortLE(waitMillis);
+  }
+
+  /** Closes a socket that has no TLS layer yet, and tells its dialler how long to wait. */
+  public static void refuseAsBusy(NetSocket socket, int waitMillis) {
+    var unused = NettyChannels.context(socket).writeAndFlush(busy(waitMillis));
+    TlsLayer.cut(socket);
+  }
+
+  /** The peer has no time for a handshake. */
+  static final class Busy extends SSLException {
+    private static final long serialVersionUID = 1;
+
+    final int waitMillis;
+
+    private Busy(int waitMillis) {
+      super("the peer is busy with other handshakes");
+      this.waitMillis = Math.max(1, Math.min(waitMillis, RetrySchedule.WAIT_MILLIS_MAX));
+    }
+  }
+
   /** The peer has refused the connection. */
   static final class Refused extends SSLException {
     private static final long serialVersionUID = 1;
@@ -56,6 +83,13 @@ public final class TransportDetector extends ChannelInboundHandlerAdapter {
     } else if (bytes.equals(Unpooled.wrappedBuffer(REFUSAL))) {
       bytes.release();
       failed.accept(new Refused());
+    } else if (bytes.readableBytes() == REFUSAL.length + Short.BYTES
+        && bytes
+            .slice(bytes.readerIndex(), REFUSAL.length)
+            .equals(Unpooled.wrappedBuffer(REFUSAL))) {
+      int waitMillis = bytes.getUnsignedShortLE(bytes.readerIndex() + REFUSAL.length);
+      bytes.release();
+      failed.accept(new Busy(waitMillis));
     } else if (first == HANDSHAKE || first == ALERT) {
       context.pipeline().remove(this);
       context.fireChannelRead(bytes);

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 /** Which sockets of a crowd are refused at their accept. */
 class HandshakeSlotsTest {
-  private final HandshakeSlots slots = new HandshakeSlots();
+  private final HandshakeSlots slots = new HandshakeSlots(() -> 0);
   private final FakeServer server = new FakeServer();
 
   private static final class FakeServer implements HandshakeSlots.Server {
