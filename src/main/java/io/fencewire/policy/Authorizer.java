@@ -11,6 +11,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,8 @@ public final class Authorizer {
     UNDECIDED
   }
 
+  private static final int SCOPES_MAX = 32_768;
+
   private final @Nullable Policy policy;
   private final Bytes networkId;
   private final Map<Manifest.Name, Manifest> manifests = new LinkedHashMap<>();
@@ -40,6 +43,11 @@ public final class Authorizer {
 
   // While a manifest is missing: the last complete authorizer since the start, if there was one.
   private final @Nullable Authorizer settled;
+
+  // Each request of a device needs its scope, and expanding the patterns of a role takes long.
+  private final Map<Certified, ReadScope> scopes = new ConcurrentHashMap<>();
+
+  private record Certified(PeerId node, @Nullable PeerId issuer) {}
 
   Authorizer(@Nullable Policy policy, Map<Manifest.Name, Manifest> known) {
     this(policy, known, null);
@@ -124,10 +132,17 @@ public final class Authorizer {
     if (isOpen() || (policy != null && policy.format() == 1)) {
       return ReadScope.ALL;
     }
-    MemberStatus member = member(node, issuer);
+    if (scopes.size() >= SCOPES_MAX) {
+      scopes.clear();
+    }
+    return scopes.computeIfAbsent(new Certified(node, issuer), this::findScope);
+  }
+
+  private ReadScope findScope(Certified one) {
+    MemberStatus member = member(one.node, one.issuer);
     return policy == null || !member.isActive()
         ? ReadScope.NONE
-        : ReadScope.of(policy.reads(member.role()), node, member.name());
+        : ReadScope.of(policy.reads(member.role()), one.node, member.name());
   }
 
   /** Why a node may not read a topic, or any topic of a pattern; null if it may. */
