@@ -47,6 +47,7 @@ public final class WitnessVerticle extends VerticleBase {
   private static final long REFRESH_MILLIS = 5_000;
 
   private static final Duration ISSUER_TIMEOUT = Duration.ofSeconds(1);
+  private static final int PEERS_PER_MILLI = 2;
   private static final int HELD_MAX = 4_096;
   private static final int WITNESSES_MAX = 4_096;
 
@@ -67,6 +68,7 @@ public final class WitnessVerticle extends VerticleBase {
   private Future<?> refresh;
   private Future<?> registration;
   private long refreshAt;
+  private long refreshedAt;
 
   /** The witness of the node with this name and identity. */
   public WitnessVerticle(String node, PeerId self) {
@@ -131,7 +133,9 @@ public final class WitnessVerticle extends VerticleBase {
     if (jobs != null && jobs.isClosing()) { // its drain waits for the held queries
       failAll("the witness is closing");
     } else if (refresh.isComplete()) {
-      if (refresh.failed() || now() >= refreshAt || ledger.hasMissingNodes()) {
+      // It lists all connections. So with many, more events share one listing.
+      if (now() >= refreshedAt + owners.size() / PEERS_PER_MILLI
+          && (refresh.failed() || now() >= refreshAt || ledger.hasMissingNodes())) {
         refresh = refresh();
       }
       refresh
@@ -166,6 +170,7 @@ public final class WitnessVerticle extends VerticleBase {
   }
 
   private Future<?> refresh() {
+    refreshedAt = now();
     refreshAt = now() + REFRESH_MILLIS;
     if (registration.failed()) { // a new policy may permit it
       registration = register();
