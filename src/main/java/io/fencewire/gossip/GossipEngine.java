@@ -134,7 +134,15 @@ final class GossipEngine {
         counters);
     this.items = new ItemDeduplicator(options, port, counters);
     this.validation = new ValidationPipeline(
-        format, validator, policy, logs, cache, items, counters, this::isAwaited);
+        format,
+        validator,
+        policy,
+        logs,
+        cache,
+        items,
+        counters,
+        this::isAwaited,
+        port.unverifiedBytesMax());
     this.sources = new SourceSelector(scheduler);
     MissingBatchIndex missing = new MissingBatchIndex(
         logs, cache, validation, wanted, options.prefersGateway(), this::neededFrom);
@@ -522,6 +530,7 @@ final class GossipEngine {
     gauges.put("journal_wanted_bytes", cache.wantedBytes());
     gauges.put("logs", (long) logs.size());
     gauges.put("missing", (long) repair.size());
+    gauges.put("unverified_bytes", validation.unverifiedBytes());
     gauges.put("pending", (long) validation.size() + items.pending());
     gauges.put(
         "subscriptions", (long) subscriptions.size() + replication.cursors().size());

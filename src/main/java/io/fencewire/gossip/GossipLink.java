@@ -10,6 +10,7 @@ import io.fencewire.peer.Lease;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerConnection;
 import io.fencewire.peer.PeerId;
+import io.fencewire.peer.PeerOrigin;
 import io.fencewire.peer.RoleInstance;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.protocol.wire.Batch;
@@ -53,6 +54,7 @@ final class GossipLink {
   private final @Nullable PeerConnection connection;
   private final @Nullable RoleInstance instance;
   private final LinkFeatures features;
+  private final String subnet;
   private final GossipPort port;
   private final BatchSender sender;
   private final Map<LogId, PeerLogState> logStates = new LinkedHashMap<>();
@@ -102,6 +104,9 @@ final class GossipLink {
     this.instance = instance;
     this.port = port;
     this.features = LinkFeatures.of(connection);
+    this.subnet = connection == null || connection.isRelayed() || !isInbound()
+        ? ""
+        : PeerOrigin.of(connection.address()).network();
     this.window = new SendWindow(countsMessages());
     this.sender = new BatchSender(this, window, control, port, cache, counters);
   }
@@ -130,6 +135,11 @@ final class GossipLink {
 
   boolean isInbound() {
     return connection != null && connection.direction() == Direction.INBOUND;
+  }
+
+  /** The subnet from which the peer has dialled. All peers behind relays have the same. */
+  String subnet() {
+    return subnet;
   }
 
   /** The other instance, if it is one. */

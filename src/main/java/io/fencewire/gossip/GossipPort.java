@@ -68,4 +68,9 @@ interface GossipPort {
   interface Answer<T> {
     void take(T answer, long now);
   }
+
+  /** How much the batches that wait for their signature check may take together. */
+  default long unverifiedBytesMax() {
+    return 64L << 20;
+  }
 }

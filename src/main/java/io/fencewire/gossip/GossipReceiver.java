@@ -139,6 +139,12 @@ final class GossipReceiver {
       link.brought(batch.log(), batch.number());
       return;
     }
+    if (lacksRoom(link, batch)) {
+      counters.add(GossipCounter.SHED);
+      link.has(LogRange.of(batch));
+      repair.shed(link, batch.log(), now);
+      return;
+    }
     boolean isCopy = validation.came(link, batch, new Arrived(), now);
     if (isCopy) {
       link.brought(batch.log(), batch.number());
@@ -148,6 +154,18 @@ final class GossipReceiver {
       }
       sources.second(log, link, batch);
     }
+  }
+
+  /** After one batch of a log was dropped, so are the pushes behind it. They would take the room that its repair needs. */
+  private boolean lacksRoom(GossipLink link, Batch batch) {
+    LogId id = batch.log();
+    boolean isFull = validation.room(link, id.author()) == 0;
+    if (!isFull && (batch.number() - 1 <= repair.askedAfterShedding(id) || link.isOurs())) {
+      return false;
+    }
+    LogState log = logs.get(id);
+    return !missing.isThere(log, id, batch.number())
+        && (isFull || !missing.isThere(log, id, batch.number() - 1));
   }
 
   /** Whether a device has given this gateway another author's log, as after a failover. What follows comes from the hub. */

@@ -96,7 +96,8 @@ final class LiveStateView implements GossipView, LinkView {
 
   @Override
   public boolean isVerifying(PeerId sender, LogId id, long number) {
-    return engine.validation().isVerifying(sender, id, number);
+    return engine.validation().isVerifying(sender, id, number)
+        || engine.repair().hasShed(id);
   }
 
   @Override

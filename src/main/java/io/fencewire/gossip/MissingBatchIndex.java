@@ -97,6 +97,11 @@ final class MissingBatchIndex implements RepairScheduler.Missing {
     return isKnown || link.takesFilters() ? RepairScheduler.ASKED_MAX : 1;
   }
 
+  @Override
+  public long room(LogId id, GossipLink link) {
+    return validation.room(link, id.author());
+  }
+
   /** The messages of node lookups are independent of each other, so the timeout is short. */
   @Override
   public long lossTimeout(LogId id) {

@@ -32,6 +32,11 @@ final class RepairScheduler {
   /** The smallest request for a backlog: peers limit the rate of requests. */
   private static final int BACKLOG_MIN = 16;
 
+  /** The batches that all repairs request at a time, so that a fleet's backlog does not arrive at once. Each gets a few. */
+  private static final int ASKED_TOTAL_MAX = 64 * ASKED_MAX;
+
+  private static final int SHARE_MIN = 4;
+
   /** Logs with something missing; further ones have to be announced again. */
   static final int LOGS_MAX = 16_384;
 
@@ -114,6 +119,11 @@ final class RepairScheduler {
       return ASKED_MAX;
     }
 
+    /** How many more batches of this log the budget for unverified ones would take from this link. */
+    default long room(LogId log, GossipLink link) {
+      return Long.MAX_VALUE;
+    }
+
     /** How long to wait for batches that no link has: one that has them may connect. */
     default long lossTimeout(LogId log) {
       return LOST_NANOS;
@@ -137,6 +147,7 @@ final class RepairScheduler {
     private boolean isBacklog;
     private boolean isRetried;
     private boolean hasDeferred;
+    private boolean hasShed;
     // Since the last answer, a link lacked batches or none was left to ask.
     private boolean hasFailed;
     private long resumedAt = 1;
@@ -236,6 +247,35 @@ final class RepairScheduler {
     }
     search.hasDeferred = true;
     return true;
+  }
+
+  /** A batch from this link was dropped, because too many wait for their signature check. It is requested when there is room. */
+  void shed(GossipLink link, LogId log, long now) {
+    suspect(link, log, PUSH_TIMEOUT_NANOS, now);
+    Search search = searches.get(log);
+    if (search != null) {
+      search.hasShed = true;
+      search.progressAt = now;
+      search.tried.remove(link);
+      if (search.asked == link) {
+        search.asked = null;
+        schedule(search, now + PUSH_TIMEOUT_NANOS);
+      }
+    }
+  }
+
+  /** Whether batches of this log were dropped for lack of room, and are being requested. */
+  boolean hasShed(LogId log) {
+    Search search = searches.get(log);
+    return search != null && search.hasShed;
+  }
+
+  /** The last batch of such a log that was requested. For any other log it is the highest number. */
+  long askedAfterShedding(LogId log) {
+    Search search = searches.get(log);
+    return search == null || !search.hasShed
+        ? Long.MAX_VALUE
+        : search.asked == null ? 0 : search.askedTo;
   }
 
   /** Whether a repair has taken so long that this link's new batches come first. */
@@ -404,7 +444,17 @@ final class RepairScheduler {
   }
 
   private void ask(GossipLink link, LogRange all, Search search, long now) {
-    long to = Math.min(all.to(), all.from() + missing.requestMax(all.log(), link) - 1);
+    long room = missing.room(all.log(), link);
+    if (room == 0) { // this node's own load loses nothing
+      search.hasShed = true;
+      search.progressAt = now;
+      search.asked = null;
+      schedule(search, now + ANSWER_NANOS);
+      return;
+    }
+    long share = Math.min(room, Math.max(SHARE_MIN, ASKED_TOTAL_MAX / searches.size()));
+    long to =
+        Math.min(all.to(), all.from() + Math.min(share, missing.requestMax(all.log(), link)) - 1);
     // What follows must not leap over what is still missing; but a link that is too slow for that
     // has to.
     boolean near = link.mayHaveTo(all.log()) - all.from() < ASKED_MAX;

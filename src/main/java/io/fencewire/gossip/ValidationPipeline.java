@@ -41,7 +41,8 @@ final class ValidationPipeline {
   private final GossipCounters counters;
   private final Predicate<Batch> isAwaited; // by a subscriber
 
-  private final SignatureQueue signatures = new SignatureQueue();
+  private final SignatureQueue signatures;
+  private final FlowClassifier flows;
 
   // Any peer can forge a batch. So one id may have several candidates, and the real one does not
   // wait for the others.
@@ -66,7 +67,10 @@ final class ValidationPipeline {
       BatchCache cache,
       ItemDeduplicator items,
       GossipCounters counters,
-      Predicate<Batch> isAwaited) {
+      Predicate<Batch> isAwaited,
+      long unverifiedBytesMax) {
+    this.signatures = new SignatureQueue(unverifiedBytesMax);
+    this.flows = new FlowClassifier(() -> !policy.authorizer().isOpen());
     this.isAwaited = isAwaited;
     this.format = format;
     this.validator = validator;
@@ -150,6 +154,18 @@ final class ValidationPipeline {
     void hasLeftHole(GossipLink link, LogState log, long now);
   }
 
+  /** How many more small batches of this author may come by this link, before the budget for unverified ones refuses them. */
+  long room(GossipLink link, PeerId author) {
+    return link.isOurs()
+        ? Long.MAX_VALUE
+        : signatures.room(flows.path(link, author).get(0));
+  }
+
+  /** What the unverified batches take of their budget. */
+  long unverifiedBytes() {
+    return signatures.bytes();
+  }
+
   /** A batch has arrived; returns whether it is a duplicate. */
   boolean came(GossipLink link, Batch batch, Arrivals arrivals, long now) {
     LogState log = logs.get(batch.log());
@@ -178,7 +194,10 @@ final class ValidationPipeline {
     if (link.isOurs()) {
       validate(candidate, arrivals, now);
     } else {
-      signatures.add(link, batch.log().author(), () -> check(candidate, arrivals));
+      signatures.add(
+          flows.path(link, batch.log().author()),
+          batch.size(),
+          done -> check(candidate, arrivals, done));
     }
     return false;
   }
@@ -192,9 +211,9 @@ final class ValidationPipeline {
     return null;
   }
 
-  private void check(Candidate candidate, Arrivals arrivals) {
+  private void check(Candidate candidate, Arrivals arrivals, Runnable done) {
     validator.verify(candidate.batch, signatures.isAlone(), (isSigned, now) -> {
-      signatures.done();
+      done.run();
       if (isSigned) {
         validate(candidate, arrivals, now);
       } else {

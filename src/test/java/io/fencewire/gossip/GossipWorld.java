@@ -355,6 +355,12 @@ final class GossipWorld {
     boolean keepsSent;
     long wall = WALL;
     long judgingNanos = 100_000;
+
+    /** If not 0, one thread checks its signatures, and each takes so long. */
+    private long checkNanos;
+
+    private long checkedAt;
+    private long unverifiedBytesMax = 64 << 20;
     Function<Judge, ValidationResult> validator = NO_VALIDATOR;
     int batches;
     long bytes;
@@ -706,7 +712,24 @@ final class GossipWorld {
     public void verify(Batch batch, Answer<Boolean> answer) {
       boolean genuine =
           signature(batch.log().author(), batch.digest(NETWORK)).equals(batch.signature());
-      after(judgingNanos, () -> turn(() -> answer.take(genuine, now)));
+      checkedAt = Math.max(checkedAt, now) + checkNanos;
+      after(
+          checkNanos == 0 ? judgingNanos : checkedAt - now,
+          () -> turn(() -> answer.take(genuine, now)));
+    }
+
+    @Override
+    public long unverifiedBytesMax() {
+      return unverifiedBytesMax;
+    }
+
+    /** Restarts it with a slow processor and a small heap, before its first connection. */
+    Node checking(int perSecond, long budgetBytes) {
+      checkNanos = 1_000 * MILLI / perSecond;
+      checkedAt = now;
+      unverifiedBytesMax = budgetBytes;
+      gossip = begin();
+      return this;
     }
 
     @Override

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.fencewire.RawPeer;
 import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
+import io.fencewire.peer.Role;
+import io.fencewire.peer.RoleInstance;
 import org.junit.jupiter.api.Test;
 
 /** A search for a log's batches visits only the links that have named the log, so that index must be exact. */
@@ -13,8 +15,8 @@ class LinksByLogTest {
   private static final LogId LOG = new LogId(AUTHOR, 1);
 
   private final LinkScheduler links = new LinkScheduler();
-  private final GossipLink older = SignatureQueueTest.link(1);
-  private final GossipLink newer = SignatureQueueTest.link(2);
+  private final GossipLink older = link(1);
+  private final GossipLink newer = link(2);
 
   @Test
   void aLinkIsListedWhileItIsLiveAndTheOldestComesFirst() {
@@ -41,5 +43,25 @@ class LinksByLogTest {
 
     assertThat(links.knowing(LOG)).isEmpty();
     assertThat(links.knowing(new LogId(AUTHOR, 2))).containsExactly(older);
+  }
+
+  private static GossipLink link(int number) {
+    GossipCounters counters = new GossipCounters();
+    RoleInstance instance = new RoleInstance(Role.GOSSIP, number, "jvm");
+    return new GossipLink(instance, null, emptyCache(), counters);
+  }
+
+  static BatchCache emptyCache() {
+    return new BatchCache(
+        1 << 20,
+        ItemFormat.PRIVATE,
+        new LogRegistry(),
+        new JoinBacklogDetector(),
+        new TopicUsageTracker(topic -> {}),
+        null,
+        null,
+        topic -> false,
+        entry -> {},
+        new GossipCounters());
   }
 }

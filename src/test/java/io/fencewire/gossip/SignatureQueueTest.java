@@ -2,77 +2,86 @@ package io.fencewire.gossip;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.fencewire.RawPeer;
-import io.fencewire.peer.PeerId;
-import io.fencewire.peer.Role;
-import io.fencewire.peer.RoleInstance;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Whoever brings thousands of batches waits for himself alone. */
+/** A flood delays only its sender, and all unverified batches stay within one budget. */
 class SignatureQueueTest {
-  private final SignatureQueue unchecked = new SignatureQueue();
-  private final List<String> checked = new ArrayList<>();
-  private final PeerId much = RawPeer.identity(1).peerId();
-  private final PeerId little = RawPeer.identity(2).peerId();
+  private static final int BATCHES = 4_000;
+  private static final long BUDGET = (long) BATCHES * SignatureQueue.BATCH_BYTES_MIN;
 
-  @Test
-  void linksHaveTheirTurns() {
-    add(link(1), much, "much", 1_000);
-    add(link(2), little, "little", 1);
+  private final SignatureQueue queue = new SignatureQueue(BUDGET);
+  private final List<Object> checked = new ArrayList<>();
+  private final Queue<Runnable> running = new ArrayDeque<>();
 
-    unchecked.turn();
-
-    assertThat(checked).hasSize(SignatureQueue.CHECKED_MAX).startsWith("much", "little", "much");
+  /** Returns how many there was room for. */
+  private int offer(int count, Object... path) {
+    int added = 0;
+    for (; added < count && queue.room(path[0]) > 0; added++) {
+      queue.add(List.of(path), 100, done -> {
+        checked.add(path[path.length - 1]);
+        running.add(done);
+      });
+    }
+    return added;
   }
 
   @Test
-  void onALinkAuthorsHaveTheirTurns() {
-    GossipLink link = link(1);
-    add(link, much, "much", 1_000);
-    add(link, little, "little", 2);
+  void flowsTakeTurns() {
+    offer(1_000, "much");
+    offer(1, "little");
 
-    unchecked.turn();
+    queue.turn();
 
-    assertThat(checked).startsWith("much", "little", "much", "little", "much");
+    assertThat(checked).hasSize(SignatureQueue.CHECKED_MIN).startsWith("much", "little", "much");
   }
 
   @Test
-  void allAreCheckedOneAfterTheOther() {
-    add(link(1), much, "much", 1_000);
-    unchecked.turn();
-    for (int i = 0; i < 1_000; i++) {
-      unchecked.done();
-      unchecked.turn();
+  void branchesOfOneFlowTakeTurnsAndGainNoFurtherShare() {
+    IntStream.range(0, 100).forEach(identity -> offer(5, "subnet", "stranger" + identity));
+    offer(5, "other subnet", "device");
+
+    queue.turn();
+
+    assertThat(checked)
+        .startsWith("stranger0", "device", "stranger1", "device", "stranger2", "device");
+    assertThat(checked).hasSize(SignatureQueue.CHECKED_MIN);
+  }
+
+  @Test
+  void aFleetGetsMoreChecksInOneTurn() {
+    IntStream.range(0, 300).forEach(device -> offer(5, device));
+
+    queue.turn();
+
+    assertThat(checked).hasSize(300 * SignatureQueue.CHECKED_PER_FLOW);
+  }
+
+  @Test
+  void aFloodTakesHalfOfTheBudgetAndLeavesRoomForOthers() {
+    assertThat(offer(Integer.MAX_VALUE, "flood")).isEqualTo(BATCHES / 2);
+    assertThat(offer(10, "device")).isEqualTo(10);
+  }
+
+  @Test
+  void manyFloodsStayWithinTheBudget() {
+    IntStream.range(0, 10_000).forEach(flow -> offer(Integer.MAX_VALUE, flow));
+
+    assertThat(queue.bytes()).isEqualTo(BUDGET);
+  }
+
+  @Test
+  void allAreCheckedAndFreeTheBudget() {
+    offer(1_000, "much");
+    for (queue.turn(); !running.isEmpty(); queue.turn()) {
+      running.remove().run();
     }
 
     assertThat(checked).hasSize(1_000);
-  }
-
-  private void add(GossipLink link, PeerId author, String name, int count) {
-    for (int i = 0; i < count; i++) {
-      unchecked.add(link, author, () -> checked.add(name));
-    }
-  }
-
-  static GossipLink link(int number) {
-    GossipCounters tally = new GossipCounters();
-    RoleInstance instance = new RoleInstance(Role.GOSSIP, number, "jvm");
-    return new GossipLink(
-        instance,
-        null,
-        new BatchCache(
-            1 << 20,
-            ItemFormat.PRIVATE,
-            new LogRegistry(),
-            new JoinBacklogDetector(),
-            new TopicUsageTracker(topic -> {}),
-            null,
-            null,
-            topic -> false,
-            entry -> {},
-            new GossipCounters()),
-        tally);
+    assertThat(queue.bytes()).isZero();
   }
 }

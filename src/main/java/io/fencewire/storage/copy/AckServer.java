@@ -43,7 +43,12 @@ public final class AckServer {
   private static final long CONTENT_HOLD_MILLIS = 1_000;
 
   private static final long PROGRESS_MILLIS = 250;
-  private static final int HELD_MAX = 4_096;
+  /** The same while those wait here for their signature check. Repeated requests would add to the overload. */
+  private static final long BUSY_HOLD_MILLIS = 10_000;
+
+  /** The logs of all held requests. Each device of a fleet has up to four requests. */
+  private static final int HELD_MAX = 65_536;
+
   private static final int HELD_PER_PEER = 16;
   private static final SyncFailure DRAINING =
       new SyncFailure(FailureKind.TEMPORARY, "the hub is being drained");
@@ -113,7 +118,7 @@ public final class AckServer {
           .forEach(one -> byAuthor
               .computeIfAbsent(one.log().author(), none -> new LinkedHashSet<>())
               .add(next));
-      heldCount++;
+      heldCount += request.logs().size();
       next.task.soon();
     }
   }
@@ -184,7 +189,8 @@ public final class AckServer {
     private final ReplicaAddress from;
     private final AckRequest request;
     private final Consumer<SyncReply> reply;
-    private final long deadline;
+    private final long heldAt = clock.now();
+    private long deadline;
     private final TaskScheduler.Task task = clock.task(this::check);
     private boolean isAnswering;
     private long fetchedAt = TaskScheduler.NEVER;
@@ -237,6 +243,11 @@ public final class AckServer {
           mayGetMore |= !isFinal(from.peer(), query);
         }
       }
+      if (clock.now() >= deadline
+          && !hasFiles()
+          && request.logs().stream().allMatch(AckServer.this::isArriving)) {
+        deadline = Math.min(heldAt + BUSY_HOLD_MILLIS, clock.now() + HOLD_MILLIS);
+      }
       isAnswering = hasNews || !(mayGetMore || mayGetContent) || clock.now() >= deadline;
       if (needsFsync) {
         port.fsync(this::finish);
@@ -254,7 +265,7 @@ public final class AckServer {
 
     private void finish() {
       task.cancel();
-      heldCount--;
+      heldCount -= request.logs().size();
       List<HeldRequest> others = Objects.requireNonNull(held.get(from.peer()));
       others.remove(this);
       if (others.isEmpty()) {

@@ -30,7 +30,7 @@ final class VouchServer {
   private static final long HOLD_MILLIS = 2_000;
 
   private static final int IN_FLIGHT_MAX = 4;
-  private static final int WAITING_MAX = 4_096;
+  private static final int WAITING_MAX = 32_768;
   private static final int WAITING_PER_AUTHOR_MAX = 16;
 
   private final ReplicaContext node;

@@ -1,0 +1,55 @@
+package io.fencewire.gossip;
+
+import static io.fencewire.gossip.GossipWorld.TOPIC;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.fencewire.gossip.GossipWorld.Node;
+import io.fencewire.gossip.GossipWorld.Reader;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A node that gets more batches than it can verify keeps its budget, works at its capacity, and loses nothing. */
+class OverloadTest {
+  private static final int CAPACITY = 500;
+  private static final int BUDGET = 256 * 1_024;
+  private static final int DEVICES = 20;
+  private static final int SECONDS = 40;
+
+  @ParameterizedTest(name = "seed {0}")
+  @ValueSource(longs = {1, 2})
+  void twiceTheCapacityOnlyDelays(long seed) {
+    GossipWorld world = new GossipWorld(seed);
+    Node hub = world.node().checking(CAPACITY, BUDGET);
+    Reader reader = hub.subscribe(TOPIC);
+    List<Node> devices =
+        Stream.generate(() -> world.node().edge()).limit(DEVICES + 1).toList();
+    devices.forEach(device -> world.connect(device, hub));
+    world.run(1_000);
+
+    long mostBytes = 0;
+    int rounds = SECONDS * 2 * CAPACITY / DEVICES;
+    for (int round = 0; round < rounds; round++) {
+      devices.subList(0, DEVICES).forEach(device -> device.publish(TOPIC, "busy"));
+      world.run(SECONDS * 1_000L / rounds);
+      mostBytes = Math.max(mostBytes, hub.gauge("unverified_bytes"));
+    }
+
+    assertThat(mostBytes).isBetween(BUDGET / 2L, (long) BUDGET);
+    assertThat(hub.count(GossipCounter.SHED)).isPositive();
+    assertThat(reader.texts).hasSizeGreaterThan(SECONDS * CAPACITY * 9 / 10);
+
+    devices.get(DEVICES).publish(TOPIC, "quiet");
+    world.run(1_000);
+    assertThat(reader.texts)
+        .as("a quiet device does not wait for the busy ones")
+        .contains("quiet");
+
+    world.run(2 * SECONDS * 1_000);
+    assertThat(reader.gaps).isEmpty();
+    assertThat(reader.texts).hasSize(rounds * DEVICES + 1);
+    assertThat(hub.wires()).hasSize(DEVICES + 1);
+    assertThat(hub.gauge("unverified_bytes")).isZero();
+  }
+}
