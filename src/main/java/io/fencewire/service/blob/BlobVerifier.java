@@ -5,8 +5,11 @@ import io.fencewire.bus.FutureLoops;
 import io.fencewire.service.blob.BlobEntry.Content;
 import io.fencewire.service.blob.BlobEntry.Integrity;
 import io.vertx.core.Future;
+import java.util.ArrayList;
 import java.util.BitSet;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -28,10 +31,22 @@ final class BlobVerifier {
     this.thread = new DiskExecutor(node.vertx());
   }
 
-  /** Verifies all copies. Cached content is verified only when it is used. */
+  /**
+   * Verifies all copies at a bounded rate. What another node waits for is verified at once, and cached content when it is
+   * used. Each run begins elsewhere, so that short runs cover all.
+   */
   Future<?> verifyCopies() {
-    return FutureLoops.forEach(
-        store.all().stream().filter(entry -> entry.isWanted).toList(), 1, this::verify);
+    List<BlobEntry> copies =
+        new ArrayList<>(store.all().stream().filter(entry -> entry.isWanted).toList());
+    Collections.rotate(copies, Long.hashCode(node.wallMillis()));
+    VerificationPace pace = new VerificationPace();
+    return FutureLoops.forEach(copies, 1, entry -> {
+      long pauseMillis = isDue(entry) ? pace.pauseMillisAfter(entry.id.size()) : 0;
+      return verify(entry)
+          .compose(checked -> pauseMillis == 0 || store.isClosed()
+              ? Future.succeededFuture()
+              : FutureLoops.delay(node.vertx(), pauseMillis));
+    });
   }
 
   /** Completes when whole content is known to be intact, or has become a part. A read error counts as damage. */
