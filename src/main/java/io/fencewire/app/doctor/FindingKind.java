@@ -78,7 +78,7 @@ public enum FindingKind {
   DISK_ALMOST_FULL(Severity.WARNING),
   /** The storage directory is on a file system in memory. */
   DISK_VOLATILE(Severity.ERROR),
-  /** The cache, the send queues and the configured tables can exceed the heap. */
+  /** The cache, the connections and the configured tables can exceed the heap. */
   HEAP_TOO_SMALL(Severity.WARNING),
   /** Two clocks differ by 30 s or more. */
   CLOCK_SKEW(Severity.WARNING),

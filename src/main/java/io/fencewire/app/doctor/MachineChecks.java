@@ -25,6 +25,11 @@ import org.jspecify.annotations.Nullable;
 /** The checks of a node's disk, heap, clock, connections and health. They do no I/O. */
 public final class MachineChecks {
   private static final long MIB = 1 << 20;
+
+  /** The heap of an idle connection with its logs and cached keys. docs/explanation/performance.md has the measurement. */
+  private static final long CONNECTION_BYTES = 64 << 10;
+
+  private static final int OTHER_FILES = 1_024;
   private static final Duration SKEW_MAX = Duration.ofSeconds(30);
   private static final String SYNCHRONIZE =
       "Turn on NTP on both machines, for example with 'timedatectl set-ntp true'.";
@@ -78,22 +83,27 @@ public final class MachineChecks {
                 + ". A lower limit deletes what exceeds it.");
   }
 
-  /** Compares the heap with what the settings allow for this many connections. */
-  public static CheckOutcome heap(ConfigurationFacts node, long heapBytes, long connections) {
-    NodeOptions options = node.options();
+  /** What the settings allow to be in use with this many connections. The collector needs as much again. */
+  private static long heapInUse(NodeOptions options, long connections) {
     long queues = Math.min(
         options.server().queues().totalBytes(),
         connections * options.server().queues().outboundBytes());
-    long needed = options.gossip().journalBytes()
+    return options.gossip().journalBytes()
+        + connections * CONNECTION_BYTES
         + queues
         + 2
             * options.journal().tableBytes()
             * options.journal().rules().tables().size();
+  }
+
+  /** Compares the heap with what the settings allow for this many connections. */
+  public static CheckOutcome heap(ConfigurationFacts node, long heapBytes, long connections) {
+    long needed = heapInUse(node.options(), connections);
     return new CheckOutcome("heap")
         .addIf(
             needed > heapBytes,
             HEAP_TOO_SMALL,
-            "The cache, the send queues and the configured tables may take " + needed / MIB
+            "The cache, the connections and the configured tables may take " + needed / MIB
                 + " MiB, but the heap has " + heapBytes / MIB + " MiB.",
             "Start the node with -Xmx" + 2 * needed / MIB
                 + "m, or lower cache.maxBytes and tables.maxBytes.");
@@ -118,7 +128,10 @@ public final class MachineChecks {
             node.options().gossip().carry() == GossipOptions.Carry.SITE
                     && doubled > ReachOptions.DEVICES_MAX
                 ? "Add another gateway to the site."
-                : "Set peers.inbound to " + doubled + ".");
+                : "Set peers.inbound to " + doubled
+                    + ". So many connections need a heap of at least "
+                    + 2 * heapInUse(node.options(), doubled) / MIB + " MiB, and a limit of "
+                    + (2 * doubled + OTHER_FILES) + " open files.");
   }
 
   /**

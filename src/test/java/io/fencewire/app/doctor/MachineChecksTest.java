@@ -37,7 +37,7 @@ class MachineChecksTest {
   void theHeapMustHoldTheQueuesOfThePresentConnections() {
     assertThat(text(MachineChecks.heap(node, 100 * MIB, 3))).contains("passed");
     assertThat(text(MachineChecks.heap(node, 100 * MIB, 1_000)))
-        .contains("heap-too-small", "-Xmx256m");
+        .contains("heap-too-small", "-Xmx381m");
   }
 
   @Test
@@ -45,7 +45,8 @@ class MachineChecksTest {
     RoleAnswer.UplinkAnswer uplink = new RoleAnswer.UplinkAnswer("peers", false, 0, 0, "");
     assertThat(text(MachineChecks.connections(node, uplink, 26, 30))).contains("passed");
     assertThat(text(MachineChecks.connections(node, uplink, 27, 30)))
-        .contains("slots-full", "peers.inbound to 60");
+        .contains(
+            "slots-full", "peers.inbound to 60", "a heap of at least 165 MiB", "1144 open files");
   }
 
   @Test
