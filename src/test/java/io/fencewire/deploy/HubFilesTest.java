@@ -153,7 +153,9 @@ class HubFilesTest {
   }
 
   private static String after(String start, Path file) throws IOException {
-    return Files.readAllLines(file).stream()
+    return Files.readString(file)
+        .replaceAll("\\\\\\R *", "")
+        .lines()
         .filter(line -> line.startsWith(start))
         .findFirst()
         .orElseThrow()
