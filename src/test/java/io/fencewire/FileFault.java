@@ -81,7 +81,7 @@ record FileFault(
       case INDEX -> 20;
       case OFFSETS -> 28 + "orders".length() + "billing".length();
       case LOG_ENDS -> 17;
-      case LETTERS, TABLE_CHANGES -> 16;
+      case LETTERS, TABLE_CHANGES, DELTA -> 16;
       case STORE_STATE,
           SEGMENT_LIST,
           COPIES,

@@ -14,8 +14,12 @@ import io.fencewire.api.RoleOptions;
 import io.fencewire.app.check.TextFileKind;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.PolicyVersion;
+import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.Bytes;
+import io.fencewire.storage.file.AppendFile;
+import io.fencewire.storage.file.DirectoryGuard;
 import io.fencewire.storage.file.FileKind;
+import io.fencewire.storage.file.StorageDirectory;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
 import io.vertx.core.buffer.Buffer;
@@ -25,6 +29,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -69,6 +74,7 @@ record SampleFiles(Path root, PeerId hub, PolicyVersion policy, String invitatio
       await(shops.hub.close());
 
       sample.fill(shops);
+      sample.addDelta();
       return sample;
     }
   }
@@ -223,5 +229,19 @@ record SampleFiles(Path root, PeerId hub, PolicyVersion policy, String invitatio
       chosen.putIfAbsent(kind, file);
     }
     return chosen;
+  }
+
+  /** Only a crash leaves a delta, and only beside a large file. This one repeats the whole file. */
+  private void addDelta() throws IOException {
+    byte[] whole = Files.readAllBytes(root.resolve("hub/resume.state"));
+    byte[] record = new ByteWriter(64)
+        .u32(whole.length)
+        .bytes(Arrays.copyOfRange(whole, whole.length - 4, whole.length))
+        .bytes(whole)
+        .toArray();
+    try (StorageDirectory disk = StorageDirectory.folder(root.resolve("hub"))) {
+      new AppendFile(disk, DirectoryGuard.withoutClocks(disk), "resume.delta")
+          .replace(List.of(record, record));
+    }
   }
 }

@@ -24,7 +24,6 @@ import io.fencewire.storage.copy.BacklogRegistry;
 import io.fencewire.storage.copy.CopyFile;
 import io.fencewire.storage.engine.ReplicationEngine;
 import io.fencewire.storage.file.FailureLog;
-import io.fencewire.storage.file.NewerFormatException;
 import io.fencewire.storage.journal.BatchStore.Inventory;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.ContentIndex;
@@ -39,7 +38,6 @@ import io.vertx.core.Future;
 import io.vertx.core.VerticleBase;
 import io.vertx.core.eventbus.MessageConsumer;
 import java.io.IOException;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -226,38 +224,23 @@ public final class GossipVerticle extends VerticleBase {
       }
     }
     return new FolderContent(
-        disk.inventory(), disk.recover(options.journalBytes()), readStateFiles(disk), voided);
+        disk.inventory(),
+        disk.recover(options.journalBytes()),
+        StateFileStore.read(disk, failures),
+        voided);
   }
 
   private record FolderContent(
       Inventory inventory,
       RecoveredBatches recovery,
-      Map<String, byte[]> files,
+      Map<String, List<byte[]>> files,
       List<VoidRange> voided) {}
-
-  private Map<String, byte[]> readStateFiles(DiskJournal disk) throws NewerFormatException {
-    Map<String, byte[]> files = new HashMap<>();
-    for (String name :
-        List.of(CopyFile.NAME, BacklogRegistry.FILE, ResumeFile.NAME, RevocationLedger.FILE)) {
-      try {
-        byte[] content = disk.guard().snapshot(name).readBytes();
-        if (content != null) {
-          files.put(name, content);
-        }
-      } catch (NewerFormatException newer) {
-        throw newer;
-      } catch (IOException problem) { // the other nodes are asked again
-        failures.report("read " + name, problem);
-      }
-    }
-    return files;
-  }
 
   private Future<?> begin(
       Authorizer first,
       RecoveredBatches before,
       @Nullable Inventory inventory,
-      Map<String, byte[]> files,
+      Map<String, List<byte[]>> files,
       List<VoidRange> voided) {
     bus = new NodeBus(vertx, node);
     servers = new ServerClient(bus, nanoTime);
@@ -307,11 +290,17 @@ public final class GossipVerticle extends VerticleBase {
     if (journal != null && inventory != null) {
       gossip.configure(journal.options().rules());
       gossip.replication().open(journal, inventory);
-      gossip.replication().openBacklogs(journal.options(), files.get(BacklogRegistry.FILE));
-      gossip.replication().copies().open(files.get(CopyFile.NAME));
-      gossip.replication().store().resumes().open(files.get(ResumeFile.NAME));
+      gossip
+          .replication()
+          .openBacklogs(journal.options(), files.getOrDefault(BacklogRegistry.FILE, List.of()));
+      gossip.replication().copies().open(files.getOrDefault(CopyFile.NAME, List.of()));
+      gossip.replication().store().resumes().open(files.getOrDefault(ResumeFile.NAME, List.of()));
       RevocationLedger ledger = gossip.replication().store().revocations();
-      ledger.open(files.get(RevocationLedger.FILE), voided);
+      ledger.open(
+          files.getOrDefault(RevocationLedger.FILE, List.of()).stream()
+              .findFirst()
+              .orElse(null),
+          voided);
       adapter.revocations().found(ledger.withoutValidCopies(voided));
       inventory.logs().forEach(log -> writer.observe(log.log()));
       journal.onRemoved(() -> inTurn(gossip.replication().store()::applyRemovals));
@@ -413,7 +402,7 @@ public final class GossipVerticle extends VerticleBase {
       linger.logUndelivered(
           journal != null, journal != null && journal.options().rules().retainsAll());
       turn(gossip.replication().copies()::close, nanoTime.getAsLong());
-      turn(gossip.replication().backlogs()::save, nanoTime.getAsLong());
+      turn(gossip.replication().backlogs()::close, nanoTime.getAsLong());
       turn(gossip.replication().store().resumes()::close, nanoTime.getAsLong());
       turn(gossip.replication().store().revocations()::save, nanoTime.getAsLong());
       adapter.revocations().close();

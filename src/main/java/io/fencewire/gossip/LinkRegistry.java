@@ -3,7 +3,6 @@ package io.fencewire.gossip;
 import io.fencewire.bus.message.Holding;
 import io.fencewire.bus.message.LinkStatus;
 import io.fencewire.bus.message.RoleMessage.Refused;
-import io.fencewire.common.BoundedMap;
 import io.fencewire.peer.ConnectionToken;
 import io.fencewire.peer.Lease;
 import io.fencewire.peer.PeerConnection;
@@ -28,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,17 +37,9 @@ final class LinkRegistry {
   /** Peers without extensions are sent all batches younger than this: they can't request any. */
   private static final long RECENT_NANOS = 10_000_000_000L;
 
-  /** A log is announced again after this idle time, after twice that, four times and so on. */
-  private static final long ANNOUNCE_AGAIN_NANOS = 4_000_000_000L;
-
-  /** For how many servers the time of the last snapshot is kept. */
-  private static final int SERVERS_MAX = 64;
-
   private final Map<ConnectionToken, GossipLink> peers = new LinkedHashMap<>();
   private final Map<PeerId, List<GossipLink>> byPeer = new HashMap<>();
   private final Map<RoleInstance, GossipLink> instances = new LinkedHashMap<>();
-  private final Map<RoleInstance, Long> metAt = new HashMap<>();
-  private final Map<ServerId, Long> listedAt = new BoundedMap<>(SERVERS_MAX, true);
   private final LinkScheduler links;
   private final GossipPort port;
   private final BatchWriter writer;
@@ -157,7 +147,7 @@ final class LinkRegistry {
     if (link.isPlain()) {
       link.sender().wantsUnheard(); // it can't ask
     } else {
-      link.announce(logs.heldFor(link), now);
+      link.announce(logs.heldFor(link).filter(log -> !isFinished(log, link)), now);
     }
     replication.connected(link.replica(writer.self()), writer.signs() && !link.isPlain());
     filters.linkChanged(link);
@@ -248,7 +238,7 @@ final class LinkRegistry {
   /** Reconciles the links with a server's snapshot of the connections leased to us. */
   void reconciled(ServerId server, List<Holding> holdings, long now) {
     Set<ConnectionToken> listed = new LinkedHashSet<>();
-    long before = Objects.requireNonNullElse(listedAt.put(server, now), now);
+
     for (Holding holding : holdings) {
       if (!holding.lease().equals(Lease.NONE)) {
         listed.add(holding.connection().token());
@@ -268,34 +258,35 @@ final class LinkRegistry {
     List.copyOf(peers.keySet()).stream()
         .filter(token -> token.serverId().equals(server) && !listed.contains(token))
         .forEach(token -> ended(token, now));
-    dueForRepeat(before, now)
-        .forEach(log -> links
-            .wanting(log.topic())
-            .filter(link -> listed.contains(link.token()))
-            .forEach(link -> link.announceAgain(log, now)));
+    announceAgain(now);
   }
 
-  private Stream<LogState> dueForRepeat(long before, long now) {
-    return logs.held()
-        .filter(log -> isAnnouncedAgain(before - log.activeAt(), now - log.activeAt()));
+  private void announceAgain(long now) {
+    for (LogState log : logs.takeDueForRepeat(now)) {
+      links
+          .wanting(log.topic())
+          .filter(link -> !isFinished(log, link))
+          .forEach(link -> link.announceAgain(log, now));
+    }
   }
 
-  /** The last batch of a log, or its announcement, may be lost: no later batch reveals that. */
-  private static boolean isAnnouncedAgain(long restBefore, long rest) {
-    return Long.numberOfLeadingZeros(Math.max(0, restBefore) / ANNOUNCE_AGAIN_NANOS)
-        != Long.numberOfLeadingZeros(rest / ANNOUNCE_AGAIN_NANOS);
+  /** Whether the groups have handled this own log of an earlier run. A peer that still wants it finds it in the catalog. */
+  private boolean isFinished(LogState log, GossipLink link) {
+    return log.introducer() != null
+        && !link.dependsOnRepair()
+        && replication.copies().isFinished(log.id());
   }
 
   /** Another gossip instance of this node has joined, or is still there. The bus may have lost what it was sent. */
   void met(RoleInstance instance, long now) {
-    long before = Objects.requireNonNullElse(metAt.put(instance, now), now);
+
     GossipLink known = instances.get(instance);
     if (known == null) {
       GossipLink link = new GossipLink(instance, port, cache, counters);
       instances.put(instance, link);
       begin(link, now);
     } else {
-      dueForRepeat(before, now).forEach(log -> known.announceAgain(log, now));
+      announceAgain(now);
     }
   }
 
@@ -309,7 +300,7 @@ final class LinkRegistry {
 
   /** Another gossip instance of this node is gone. */
   void lost(RoleInstance instance, long now) {
-    metAt.remove(instance);
+
     GossipLink link = instances.remove(instance);
     if (link != null) {
       end(link, now);

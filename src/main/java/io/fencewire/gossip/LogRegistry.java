@@ -51,6 +51,7 @@ final class LogRegistry {
   private final NavigableMap<String, NavigableSet<LogState>> byTopic = new TreeMap<>();
   private final IdleLogQueue idle = new IdleLogQueue(IdleLogQueue.LARGEST_FIRST);
   private final Set<LogState> ownIdle = new LinkedHashSet<>();
+  private final AnnouncementSchedule repeats = new AnnouncementSchedule();
   private final List<LogState> emptied = new ArrayList<>();
 
   // When the last of each author's evicted logs was active.
@@ -68,6 +69,11 @@ final class LogRegistry {
   /** The logs with cached batches. */
   Stream<LogState> held() {
     return all.values().stream().filter(LogState::isHeld);
+  }
+
+  /** The logs with cached batches that are to be announced again now. */
+  List<LogState> takeDueForRepeat(long now) {
+    return repeats.takeDue(now);
   }
 
   /** Those that a link wants. The logs of other topics are not visited. */
@@ -176,6 +182,7 @@ final class LogRegistry {
   /** The cache has got a batch of this log, and may have evicted batches of others for it. */
   void accepted(LogState log, Predicate<String> isSubscribed) {
     becomesActive(log);
+    repeats.accepted(log);
     emptied.stream().filter(other -> !other.isHeld()).forEach(this::becomesIdle);
     // Two for each new one, so that the queue moves past those that stay.
     for (int left = 2 * emptied.size(); left > 0 && ownIdle.size() > OWN_IDLE_MAX; left--) {
@@ -205,6 +212,7 @@ final class LogRegistry {
 
   private void forget(LogState log) {
     all.remove(log.id());
+    repeats.remove(log);
     byTopic.computeIfPresent(
         log.topic(), (topic, logs) -> logs.remove(log) && logs.isEmpty() ? null : logs);
     becomesActive(log);

@@ -28,7 +28,6 @@ import io.fencewire.policy.MemberNode;
 import io.fencewire.policy.PolicyState;
 import io.fencewire.policy.ReadScope;
 import io.fencewire.storage.file.FailureLog;
-import io.fencewire.storage.file.SnapshotFile;
 import io.fencewire.storage.journal.DiskJournal;
 import io.fencewire.storage.replica.ReplicationPort;
 import io.vertx.core.Future;
@@ -65,7 +64,7 @@ final class ReplicationAdapter implements ReplicationPort {
   private final LongSupplier wallMillis;
   private final LongSupplier sleptNanos;
   private final Consumer<Runnable> turns;
-  private Future<?> saved = Future.succeededFuture();
+  private final @Nullable StateFileStore files;
   private Future<?> measured = Future.succeededFuture();
 
   /** Each callback is handed to {@code turns}, which runs it in a later turn of gossip. */
@@ -88,6 +87,7 @@ final class ReplicationAdapter implements ReplicationPort {
     this.failures = failures;
     this.wallMillis = wallMillis;
     this.turns = turns;
+    this.files = journal == null ? null : new StateFileStore(journal, diskThreads, failures);
   }
 
   @Override
@@ -218,21 +218,24 @@ final class ReplicationAdapter implements ReplicationPort {
 
   @Override
   public void saveFile(String name, byte[] content) {
-    SnapshotFile file = Objects.requireNonNull(journal).guard().snapshot(name);
-    saved = saved
-        .compose(earlier -> diskThreads.executeBlocking(
-            () -> {
-              file.writeOrKeep(content);
-              return content;
-            },
-            false))
-        .onFailure(problem -> failures.report("save " + name, problem))
-        .otherwiseEmpty();
+    Objects.requireNonNull(files).save(name, content);
+  }
+
+  @Override
+  public void appendDelta(String name, byte[] record, boolean isFirst, Runnable onFailure) {
+    Objects.requireNonNull(files)
+        .append(name, record, isFirst)
+        .onFailure(logged -> turns.accept(onFailure));
+  }
+
+  @Override
+  public void deleteDelta(String name) {
+    Objects.requireNonNull(files).delete(name);
   }
 
   /** Completes when no file is being saved. */
   Future<?> whenSaved() {
-    return saved;
+    return files == null ? Future.succeededFuture() : files.whenSaved();
   }
 
   @Override

@@ -42,6 +42,7 @@ import io.fencewire.storage.journal.ForgetfulDisk;
 import io.fencewire.storage.journal.JournalContext;
 import io.fencewire.storage.journal.JournalOptions;
 import io.fencewire.storage.journal.NetworkBatchFilter;
+import io.fencewire.storage.replica.IncrementalFile;
 import io.fencewire.storage.replica.ResumeFile;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -343,6 +344,7 @@ final class GossipWorld {
   /** One node: its gossip, and what its applications have heard. */
   final class Node implements GossipPort {
     final Map<String, byte[]> stateFiles = new HashMap<>();
+    final Map<String, List<byte[]>> deltas = new HashMap<>();
     BooleanSupplier signsInTurn = () -> true;
     int extensions = CURRENT;
     final PeerId id;
@@ -511,7 +513,12 @@ final class GossipWorld {
             () -> {});
         journal = opened;
         replication().open(opened, opened.inventory());
-        replication().store().resumes().open(stateFiles.get(ResumeFile.NAME));
+        replication()
+            .store()
+            .resumes()
+            .open(IncrementalFile.parts(
+                stateFiles.get(ResumeFile.NAME),
+                deltas.getOrDefault(IncrementalFile.deltaName(ResumeFile.NAME), List.of())));
         gossip.restore(opened.recover(journalBytes), Map.of(), wallMillis(), now);
         step(opened);
       } catch (IOException problem) {

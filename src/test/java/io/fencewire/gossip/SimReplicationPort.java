@@ -152,6 +152,19 @@ final class SimReplicationPort implements ReplicationPort {
   }
 
   @Override
+  public void appendDelta(String name, byte[] record, boolean isFirst, Runnable onFailure) {
+    if (isFirst) {
+      deleteDelta(name);
+    }
+    node.deltas.computeIfAbsent(name, none -> new ArrayList<>()).add(record);
+  }
+
+  @Override
+  public void deleteDelta(String name) {
+    node.deltas.remove(name);
+  }
+
+  @Override
   public void reportWait(String text) {
     waits.add(text);
   }

@@ -12,6 +12,7 @@ import io.fencewire.service.members.MembershipReader;
 import io.fencewire.service.members.OwnerStore;
 import io.fencewire.service.reader.ReaderDirectory;
 import io.fencewire.service.table.TableReader;
+import io.fencewire.storage.file.AppendFile;
 import io.fencewire.storage.file.DamageHandler;
 import io.fencewire.storage.file.DirectoryGuard;
 import io.fencewire.storage.file.DirectoryVersion;
@@ -123,6 +124,7 @@ final class DirectoryCheck implements DamageHandler {
       case BLOB_DATA -> () -> BlobCheck.checkEntry(disk, guard, name);
       case BLOB_LOSSES, COPIES, BACKLOG, REVOKED, RESUME, NODES, PROFILES, HUBS, HISTORY ->
         guard.snapshot(name)::readBytes;
+      case DELTA -> () -> new AppendFile(disk, guard, name).read(record -> {});
       case TABLE -> () -> checkTable(name, guard);
       case MEMBERSHIP ->
         () -> MembershipReader.check(

@@ -460,6 +460,7 @@ public sealed interface SyncMessage extends BusRecord {
    * @param wantsSelectors whether the reply is to say what the reader reads
    * @param wantsLetters whether the reply is to name the messages that are dead letters
    * @param wantsSkipped whether it is to name the messages before the reader's start among those. Only a node asks itself that
+   * @param wantsRevision whether it is to have the reader's revision
    */
   record OffsetRequest(
       String rule,
@@ -467,13 +468,17 @@ public sealed interface SyncMessage extends BusRecord {
       List<OffsetQuery> logs,
       boolean wantsSelectors,
       boolean wantsLetters,
-      boolean wantsSkipped)
+      boolean wantsSkipped,
+      boolean wantsRevision)
       implements SyncRequest {
     /** The most logs in one request. */
     public static final int LOGS_MAX = 96;
 
     /** The first extension version that may be asked for selectors or dead letters. */
     public static final int SELECTORS_SINCE = 6;
+
+    /** The same for the revision. */
+    public static final int REVISION_SINCE = 7;
 
     /** A request that may be sent to another node. */
     public OffsetRequest(
@@ -482,7 +487,19 @@ public sealed interface SyncMessage extends BusRecord {
         List<OffsetQuery> logs,
         boolean wantsSelectors,
         boolean wantsLetters) {
-      this(rule, reader, logs, wantsSelectors, wantsLetters, false);
+      this(rule, reader, logs, wantsSelectors, wantsLetters, false, false);
+    }
+
+    /** The same that asks for the revision too. */
+    public OffsetRequest withRevision() {
+      return new OffsetRequest(
+          rule, reader, logs, wantsSelectors, wantsLetters, wantsSkipped, true);
+    }
+
+    /** The same about other logs. */
+    public OffsetRequest with(List<OffsetQuery> others) {
+      return new OffsetRequest(
+          rule, reader, others, wantsSelectors, wantsLetters, wantsSkipped, wantsRevision);
     }
 
     /** A request for offsets alone. */
@@ -503,10 +520,14 @@ public sealed interface SyncMessage extends BusRecord {
    *
    * @param deadLetters of the readers of that name, in all topics of the rule
    * @param selectors their topics and patterns; empty if none has started, null if the node does not say
+   * @param revision while it stays the same, no offset has moved back, and no passed log has got a gap or a dead letter
    */
   record OffsetReply(
-      List<OffsetReport> logs, long deadLetters, @Nullable List<String> selectors)
+      List<OffsetReport> logs, long deadLetters, @Nullable List<String> selectors, long revision)
       implements SyncReply {
+    /** The revision of a reply that has none. */
+    public static final long NO_REVISION = 0;
+
     /** A node with more does not say, so it counts as reading every topic. */
     public static final int SELECTORS_MAX = 256;
 
@@ -515,9 +536,15 @@ public sealed interface SyncMessage extends BusRecord {
       this(logs, deadLetters, null);
     }
 
+    /** A reply without a revision. */
+    public OffsetReply(
+        List<OffsetReport> logs, long deadLetters, @Nullable List<String> selectors) {
+      this(logs, deadLetters, selectors, NO_REVISION);
+    }
+
     /** The same with other answers. */
     public OffsetReply with(List<OffsetReport> others) {
-      return new OffsetReply(others, deadLetters, selectors);
+      return new OffsetReply(others, deadLetters, selectors, revision);
     }
   }
 
@@ -781,6 +808,16 @@ public sealed interface SyncMessage extends BusRecord {
 
   /** Like {@link AskEnds}, but each log ends before the refused batches at its end. */
   record AskDeliverableEnds(String topic) implements SyncMessage {}
+
+  /**
+   * The same for the logs that have changed since an earlier answer. Answered with {@link ChangedEnds}.
+   *
+   * @param epoch that of the earlier answer, or 0 for all logs
+   */
+  record AskChangedEnds(String topic, long epoch, long sequence) implements SyncMessage {}
+
+  /** Ends of logs, and what to name in the next question. With another epoch than was named, they are those of all logs. */
+  record ChangedEnds(long epoch, long sequence, List<Position> ends) implements SyncMessage {}
 
   /**
    * Asks for the offsets of a reader that starts at this message. Answered with {@link LogEnds},

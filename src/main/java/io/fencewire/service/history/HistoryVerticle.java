@@ -51,6 +51,7 @@ import io.fencewire.service.history.legacy.LegacyClient;
 import io.fencewire.service.history.legacy.LegacyServer;
 import io.fencewire.service.history.store.LocalStoreClient;
 import io.fencewire.service.history.store.SyncException;
+import io.fencewire.service.reader.LagCounter;
 import io.fencewire.service.reader.OffsetReporter;
 import io.fencewire.service.reader.ReaderDirectory;
 import io.fencewire.service.reader.ReaderRegistry;
@@ -196,8 +197,9 @@ public final class HistoryVerticle extends VerticleBase {
           ReaderOffsets.all(vertx).put(node, known);
           TableService.all(vertx).put(node, tables);
           TableService.holders(vertx, node).keySet().forEach(TableService.Holder::nodeHasStarted);
+          LagCounter lags = new LagCounter(ask -> askGossip(ask, SyncMessage.ChangedEnds.class));
           vertx.setPeriodic(SECOND_MILLIS, due -> {
-            known.everySecond();
+            known.everySecond(lags);
             tables.everySecond(journal == null ? 0 : journal.addedBytes());
             server.expire();
           });

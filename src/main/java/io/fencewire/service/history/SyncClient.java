@@ -105,17 +105,24 @@ final class SyncClient {
       return sendSince(HubStateRequest.SINCE, command, "its release does not say what it has");
     }
     if (!(command.request() instanceof OffsetRequest ask)
-        || !(ask.wantsSelectors() || ask.wantsLetters())) {
+        || !(ask.wantsSelectors() || ask.wantsLetters() || ask.wantsRevision())) {
       return sendAccepted(command);
     }
     return extensionsOf(command.to().peer())
         .compose(version -> sendAccepted(
-            version >= OffsetRequest.SELECTORS_SINCE
+            version >= OffsetRequest.REVISION_SINCE
                 ? command
                 : new SendRequest(
                     command.to(),
                     command.store(),
-                    new OffsetRequest(ask.rule(), ask.reader(), ask.logs()),
+                    version >= OffsetRequest.SELECTORS_SINCE
+                        ? new OffsetRequest(
+                            ask.rule(),
+                            ask.reader(),
+                            ask.logs(),
+                            ask.wantsSelectors(),
+                            ask.wantsLetters())
+                        : new OffsetRequest(ask.rule(), ask.reader(), ask.logs()),
                     List.of(),
                     List.of())));
   }

@@ -128,10 +128,10 @@ final class SyncCodec {
           .text(ask.reader())
           .number(ask.logs().size());
       ask.logs().forEach(one -> out.topic(one.topic()).log(one.log()).ranges(one.gone()));
-      return (ask.wantsSelectors() || ask.wantsLetters()
-              ? out.flag(ask.wantsSelectors()).flag(ask.wantsLetters())
-              : out)
-          .finish();
+      if (ask.wantsSelectors() || ask.wantsLetters() || ask.wantsRevision()) {
+        out.flag(ask.wantsSelectors()).flag(ask.wantsLetters());
+      }
+      return (ask.wantsRevision() ? out.flag(true) : out).finish();
     }
     if (to.request instanceof AckRequest ack) {
       return encodeAck(new Encoder(ack.wantsDetails() ? COPIES : ACK).fixed(to.store), ack);
@@ -224,7 +224,13 @@ final class SyncCodec {
     return in.bytes.remaining() == 0
         ? new OffsetRequest(rule, reader, logs)
         : new OffsetRequest(
-            rule, reader, logs, in.bytes.flag("selectors"), in.bytes.flag("dead letters"));
+            rule,
+            reader,
+            logs,
+            in.bytes.flag("selectors"),
+            in.bytes.flag("dead letters"),
+            false,
+            in.bytes.remaining() > 0 && in.bytes.flag("revision"));
   }
 
   private static OffsetReply offsetReply(Decoder in, OffsetRequest request) throws WireException {
@@ -237,7 +243,8 @@ final class SyncCodec {
           in.ranges(log, AckRequest.RANGES_MAX)));
     }
     long deadLetters = in.number("dead letters", NUMBER_MAX);
-    if (!(request.wantsSelectors() || request.wantsLetters()) || in.bytes.remaining() == 0) {
+    if (!(request.wantsSelectors() || request.wantsLetters() || request.wantsRevision())
+        || in.bytes.remaining() == 0) {
       return new OffsetReply(logs, deadLetters);
     }
     List<String> selectors = null;
@@ -253,7 +260,13 @@ final class SyncCodec {
       logs.set(i, logs.get(i).withLetters(letters));
       rangesLeft -= letters.size();
     }
-    return new OffsetReply(logs, deadLetters, selectors);
+    return new OffsetReply(
+        logs,
+        deadLetters,
+        selectors,
+        request.wantsRevision() && in.bytes.remaining() > 0
+            ? in.bytes.u64("revision")
+            : OffsetReply.NO_REVISION);
   }
 
   private static GroupsReply groupsReply(Decoder in) throws WireException {
@@ -455,7 +468,9 @@ final class SyncCodec {
       }
       out.number(offsets.deadLetters());
       List<String> selectors = offsets.selectors();
-      if (selectors != null
+      boolean hasRevision = offsets.revision() != OffsetReply.NO_REVISION;
+      if (hasRevision
+          || selectors != null
           || offsets.logs().stream().anyMatch(one -> !one.letters().isEmpty())) {
         out.flag(selectors != null);
         if (selectors != null) {
@@ -464,7 +479,7 @@ final class SyncCodec {
         }
         offsets.logs().forEach(one -> out.ranges(one.letters()));
       }
-      return out.finish();
+      return (hasRevision ? out.fixed(offsets.revision()) : out).finish();
     }
     if (reply instanceof CatalogPage page) {
       Encoder out = new Encoder(CATALOG).fixed(page.store()).fixed(page.epoch());

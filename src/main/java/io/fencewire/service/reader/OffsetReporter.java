@@ -32,6 +32,12 @@ public final class OffsetReporter {
    */
   public static Future<OffsetReply> report(ReaderRegistry readers, OffsetRequest request) {
     List<ReaderStore> named = readers.named(request.reader());
+    // It is read first, so that no later change is taken for reported.
+    long revision = 2
+            * named.stream()
+                .mapToLong(one -> one.revision(request.wantsLetters()))
+                .sum()
+        + 1;
     List<ReaderStore> patterns =
         named.stream().filter(one -> TopicSelector.isPattern(one.topic())).toList();
     Map<String, ReaderStore> byTopic =
@@ -82,7 +88,8 @@ public final class OffsetReporter {
         deadLetters,
         request.wantsSelectors() && selectors.size() <= OffsetReply.SELECTORS_MAX
             ? selectors
-            : null);
+            : null,
+        request.wantsRevision() ? revision : OffsetReply.NO_REVISION);
     // The registry logs a failed save, and retries it.
     return Future.all(asked.stream().map(readers::flush).toList())
         .map(reply)

@@ -589,14 +589,17 @@ public final class ReaderRegistry implements ReaderOffsets, DeadLetterSource, Re
   }
 
   /** Sends the changes to the other JVMs, and fsyncs them. */
-  public void everySecond() {
+  public void everySecond(LagCounter lags) {
     long second = seconds;
     seconds = second + 1;
     remoteUntil.values().removeIf(until -> until < second);
     if (second % LAG_SECONDS == 0) {
       all.values().stream().filter(ReaderStore::isArchiveFull).forEach(this::trim);
-      list(this::isRunning)
-          .onSuccess(known -> lag = known.stream().mapToLong(KnownReader::lag).sum())
+      lags.count(all.entrySet().stream()
+              .filter(one -> isRunning(one.getKey()))
+              .map(Map.Entry::getValue)
+              .toList())
+          .onSuccess(sum -> lag = sum)
           .onFailure(problem -> failures.report("count the lag of readers", problem));
     }
     long setBackMillis =

@@ -83,6 +83,9 @@ final class ReaderStore {
   private ReaderState state;
   private long version;
   private long revocationCount;
+  private final long origin;
+  private long stateChanges;
+  private long letterChanges;
   private boolean isStateUnsaved;
   private boolean isFinishedUnsaved;
   private Set<MessageId> firstFinished = Set.of();
@@ -109,7 +112,11 @@ final class ReaderStore {
     this.letterFile = letterFile;
     this.state = state;
     this.letters = new DeadLetterQueue(origin);
-    this.letters.onChange(hubs::letterChanged);
+    this.origin = origin;
+    this.letters.onChange(key -> {
+      letterChanges++;
+      hubs.letterChanged(key);
+    });
     this.failures = failures;
     this.clocks = clocks;
     this.monitor = new WriteMonitor(clocks.nanoTime());
@@ -263,6 +270,14 @@ final class ReaderStore {
     return filter.isPrivate() ? letters.valid().size() : letters.size();
   }
 
+  /** It stays the same while its offsets only advance, and its gaps stay. With {@code withLetters}, so must its dead letters. */
+  synchronized long revision(boolean withLetters) {
+    return origin
+        + Long.reverse(state.generation())
+        + stateChanges
+        + (withLetters ? letterChanges : 0);
+  }
+
   /** Reads from the state. */
   synchronized <R> R query(Function<ReaderState, R> query) {
     return query.apply(state);
@@ -364,6 +379,7 @@ final class ReaderStore {
   /** Notes a change of a log's start or gaps, if there is one. */
   private void stateChanged(LogId log, boolean hasChanged) {
     if (hasChanged) {
+      stateChanges++;
       isStateUnsaved = true;
       hubs.logChanged(log);
     }
@@ -626,6 +642,7 @@ final class ReaderStore {
       return false;
     }
     if (state.mergeStart(other.start(), List.of(), wallMillis)) {
+      stateChanges++;
       isStateUnsaved = true;
       hubs.allChanged();
     }

@@ -199,17 +199,18 @@ final class AckDetailsReporter {
     Map.Entry<String, List<OffsetQuery>> group = groups.next();
     List<OffsetQuery> logs = group.getValue();
     node.port()
-        .readOffsets(new OffsetRequest("*", group.getKey(), logs, false, true, true), answer -> {
-          for (int i = 0; i < logs.size(); i++) {
-            handled.merge(
-                logs.get(i).log(),
-                answer instanceof OffsetReply reply
-                    ? handled(logs.get(i).topic(), reply.logs().get(i))
-                    : new RangeSet(),
-                RangeSet::intersect);
-          }
-          readNext(groups, handled, result);
-        });
+        .readOffsets(
+            new OffsetRequest("*", group.getKey(), logs, false, true, true, false), answer -> {
+              for (int i = 0; i < logs.size(); i++) {
+                handled.merge(
+                    logs.get(i).log(),
+                    answer instanceof OffsetReply reply
+                        ? handled(logs.get(i).topic(), reply.logs().get(i))
+                        : new RangeSet(),
+                    RangeSet::intersect);
+              }
+              readNext(groups, handled, result);
+            });
   }
 
   /** An offset also passes gaps, dead letters, what a seek has skipped, and what is refused or revoked. None of those is handled. */

@@ -82,6 +82,18 @@ record BacklogFile(
     return out.u16(bytes.length).bytes(bytes);
   }
 
+  /** The reports of all parts in their order, and all else from the last one. There is at least one. */
+  static BacklogFile decode(List<byte[]> parts) throws WireException {
+    BacklogFile last = decode(parts.get(0));
+    Map<Backpressure.AwaitedReader, List<OffsetClient.NodeReport>> readers = last.readers;
+    for (byte[] part : parts.subList(1, parts.size())) {
+      last = decode(part);
+      last.readers.forEach((reader, reports) ->
+          readers.computeIfAbsent(reader, none -> new ArrayList<>()).addAll(reports));
+    }
+    return new BacklogFile(last.rules, readers, last.coverage);
+  }
+
   static BacklogFile decode(byte[] content) throws WireException {
     ByteReader in = StateFileCodec.open(content, HEAD);
     BacklogFile file =

@@ -25,12 +25,14 @@ import io.fencewire.storage.journal.LogBacklog;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.journal.StorageRules;
 import io.fencewire.storage.replica.BatchAdmission;
+import io.fencewire.storage.replica.IncrementalFile;
 import io.fencewire.storage.replica.LocalStore;
 import io.fencewire.storage.replica.LogIndex;
 import io.fencewire.storage.replica.ReplicaContext;
 import io.fencewire.storage.replica.ReplicationPort;
 import io.fencewire.storage.replica.TaskScheduler;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -58,6 +60,7 @@ public final class BacklogRegistry implements BatchAdmission {
   private final ReplicationPort port;
   private final OffsetServer server;
   private final TaskScheduler.Task save;
+  private final IncrementalFile<LogId> file;
   private final Map<RetentionClass, RuleBacklog> backlogs = new LinkedHashMap<>();
   // The topics of the groups that wait for a silent hub.
   private final Map<String, TopicSelector> awaitedHubs = new HashMap<>();
@@ -77,50 +80,63 @@ public final class BacklogRegistry implements BatchAdmission {
     this.port = port;
     this.server = new OffsetServer(store, port);
     this.save = clock.task(this::save);
+    this.file = new IncrementalFile<>(
+        FILE,
+        port,
+        () -> encode(client -> client.reports.values()),
+        logs -> encode(client ->
+            logs.stream().map(client.reports::get).filter(Objects::nonNull).toList()));
   }
 
-  /** Starts the refusing rules, with the content of {@link #FILE} if there is one. */
+  /** Starts the refusing rules, with the {@linkplain IncrementalFile#parts parts} of {@link #FILE}. */
   public void open(
-      ReplicaContext node, CopyTracker copies, JournalOptions options, byte @Nullable [] content) {
+      ReplicaContext node, CopyTracker copies, JournalOptions options, List<byte[]> parts) {
     rules = options.rules();
     keptFiles = copies::keptFiles;
     hubGroups = rules.retainsAll() ? new HubGroupTracker(node, rules, this::changed) : null;
     for (RetentionClass one : rules.retentionClasses()) {
       if (one.refuses()) {
         backlogs.put(
-            one, new RuleBacklog(self, node, copies, one, options, offsetPort(one), this::changed));
+            one,
+            new RuleBacklog(
+                self, node, copies, one, options, offsetPort(one), this::reportChanged));
       }
     }
-    if (content == null) {
+
+    if (parts.isEmpty()) {
       return;
     }
     try {
-      BacklogFile file = BacklogFile.decode(content);
-      server.rules().putAll(file.rules());
-      if (hubGroups != null) {
-        hubGroups.restore(file);
-      }
-      for (OffsetClient client : clients()) {
-        file.readers()
-            .getOrDefault(client.reader.key(), List.of())
-            .forEach(one -> client.reports.put(one.report().offset().log(), one));
-      }
-      remoteCoverage()
-          .forEach((key, coverage) -> file.coverage()
-              .getOrDefault(key, List.of())
-              .forEach(one -> coverage.answered(one.node(), one.selectors(), one.seenMillis())));
-      for (RuleBacklog rule : backlogs.values()) {
-        // The only reader of a rule holds all its topics anyway.
-        for (OffsetClient one : rule.readers.size() > 1 ? rule.readers : List.<OffsetClient>of()) {
-          file.coverage()
-              .getOrDefault(
-                  new BacklogFile.RuleReader(rule.pattern(), one.reader.key()).ofUnstarted(),
-                  List.of())
-              .forEach(one.coverage::restoreUnstarted);
-        }
-      }
+      restore(BacklogFile.decode(parts));
     } catch (WireException damaged) {
       port.report("read " + FILE, damaged.getMessage() + "; the readers are asked again");
+    }
+  }
+
+  private void restore(BacklogFile saved) {
+
+    server.rules().putAll(saved.rules());
+    if (hubGroups != null) {
+      hubGroups.restore(saved);
+    }
+    for (OffsetClient client : clients()) {
+      saved.readers().getOrDefault(client.reader.key(), List.of()).forEach(client::restore);
+    }
+    remoteCoverage()
+        .forEach((key, coverage) -> saved
+            .coverage()
+            .getOrDefault(key, List.of())
+            .forEach(one -> coverage.answered(one.node(), one.selectors(), one.seenMillis())));
+    for (RuleBacklog rule : backlogs.values()) {
+      // The only reader of a rule holds all its topics anyway.
+      for (OffsetClient one : rule.readers.size() > 1 ? rule.readers : List.<OffsetClient>of()) {
+        saved
+            .coverage()
+            .getOrDefault(
+                new BacklogFile.RuleReader(rule.pattern(), one.reader.key()).ofUnstarted(),
+                List.of())
+            .forEach(one.coverage::restoreUnstarted);
+      }
     }
   }
 
@@ -207,6 +223,22 @@ public final class BacklogRegistry implements BatchAdmission {
   @Override
   public boolean refuses(String topic) {
     return of(topic) != null;
+  }
+
+  @Override
+  public void changed(LogIndex log) {
+    backlogs.values().forEach(rule -> rule.changed(log));
+  }
+
+  /** A log has left the index. */
+  public void forgotten(LogIndex log) {
+    backlogs.values().forEach(rule -> rule.forgotten(log));
+  }
+
+  @Override
+  public boolean waitsFor(LogIndex log) {
+    RuleBacklog backlog = of(log.topic().name);
+    return backlog != null && !backlog.isFinished(log);
   }
 
   @Override
@@ -358,31 +390,47 @@ public final class BacklogRegistry implements BatchAdmission {
     save.at(saveAt);
   }
 
-  /** Writes the file if it is outdated. */
-  public void save() {
+  /** A reader has another report about this log, or with null reads other topics. */
+  private void reportChanged(@Nullable LogId log) {
+    if (log != null) {
+      file.changed(log);
+    }
+    changed();
+  }
+
+  private void save() {
     if (isDirty) {
       isDirty = false;
-      Map<Backpressure.AwaitedReader, List<OffsetClient.NodeReport>> readers =
-          new LinkedHashMap<>();
-      clients()
-          .forEach(client -> readers
-              .computeIfAbsent(client.reader.key(), none -> new ArrayList<>())
-              .addAll(client.reports.values()));
-      Map<BacklogFile.RuleReader, List<ReaderCoverage.NodeAnswer>> answers = new LinkedHashMap<>();
-      remoteCoverage().forEach((key, coverage) -> {
-        answers.put(key, coverage.answers());
-        List<ReaderCoverage.NodeAnswer> unstarted = coverage.unstartedAsAnswers();
-        if (!unstarted.isEmpty()) {
-          answers.put(key.ofUnstarted(), unstarted);
-        }
-      });
-      if (hubGroups != null) {
-        hubGroups.saveTo(answers);
-      }
-      byte[] content = new BacklogFile(server.rules(), readers, answers).encode();
-      saveAt = clock.now() + SAVE_MILLIS + content.length / 100;
-      port.saveFile(FILE, content);
+      saveAt = clock.now() + SAVE_MILLIS + file.save() / 100;
     }
+  }
+
+  /** Leaves all in the file that older releases read. */
+  public void close() {
+    if (isDirty || file.hasDelta()) {
+      isDirty = false;
+      file.saveWhole();
+    }
+  }
+
+  private byte[] encode(Function<OffsetClient, Collection<OffsetClient.NodeReport>> reports) {
+    Map<Backpressure.AwaitedReader, List<OffsetClient.NodeReport>> readers = new LinkedHashMap<>();
+    clients()
+        .forEach(client -> readers
+            .computeIfAbsent(client.reader.key(), none -> new ArrayList<>())
+            .addAll(reports.apply(client)));
+    Map<BacklogFile.RuleReader, List<ReaderCoverage.NodeAnswer>> answers = new LinkedHashMap<>();
+    remoteCoverage().forEach((key, coverage) -> {
+      answers.put(key, coverage.answers());
+      List<ReaderCoverage.NodeAnswer> unstarted = coverage.unstartedAsAnswers();
+      if (!unstarted.isEmpty()) {
+        answers.put(key.ofUnstarted(), unstarted);
+      }
+    });
+    if (hubGroups != null) {
+      hubGroups.saveTo(answers);
+    }
+    return new BacklogFile(server.rules(), readers, answers).encode();
   }
 
   /** Adds the gauges of each rule and reader. */

@@ -1,6 +1,7 @@
 package io.fencewire.storage.copy;
 
 import io.fencewire.common.RangeSet;
+import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.policy.HubRole;
 import io.fencewire.protocol.wire.ByteReader;
@@ -94,6 +95,19 @@ public final class CopyFile {
   private static void write(ByteWriter out, RangeSet numbers) {
     out.u32(numbers.rangeCount());
     numbers.all().forEach((from, to) -> out.u64(from).u64(to));
+  }
+
+  /** The entries of a later part replace those of an earlier one. */
+  static CopyFile decode(List<byte[]> parts, Function<String, NamedReplicas> roles)
+      throws WireException {
+    Map<LogId, OwnLogCopies> all = new LinkedHashMap<>();
+    Map<String, Long> fileLosses = null;
+    for (byte[] part : parts) {
+      CopyFile some = decode(part, roles);
+      some.logs.forEach(log -> all.put(log.id, log));
+      fileLosses = some.fileLosses;
+    }
+    return new CopyFile(all.values(), fileLosses);
   }
 
   /** {@code roles} returns the replicas that have a role. */

@@ -12,7 +12,9 @@ import io.fencewire.peer.LogId;
 import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.storage.journal.ContentIndex;
+import io.fencewire.storage.replica.IncrementalFile;
 import io.fencewire.storage.replica.LocalStore;
 import io.fencewire.storage.replica.LogIndex;
 import io.fencewire.storage.replica.ReplicaContext;
@@ -67,6 +69,11 @@ final class CopyLedger {
   private final Consumer<OwnLogCopies> onLoss;
   private final Map<LogId, OwnLogCopies> logs = new LinkedHashMap<>();
   private final Set<OwnLogCopies> uncopied = new LinkedHashSet<>();
+  // All but the logs that have their copies, and whose messages the groups have handled.
+  private final Set<OwnLogCopies> unfinished = new LinkedHashSet<>();
+  // The peers whose present check leaves out finished logs.
+  private final Set<PeerId> partlyChecked = new HashSet<>();
+  private final IncrementalFile<OwnLogCopies> file;
   private final Set<OwnLogCopies> evicting = new LinkedHashSet<>();
   private final Set<OwnLogCopies> empty = new LinkedHashSet<>();
   private final ForgottenCopies forgotten = new ForgottenCopies();
@@ -100,6 +107,15 @@ final class CopyLedger {
     this.evictionCheck = clock.task(this::checkEvictions);
     this.lossLog = clock.task(this::logLosses);
     this.save = clock.task(this::save);
+    this.file = new IncrementalFile<>(
+        CopyFile.NAME,
+        port,
+        () -> new CopyFile(logs.values(), fileLosses).encode(),
+        some -> new CopyFile(some.stream().filter(this::has).toList(), fileLosses).encode());
+  }
+
+  private boolean has(OwnLogCopies log) {
+    return log.equals(logs.get(log.id));
   }
 
   /** Takes over the own logs of the directory, and what was saved of their copies. */
@@ -255,6 +271,8 @@ final class CopyLedger {
     if (log.files.rangeCount() > FILE_RANGES_MAX) {
       joinOldestFiles(log);
     }
+    file.changed(log);
+    unfinished.add(log);
     uncopied.add(log);
     empty.remove(log);
     return log;
@@ -284,6 +302,11 @@ final class CopyLedger {
     return logs.values();
   }
 
+  /** The logs with a message that needs another copy, or that a group may not have handled. No flush waits for the others. */
+  Set<OwnLogCopies> unfinishedLogs() {
+    return unfinished;
+  }
+
   /** The logs with a message that needs another copy. */
   Set<OwnLogCopies> uncopiedLogs() {
     return uncopied;
@@ -299,9 +322,35 @@ final class CopyLedger {
     return stores.containsKey(peer);
   }
 
-  /** A peer's copies count for no caller until it confirms them. The newest logs come first. */
+  /**
+   * A peer's copies count for no caller until it confirms them. Of the finished logs it confirms only the latest run's,
+   * which a restored backup would lack first. The others follow if it has lost anything.
+   */
   void suspend(PeerId peer) {
-    List<OwnLogCopies> all = new ArrayList<>(logs.values());
+    suspend(peer, unfinished);
+    List<OwnLogCopies> finished = finishedLogsAt(peer);
+    long lastRun =
+        finished.stream().mapToLong(log -> LogRunNumber.start(log.id)).max().orElse(0);
+    suspend(
+        peer,
+        finished.stream()
+            .filter(log -> LogRunNumber.start(log.id) == lastRun)
+            .limit(AckRequest.LOGS_MAX)
+            .toList());
+    if (!finished.isEmpty()) {
+      partlyChecked.add(peer);
+    }
+  }
+
+  private List<OwnLogCopies> finishedLogsAt(PeerId peer) {
+    return logs.values().stream()
+        .filter(log -> !unfinished.contains(log) && log.copies.containsKey(peer))
+        .toList();
+  }
+
+  /** The newest logs come first. */
+  private void suspend(PeerId peer, Collection<OwnLogCopies> some) {
+    List<OwnLogCopies> all = new ArrayList<>(some);
     Collections.reverse(all);
     for (OwnLogCopies log : all) {
       StoreCopy copy = log.copies.get(peer);
@@ -320,7 +369,7 @@ final class CopyLedger {
 
   /** The same for one log of a topic, or of any. Returns whether that has changed anything. */
   boolean suspendOne(PeerId peer, @Nullable String topic) {
-    for (OwnLogCopies log : logs.values()) {
+    for (OwnLogCopies log : unfinished) {
       StoreCopy copy = log.copies.get(peer);
       if (copy != null
           && (topic == null || log.topic.equals(topic))
@@ -356,6 +405,7 @@ final class CopyLedger {
   List<OwnLogCopies> confirm(PeerId peer, List<AckQuery> queries, AckReply reply) {
     Map<OwnLogCopies, StoreCopy> open = suspended.getOrDefault(peer, new HashMap<>());
     List<OwnLogCopies> done = new ArrayList<>();
+    boolean hasLostAny = false;
     for (int i = 0; i < queries.size(); i++) {
       OwnLogCopies log = logs.get(queries.get(i).log());
       StoreCopy copy = open.get(log);
@@ -365,6 +415,7 @@ final class CopyLedger {
       LogAck ack = reply.logs().get(i);
       boolean hasLost = copy.confirm(ack);
       if (takeDetails(log, peer, copy, ack) || hasLost) {
+        hasLostAny = true;
         copiesLost(log, peer);
       }
       if (!copy.isSuspended()) {
@@ -372,14 +423,19 @@ final class CopyLedger {
         done.add(log);
       }
     }
+    if (hasLostAny && partlyChecked.remove(peer)) {
+      suspend(peer, finishedLogsAt(peer));
+    }
     if (open.isEmpty()) {
       suspended.remove(peer);
+      partlyChecked.remove(peer);
     }
     return done;
   }
 
   /** The peer can't be asked, so its last answers count. Returns their logs. */
   Set<OwnLogCopies> resume(PeerId peer) {
+    partlyChecked.remove(peer);
     Map<OwnLogCopies, StoreCopy> open =
         Objects.requireNonNullElse(suspended.remove(peer), Map.of());
     for (StoreCopy copy : open.values()) {
@@ -419,6 +475,7 @@ final class CopyLedger {
   /** Forgets all that a peer has acknowledged. */
   void drop(PeerId peer) {
     stores.remove(peer);
+    partlyChecked.remove(peer);
     suspended.remove(peer);
     forgotten.drop(peer);
     for (OwnLogCopies log : logs.values()) {
@@ -436,7 +493,8 @@ final class CopyLedger {
     update(log);
     if (store.disk() != null) {
       isDirty = true;
-      save.after(SAVE_MILLIS + logs.size());
+      file.changed(log);
+      save.after(SAVE_MILLIS + unfinished.size());
     }
   }
 
@@ -450,7 +508,7 @@ final class CopyLedger {
     log.named = named;
     changed(log);
     if (named.role() != null && store.backlogs().refuses(log.topic)) {
-      save.after(logs.size()); // after a crash, any other node's copy would free the backlog
+      save.after(unfinished.size()); // after a crash, any other node's copy would free the backlog
     }
   }
 
@@ -465,16 +523,27 @@ final class CopyLedger {
   /** A named replica has answered. If a crash lost that, any other node's copy would free a backlog. */
   void markNamed(OwnLogCopies log, StoreCopy copy) {
     if (!copy.wasNamed && store.backlogs().refuses(log.topic)) {
-      save.after(logs.size());
+      save.after(unfinished.size());
     }
     copy.wasNamed = true;
   }
 
   private void update(OwnLogCopies log) {
-    if (CopyPolicy.unsettled(log).isEmpty() || !log.equals(logs.get(log.id))) {
-      uncopied.remove(log);
+    boolean needsCopy = has(log) && !CopyPolicy.unsettled(log).isEmpty();
+    setMember(uncopied, log, needsCopy);
+    setMember(
+        unfinished,
+        log,
+        needsCopy
+            || (has(log)
+                && !(log.reported.isEmpty() && log.tracked.minus(log.handled).isEmpty())));
+  }
+
+  private static void setMember(Set<OwnLogCopies> logs, OwnLogCopies log, boolean isMember) {
+    if (isMember) {
+      logs.add(log);
     } else {
-      uncopied.add(log);
+      logs.remove(log);
     }
   }
 
@@ -508,6 +577,7 @@ final class CopyLedger {
     for (OwnLogCopies log :
         evicting.stream().filter(one -> !recovering.contains(one)).toList()) {
       RangeSet evicted = log.tracked.minus(held(log));
+      file.changed(log);
       log.lost.removeAll(log.files.minus(evicted)); // the same content was published again
       RangeSet unsafe = evicted.intersect(CopyPolicy.uncopied(log)).minus(log.lost);
       RangeSet lost = unsafe.intersect(log.evicted);
@@ -573,10 +643,20 @@ final class CopyLedger {
   }
 
   /** Writes the file if it is outdated. An old one is safe: the peers are asked again. */
-  void save() {
+  private void save() {
     if (isDirty) {
       isDirty = false;
-      port.saveFile(CopyFile.NAME, new CopyFile(logs.values(), fileLosses).encode());
+      uncopied.forEach(
+          file::changed); // what the outbox has released of them changes without an answer
+      file.save();
+    }
+  }
+
+  /** Leaves all in the file that older releases read. */
+  void close() {
+    if (isDirty || file.hasDelta()) {
+      isDirty = false;
+      file.saveWhole();
     }
   }
 

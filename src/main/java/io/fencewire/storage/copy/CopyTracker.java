@@ -18,6 +18,7 @@ import io.fencewire.storage.journal.BatchStore;
 import io.fencewire.storage.journal.CopyDefaults;
 import io.fencewire.storage.journal.RetentionClass;
 import io.fencewire.storage.replica.GossipView;
+import io.fencewire.storage.replica.IncrementalFile;
 import io.fencewire.storage.replica.LocalStore;
 import io.fencewire.storage.replica.LogIndex;
 import io.fencewire.storage.replica.ReplicaContext;
@@ -97,13 +98,12 @@ public final class CopyTracker {
   }
 
   /**
-   * Takes over the own logs of the directory, and the content of {@link CopyFile} if there is one.
-   */
-  public void open(byte @Nullable [] file) {
+   * Takes over the own logs of the directory, and the {@linkplain IncrementalFile#parts parts} of the {@link CopyFile}. */
+  public void open(List<byte[]> parts) {
     openedAtMillis = clock.now();
     CopyFile saved = new CopyFile(List.of(), null);
     try {
-      saved = file == null ? saved : CopyFile.decode(file, this::ofRole);
+      saved = CopyFile.decode(parts, this::ofRole);
     } catch (WireException damaged) {
       port.report("read " + CopyFile.NAME, damaged.getMessage() + "; the replicas are asked again");
     }
@@ -114,6 +114,22 @@ public final class CopyTracker {
   @Nullable
   OwnLogCopies find(LogId id) {
     return ledger.find(id);
+  }
+
+  /** Whether this is an own log that has its copies, and whose messages the groups have handled. */
+  public boolean isFinished(LogId id) {
+    OwnLogCopies log = ledger.find(id);
+    return log != null && !ledger.unfinishedLogs().contains(log);
+  }
+
+  /** The other own logs. */
+  List<LogId> unfinishedLogs() {
+    return ledger.unfinishedLogs().stream().map(log -> log.id).toList();
+  }
+
+  /** Those of them with a message that needs another copy. */
+  List<LogId> uncopiedLogs() {
+    return ledger.uncopiedLogs().stream().map(log -> log.id).toList();
   }
 
   /** Copies at removed members no longer count. Neither may their catalogs permit an eviction. */
@@ -452,7 +468,7 @@ public final class CopyTracker {
   public void close() {
     waiters.close();
     ledger.logLosses();
-    ledger.save();
+    ledger.close();
   }
 
   /** How many own messages in the store have no copy. */

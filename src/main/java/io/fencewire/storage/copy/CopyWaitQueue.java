@@ -8,6 +8,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.storage.replica.ReplicaContext;
 import io.fencewire.storage.replica.TaskScheduler;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -95,6 +96,10 @@ final class CopyWaitQueue {
     private final Map<OwnLogCopies, List<Part>> open = new LinkedHashMap<>(2);
 
     private long hasMinimumSince = TaskScheduler.NEVER;
+    // Open logs that lacked their minimum at the last look at all of them.
+    private final ArrayDeque<OwnLogCopies> belowMinimum = new ArrayDeque<>(0);
+    // Whether its timer will end it with its minimum. Further answers can only put that off.
+    private boolean isTimingMinimum;
 
     private Waiter(AwaitCopies command, NamedReplicas named, Consumer<CopyResult> result) {
       this.command = command;
@@ -140,10 +145,22 @@ final class CopyWaitQueue {
       return advancedAt + command.timeoutMillis();
     }
 
+    /** It looks at all logs only when those that lacked it have it, so a flush of many logs is not quadratic. */
     private boolean hasMinimum() {
-      return quorum.minimum() < quorum.copies()
-          && open.keySet().stream()
-              .allMatch(log -> awaited(log).minus(acceptable(log, quorum)).isEmpty());
+      if (quorum.minimum() >= quorum.copies()) {
+        return false;
+      }
+      while (!belowMinimum.isEmpty() && hasMinimum(belowMinimum.element())) {
+        belowMinimum.remove();
+      }
+      if (belowMinimum.isEmpty()) {
+        open.keySet().stream().filter(log -> !hasMinimum(log)).forEach(belowMinimum::add);
+      }
+      return belowMinimum.isEmpty();
+    }
+
+    private boolean hasMinimum(OwnLogCopies log) {
+      return awaited(log).minus(acceptable(log, quorum)).isEmpty();
     }
   }
 
@@ -173,7 +190,7 @@ final class CopyWaitQueue {
     LogRange messages = command.messages();
     if (messages == null) {
       flushes.add(waiter);
-      for (OwnLogCopies log : ledger.logs()) {
+      for (OwnLogCopies log : List.copyOf(ledger.unfinishedLogs())) {
         if (waiter.covers(log)) {
           if (command.acceptsLoss() && !log.reported.isEmpty()) {
             ledger.abandon(log, log.reported.copy());
@@ -208,7 +225,7 @@ final class CopyWaitQueue {
   /** A peer must confirm its copies. The flushes that have counted them wait for them again. */
   void suspended() {
     for (Waiter flush : flushes) {
-      for (OwnLogCopies log : ledger.logs()) {
+      for (OwnLogCopies log : List.copyOf(ledger.unfinishedLogs())) {
         if (flush.covers(log)) {
           add(
               flush,
@@ -263,6 +280,7 @@ final class CopyWaitQueue {
             .forEach(part -> partial.add(Objects.requireNonNull(part.waiter)));
       }
     }
+    partial.removeIf(waiter -> waiter.isTimingMinimum && !hasOutage(waiter.quorum));
     partial.forEach(this::acceptMinimum);
   }
 
@@ -283,6 +301,7 @@ final class CopyWaitQueue {
 
   /** Ends a wait that has its minimum, unless another replica may still give a copy. Returns whether it has. */
   private boolean acceptMinimum(Waiter waiter) {
+    waiter.isTimingMinimum = false;
     if (!waiter.hasMinimum()) {
       return false;
     }
@@ -307,6 +326,7 @@ final class CopyWaitQueue {
     long endAt = Math.min(activeAt + DOWN_MILLIS, waiter.deadline());
     if (clock.now() < endAt && !hasOutage(waiter.quorum)) {
       waiter.timeout.at(endAt);
+      waiter.isTimingMinimum = true;
       return false;
     }
     outages.accepted(waiter.quorum, working, clock.now());

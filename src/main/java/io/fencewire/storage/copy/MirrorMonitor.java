@@ -71,7 +71,7 @@ public final class MirrorMonitor {
     boolean isCompared = peers.isEmpty()
         ? node.replicas().hasLinks()
         : peers.stream().anyMatch(one -> one.catalog().isListed() || !one.isTrusted());
-    List<LogIndex> logs = isCompared ? node.store().logs() : List.of();
+
     Set<String> own = new TreeSet<>();
     Set<String> others = new TreeSet<>();
     Map<LogId, Tail> previous = tails;
@@ -81,6 +81,14 @@ public final class MirrorMonitor {
     boolean hasHub = node.topology()
         .isNamedUpstream(hub -> hub.isTrusted()
             && (node.replicas().isKnown(hub.peer()) || copies.hasNamed(hub.peer())));
+    List<LogIndex> logs = !isCompared
+        ? List.of()
+        : hasHub
+            ? copies.unfinishedLogs().stream()
+                .map(node.store()::signedLog)
+                .filter(Objects::nonNull)
+                .toList()
+            : node.store().logs();
     for (LogIndex log : logs) {
       if (!TopicMessage.isInternal(log.topic().name) && !isMirrored(log, peers, hasHub, previous)) {
         (node.store().isOwn(log) ? own : others).add(log.topic().name);

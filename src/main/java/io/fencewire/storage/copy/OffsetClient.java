@@ -14,7 +14,9 @@ import io.fencewire.storage.journal.Backpressure;
 import io.fencewire.storage.replica.LogIndex;
 import io.fencewire.storage.replica.ReplicaContext;
 import io.fencewire.storage.replica.TaskScheduler;
+import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +38,7 @@ final class OffsetClient {
   /** The interval while the rule needs space, and the reader advances. */
   private static final long URGENT_MILLIS = 50;
 
-  /** Logs that the reader has passed are asked about so often, because a seek may move it back. */
+  /** A node is asked so often although nothing waits for it, because a seek may move its reader back. */
   private static final long ALL_MILLIS = 15_000;
 
   private static final long BACKOFF_MAX = 30_000;
@@ -66,6 +68,8 @@ final class OffsetClient {
   private final @Nullable PeerId identity;
   private final TaskScheduler.Task task;
   private final Map<PeerId, NodePoll> polls = new HashMap<>();
+  // The logs with a report that may not be in the index.
+  private final Set<LogId> unindexed = new HashSet<>();
   private long answeredAt;
   private long prunedAt = TaskScheduler.NEVER;
   private long polledAt;
@@ -78,7 +82,25 @@ final class OffsetClient {
     private long deadLetters;
     private boolean hasAdvanced;
     private long seenBatches;
+    // The reader's revision in the last reply, and when all finished logs were last asked about.
+    private long revision;
+    private long checkedRevision;
+    private long checkAgainAt;
     private ReadScope scope = ReadScope.ALL;
+
+    /** Whether the reports about finished logs may be outdated. An older release names no revision. */
+    private boolean mayHaveMovedBack() {
+      return revision == OffsetReply.NO_REVISION || revision != checkedRevision;
+    }
+  }
+
+  /** The logs that a poll asks about. */
+  private enum Extent {
+    /** Those in which the rule waits for this reader. */
+    AWAITED,
+    /** Also those with gaps or dead letters, and those in which it waits for something else. */
+    UNFINISHED,
+    ALL
   }
 
   OffsetClient(
@@ -102,8 +124,28 @@ final class OffsetClient {
 
   /** A peer has connected. If it has the reader, it is asked immediately, about all logs. */
   void connected(PeerId peer) {
-    polls.computeIfPresent(peer, (same, earlier) -> new NodePoll());
-    pollAt(node.clock().now() + 1);
+    if (polls.computeIfPresent(peer, (same, earlier) -> new NodePoll()) != null
+        || identity == null) {
+      pollAt(node.clock().now() + 1);
+    }
+  }
+
+  /** Takes a report that was saved. */
+  void restore(NodeReport saved) {
+    reports.put(saved.report.offset().log(), saved);
+    unindexed.add(saved.report.offset().log());
+  }
+
+  /** A log has left the index. */
+  void forgotten(LogId log) {
+    if (reports.containsKey(log)) {
+      unindexed.add(log);
+    }
+  }
+
+  private void dropUnusedReports() {
+    unindexed.stream().filter(log -> !rule.knows(log)).forEach(reports::remove);
+    unindexed.removeIf(log -> !reports.containsKey(log) || node.store().signedLog(log) != null);
   }
 
   /** The last report of a log. */
@@ -148,9 +190,9 @@ final class OffsetClient {
     furtherNodes = Math.max(0, nodes.size() - LATEST_NODES);
     if (now - prunedAt >= ALL_MILLIS) {
       prunedAt = now;
-      reports.keySet().removeIf(log -> !rule.knows(log));
+      dropUnusedReports();
     }
-    Map<Boolean, NavigableMap<String, List<OffsetQuery>>> queries = new HashMap<>();
+    Map<Extent, NavigableMap<String, List<OffsetQuery>>> queries = new EnumMap<>(Extent.class);
     for (int index = 0; index < nodes.size(); index++) {
       PeerId peer = nodes.get(index);
       NodePoll poll = polls.get(peer);
@@ -167,7 +209,7 @@ final class OffsetClient {
             peer,
             poll,
             index >= furtherNodes,
-            isAll -> queries.computeIfAbsent(isAll, this::queriesByTopic));
+            extent -> queries.computeIfAbsent(extent, this::queriesByTopic));
       }
     }
     if (rule.readers.size() > 1) {
@@ -189,7 +231,7 @@ final class OffsetClient {
       }
     }
     if (hasChanged) {
-      rule.offsetChanged();
+      rule.coverageChanged();
     }
   }
 
@@ -197,17 +239,23 @@ final class OffsetClient {
       PeerId peer,
       NodePoll poll,
       boolean isLatest,
-      Function<Boolean, NavigableMap<String, List<OffsetQuery>>> byTopic) {
+      Function<Extent, NavigableMap<String, List<OffsetQuery>>> byTopic) {
     long now = node.clock().now();
     boolean isAllDue = now >= poll.allDueAt;
     if (isAllDue) {
+      ReadScope before = poll.scope;
       poll.scope = scopeOf(peer);
+      poll.checkedRevision =
+          poll.scope.equals(before) ? poll.checkedRevision : OffsetReply.NO_REVISION;
     }
     // A device that is off, and for which nothing waits, is left alone while the rule has space.
     boolean isAll = isAllDue && (isLatest || poll.failures == 0 || rule.isHalfFull());
-    List<OffsetQuery> queries = select(peer, poll.scope, byTopic.apply(isAll));
+    Extent extent =
+        !isAll ? Extent.AWAITED : poll.mayHaveMovedBack() ? Extent.ALL : Extent.UNFINISHED;
+    List<OffsetQuery> queries = select(peer, poll.scope, byTopic.apply(extent));
     if (isAllDue) {
       poll.allDueAt = now + ALL_MILLIS + queries.size() + 10 * NODE_MILLIS * furtherNodes;
+      poll.checkAgainAt = extent == Extent.UNFINISHED ? poll.checkAgainAt : poll.allDueAt;
     }
     // Another reader may free new batches, so this one must say soon if it reads them too by now.
     boolean mayBeBypassed = rule.readers.size() > 1 && poll.seenBatches != rule.addedBatches();
@@ -215,7 +263,7 @@ final class OffsetClient {
       poll.dueAt = Long.MAX_VALUE;
       poll.hasAdvanced = false;
       poll.seenBatches = rule.addedBatches();
-      ask(peer, poll, queries, 0);
+      ask(peer, poll, queries, 0, extent == Extent.ALL);
     }
   }
 
@@ -224,11 +272,12 @@ final class OffsetClient {
     return identity == null ? node.port().scopeOf(peer) : ReadScope.ALL;
   }
 
-  /** The questions about all logs, or about those in which the rule waits for this reader. */
-  private NavigableMap<String, List<OffsetQuery>> queriesByTopic(boolean isAll) {
+  private NavigableMap<String, List<OffsetQuery>> queriesByTopic(Extent extent) {
     return rule
-        .queries(log ->
-            isAll || ((lag(log) > 0 || !reports.containsKey(log.id())) && rule.awaits(this, log)))
+        .queries(
+            extent == Extent.ALL,
+            log -> extent != Extent.AWAITED
+                || ((lag(log) > 0 || !reports.containsKey(log.id())) && rule.awaits(this, log)))
         .stream()
         .collect(Collectors.groupingBy(OffsetQuery::topic, TreeMap::new, Collectors.toList()));
   }
@@ -250,16 +299,17 @@ final class OffsetClient {
   }
 
   /** A dead letter of this node is a copy of its own. That of another node needs its batch here. */
-  private void ask(PeerId peer, NodePoll poll, List<OffsetQuery> queries, int from) {
+  private void ask(PeerId peer, NodePoll poll, List<OffsetQuery> queries, int from, boolean isAll) {
     int to = Math.min(queries.size(), from + OffsetRequest.LOGS_MAX);
     port.send(
         peer,
         new OffsetRequest(
-            rule.askedTopics(),
-            reader.name(),
-            List.copyOf(queries.subList(from, to)),
-            from == 0,
-            !peer.equals(self)),
+                rule.askedTopics(),
+                reader.name(),
+                List.copyOf(queries.subList(from, to)),
+                from == 0,
+                !peer.equals(self))
+            .withRevision(),
         answer -> {
           long now = node.clock().now();
           if (!poll.equals(polls.get(peer))) {
@@ -269,13 +319,20 @@ final class OffsetClient {
             answeredAt = now;
             poll.failures = 0;
             poll.deadLetters = reply.deadLetters();
+            poll.revision = reply.revision();
+            if (isAll && from == 0) {
+              poll.checkedRevision = reply.revision();
+            }
+            if (poll.mayHaveMovedBack()) {
+              poll.allDueAt = Math.min(poll.allDueAt, poll.checkAgainAt);
+            }
             if (from == 0
                 && coverage.answered(peer, reply.selectors(), node.port().wallMillis())) {
-              rule.offsetChanged();
+              rule.coverageChanged();
             }
             reply.logs().forEach(report -> poll.hasAdvanced |= take(new NodeReport(peer, report)));
             if (to < queries.size()) {
-              ask(peer, poll, queries, to);
+              ask(peer, poll, queries, to, isAll);
               return;
             }
             poll.dueAt = now
@@ -284,6 +341,7 @@ final class OffsetClient {
                     ? URGENT_MILLIS
                     : POLL_MILLIS + NODE_MILLIS * furtherNodes);
           } else {
+            poll.checkedRevision = isAll ? OffsetReply.NO_REVISION : poll.checkedRevision;
             poll.allDueAt = now;
             poll.dueAt = now
                 + Math.min(BACKOFF_MAX, POLL_MILLIS << Math.min(poll.failures++, 8))
@@ -306,6 +364,9 @@ final class OffsetClient {
                     && !known.report.equals(next.report)));
     if (isNews) {
       reports.put(offset.log(), next);
+      if (node.store().signedLog(offset.log()) == null) {
+        unindexed.add(offset.log());
+      }
       rule.reportChanged(offset.log());
     }
     return isNews;

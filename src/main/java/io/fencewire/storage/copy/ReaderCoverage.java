@@ -43,6 +43,7 @@ final class ReaderCoverage {
   private final Set<Integer> prefixLengths = new TreeSet<>();
   private final Map<String, TopicSelector> perDevice = new HashMap<>();
   private boolean isIndexed = true;
+  private long changes;
 
   // The nodes on which the reader may still start, and the same by the topics and prefixes that
   // they may read.
@@ -61,9 +62,15 @@ final class ReaderCoverage {
     NodeAnswer before = answers.put(node, next);
     if (before == null || !before.selectors.equals(next.selectors)) {
       isIndexed = false;
+      changes++;
       return true;
     }
     return before.seenMillis / SEEN_MILLIS != wallMillis / SEEN_MILLIS;
+  }
+
+  /** Counts the changes that may make a rule wait for this reader in more topics. */
+  long changes() {
+    return changes;
   }
 
   List<NodeAnswer> answers() {
@@ -140,6 +147,7 @@ final class ReaderCoverage {
     boolean isNew =
         unstarted.computeIfAbsent(node, none -> new LinkedHashSet<>(2)).add(readable);
     if (isNew) {
+      changes++;
       indexUnstarted(node, readable);
     }
     return isNew;

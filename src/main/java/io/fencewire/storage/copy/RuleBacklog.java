@@ -58,7 +58,8 @@ final class RuleBacklog {
   private final RuleQuota quota;
   private final RuleWaitResolver waits;
   private final RuleWaitReporter reporter;
-  private final Runnable onOffset;
+  private final UnfinishedLogs unfinished;
+  private final Consumer<@Nullable LogId> onReport;
   private final TaskScheduler.Task sweep;
   // The logs of which a batch has found no space, and its size.
   private final Map<LogIndex, Long> deferred = new LinkedHashMap<>();
@@ -67,6 +68,7 @@ final class RuleBacklog {
   private Consumer<LogIndex> onNeeded = log -> {};
   private boolean isSweeping;
   private boolean isUrgent;
+  private boolean isVolumeShort;
   private boolean isOutdated = true;
   private long addedBatches;
   private long observedAt = TaskScheduler.NEVER;
@@ -87,7 +89,7 @@ final class RuleBacklog {
       RetentionClass retentionClass,
       JournalOptions options,
       OffsetClient.OffsetPort port,
-      Runnable onOffset) {
+      Consumer<@Nullable LogId> onReport) {
     this.self = self;
     this.node = node;
     this.store = node.store();
@@ -95,7 +97,7 @@ final class RuleBacklog {
     this.copies = copies;
     this.retentionClass = retentionClass;
     this.options = options;
-    this.onOffset = onOffset;
+    this.onReport = onReport;
     this.rule = Objects.requireNonNull(retentionClass.rule());
     Backpressure backpressure = Objects.requireNonNull(rule.backpressure());
 
@@ -111,6 +113,7 @@ final class RuleBacklog {
     this.waits = new RuleWaitResolver(
         node, copies, readers, backpressure.isWorkQueue(), quota::hasSurplusLetters);
     this.reporter = new RuleWaitReporter(node, waits);
+    this.unfinished = new UnfinishedLogs(store, copies, readers, this::logs, this::has);
     sweep.soon();
   }
 
@@ -132,6 +135,26 @@ final class RuleBacklog {
     return retentionClass.origin() == RetentionClass.Origin.OUTBOX
         ? logs.stream().filter(store::isOwn).toList()
         : logs;
+  }
+
+  private boolean has(LogIndex log) {
+    return covers(log.topic().name)
+        && (retentionClass.origin() != RetentionClass.Origin.OUTBOX || store.isOwn(log));
+  }
+
+  /** What is stored or listed of some log has changed. */
+  void changed(LogIndex log) {
+    unfinished.add(log);
+  }
+
+  /** Some log has left the index. */
+  void forgotten(LogIndex log) {
+    unfinished.remove(log);
+    readers.forEach(reader -> reader.forgotten(log.id()));
+  }
+
+  boolean isFinished(LogIndex log) {
+    return !isDeferred(log) && waits.isFinished(log);
   }
 
   private boolean covers(String topic) {
@@ -167,6 +190,7 @@ final class RuleBacklog {
     }
     if (!fits(log, batch.number(), bytes)) {
       if (deferred.put(log, bytes) == null) {
+        unfinished.add(log);
         sweepSoon();
       }
       return false;
@@ -215,15 +239,12 @@ final class RuleBacklog {
   /** Whether the readers need this batch first, before they can pass later ones of its author here. */
   private boolean isAwaited(LogIndex log, long number) {
     boolean hasLater = log.onDisk().last() > number;
-    for (LogIndex other : log.topic().logs.values()) {
-      if (other.id().author().equals(log.id().author())) {
-        if (LogRunNumber.isEarlier(other.id(), log.id())
-            && firstUnwritten(other) != RangeSet.NONE) {
-          return false;
-        }
-        hasLater |=
-            LogRunNumber.isEarlier(log.id(), other.id()) && !other.onDisk().isEmpty();
+    for (LogIndex other : log.topic().logsOf(log.id().author())) {
+      if (LogRunNumber.isEarlier(other.id(), log.id()) && firstUnwritten(other) != RangeSet.NONE) {
+        return false;
       }
+      hasLater |=
+          LogRunNumber.isEarlier(log.id(), other.id()) && !other.onDisk().isEmpty();
     }
     return hasLater && number <= firstUnwritten(log) && !waits.lacksBefore(log, number);
   }
@@ -250,7 +271,7 @@ final class RuleBacklog {
       sweepSoon();
       return null;
     }
-    List<String> causes = new ArrayList<>(reporter.causes(logs()));
+    List<String> causes = new ArrayList<>(reporter.causes(unfinished.list()));
     long revoked = readers.isEmpty() ? copies.revokedWithoutCopy(this::covers) : 0;
     if (revoked > 0) {
       causes.add(
@@ -270,8 +291,8 @@ final class RuleBacklog {
     return full + (causes.isEmpty() ? "" : ": " + String.join("; ", causes));
   }
 
-  private void untrackFreed() {
-    for (LogIndex log : logs()) {
+  private void untrackFreed(List<LogIndex> logs) {
+    for (LogIndex log : logs) {
       RangeSet freed = waits.needsNoCopy(log) && disk.floor(log.id()) > 0
           ? handled(log.topic().name, log.id())
           : null;
@@ -283,9 +304,14 @@ final class RuleBacklog {
 
   // Freeing.
 
-  void offsetChanged() {
+  /** A reader reads other topics, or on other nodes. */
+  void coverageChanged() {
+    readerChanged(null);
+  }
+
+  private void readerChanged(@Nullable LogId log) {
     isOutdated = true;
-    onOffset.run();
+    onReport.accept(log);
     if (!deferred.isEmpty()) {
       sweepSoon();
     }
@@ -305,6 +331,7 @@ final class RuleBacklog {
     if (node.clock().now() - observedAt >= SWEEP_MILLIS) {
       observedAt = node.clock().now();
       reporter.observe(waitingLogs());
+      unfinished.removeIf(this::isFinished);
     }
     if (!isOutdated && usedBytes() == sweptBytes && !disk.isFailing()) {
       resume();
@@ -314,9 +341,16 @@ final class RuleBacklog {
     sweep.cancel();
     isOutdated = false;
     long seenOwnBatches = ownBatches;
+    long largest = deferred.values().stream().mapToLong(Long::longValue).max().orElse(0);
+    long targetBytes = Math.min(quota.targetBytes(), quota.limitBytes() - largest)
+        + quota.exemptBytes()
+        + spareBytes;
+    // A finished log has no backlog to measure. But before anything is freed, each log is judged.
+    boolean isFreeing = isVolumeShort || disk.usedBytes(retentionClass) > targetBytes;
+    List<LogIndex> logs = isFreeing ? logs() : unfinished.list();
     Map<LogId, LogBacklog> backlogs = new HashMap<>();
     List<LogId> uncopied = new ArrayList<>();
-    for (LogIndex log : logs()) {
+    for (LogIndex log : logs) {
       if (!log.onDisk().isEmpty()) {
         LogBacklog backlog = waits.backlog(log);
         backlogs.put(log.id(), backlog);
@@ -331,27 +365,30 @@ final class RuleBacklog {
       copies.unreleased(this::covers).forEach((log, messages) -> keep(backlogs, log, messages));
     }
     long begunAt = node.clock().now();
-    long largest = deferred.values().stream().mapToLong(Long::longValue).max().orElse(0);
-    long targetBytes = Math.min(quota.targetBytes(), quota.limitBytes() - largest)
-        + quota.exemptBytes()
-        + spareBytes;
     quota.beginMeasuring();
     node.port()
         .readDisk(
-            () -> disk.free(retentionClass, backlogs, targetBytes),
+            () -> isFreeing
+                ? disk.free(retentionClass, backlogs, targetBytes)
+                : disk.measure(retentionClass, backlogs),
             size -> {
               long exemptBefore = quota.exemptBytes();
               quota.measured(size);
               if (quota.exemptBytes() < exemptBefore) { // their batches can go now
                 isOutdated = true;
               }
+              isVolumeShort = size.isVolumeShort();
               isOutdated |= size.hasQueued();
-              sweptOwnBatches = seenOwnBatches;
-              swept(Math.min(SWEEP_MILLIS, 10 + 2 * (node.clock().now() - begunAt)));
+              if (isVolumeShort && !isFreeing) {
+                sweepSoon();
+              } else {
+                sweptOwnBatches = seenOwnBatches;
+              }
+              swept(logs, Math.min(SWEEP_MILLIS, 10 + 2 * (node.clock().now() - begunAt)));
             },
             logged -> {
               isOutdated = true;
-              swept(SWEEP_MILLIS);
+              swept(logs, SWEEP_MILLIS);
             });
   }
 
@@ -375,13 +412,13 @@ final class RuleBacklog {
     }
   }
 
-  private void swept(long pause) {
+  private void swept(List<LogIndex> logs, long pause) {
     isSweeping = false;
     sweptAt = node.clock().now();
     sweptBytes = usedBytes();
     pauseMillis = pause;
     if (waits.isWorkQueue) {
-      untrackFreed();
+      untrackFreed(logs);
     }
     store.applyRemovals();
     resume();
@@ -408,12 +445,12 @@ final class RuleBacklog {
 
   // Readers.
 
-  /** The questions about some of its logs. */
-  List<OffsetQuery> queries(Predicate<LogIndex> filter) {
+  /** The questions about some of its logs, and about finished ones only if they are wanted. */
+  List<OffsetQuery> queries(boolean withFinished, Predicate<LogIndex> filter) {
     List<OffsetQuery> queries = new ArrayList<>();
     forgotten.forEach((id, topic) -> queries.add(new OffsetQuery(
         topic, id, List.of(new LogRange(id, 1, Math.max(1, disk.floor(id)))))));
-    for (LogIndex log : logs()) {
+    for (LogIndex log : withFinished ? logs() : unfinished.list()) {
       if (!forgotten.containsKey(log.id()) && filter.test(log)) {
         queries.add(new OffsetQuery(
             log.topic().name, log.id(), MessageRanges.toList(log.id(), waits.gone(log), 1)));
@@ -473,12 +510,15 @@ final class RuleBacklog {
   /** A reader has another report about a log. It may need batches that were evicted before its rule began. */
   void reportChanged(LogId id) {
     LogIndex log = store.signedLog(id);
+    if (log != null) {
+      unfinished.add(log);
+    }
     if (log != null && store.writer().firstToRestore(log) != RangeSet.NONE) {
       store.writer().retryWrites(log);
       node.pulls().check(log);
       onNeeded.accept(log);
     }
-    offsetChanged();
+    readerChanged(id);
   }
 
   /** What it must keep of a log. */
@@ -505,7 +545,7 @@ final class RuleBacklog {
 
   /** The logs that take space, or wait for it. */
   private List<LogIndex> waitingLogs() {
-    return logs().stream()
+    return unfinished.list().stream()
         .filter(log -> !log.onDisk().isEmpty() || isDeferred(log))
         .toList();
   }
@@ -519,7 +559,7 @@ final class RuleBacklog {
     gauges.put("backlog_bytes." + pattern(), quota.backlogBytes());
     gauges.put("backlog_percent." + pattern(), quota.percent());
     gauges.put("backlog_deferred_logs." + pattern(), (long) deferred.size());
-    List<LogIndex> logs = logs();
+    List<LogIndex> logs = unfinished.list();
     for (OffsetClient one : readers) {
       String labels = pattern() + "\n" + one.reader;
       gauges.put(

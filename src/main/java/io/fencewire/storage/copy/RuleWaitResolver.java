@@ -126,6 +126,21 @@ final class RuleWaitResolver {
     return waits;
   }
 
+  /** Whether each reader has reported that it needs nothing of a log, and all of it is fsynced and has its copies. */
+  boolean isFinished(LogIndex log) {
+    for (OffsetClient reader : readersOf(log.topic().name)) {
+      OffsetReport report = reader.report(log.id());
+      if (!reader.reports.containsKey(log.id())
+          || reader.lag(log) > 0
+          || !report.missed().isEmpty()
+          || !report.letters().isEmpty()) {
+        return false;
+      }
+    }
+    return uncopied(log).isEmpty()
+        && disk.storedMessages(log.id()).minus(disk.fsyncedMessages(log.id())).isEmpty();
+  }
+
   /** The freed messages of a log that its readers have handled. Null until each has reported. */
   @Nullable
   RangeSet handled(String topic, LogId log) {
@@ -173,9 +188,8 @@ final class RuleWaitResolver {
   /** Whether the readers first need a batch of this author that no reachable node has. */
   boolean isBehindHole(LogIndex log, long number) {
     return firstLacking(log, log.listed()) < number
-        || log.topic().logs.values().stream()
-            .anyMatch(other -> other.id().author().equals(log.id().author())
-                && LogRunNumber.isEarlier(other.id(), log.id())
+        || log.topic().logsOf(log.id().author()).stream()
+            .anyMatch(other -> LogRunNumber.isEarlier(other.id(), log.id())
                 && readersOf(log.topic().name).stream().anyMatch(reader -> reader.lag(other) > 0)
                 && firstLacking(other, other.listed()) <= other.highest());
   }
@@ -233,9 +247,8 @@ final class RuleWaitResolver {
     PeerId author = log.id().author();
     boolean isEndKnown = log.endPublishedAt() != Long.MAX_VALUE
         || log.listings().stream().anyMatch(one -> LogEndFetcher.TABLE.equals(one.table()));
-    return log.topic().logs.values().stream()
-        .filter(other ->
-            other.id().author().equals(author) && LogRunNumber.isEarlier(log.id(), other.id()))
+    return log.topic().logsOf(author).stream()
+        .filter(other -> LogRunNumber.isEarlier(log.id(), other.id()))
         .flatMap(other -> other.listings().stream())
         .map(LogIndex.Listing::replica)
         .anyMatch(one -> one.peer().equals(author)

@@ -46,8 +46,7 @@ public record FilteredRequest(SyncRequest request, UnaryOperator<SyncReply> toRe
       List<OffsetQuery> kept =
           ask.logs().stream().filter(one -> isKept.test(one.log(), one.topic())).toList();
       return new FilteredRequest(
-          new OffsetRequest(
-              ask.rule(), ask.reader(), kept, ask.wantsSelectors(), ask.wantsLetters()),
+          ask.with(kept),
           reply -> reply instanceof OffsetReply offsets
               ? offsets.with(
                   merge(ask.logs(), kept, offsets.logs(), query -> OffsetReport.none(query.log())))

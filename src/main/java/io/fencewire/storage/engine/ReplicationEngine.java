@@ -71,6 +71,7 @@ import io.fencewire.storage.replica.StoreCatalog;
 import io.fencewire.storage.replica.StoreSweeper;
 import io.fencewire.storage.replica.TaskScheduler;
 import io.fencewire.storage.replica.TopicCursor;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -239,6 +240,7 @@ public final class ReplicationEngine {
     @Override
     public void forgotten(LogIndex log) {
       catalog.remove(log);
+      backlogs.forgotten(log);
       context.contents().forget(log.id());
       pulls.forget(log);
     }
@@ -284,9 +286,9 @@ public final class ReplicationEngine {
     hubs.hubsChanged();
   }
 
-  /** Starts the refusing rules, with the content of {@link BacklogRegistry#FILE} if there is one. */
-  public void openBacklogs(JournalOptions options, byte @Nullable [] file) {
-    backlogs.open(context, copies, options, file);
+  /** Starts the refusing rules, with the parts of {@link BacklogRegistry#FILE}. */
+  public void openBacklogs(JournalOptions options, List<byte[]> parts) {
+    backlogs.open(context, copies, options, parts);
     backlogs.onNeeded(hubs::lost);
   }
 
@@ -387,7 +389,7 @@ public final class ReplicationEngine {
   public void rightsChanged(ReplicaAddress address) {
     ReplicaState replica = replicas.peer(address);
     if (replica != null) {
-      topology.linkChanged(replica);
+      replicas.linkChanged(replica);
       notifier.notifyWatcher(address);
       catalogs.noticed(replica);
       replicas.changed();
@@ -522,9 +524,24 @@ public final class ReplicationEngine {
       new SeekResolver(context, reply).find(ask);
     } else if (message instanceof AskEnds ask) {
       reply.accept(ends(ask.topic(), LogIndex::end));
+    } else if (message instanceof SyncMessage.AskChangedEnds ask) {
+      reply.accept(changedEnds(ask));
     } else if (message instanceof AskDeliverableEnds ask) {
       reply.accept(ends(ask.topic(), log -> log.deliverableEnd(store.verdicts())));
     }
+  }
+
+  private SyncMessage.ChangedEnds changedEnds(SyncMessage.AskChangedEnds ask) {
+    TopicSelector selector = TopicSelector.of(ask.topic());
+    Collection<LogIndex> changed = catalog.changedAfter(ask.sequence());
+    return new SyncMessage.ChangedEnds(
+        catalog.epoch(),
+        catalog.sequence(),
+        (ask.epoch() == catalog.epoch() ? changed : store.select(ask.topic()))
+            .stream()
+                .filter(log -> log.highest() > 0 && selector.matches(log.topic().name))
+                .map(log -> log.deliverableEnd(store.verdicts()))
+                .toList());
   }
 
   private LogEnds ends(String topic, Function<LogIndex, Position> end) {

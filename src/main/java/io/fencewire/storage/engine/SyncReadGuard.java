@@ -149,7 +149,8 @@ final class SyncReadGuard {
                   && mayUse(ask.rule())
                   && selectors.stream().map(TopicSelector::text).allMatch(this::mayUse)
               ? selectors
-              : null);
+              : null,
+          offsets.revision());
     }
     return reply;
   }

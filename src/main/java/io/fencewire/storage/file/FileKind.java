@@ -59,6 +59,12 @@ public enum FileKind {
       "consumer groups learn only of the revoked messages that are still stored"),
   /** Resume marks. */
   RESUME("resume\\.state", "fwresume", Layout.SNAPSHOT, "a resume by message id repeats messages"),
+  /** What has changed since one of the files with an entry for each log was written whole. */
+  DELTA(
+      "(copies|backlog|resume)\\.delta",
+      "fwdeltas",
+      Layout.RECORDS,
+      "the node starts from an older state, so it asks again or repeats more"),
   /** A reader's offsets. */
   OFFSETS(
       "[0-9a-f]{32}\\.reader",

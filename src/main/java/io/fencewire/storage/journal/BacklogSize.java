@@ -10,5 +10,9 @@ import java.util.Map;
  * @param letterBytes the batches that stay only because they have dead letters of other nodes
  * @param hasQueued whether some batches still waited for the disk. They count as backlog even if the readers have handled
  *     them, so the rule must measure again
+ * @param isVolumeShort whether the volume is nearly full, so that the rule must free what it can
  */
-public record BacklogSize(Map<PeerId, Long> authors, long letterBytes, boolean hasQueued) {}
+public record BacklogSize(
+    Map<PeerId, Long> authors, long letterBytes, boolean hasQueued, boolean isVolumeShort) {
+  static final BacklogSize NONE = new BacklogSize(Map.of(), 0, false, false);
+}

@@ -64,8 +64,12 @@ final class BacklogSweeper {
     this.revoked = new RevokedBacklog(store);
   }
 
-  /** See {@link BatchStore#free}. */
-  BacklogSize sweep(Map<LogId, LogBacklog> backlogs, long targetBytes) throws IOException {
+  /** See {@link BatchStore#measure}. */
+  BacklogSize measure(Map<LogId, LogBacklog> backlogs) throws IOException {
+    return measure(index.logsOf(backlogs.keySet()), backlogs, closedSegments());
+  }
+
+  private Map<SegmentInfo, SegmentBacklog> closedSegments() {
     Authorizer policy = store.authorizer.get();
     Map<SegmentInfo, SegmentBacklog> closed = new LinkedHashMap<>();
     if (policy.isOpen() || policy.isComplete()) { // else valid batches may be hidden
@@ -73,7 +77,13 @@ final class BacklogSweeper {
           .filter(one -> one.kind.retentionClass() == retentionClass && !one.isOpen())
           .forEach(one -> closed.put(one, new SegmentBacklog()));
     }
-    BacklogSize size = measure(backlogs, closed);
+    return closed;
+  }
+
+  /** See {@link BatchStore#free}. */
+  BacklogSize sweep(Map<LogId, LogBacklog> backlogs, long targetBytes) throws IOException {
+    Map<SegmentInfo, SegmentBacklog> closed = closedSegments();
+    BacklogSize size = measure(index.logs(), backlogs, closed);
     List<Map.Entry<SegmentInfo, SegmentBacklog>> emptiestFirst = new ArrayList<>(closed.entrySet());
     emptiestFirst.sort(Comparator.comparingLong(one -> one.getValue().bytes));
     // The owner may still approve void batches, so they go last.
@@ -111,14 +121,17 @@ final class BacklogSweeper {
 
   /** Fills in the backlog of these segments. */
   private BacklogSize measure(
-      Map<LogId, LogBacklog> backlogs, Map<SegmentInfo, SegmentBacklog> closed) throws IOException {
+      List<LogLocations> logs,
+      Map<LogId, LogBacklog> backlogs,
+      Map<SegmentInfo, SegmentBacklog> closed)
+      throws IOException {
     Map<PeerId, Long> authors = new HashMap<>();
     Map<SegmentBatchRange, Long> whole = new HashMap<>();
     SegmentBacklog others = new SegmentBacklog();
     boolean hasQueued = false;
     // A batch may be hidden or restored meanwhile, so both ends of the measurement count.
     RangeMap<LogId> hidden = index.hidden((log, one) -> true);
-    for (LogLocations log : index.logs()) {
+    for (LogLocations log : logs) {
       if (store.ruleOf(log.id, log.topic) != retentionClass) {
         continue;
       }
@@ -165,11 +178,22 @@ final class BacklogSweeper {
         authors,
         others.letterBytes
             + closed.entrySet().stream()
-                .mapToLong(one -> one.getValue().isOnlyLetters()
-                    ? one.getKey().bytes
-                    : one.getValue().letterBytes)
+                .mapToLong(
+                    one -> one.getValue().isOnlyLetters() && !hasOtherLog(one.getKey(), backlogs)
+                        ? one.getKey().bytes
+                        : one.getValue().letterBytes)
                 .sum(),
-        hasQueued);
+        hasQueued,
+        isVolumeShort());
+  }
+
+  /** Whether a segment has batches of a log that was not measured. */
+  private boolean hasOtherLog(SegmentInfo segment, Map<LogId, LogBacklog> backlogs) {
+    synchronized (index) {
+      return index.logsOf(segment).stream()
+          .anyMatch(log -> !backlogs.containsKey(log.id)
+              && log.extents().stream().anyMatch(one -> one.segment().equals(segment)));
+    }
   }
 
   private long size(LogId log, SegmentBatchRange extent) throws IOException {

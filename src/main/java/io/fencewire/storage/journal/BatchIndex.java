@@ -497,6 +497,10 @@ final class BatchIndex {
     return List.copyOf(logs.values());
   }
 
+  synchronized List<LogLocations> logsOf(Set<LogId> ids) {
+    return ids.stream().map(logs::get).filter(Objects::nonNull).toList();
+  }
+
   synchronized List<LogLocations> logsOf(String topic) {
     return List.copyOf(topics.getOrDefault(topic, List.of()));
   }

@@ -204,6 +204,10 @@ public interface BatchStore {
   BacklogSize free(RetentionClass retentionClass, Map<LogId, LogBacklog> backlogs, long targetBytes)
       throws IOException;
 
+  /** Measures the backlog of these logs in a refusing class, and frees nothing. All other logs count as having none. */
+  BacklogSize measure(RetentionClass retentionClass, Map<LogId, LogBacklog> backlogs)
+      throws IOException;
+
   /** The numbers of a log's messages that are fsynced. The caller may change the result. */
   RangeSet fsyncedMessages(LogId log);
 

@@ -356,12 +356,22 @@ public final class DiskJournal implements BatchStore, Closeable {
     }
     synchronized (rewriting) {
       return writer.hasEnded()
-          ? new BacklogSize(Map.of(), 0, false)
-          : backlogSweepers
-              .computeIfAbsent(
-                  retentionClass, none -> new BacklogSweeper(store, this, retentionClass))
-              .sweep(backlogs, targetBytes);
+          ? BacklogSize.NONE
+          : sweeperOf(retentionClass).sweep(backlogs, targetBytes);
     }
+  }
+
+  @Override
+  public BacklogSize measure(RetentionClass retentionClass, Map<LogId, LogBacklog> backlogs)
+      throws IOException {
+    synchronized (rewriting) {
+      return writer.hasEnded() ? BacklogSize.NONE : sweeperOf(retentionClass).measure(backlogs);
+    }
+  }
+
+  private BacklogSweeper sweeperOf(RetentionClass retentionClass) {
+    return backlogSweepers.computeIfAbsent(
+        retentionClass, none -> new BacklogSweeper(store, this, retentionClass));
   }
 
   /** Deletes a topic, and raises the floors of its logs. */

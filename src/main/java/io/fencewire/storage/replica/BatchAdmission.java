@@ -16,6 +16,12 @@ public interface BatchAdmission {
   /** Whether a refusing rule keeps the messages of all authors of a topic. */
   boolean refuses(String topic);
 
+  /** Whether that rule still waits for a reader or a copy in this log. */
+  boolean waitsFor(LogIndex log);
+
+  /** What is stored or listed of a log has changed. */
+  void changed(LogIndex log);
+
   boolean hasOutbox();
 
   /** The outbox, if it keeps this node's own messages of a topic; else null. */

@@ -76,7 +76,7 @@ public final class CatalogFetcher {
 
   private void run() {
     rotate();
-    long far = replicas.all().stream()
+    long far = replicas.beyondEdge().stream()
         .filter(one -> one.catalog().isReading() && !one.isConnected() && !one.isDown())
         .count();
     for (ReplicaState replica : replicas.all()) {
@@ -93,7 +93,7 @@ public final class CatalogFetcher {
   }
 
   private void rotate() {
-    List<ReplicaState> far = replicas.all().stream()
+    List<ReplicaState> far = replicas.beyondEdge().stream()
         .filter(one -> !one.isConnected() && replicas.mayAsk(one))
         .toList();
     if (far.isEmpty()) {

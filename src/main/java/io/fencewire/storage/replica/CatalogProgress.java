@@ -2,6 +2,9 @@ package io.fencewire.storage.replica;
 
 import io.fencewire.bus.message.SyncMessage.CatalogSection;
 import io.fencewire.common.BoundedMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /** How far one replica's catalog was read, and when it is read next. Only events change it. */
@@ -22,6 +25,7 @@ public final class CatalogProgress {
 
   private final TaskScheduler clock;
   private final BoundedMap<CatalogSection, Boolean> skipped = new BoundedMap<>(SKIPPED_MAX);
+  private final Set<LogIndex> logs = new LinkedHashSet<>(2);
   private State state = State.UNKNOWN;
   private boolean isStale;
   private boolean isTruncated;
@@ -120,7 +124,29 @@ public final class CatalogProgress {
     ranges += difference;
   }
 
+  /** The index has a listing of this log from it, or has none any more. */
+  void setListed(LogIndex log, boolean isListed) {
+    if (isListed) {
+      logs.add(log);
+    } else {
+      logs.remove(log);
+    }
+  }
+
+  /** Its listings belong to another state now. */
+  void moveListingsTo(CatalogProgress other) {
+    other.ranges += ranges;
+    other.logs.addAll(logs);
+    ranges = 0;
+    logs.clear();
+  }
+
   // Queries.
+
+  /** The logs that it lists. */
+  List<LogIndex> logs() {
+    return List.copyOf(logs);
+  }
 
   State state() {
     return state;

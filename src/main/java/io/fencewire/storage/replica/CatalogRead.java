@@ -13,6 +13,8 @@ import io.fencewire.common.RangeSet;
 import io.fencewire.protocol.wire.TopicFilter;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.storage.journal.BatchStore;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -127,7 +129,7 @@ final class CatalogRead {
       shared.acks.checkStore(replica.peer());
     }
     replica.pageArrived(page);
-    rangesMax = node.replicas().rangesMax(replica);
+    rangesMax = 0;
     page.entries().forEach(entry -> take(entry, false));
     if (pages == 1 && !page.digests().isEmpty()) {
       skips = page.digests().stream().map(this::compare).toList();
@@ -157,7 +159,7 @@ final class CatalogRead {
     }
     CatalogDigests own = new CatalogDigests(digest.salt());
     boolean isWanted = filter == null || filter.matches(section.topic());
-    store.logs(section.topic()).stream()
+    comparableLogs(section.topic()).stream()
         .filter(log -> isWanted || store.isOwn(log))
         .forEach(log -> own.add(log, replica.isOwnJvm()));
     long equal = own.equalBuckets(digest);
@@ -173,6 +175,18 @@ final class CatalogRead {
           true);
     }
     return new SectionSkip(section, equal);
+  }
+
+  /** An edge node that does not read a topic has only its own logs of it, or those of its site. All others would just make the digests differ. */
+  private Collection<LogIndex> comparableLogs(String name) {
+    TopicIndex topic = store.findTopic(name);
+    TopicFilter wanted = node.topology().topicsToNotify(replica.peer());
+    if (topic == null || wanted == null || wanted.matches(name)) {
+      return store.logs(name);
+    }
+    Set<LogIndex> logs = new LinkedHashSet<>(topic.logsOf(replica.peer()));
+    replica.catalog().logs().stream().filter(log -> log.topic().equals(topic)).forEach(logs::add);
+    return logs;
   }
 
   private boolean isNeeded(CatalogSection section) {
@@ -245,7 +259,14 @@ final class CatalogRead {
   private boolean hasSpace(CatalogEntry entry, boolean isKnown) {
     List<TopicCursor> cursors = store.cursors(entry.topic());
     int factor = cursors.isEmpty() ? 1 : 2;
-    if (replica.catalog().ranges() < factor * rangesMax
+    long ranges = replica.catalog().ranges();
+    if (rangesMax == 0
+        && ranges
+            >= ReplicaSet
+                .RANGES_OF_ANY) { // it visits all replicas, so a small catalog does without
+      rangesMax = node.replicas().rangesMax(replica);
+    }
+    if ((rangesMax == 0 || ranges < factor * rangesMax)
         && (isKnown || store.unstoredLogs() < factor * UNSTORED_LOGS_MAX)) {
       return true;
     }

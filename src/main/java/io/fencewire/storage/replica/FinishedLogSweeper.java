@@ -69,7 +69,7 @@ final class FinishedLogSweeper {
         || (disk != null && disk.hasLostEnd(log.id()))
         || !log.refused().isEmpty()
         || !log.unjudged().isEmpty()
-        || store.backlogs().refuses(log.topic().name)
+        || store.backlogs().waitsFor(log)
         || log.listings().stream().anyMatch(listing -> listing.table() == null)
         || log.topic().cursors.stream().anyMatch(cursor -> cursor.isUsing(log));
   }

@@ -44,7 +44,7 @@ public interface GossipView {
   /** The first batch from this number on that gossip is fetching; {@code Ranges.NONE} if none. */
   long fetchingFrom(LogId log, long number);
 
-  /** Whether this peer has sent this batch, and it waits for its signature check. */
+  /** Whether this peer has sent this batch, and it waits for its signature check, or for room in that queue. */
   boolean isVerifying(PeerId sender, LogId log, long number);
 
   /** Whether gossip still expects this batch. */

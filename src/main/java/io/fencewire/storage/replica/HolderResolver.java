@@ -181,8 +181,8 @@ public final class HolderResolver {
   private record HoleNeed(TopicIndex topic, Set<PeerId> authors) implements HolderNeed {
     @Override
     public List<LogRange> unlisted() {
-      return topic.logs.values().stream()
-          .filter(log -> authors.contains(log.id().author()))
+      return authors.stream()
+          .flatMap(author -> topic.logsOf(author).stream())
           .flatMap(log -> log.ranges(log.holes()))
           .toList();
     }

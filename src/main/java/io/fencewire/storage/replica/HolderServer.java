@@ -15,7 +15,6 @@ import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.protocol.wire.TopicSelector;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -199,7 +198,7 @@ public final class HolderServer {
         return;
       }
       isPending |= node.rounds().lookup() == CompletenessPolicy.Lookup.PENDING;
-      for (ReplicaState replica : node.replicas().all()) {
+      for (ReplicaState replica : node.replicas().beyondEdge()) {
         if (topology.isListedByGossip(replica)
             || topology.answersFor(replica)
             || !mayName(replica)) {
@@ -237,7 +236,7 @@ public final class HolderServer {
     /** Only they know what their edge nodes have. A node that carries all finds them by itself. */
     private void findOtherHubs() {
       if (hasUnknownHolders && (request.table() == null || lacksTable())) {
-        node.replicas().all().stream()
+        node.replicas().beyondEdge().stream()
             .filter(one -> !topology.answersFor(one) && one.source().isPersistent() && mayName(one))
             .limit(ReplicaSet.PARTNERS_MAX)
             .forEach(one -> name(one, 0));
@@ -308,7 +307,7 @@ public final class HolderServer {
         LogIndex log = node.store().signedLog(range.log());
         if (log != null && isReadable.test(log)) {
           PeerId author = log.id().author();
-          runs.computeIfAbsent(log.topic(), none -> new HashMap<>()).put(author, log.id());
+          runs.computeIfAbsent(log.topic(), none -> new LinkedHashMap<>()).put(author, log.id());
           ReplicaState source = node.holders().awaitedSource(log);
           if (source != null && mayName(source)) {
             awaitOrName(source);
@@ -326,10 +325,9 @@ public final class HolderServer {
                   && !one.catalog().isListed()
                   && mayName(one)
                   && topology.mayForward(one));
-      runs.forEach((topic, later) -> topic.logs.values().stream()
-          .filter(log ->
-              LogRunNumber.isEarlier(log.id(), later.getOrDefault(log.id().author(), log.id())))
-          .forEach(this::findUnfetched));
+      runs.forEach((topic, later) -> later.forEach((author, run) -> topic.logsOf(author).stream()
+          .filter(log -> LogRunNumber.isEarlier(log.id(), run))
+          .forEach(this::findUnfetched)));
     }
 
     private void findUnfetched(LogIndex log) {

@@ -358,7 +358,7 @@ public final class LocalStore {
     LogIndex log = topic.logs.get(id);
     if (log == null) {
       log = new LogIndex(topic, id, time, clock.tick());
-      topic.logs.put(id, log);
+      topic.add(log);
       unstoredLogs++;
     }
     return log;
@@ -643,6 +643,7 @@ public final class LocalStore {
     if (log.topic().logs.get(log.id()) != log) {
       return; // it was forgotten while a pull was in flight
     }
+    backlogs.changed(log);
     sweeper.changed(log);
     for (TopicCursor cursor : log.topic().cursors) {
       cursor.changed(log);
@@ -665,7 +666,7 @@ public final class LocalStore {
     if (signed.remove(log.id(), log)) {
       sleeps.forget(log.id());
     }
-    log.topic().logs.remove(log.id());
+    log.topic().remove(log);
     unstoredLogs--;
     log.topic().cursors.forEach(cursor -> cursor.forgotten(log));
     observer.forgotten(log);

@@ -561,16 +561,21 @@ public final class LogIndex {
   public void list(Listing listing) {
     long tooOld = 0;
     RangeSet shared = listing.ranges;
+    boolean hasOther = false;
     for (Iterator<Listing> all = listings.iterator(); all.hasNext(); ) {
       Listing old = all.next();
       if (old.replica == listing.replica && Objects.equals(old.table, listing.table)) {
         tooOld = old.tooOld;
         old.replica.catalog().rangesChanged(-old.ranges.rangeCount());
         all.remove();
-      } else if (old.ranges.last() == shared.last() && old.ranges.all().equals(shared.all())) {
+        continue;
+      }
+      hasOther |= old.replica == listing.replica;
+      if (old.ranges.last() == shared.last() && old.ranges.all().equals(shared.all())) {
         shared = old.ranges;
       }
     }
+    listing.replica.catalog().setListed(this, hasOther || !shared.isEmpty());
     if (!shared.isEmpty()) {
       listing.replica.catalog().rangesChanged(shared.rangeCount());
       listings.add(new Listing(

@@ -30,6 +30,14 @@ public final class LogResumeState {
   /** The lowest batch that an open stream has yet to deliver. Valid from {@link #beginSave} on. */
   private long pending;
 
+  private @Nullable Saved saved;
+
+  private record Saved(
+      long pending,
+      long backfilledBefore,
+      long markChanges,
+      @Nullable LogRange refetched) {}
+
   LogResumeState(LogIndex log) {
     this.log = log;
   }
@@ -89,11 +97,25 @@ public final class LogResumeState {
 
   /** The open streams are about to report their offsets to {@link #markOvertaken}. */
   void beginSave() {
-    pending = RangeSet.NONE;
+    pending = log.highest() + 1; // a later save may repeat this entry, when the log has grown
+  }
+
+  /** Whether a save would write something else than the last one. */
+  boolean hasChanged() {
+    return !saved().equals(saved);
+  }
+
+  private Saved saved() {
+    return new Saved(
+        Math.min(pending, log.highest() + 1),
+        backfilledBefore,
+        overtaken.changes() + fetched.changes(),
+        refetched);
   }
 
   /** At a clean stop no stream has anything pending. */
   void write(ByteWriter out, boolean isFinal) {
+    saved = saved();
     out.u64(Math.min(isFinal ? RangeSet.NONE : pending, log.highest() + 1)).u64(backfilledBefore);
     overtaken.write(out);
     fetched.write(out);

@@ -250,8 +250,8 @@ public final class PullScheduler {
 
   /** The same for the logs of one topic. */
   public LongStream missing(TopicIndex topic) {
-    return topic.logs.values().stream()
-        .filter(incomplete::contains)
+    return incomplete.stream()
+        .filter(log -> log.topic().equals(topic))
         .mapToLong(log -> log.missingFrom(store.floor(log) + 1));
   }
 

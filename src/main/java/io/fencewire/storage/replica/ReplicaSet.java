@@ -51,6 +51,9 @@ public final class ReplicaSet {
   private final ReplicaReputation total = new ReplicaReputation();
   private final Map<ReplicaAddress, ReplicaState> byAddress = new HashMap<>();
   private final List<ReplicaState> all = new ArrayList<>();
+  // All but the connected edge nodes, of which there may be thousands. Those leave it when it is
+  // next read.
+  private final Set<ReplicaState> beyondEdge = new LinkedHashSet<>();
   private final Set<ReplicaState> siblings = new LinkedHashSet<>(); // those that are connected
   private final List<TaskScheduler.Task> listeners = new ArrayList<>();
   private final Set<PeerId> authors =
@@ -108,6 +111,24 @@ public final class ReplicaSet {
 
   public List<ReplicaState> all() {
     return all;
+  }
+
+  /** All but the connected edge nodes. It costs nothing for a hub's fleet. */
+  List<ReplicaState> beyondEdge() {
+    beyondEdge.removeIf(
+        one -> one.isConnected() && topology.relation(one) == ReplicaTopology.Relation.EDGE_PEER);
+    return List.copyOf(beyondEdge);
+  }
+
+  /** A link has begun, or one of its ends has other read rights. */
+  public void linkChanged(ReplicaState replica) {
+    topology.linkChanged(replica);
+    mayHaveLeftEdge(replica);
+  }
+
+  private void mayHaveLeftEdge(ReplicaState replica) {
+    beyondEdge.add(replica);
+    beyondEdge.addAll(replica.secondaries());
   }
 
   public boolean hasLinks() {
@@ -249,7 +270,7 @@ public final class ReplicaSet {
     lastLinkAt = clock.now();
     links++;
     replica.connected(canSync);
-    topology.linkChanged(replica);
+    linkChanged(replica);
     if (address.isOwnJvm()) { // a JVM that restarts has a new address
       siblings.add(replica);
       all.stream()
@@ -262,6 +283,7 @@ public final class ReplicaSet {
   public void disconnected(ReplicaAddress address) {
     links--;
     obtain(address).disconnected();
+    mayHaveLeftEdge(obtain(address));
     siblings.removeIf(one -> !one.isConnected());
     peerLeftAt = address.isOwnJvm() ? peerLeftAt : clock.now();
     if (links == 0) {
@@ -326,7 +348,10 @@ public final class ReplicaSet {
     ReplicaState replica = obtain(address);
     replica.found(isRedundant);
     boolean hasSlot = isDue
-        || all.stream().filter(one -> !one.isConnected() && !one.isDown()).count() < PARTNERS_MAX;
+        || beyondEdge().stream()
+                .filter(one -> !one.isConnected() && !one.isDown())
+                .count()
+            < PARTNERS_MAX;
     if (links > 0 && !replica.isConnected() && hasSlot && (isDue || topology.needsPoll(replica))) {
       if (replica.isDown()) {
         replica.met();
@@ -396,6 +421,7 @@ public final class ReplicaSet {
   private ReplicaState add(ReplicaState replica) {
     byAddress.put(replica.address(), replica);
     all.add(replica);
+    beyondEdge.add(replica);
     return replica;
   }
 
@@ -405,7 +431,8 @@ public final class ReplicaSet {
   void retireListings(ReplicaState replica) {
     ReplicaState old = replica.storeChanged();
     all.add(old);
-    store.logs().forEach(log -> log.moveListings(replica, old));
+    beyondEdge.add(old);
+    old.catalog().logs().forEach(log -> log.moveListings(replica, old));
     trim();
   }
 
@@ -423,6 +450,7 @@ public final class ReplicaSet {
     for (ReplicaState old : primary.secondaries()) {
       if (!stores.contains(old.store())) {
         old.retired();
+        beyondEdge.add(old);
         trim();
       }
     }
@@ -432,6 +460,7 @@ public final class ReplicaSet {
         if (secondary == null) {
           secondary = primary.secondaryAdded(number);
           all.add(secondary);
+          beyondEdge.add(secondary);
         }
         if (secondary.isDown()) {
           secondary.met();
@@ -450,8 +479,9 @@ public final class ReplicaSet {
 
   /** Forgets the least useful replica beyond the limit. */
   private void trim() {
-    List<ReplicaState> far =
-        all.stream().filter(one -> !one.isConnected() && !isKeptAuthor(one)).toList();
+    List<ReplicaState> far = beyondEdge().stream()
+        .filter(one -> !one.isConnected() && !isKeptAuthor(one))
+        .toList();
     if (far.size() > FAR_MAX) {
       ReplicaState worst = Collections.min(
           far,
@@ -461,6 +491,7 @@ public final class ReplicaSet {
               .thenComparing(one -> one.catalog().ranges() > 0));
       worst.removed();
       all.remove(worst);
+      beyondEdge.remove(worst);
       byAddress.remove(worst.address(), worst);
       dropListings(worst, 0);
       trim(); // a disconnect adds all stores of a node
@@ -469,7 +500,7 @@ public final class ReplicaSet {
 
   /** Drops what a replica listed in any other epoch than this. */
   void dropListings(ReplicaState replica, long epoch) {
-    for (LogIndex log : replica.catalog().ranges() > 0 ? store.logs() : List.<LogIndex>of()) {
+    for (LogIndex log : replica.catalog().logs()) {
       for (LogIndex.Listing listing : List.copyOf(log.listings())) {
         if (listing.replica() == replica && listing.epoch() != epoch) {
           log.list(listing.with(new RangeSet()));
@@ -479,6 +510,9 @@ public final class ReplicaSet {
       }
     }
   }
+
+  /** Any replica may list so many ranges. */
+  static final int RANGES_OF_ANY = RANGES_MIN * FAR_MAX / AUTHORS_MAX;
 
   /** How many ranges a replica may list. Many large catalogs don't crowd out a small one. */
   long rangesMax(ReplicaState replica) {

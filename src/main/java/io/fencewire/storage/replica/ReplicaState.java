@@ -270,8 +270,7 @@ public final class ReplicaState {
     ReplicaState old = new ReplicaState(address, origin, score, clock);
     old.up();
     old.retired();
-    old.catalog.rangesChanged(catalog.ranges());
-    catalog.rangesChanged(-catalog.ranges());
+    catalog.moveListingsTo(old.catalog);
     return old;
   }
 

@@ -81,7 +81,7 @@ public final class ReplicaTopology {
   // Events.
 
   /** A link has begun, or one of its ends has other read rights. */
-  public void linkChanged(ReplicaState replica) {
+  void linkChanged(ReplicaState replica) {
     replica.linkKindKnown(!replica.isOwnJvm()
         && links.knowsHubs(replica.peer())
         && (isEdge() || links.filterOf(replica.peer()) != null));

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** The I/O of replication. Each callback is called once, in an event-loop task of its own. */
-public interface ReplicationPort {
+public interface ReplicationPort extends IncrementalFile.Disk {
   /** Sends a request to a replica. */
   void send(SendRequest request, Consumer<SyncReply> reply);
 
@@ -49,9 +49,6 @@ public interface ReplicationPort {
 
   /** Fsyncs what waits for the disk. The callback also follows a failure. */
   void fsync(Runnable done);
-
-  /** Replaces a file in the directory. A failure is retried, and shows in health meanwhile. */
-  void saveFile(String name, byte[] content);
 
   /** Gives a subscriber its next parts. */
   void deliver(String jvm, Delivery delivery);

@@ -6,13 +6,16 @@ import io.fencewire.protocol.wire.ByteWriter;
 import io.fencewire.protocol.wire.StateFileCodec;
 import io.fencewire.protocol.wire.TopicMessage;
 import io.fencewire.protocol.wire.WireException;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Collectors;
 
 /**
  * Keeps the {@link ResumeMarks} across restarts. After a crash the latest marks are lost, so a
@@ -38,41 +41,59 @@ public final class ResumeFile {
   /** The topics that a stream has delivered. */
   private final Set<String> topics = new LinkedHashSet<>();
 
+  /** Those of them that were delivered since the last save. */
+  private final Set<String> active = new LinkedHashSet<>();
+
+  private final IncrementalFile<LogIndex> file;
   private int size;
+  private boolean isFinal;
 
   ResumeFile(TaskScheduler clock, LocalStore store, GossipView gossip, ReplicationPort port) {
     this.store = store;
     this.gossip = gossip;
     this.port = port;
-    this.task = clock.task(() -> save(false));
+    this.task = clock.task(this::save);
+    this.file = new IncrementalFile<>(NAME, port, this::encodeAll, this::encode);
   }
 
-  /** Restores the marks of the stored logs from the file's content. Null means that the file is lost. */
-  public void open(byte @Nullable [] content) {
-    if (content == null) {
+  /** Restores the marks of the stored logs, from the {@linkplain IncrementalFile#parts parts} of the file. Without any it is lost. */
+  public void open(List<byte[]> saved) {
+    List<byte[]> parts = new ArrayList<>(saved);
+    if (parts.isEmpty()) {
       repeatAll("it is missing or damaged");
       return;
     }
+    Collections.reverse(parts); // the later entry of a log counts
     try {
-      ByteReader in = StateFileCodec.open(content, MAGIC);
-      while (in.remaining() > 0) {
-        String topic = TopicMessage.decode(in);
-        Map<LogId, LogIndex> unsaved = new HashMap<>();
-        store.logs(topic).forEach(log -> unsaved.put(log.id(), log));
-        if (!unsaved.isEmpty()) {
-          topics.add(topic);
-        }
-        for (long left = in.u32("logs"); left > 0; left--) {
-          LogId id = in.log();
-          Objects.requireNonNullElseGet(
-                  unsaved.remove(id), () -> new LogIndex(new TopicIndex(topic), id, 0, 0))
-              .resume()
-              .read(in); // the marks of a log that is gone are dropped
-        }
-        unsaved.values().forEach(this::repeat);
+      Map<String, Map<LogId, LogIndex>> unsaved = new LinkedHashMap<>();
+      for (byte[] part : parts) {
+        read(StateFileCodec.open(part, MAGIC), unsaved);
       }
+      unsaved.values().forEach(logs -> logs.values().forEach(this::repeat));
     } catch (WireException damaged) {
       repeatAll(String.valueOf(damaged.getMessage()));
+    }
+  }
+
+  /** {@code unsaved} has, for each topic that was met, the logs without an entry so far. */
+  private void read(ByteReader in, Map<String, Map<LogId, LogIndex>> unsaved) throws WireException {
+    while (in.remaining() > 0) {
+      String topic = TopicMessage.decode(in);
+      Map<LogId, LogIndex> logs = unsaved.computeIfAbsent(topic, name -> {
+        Map<LogId, LogIndex> all = new HashMap<>();
+        store.logs(name).forEach(log -> all.put(log.id(), log));
+        return all;
+      });
+      if (!logs.isEmpty()) {
+        topics.add(topic);
+      }
+      for (long left = in.u32("logs"); left > 0; left--) {
+        LogId id = in.log();
+        Objects.requireNonNullElseGet(
+                logs.remove(id), () -> new LogIndex(new TopicIndex(topic), id, 0, 0))
+            .resume()
+            .read(in); // the marks of a log that is gone are dropped
+      }
     }
   }
 
@@ -92,6 +113,7 @@ public final class ResumeFile {
   void delivered(TopicIndex topic, boolean isFirst) {
     if (store.hasFolder()) {
       topics.add(topic.name);
+      active.add(topic.name);
       task.after((isFirst ? FIRST_SAVE_MILLIS : SAVE_MILLIS) + size / BYTES_PER_MILLI);
     }
   }
@@ -104,25 +126,52 @@ public final class ResumeFile {
   /** Saves the final marks. */
   public void close() {
     if (!topics.isEmpty()) {
-      save(true);
+      isFinal = true;
+      file.saveWhole();
     }
   }
 
-  private void save(boolean isFinal) {
+  private void save() {
+    for (String name : active) {
+      if (store.findTopic(name) != null) {
+        markOvertaken(name).stream()
+            .filter(log -> log.resume().hasChanged())
+            .forEach(file::changed);
+      }
+    }
+    active.clear();
+    size = file.save();
+  }
+
+  /** Notes what the open streams of a topic have yet to deliver, and returns its logs. */
+  private List<LogIndex> markOvertaken(String topic) {
+    List<LogIndex> logs =
+        store.logs(topic).stream().filter(log -> log.highest() > 0).toList();
+    logs.forEach(log -> log.resume().beginSave());
+    store.topic(topic).cursors.forEach(TopicCursor::markOvertaken);
+    gossip.markOvertaken(topic);
+    return logs;
+  }
+
+  private byte[] encodeAll() {
     ByteWriter out = StateFileCodec.begin(MAGIC);
     topics.removeIf(name -> store.findTopic(name) == null);
-    for (String name : topics) {
-      List<LogIndex> logs =
-          store.logs(name).stream().filter(log -> log.highest() > 0).toList();
-      logs.forEach(log -> log.resume().beginSave());
-      store.topic(name).cursors.forEach(TopicCursor::markOvertaken);
-      gossip.markOvertaken(name);
-      TopicMessage.encode(name, out);
-      out.u32(logs.size());
-      logs.forEach(log -> log.resume().write(out.log(log.id()), isFinal));
-    }
-    byte[] content = StateFileCodec.finish(out);
-    size = content.length;
-    port.saveFile(NAME, content);
+    topics.forEach(name -> write(name, markOvertaken(name), out));
+    return StateFileCodec.finish(out);
+  }
+
+  private byte[] encode(Set<LogIndex> logs) {
+    ByteWriter out = StateFileCodec.begin(MAGIC);
+    logs.stream()
+        .collect(
+            Collectors.groupingBy(log -> log.topic().name, LinkedHashMap::new, Collectors.toList()))
+        .forEach((name, some) -> write(name, some, out));
+    return StateFileCodec.finish(out);
+  }
+
+  private void write(String topic, List<LogIndex> logs, ByteWriter out) {
+    TopicMessage.encode(topic, out);
+    out.u32(logs.size());
+    logs.forEach(log -> log.resume().write(out.log(log.id()), isFinal));
   }
 }

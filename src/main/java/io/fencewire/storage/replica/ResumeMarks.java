@@ -17,6 +17,8 @@ final class ResumeMarks {
   /** Both components ascend. */
   private final List<Mark> marks = new ArrayList<>(0);
 
+  private int changes;
+
   private record Mark(long order, long batch) {}
 
   /** A resume after a message with this key, or a lower one, has to include this batch. */
@@ -24,6 +26,7 @@ final class ResumeMarks {
     if (firstNeeded(order) <= batch) {
       return;
     }
+    changes++;
     marks.removeIf(mark -> mark.order <= order && mark.batch >= batch);
     int index = marks.size();
     while (index > 0 && marks.get(index - 1).order > order) {
@@ -59,6 +62,11 @@ final class ResumeMarks {
     }
     long batch = marks.remove(best).batch;
     marks.set(best, new Mark(marks.get(best).order, batch));
+  }
+
+  /** How many marks were added. */
+  int changes() {
+    return changes;
   }
 
   void write(ByteWriter out) {

@@ -134,10 +134,8 @@ final class RunOrderResolver {
     Map<AuthorTopic, LogIndex> newest = new LinkedHashMap<>();
     wanted.forEach(log -> newest.merge(keyOf(log), log, RunOrderResolver::newer));
     Set<LogIndex> logs = new LinkedHashSet<>(wanted);
-    wanted.stream()
-        .map(LogIndex::topic)
-        .distinct()
-        .flatMap(topic -> topic.logs.values().stream())
+    List.copyOf(newest.values()).stream()
+        .flatMap(log -> log.topic().logsOf(log.id().author()).stream())
         .filter(log -> (from == null || from.equals(log.source()))
             && !log.isOrderKnown()
             && !asked.contains(log))

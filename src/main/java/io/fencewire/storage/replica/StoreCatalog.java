@@ -204,6 +204,16 @@ public final class StoreCatalog {
     return few;
   }
 
+  /** The logs that have changed after a sequence number. The next call may name {@link #sequence}. */
+  public Collection<LogIndex> changedAfter(long since) {
+    listedSequence = sequence;
+    return byChange.tailMap(since, false).values();
+  }
+
+  public long sequence() {
+    return sequence;
+  }
+
   /** One page with all stored batches of these logs. */
   public CatalogPage list(List<LogIndex> logs) {
     return page(

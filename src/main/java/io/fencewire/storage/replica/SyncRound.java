@@ -37,7 +37,7 @@ public final class SyncRound {
   final Set<String> topics = new LinkedHashSet<>();
 
   /** The authors of the logs with holes. */
-  final Set<PeerId> authors = new HashSet<>();
+  final Set<PeerId> authors = new LinkedHashSet<>();
 
   /** Those of them that are awaited although they don't respond, because this store has not had their batches. */
   final Set<PeerId> awaitedAuthors = new HashSet<>();

@@ -1,11 +1,14 @@
 package io.fencewire.storage.replica;
 
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.storage.journal.BatchStore;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,6 +22,7 @@ public final class TopicIndex {
 
   public final String name;
   public final Map<LogId, LogIndex> logs = new LinkedHashMap<>(2);
+  private final Map<PeerId, Set<LogIndex>> byAuthor = new HashMap<>(2);
   public final List<TopicCursor> cursors = new ArrayList<>(0);
 
   /** The highest order key of earlier runs. */
@@ -95,5 +99,21 @@ public final class TopicIndex {
   /** Whether peers may hold back their notices of its live batches. */
   boolean hasManyLogs() {
     return logs.size() > ReplicaSet.PARTNERS_MAX;
+  }
+
+  void add(LogIndex log) {
+    logs.put(log.id(), log);
+    byAuthor.computeIfAbsent(log.id().author(), none -> new LinkedHashSet<>(2)).add(log);
+  }
+
+  void remove(LogIndex log) {
+    logs.remove(log.id());
+    byAuthor.computeIfPresent(
+        log.id().author(), (author, some) -> some.remove(log) && some.isEmpty() ? null : some);
+  }
+
+  /** The logs of one author. */
+  public Set<LogIndex> logsOf(PeerId author) {
+    return byAuthor.getOrDefault(author, Set.of());
   }
 }

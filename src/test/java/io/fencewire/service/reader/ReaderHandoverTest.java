@@ -11,6 +11,7 @@ import io.fencewire.bus.message.ReaderCommand;
 import io.fencewire.bus.message.ReaderMessage.GapList;
 import io.fencewire.bus.message.ReaderMessage.KnownReader;
 import io.fencewire.bus.message.ReaderMessage.ReaderCall;
+import io.fencewire.bus.message.SyncMessage.ChangedEnds;
 import io.fencewire.peer.Gap;
 import io.fencewire.protocol.wire.Batches;
 import io.fencewire.storage.file.FailureLog;
@@ -57,7 +58,8 @@ class ReaderHandoverTest {
       Bookmark before = open(first, "billing");
       before.skip(new Gap(Batches.LOG, 3, 4, Gap.Reason.LOST), null);
       before.put(new Position(Batches.LOG, 3, 5));
-      first.everySecond();
+      first.everySecond(
+          new LagCounter(ask -> Future.succeededFuture(new ChangedEnds(1, 1, List.of()))));
       await(before.close());
 
       ReaderRegistry second = start(cluster.join(), new Position(Batches.LOG, 50, 50));
@@ -68,7 +70,8 @@ class ReaderHandoverTest {
       after.put(new Position(Batches.LOG, 3, 7));
       List<Gap> merged = List.of(new Gap(Batches.LOG, 3, 6, Gap.Reason.LOST));
       assertThat(gaps(second)).isEqualTo(merged);
-      second.everySecond();
+      second.everySecond(
+          new LagCounter(ask -> Future.succeededFuture(new ChangedEnds(1, 1, List.of()))));
       Patience.until(
           () -> gaps(first).equals(merged) && await(second.list()).size() == 2,
           () -> "the JVMs differ");

@@ -22,6 +22,7 @@ import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.Batch;
 import io.fencewire.protocol.wire.Bytes;
 import io.fencewire.protocol.wire.LogRange;
+import io.fencewire.protocol.wire.LogRunNumber;
 import io.fencewire.storage.engine.ReplicationEngine;
 import io.fencewire.storage.journal.BatchStore.VoidRange;
 import io.fencewire.storage.journal.ContentIndex;
@@ -284,7 +285,7 @@ class CopyTrackerTest {
     log.tracked.add(1, 5);
     List<LogRange> saved = List.of(new LogRange(log.id, 1, 2));
     Answers.take(log, HUB, 7, new LogAck(true, false, saved, saved));
-    engine.copies().open(Answers.encode(List.of(log)));
+    engine.copies().open(List.of(Answers.encode(List.of(log))));
     pass(20_000);
     if (hubReturns) {
       engine.connected(ADDRESS, true);
@@ -341,6 +342,46 @@ class CopyTrackerTest {
     pass(6_000);
     pass(6_000);
     assertThat(engine.copies().unreceived()).singleElement().asString().contains("'lost'");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 1", "true, 3"})
+  void earlierFinishedRunsAreConfirmedOnlyAfterALoss(boolean isRestored, int runs) {
+    List<OwnLogCopies> finished = new ArrayList<>();
+    for (int start = 0; start < 3; start++) {
+      OwnLogCopies log = new OwnLogCopies(new LogId(SELF, LogRunNumber.of(start, 1)), "orders");
+      List<LogRange> all = List.of(new LogRange(log.id, 1, 1));
+      log.tracked.add(1);
+      log.handled.add(1);
+      Answers.take(log, HUB, 7, new LogAck(true, true, all, all));
+      Bytes filler = Bytes.wrap(new byte[64]);
+      engine
+          .store()
+          .writer()
+          .addLive(
+              Batch.signed(filler, log.id, 1, 1, 0, "orders", List.of(filler), any -> filler),
+              RetentionClass.OTHERS,
+              false);
+      finished.add(log);
+    }
+    engine.copies().open(List.of(Answers.encode(finished)));
+    engine.connected(ADDRESS, true);
+    engine.copies().client().sawStore(HUB);
+    pass(1);
+
+    Set<LogId> asked = new HashSet<>();
+    for (Call call = calls.poll(); call != null; call = calls.poll()) {
+      List<LogAck> acks = new ArrayList<>();
+      for (var query : call.request.logs()) {
+        asked.add(query.log());
+        List<LogRange> held = isRestored ? List.of() : List.of(new LogRange(query.log(), 1, 1));
+        acks.add(new LogAck(true, !isRestored, held, held, 1));
+      }
+      call.reply.accept(new AckReply(7, StoreKind.FOLDER, acks));
+      pass(1);
+    }
+
+    assertThat(asked).hasSize(runs).contains(finished.get(2).id);
   }
 
   private void reconnectWithCopies(int count) {
@@ -420,7 +461,7 @@ class CopyTrackerTest {
     OwnLogCopies log = new OwnLogCopies(new LogId(SELF, 1), "orders");
     log.tracked.add(1, 5);
     log.lost.add(1, 2);
-    engine.copies().open(Answers.encode(List.of(log)));
+    engine.copies().open(List.of(Answers.encode(List.of(log))));
     pass(1);
     assertThat(losses).singleElement().asString().startsWith("3 to 5 of 'orders'");
     assertThat(engine.copies().lostCount()).isEqualTo(3);
@@ -432,7 +473,7 @@ class CopyTrackerTest {
     log.tracked.add(1, 5);
     LogRange revoked = new LogRange(log.id, 3, 5);
     engine.store().revocations().add(List.of(new VoidRange("orders", revoked, revoked)));
-    engine.copies().open(Answers.encode(List.of(log)));
+    engine.copies().open(List.of(Answers.encode(List.of(log))));
     pass(1);
     assertThat(losses).singleElement().asString().startsWith("1 to 2 of 'orders'");
   }
@@ -550,7 +591,7 @@ class CopyTrackerTest {
         new ContentIndex.ContentFacts(
             ContentIndex.ContentState.UNVERIFIED, Set.of(ContentIndex.ContentMark.PUBLISHED)));
 
-    engine.copies().open(new CopyFile(List.of(saved), null).encode());
+    engine.copies().open(List.of(new CopyFile(List.of(saved), null).encode()));
 
     assertThat(engine.copies().copiesOf(new MessageId(saved.id, 2)).isUncopied())
         .isTrue();

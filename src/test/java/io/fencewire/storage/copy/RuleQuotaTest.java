@@ -16,7 +16,7 @@ class RuleQuotaTest {
 
   private static RuleQuota quota(boolean keepsAuthorReserve) {
     RuleQuota quota = new RuleQuota(KEEP, SEGMENT, KEEP / 2, keepsAuthorReserve);
-    quota.measured(new BacklogSize(Map.of(), 0, false));
+    quota.measured(new BacklogSize(Map.of(), 0, false, false));
     return quota;
   }
 
