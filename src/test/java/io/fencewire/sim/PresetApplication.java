@@ -111,8 +111,11 @@ final class PresetApplication {
 
   /** Publishes a message or a file, and perhaps waits for its copies. */
   Future<?> publish(Publication item, boolean waitsForCopies) {
+    return publish(item, item.topic.of(host.member), waitsForCopies);
+  }
+
+  Future<?> publish(Publication item, String topic, boolean waitsForCopies) {
     long begunAt = world.now();
-    String topic = item.topic.of(host.member);
     Future<Receipt> result;
     if (item.topic.hasFiles) {
       FilePublishOptions options = new FilePublishOptions().setSize(item.size);

@@ -48,6 +48,8 @@ final class PresetFaults {
     HUNG_HANDLER,
     /** All instances are down, so that the groups' shares fill up. */
     STOPPED_GROUPS,
+    /** A hub restarts, and a crowd of devices takes most of its handshakes for a while. */
+    CROWD,
     /** A machine dies or freezes, or its disk hangs, and that never ends. */
     NO_RETURN
   }
@@ -94,6 +96,7 @@ final class PresetFaults {
       case WIPE -> replaceDirectory(host, host::wipe);
       case HUNG_HANDLER -> hangHandlers(any(fleet.all(PresetHost.Kind.INSTANCE)));
       case STOPPED_GROUPS -> fleet.all(PresetHost.Kind.INSTANCE).forEach(this::takeDown);
+      case CROWD -> restartInCrowd(any(fleet.all(PresetHost.Kind.HUB)));
       case NO_RETURN -> loseForGood(host);
     }
     fleet.changed();
@@ -185,6 +188,11 @@ final class PresetFaults {
   private void replaceDirectory(PresetHost host, Runnable replacement) {
     replacement.run();
     world.after(choices.among(1, 10) * SECOND, host::start);
+  }
+
+  private void restartInCrowd(PresetHost hub) {
+    replaceDirectory(hub, () -> hub.kill(false));
+    new HubCrowd(fleet, hub, (int) choices.among(1_000, 5_000)).begin();
   }
 
   private void hangHandlers(PresetHost instance) {

@@ -42,16 +42,23 @@ final class PresetFleet {
   /** Whether the office publishes firmware, and the devices fetch it. */
   boolean hasFirmware;
 
+  /** The heap of each node. With a tiny one, a few batches fill the budget for unverified ones. */
+  long heapBytes = SimJvm.HEAP_BYTES;
+
   private long changedAt;
   private int keys;
 
   PresetFleet(World world, boolean isPrivate) {
+    this(world, isPrivate, ADDRESSES);
+  }
+
+  PresetFleet(World world, boolean isPrivate, int addresses) {
     this.world = world;
-    this.net = new SimNet(world, new Weather(world), ADDRESSES, 64 * 1024);
+    this.net = new SimNet(world, new Weather(world), addresses, 64 * 1024);
     net.hideFrom(HUBS_MAX);
-    IntStream.range(0, ADDRESSES)
+    IntStream.range(0, addresses)
         .forEach(address -> net.shape(address, ReplicaNetwork.NORMAL_LINK));
-    this.owner = isPrivate ? new PresetOwner(this, ADDRESSES - 1) : null;
+    this.owner = isPrivate ? new PresetOwner(this, addresses - 1) : null;
   }
 
   SigningIdentity newIdentity() {

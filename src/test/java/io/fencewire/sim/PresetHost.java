@@ -199,6 +199,7 @@ final class PresetHost {
     lastStart = start;
     SimJvm jvm = new SimJvm(world, new SimCluster(world, false), name, this::wallMillis);
     jvm.hangDisk(isDiskHung);
+    jvm.heapBytes = fleet.heapBytes;
     NodeProcess started =
         new NodeProcess(jvm, new SimEnvironment.Machine(fleet.net, address, disk.folder, lan));
     process = started;

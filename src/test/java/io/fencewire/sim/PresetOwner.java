@@ -31,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** The owner of the private network in the schedule {@code presets}. Each command runs on a new node, as in the product. */
 final class PresetOwner {
@@ -75,7 +76,10 @@ final class PresetOwner {
         .setRole(new RoleRights("stranger", List.of(), presence, presence))
         .setRole(new RoleRights(
             "device",
-            ofDevices.stream().map(prefix -> prefix + "{name}").toList(),
+            Stream.concat(
+                    ofDevices.stream().map(prefix -> prefix + "{name}"),
+                    Stream.of("orders/{name}/*"))
+                .toList(),
             List.of(),
             List.of(OFFICE_TOPIC)))
         .setReads("device", ofOffice)

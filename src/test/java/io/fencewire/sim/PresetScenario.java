@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +28,11 @@ final class PresetScenario implements AutoCloseable {
   private final Silence silence = new Silence();
 
   PresetScenario(boolean isPrivate) {
-    fleet = new PresetFleet(world, isPrivate);
+    this(isPrivate, PresetFleet.ADDRESSES);
+  }
+
+  PresetScenario(boolean isPrivate, int addresses) {
+    fleet = new PresetFleet(world, isPrivate, addresses);
     layout = new PresetLayout(fleet);
     fleet.ledger.consumers.add(billing);
     for (int address = 0; address < 2; address++) {
@@ -45,7 +50,13 @@ final class PresetScenario implements AutoCloseable {
 
   /** Starts all machines, and gives them time to settle. */
   void start() {
+    start(host -> {});
+  }
+
+  /** The same after a change to the configuration of each. */
+  void start(Consumer<PresetHost> change) {
     layout.configureAll();
+    fleet.hosts.forEach(change);
     fleet.hosts.forEach(PresetHost::start);
     run(30);
   }
@@ -77,6 +88,30 @@ final class PresetScenario implements AutoCloseable {
     Publication item = fleet.ledger.create(author, topic, 500, false, world.now());
     author.onApplication(application -> application.publish(item, false));
     return item;
+  }
+
+  /** A device publishes an order on each of so many topics, waits until the group has handled them, and restarts. */
+  List<Publication> finishLogs(PresetHost device, int count) {
+    List<Publication> orders = new ArrayList<>();
+    for (int topic = 0; topic < count; topic++) {
+      Publication order = fleet.ledger.create(device, PresetTopic.ORDERS, 20, false, world.now());
+      String name = PresetTopic.ORDERS.of(device.member) + "/" + topic;
+      device.onApplication(application -> application.publish(order, name, false));
+      orders.add(order);
+    }
+    expectWithin(
+        120,
+        "the orders are handled",
+        () -> orders.stream()
+            .allMatch(one -> one.acceptedAt() != Long.MAX_VALUE && billing.isDoneWith(one)));
+    run(3);
+    restart(device);
+    return orders;
+  }
+
+  void restart(PresetHost host) {
+    host.stop(host::start);
+    run(10);
   }
 
   void cut(PresetHost one, PresetHost other, boolean isCut) {

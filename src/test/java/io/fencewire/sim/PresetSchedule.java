@@ -50,6 +50,7 @@ public final class PresetSchedule implements Schedule {
       this.world = world;
       this.choices = world.choices();
       this.fleet = new PresetFleet(world, !choices.oneIn(5));
+      fleet.heapBytes = choices.oneIn(3) ? 256 * 1024 : fleet.heapBytes;
       boolean hasFiles = choices.oneIn(2);
       PresetLayout layout = new PresetLayout(fleet);
       layout.draw(hasFiles);

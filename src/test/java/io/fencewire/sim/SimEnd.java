@@ -20,6 +20,11 @@ public final class SimEnd {
     /** The dial has failed. */
     void failed(String why);
 
+    /** A busy node has refused the dial, and asks for a wait. */
+    default void refusedAsBusy(int waitMillis) {
+      failed("it is busy");
+    }
+
     /** These have arrived. */
     void received(byte[] bytes);
 
@@ -155,6 +160,14 @@ public final class SimEnd {
       state = State.OVER;
       net.forget(this);
       user().failed(why);
+    }
+  }
+
+  void refusedAsBusy(int waitMillis) {
+    if (state == State.WAITING) {
+      state = State.OVER;
+      net.forget(this);
+      user().refusedAsBusy(waitMillis);
     }
   }
 

@@ -40,6 +40,7 @@ public final class SimNet {
   private final Map<Integer, SimLan> lans = new HashMap<>();
   private final Map<List<Integer>, Integer> dials = new HashMap<>();
   private final Map<List<Integer>, Long> openedAt = new HashMap<>();
+  private final Map<Integer, DialFilter> crowds = new HashMap<>();
   private final SimRouters routers = new SimRouters();
   private final int kernelBytes;
   private Consumer<SimEnd> witness = end -> {};
@@ -59,6 +60,17 @@ public final class SimNet {
   public interface Acceptor {
     /** A connection, in a turn of the listener's. */
     void accept(SimEnd end, ListenAddress remote);
+  }
+
+  /** Stands for the handshake slots of a host. */
+  interface DialFilter {
+    /** The wait that it asks of a dialler; 0 admits the dial. */
+    int waitMillis(SimEnd dialler);
+  }
+
+  /** With null, the host admits every dial again. */
+  void filterDials(int host, @Nullable DialFilter filter) {
+    crowds.compute(host, (same, before) -> filter);
   }
 
   /** One of those who share a listening socket. */
@@ -354,6 +366,11 @@ public final class SimNet {
         listeners.stream().filter(listener -> listener.address.equals(bound)).toList();
     if (all.isEmpty()) {
       world.at(world.now() + back, dialler.actor(), () -> dialler.refused("connection refused"));
+      return;
+    }
+    int waitMillis = crowds.getOrDefault(there, any -> 0).waitMillis(dialler);
+    if (waitMillis > 0) {
+      world.at(world.now() + back, dialler.actor(), () -> dialler.refusedAsBusy(waitMillis));
       return;
     }
     Listener listener = all.get(all.size() == 1 ? 0 : world.choices().pick(all.size()));
