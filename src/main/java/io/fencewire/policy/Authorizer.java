@@ -1,5 +1,6 @@
 package io.fencewire.policy;
 
+import io.fencewire.common.BoundedMap;
 import io.fencewire.common.EnumNames;
 import io.fencewire.peer.MemberStatus;
 import io.fencewire.peer.PeerId;
@@ -11,7 +12,6 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -45,7 +45,7 @@ public final class Authorizer {
   private final @Nullable Authorizer settled;
 
   // Each request of a device needs its scope, and expanding the patterns of a role takes long.
-  private final Map<Certified, ReadScope> scopes = new ConcurrentHashMap<>();
+  private final Map<Certified, ReadScope> scopes = new BoundedMap<>(SCOPES_MAX, true);
 
   private record Certified(PeerId node, @Nullable PeerId issuer) {}
 
@@ -132,10 +132,9 @@ public final class Authorizer {
     if (isOpen() || (policy != null && policy.format() == 1)) {
       return ReadScope.ALL;
     }
-    if (scopes.size() >= SCOPES_MAX) {
-      scopes.clear();
+    synchronized (scopes) {
+      return scopes.computeIfAbsent(new Certified(node, issuer), this::findScope);
     }
-    return scopes.computeIfAbsent(new Certified(node, issuer), this::findScope);
   }
 
   private ReadScope findScope(Certified one) {

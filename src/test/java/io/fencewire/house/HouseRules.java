@@ -112,6 +112,7 @@ final class HouseRules {
       "io.fencewire.storage.journal.TopicSizeReader",
       "io.fencewire.gossip.ReplicationAdapter",
       "io.fencewire.gossip.GossipAdapter",
+      "io.fencewire.gossip.StateFileStore",
       "io.fencewire.gossip.GossipBusHandler",
       "io.fencewire.storage.journal.SegmentRewriter",
       "io.fencewire.gossip.LingerTimer",
@@ -365,7 +366,7 @@ final class HouseRules {
       room("service.history.store", "LocalStoreClient SyncException"),
       room(
           "service.reader",
-          "AttemptWriter GroupMigrator OffsetReporter ReaderCommands ReaderLease ReaderState ReaderStore ReaderSync"),
+          "AttemptWriter GroupMigrator LagCounter OffsetReporter ReaderCommands ReaderLease ReaderState ReaderStore ReaderSync"),
       room("service.table", "TableChangeFile TableRegistry TableSalvager TableStore"),
       room("service.work", "DispatcherRegistry JobDispatcher"));
 

@@ -115,8 +115,7 @@ public final class ReplicaSet {
 
   /** All but the connected edge nodes. It costs nothing for a hub's fleet. */
   List<ReplicaState> beyondEdge() {
-    beyondEdge.removeIf(
-        one -> one.isConnected() && topology.relation(one) == ReplicaTopology.Relation.EDGE_PEER);
+    beyondEdge.removeIf(topology::isConnectedDevice);
     return List.copyOf(beyondEdge);
   }
 

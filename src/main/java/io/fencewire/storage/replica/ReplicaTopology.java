@@ -407,6 +407,11 @@ public final class ReplicaTopology {
         : List.of();
   }
 
+  /** Whether a replica is a connected device. Work about other nodes need not visit it. */
+  boolean isConnectedDevice(ReplicaState replica) {
+    return replica.isConnected() && relation(replica) == Relation.EDGE_PEER;
+  }
+
   /** Whether a peer is among the first to be asked for a copy. */
   public boolean isFirstForCopies(ReplicaState replica) {
     return relation(replica) != Relation.EDGE_PEER;
