@@ -77,7 +77,9 @@ final class StateFileStore {
   Future<?> append(String name, byte[] record, boolean isFirst) {
     AppendFile file = delta(name);
     return inOrder(name, () -> {
-      if (isFirst) {
+      if (isWholeUnsaved(name)) {
+        throw new IOException("its whole file is not saved");
+      } else if (isFirst) {
         file.replace(List.of(record));
       } else if (file.canAppend()) {
         file.append(List.of(record));
@@ -91,9 +93,16 @@ final class StateFileStore {
   void delete(String name) {
     AppendFile file = delta(name);
     inOrder(name, () -> {
-      file.delete();
+      if (!isWholeUnsaved(name)) {
+        file.delete();
+      }
       return name;
     });
+  }
+
+  /** Then the disk still has the earlier whole file, and that needs its delta. */
+  private boolean isWholeUnsaved(String deltaName) {
+    return journal.guard().snapshot(IncrementalFile.wholeName(deltaName)).isUnsaved();
   }
 
   private AppendFile delta(String name) {

@@ -619,6 +619,7 @@ final class CopyLedger {
   private void recordLoss(OwnLogCopies log, RangeSet lost) {
     log.lost.addAll(lost);
     lostCount += lost.count();
+    file.needsWhole(); // without it a flush would succeed, after a rollback or a restore
     changed(log);
     if (expectsCopies) {
       unlogged.computeIfAbsent(log, none -> new RangeSet()).addAll(lost);

@@ -29,7 +29,7 @@ public final class IncrementalFile<K> {
     /** Appends a record to a delta file, or with {@code isFirst} starts it anew. {@code onFailure} runs in a later turn. */
     void appendDelta(String name, byte[] record, boolean isFirst, Runnable onFailure);
 
-    /** Deletes a delta file, if it exists. */
+    /** Deletes a delta file, unless the write of its whole file has failed. */
     void deleteDelta(String name);
   }
 
@@ -81,6 +81,16 @@ public final class IncrementalFile<K> {
         .u32(whole.length)
         .bytes(Arrays.copyOfRange(whole, Math.max(0, whole.length - Integer.BYTES), whole.length))
         .toArray();
+  }
+
+  /** The reverse of {@link #deltaName}. */
+  public static String wholeName(String deltaName) {
+    return deltaName.replace(".delta", ".state");
+  }
+
+  /** The next save writes the whole file, because it has a change that must not get lost with the delta. */
+  public void needsWhole() {
+    wholeBytes = 0;
   }
 
   /** The next save has this entry. */

@@ -124,6 +124,18 @@ class IncrementalFileTest implements IncrementalFile.Disk {
   }
 
   @Test
+  void aChangeThatMustNotGetLostIsInTheWholeFile() {
+    fill(1_000);
+    change(1, 1);
+
+    file.needsWhole();
+    change(2, 2);
+
+    assertThat(delta).isEmpty();
+    assertThat(read()).isEqualTo(state);
+  }
+
+  @Test
   void aFailedAppendIsFollowedByTheWholeFile() {
     fill(1_000);
     failsToAppend = true;
