@@ -24,6 +24,7 @@ import io.fencewire.storage.replica.TaskScheduler;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Iterator;
@@ -73,6 +74,8 @@ final class CopyLedger {
   private final Set<OwnLogCopies> unfinished = new LinkedHashSet<>();
   // The peers whose present check leaves out finished logs.
   private final Set<PeerId> partlyChecked = new HashSet<>();
+  // The peers that have lost something, and have not confirmed all logs since.
+  private final Set<PeerId> restored = new HashSet<>();
   private final IncrementalFile<OwnLogCopies> file;
   private final Set<OwnLogCopies> evicting = new LinkedHashSet<>();
   private final Set<OwnLogCopies> empty = new LinkedHashSet<>();
@@ -329,12 +332,17 @@ final class CopyLedger {
   void suspend(PeerId peer) {
     suspend(peer, unfinished);
     List<OwnLogCopies> finished = finishedLogsAt(peer);
+    if (restored.contains(peer)) {
+      suspend(peer, finished);
+      return;
+    }
     long lastRun =
         finished.stream().mapToLong(log -> LogRunNumber.start(log.id)).max().orElse(0);
     suspend(
         peer,
         finished.stream()
             .filter(log -> LogRunNumber.start(log.id) == lastRun)
+            .sorted(Comparator.comparingLong((OwnLogCopies log) -> log.id.run()).reversed())
             .limit(AckRequest.LOGS_MAX)
             .toList());
     if (!finished.isEmpty()) {
@@ -424,11 +432,13 @@ final class CopyLedger {
       }
     }
     if (hasLostAny && partlyChecked.remove(peer)) {
+      restored.add(peer);
       suspend(peer, finishedLogsAt(peer));
     }
     if (open.isEmpty()) {
       suspended.remove(peer);
       partlyChecked.remove(peer);
+      restored.remove(peer);
     }
     return done;
   }
@@ -476,6 +486,7 @@ final class CopyLedger {
   void drop(PeerId peer) {
     stores.remove(peer);
     partlyChecked.remove(peer);
+    restored.remove(peer);
     suspended.remove(peer);
     forgotten.drop(peer);
     for (OwnLogCopies log : logs.values()) {
