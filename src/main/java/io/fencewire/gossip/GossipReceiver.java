@@ -160,7 +160,7 @@ final class GossipReceiver {
   private boolean lacksRoom(GossipLink link, Batch batch) {
     LogId id = batch.log();
     boolean isFull = validation.room(link, id.author()) == 0;
-    if (!isFull && (batch.number() - 1 <= repair.askedAfterShedding(id) || link.isOurs())) {
+    if (!isFull && (batch.number() - 1 <= repair.askedAfterShedding(link, id) || link.isOurs())) {
       return false;
     }
     LogState log = logs.get(id);

@@ -97,7 +97,7 @@ final class LiveStateView implements GossipView, LinkView {
   @Override
   public boolean isVerifying(PeerId sender, LogId id, long number) {
     return engine.validation().isVerifying(sender, id, number)
-        || engine.repair().hasShed(id);
+        || engine.repair().hasShed(sender, id);
   }
 
   @Override

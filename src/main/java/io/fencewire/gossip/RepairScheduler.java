@@ -2,6 +2,7 @@ package io.fencewire.gossip;
 
 import io.fencewire.common.RangeSet;
 import io.fencewire.peer.LogId;
+import io.fencewire.peer.PeerId;
 import io.fencewire.protocol.wire.LogRange;
 import io.fencewire.protocol.wire.WantBatchesMessage;
 import java.util.HashMap;
@@ -147,7 +148,10 @@ final class RepairScheduler {
     private boolean isBacklog;
     private boolean isRetried;
     private boolean hasDeferred;
-    private boolean hasShed;
+    // The links whose batches have found no room. Those are unverified, so they say nothing of
+    // other links.
+    private final Set<GossipLink> shed = new HashSet<>();
+    private long cameAt;
     // Since the last answer, a link lacked batches or none was left to ask.
     private boolean hasFailed;
     private long resumedAt = 1;
@@ -160,6 +164,7 @@ final class RepairScheduler {
       this.begunBy = by;
       this.begunAt = now;
       this.progressAt = now;
+      this.cameAt = now;
       this.dueAt = dueAt;
     }
 
@@ -217,6 +222,7 @@ final class RepairScheduler {
       search.hasFailed = false;
     }
     search.progressAt = now;
+    search.cameAt = now;
     search.tried.remove(link); // a link that was asked in vain is not asked again before the others
     search.asked = all ? null : search.asked;
     schedule(search, all ? now : now + ANSWER_NANOS);
@@ -254,8 +260,7 @@ final class RepairScheduler {
     suspect(link, log, PUSH_TIMEOUT_NANOS, now);
     Search search = searches.get(log);
     if (search != null) {
-      search.hasShed = true;
-      search.progressAt = now;
+      waitForRoom(search, link, now);
       search.tried.remove(link);
       if (search.asked == link) {
         search.asked = null;
@@ -264,16 +269,24 @@ final class RepairScheduler {
     }
   }
 
-  /** Whether batches of this log were dropped for lack of room, and are being requested. */
-  boolean hasShed(LogId log) {
-    Search search = searches.get(log);
-    return search != null && search.hasShed;
+  /** This node's own load loses nothing. But a peer may only claim the batches, so the wait has a limit. */
+  private static void waitForRoom(Search search, GossipLink link, long now) {
+    search.shed.add(link);
+    if (now - search.cameAt < QUEUED_NANOS) {
+      search.progressAt = now;
+    }
   }
 
-  /** The last batch of such a log that was requested. For any other log it is the highest number. */
-  long askedAfterShedding(LogId log) {
+  /** Whether this peer's batches of a log were dropped for lack of room, and are being requested. */
+  boolean hasShed(PeerId sender, LogId log) {
     Search search = searches.get(log);
-    return search == null || !search.hasShed
+    return search != null && search.shed.stream().anyMatch(link -> sender.equals(link.peer()));
+  }
+
+  /** The last batch that was requested, if this link's batches of the log were dropped. Else the highest number. */
+  long askedAfterShedding(GossipLink link, LogId log) {
+    Search search = searches.get(log);
+    return search == null || !search.shed.contains(link)
         ? Long.MAX_VALUE
         : search.asked == null ? 0 : search.askedTo;
   }
@@ -314,6 +327,7 @@ final class RepairScheduler {
   void left(GossipLink link, long now) {
     for (Search search : searches.values()) {
       search.tried.remove(link);
+      search.shed.remove(link);
       if (search.asked == link) {
         search.asked = null;
         schedule(search, now);
@@ -445,9 +459,9 @@ final class RepairScheduler {
 
   private void ask(GossipLink link, LogRange all, Search search, long now) {
     long room = missing.room(all.log(), link);
-    if (room == 0) { // this node's own load loses nothing
-      search.hasShed = true;
-      search.progressAt = now;
+    if (room == 0) {
+      waitForRoom(search, link, now);
+      search.tried.add(link); // another one may have room
       search.asked = null;
       schedule(search, now + ANSWER_NANOS);
       return;
