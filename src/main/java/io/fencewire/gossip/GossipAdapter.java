@@ -53,7 +53,6 @@ final class GossipAdapter implements GossipPort {
   private static final int THREADS = Math.max(Math.min(2, CORES), CORES / 2);
 
   private static final int CHECKS_PER_TASK_MIN = 8;
-  private static final int HEAP_PER_UNVERIFIED_BYTE = 16;
 
   /** Fetches widen their windows only while fewer checks are open. A live batch waits behind these. */
   private static final int CHECKS_AHEAD_MAX = 128;
@@ -197,7 +196,7 @@ final class GossipAdapter implements GossipPort {
 
   @Override
   public long unverifiedBytesMax() {
-    return RuntimeEnvironment.heapBytes(context.owner()) / HEAP_PER_UNVERIFIED_BYTE;
+    return SignatureQueue.budgetFor(RuntimeEnvironment.heapBytes(context.owner()));
   }
 
   private record Check(Batch batch, Answer<Boolean> answer) {}

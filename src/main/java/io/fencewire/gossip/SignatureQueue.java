@@ -66,6 +66,14 @@ final class SignatureQueue {
     this.budgetBytes = budgetBytes;
   }
 
+  /**
+   * The budget for a heap. A node with few peers should not reach it: their own limits pause their links, which costs
+   * less than to drop their batches.
+   */
+  static long budgetFor(long heapBytes) {
+    return Math.max(heapBytes / 16, Math.min(heapBytes / 4, 32L << 20));
+  }
+
   /** How many more small batches a flow may add. If it is not 0, one of any size fits. */
   long room(Object flow) {
     long half = budgetBytes / 2;

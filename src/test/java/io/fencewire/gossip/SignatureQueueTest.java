@@ -68,6 +68,13 @@ class SignatureQueueTest {
   }
 
   @Test
+  void aSmallHeapHasRoomForTheLimitsOfAFewLinks() {
+    assertThat(SignatureQueue.budgetFor(96L << 20)).isEqualTo(24L << 20);
+    assertThat(SignatureQueue.budgetFor(256L << 20)).isEqualTo(32L << 20);
+    assertThat(SignatureQueue.budgetFor(1L << 30)).isEqualTo(64L << 20);
+  }
+
+  @Test
   void manyFloodsStayWithinTheBudget() {
     IntStream.range(0, 10_000).forEach(flow -> offer(Integer.MAX_VALUE, flow));
 

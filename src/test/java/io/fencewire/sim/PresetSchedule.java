@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A whole network of nodes with presets, under a drawn mix of load, faults and an operator's actions. No case is scripted.
- * Its checks read the disks and what the applications saw. docs/internals/testing.md states the rules, PR1 to PR25.
+ * Its checks read the disks and what the applications saw. docs/internals/testing.md states the rules, PR1 to PR27.
  */
 public final class PresetSchedule implements Schedule {
   /** A group may hold messages back before it goes on, and its backlog then needs time too. */
@@ -50,7 +50,7 @@ public final class PresetSchedule implements Schedule {
       this.world = world;
       this.choices = world.choices();
       this.fleet = new PresetFleet(world, !choices.oneIn(5));
-      fleet.heapBytes = choices.oneIn(3) ? 256 * 1024 : fleet.heapBytes;
+      fleet.heapBytes = choices.oneIn(3) ? 64 * 1024 : fleet.heapBytes;
       boolean hasFiles = choices.oneIn(2);
       PresetLayout layout = new PresetLayout(fleet);
       layout.draw(hasFiles);
