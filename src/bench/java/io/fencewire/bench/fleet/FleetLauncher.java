@@ -288,7 +288,7 @@ final class FleetLauncher {
 
   static String edgeHost(int number) {
     if (FleetSettings.isSet("ONE_ADDRESS")) {
-      return "127.1.0.1";
+      return "10.77.0.1"; // a loopback address has no limit of attempts
     }
     return "127." + (1 + number % 250) + "." + number / 250 + ".1";
   }
