@@ -224,8 +224,13 @@ final class MessageCases {
         .isInstanceOf(NotReplicatedException.class);
   }
 
+  /** It runs alone, because during another case's flush the hub's copy does not count until the hub confirms it. */
   @AcceptanceCase(feature = Feature.COPIES, nodes = Nodes.DEVICE, api = Api.JSON)
-  static void aJsonPublishWaitsForItsCopy(Caller app) {
+  static void aJsonPublishWaitsForItsCopy(List<Caller> apps) {
+    apps.forEach(MessageCases::publishWithOneOfTwoCopies);
+  }
+
+  private static void publishWithOneOfTwoCopies(Caller app) {
     assertThat(app.json(
                 "publish",
                 "topic",
