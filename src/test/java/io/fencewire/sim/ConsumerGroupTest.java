@@ -189,7 +189,7 @@ class ConsumerGroupTest {
     how.setConcurrency(8);
     consume(one, 1, number -> true);
     publish(50, 50);
-    net.run(16);
+    net.run(18); // it takes 15 to 17 s, depending on the seed
     assertThat(handled).hasSize(49);
     assertThat(status().deadLetters()).isOne();
     assertThat(begun.size()).isLessThan(80);

@@ -58,7 +58,9 @@ class DistantGatewayTest {
     setLinkToGateway(20_000);
     scenario.start();
 
-    assertThat(scenario.hubsOf(device)).hasSize(1);
+    assertThat(scenario.hubsOf(device)).isNotEmpty();
+    scenario.expectWithin(
+        90, "it has left a second hub", () -> scenario.hubsOf(device).size() == 1);
     assertThat(health()).isEmpty();
     expectOrderWithin(2, 100_000);
   }

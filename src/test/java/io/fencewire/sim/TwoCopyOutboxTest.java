@@ -87,6 +87,10 @@ class TwoCopyOutboxTest {
     long downAt = net.world.now();
     List<MessageId> orders = fleet.order(device, MANY);
 
+    runUntil(downAt, 18);
+    assertThat(fleet.order(device, 30))
+        .as("what a later measurement finds space for")
+        .hasSizeLessThan(5);
     runUntil(downAt, 19);
     assertThat(first.storedIds(ORDERS)).isNotEmpty().containsAll(orders);
     assertThat(net.publish(device, new PublishOptions().setCopies(0)).cause())
